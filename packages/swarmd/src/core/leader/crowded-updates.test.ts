@@ -13,6 +13,7 @@ import { SwarmWorld } from "../../testing/swarm-world.ts";
 import { createService, updateService } from "../control/services.ts";
 import { refuse, succeed } from "../lib/outcome.ts";
 import { createPrng } from "../lib/prng.ts";
+import { transactionBytesMax } from "../store/limits.ts";
 import type { TableName, Tables } from "../store/types.ts";
 
 const second = 1_000;
@@ -110,9 +111,9 @@ class Crowd {
     this.world.advance(minute);
   }
 
-  setImage(image: string): void {
+  setImage(image: string, env: readonly string[] = []): void {
     const { id: serviceId, meta, spec } = this.service;
-    const container = getCodec("ContainerSpec").create({ image });
+    const container = getCodec("ContainerSpec").create({ image, env });
     const changed = { ...spec, task: { ...spec.task, container } };
     const request = {
       serviceId,
@@ -249,6 +250,20 @@ describe("start-first", () => {
       expect([crowd.waiting, crowd.running]).toEqual([[], ["app:1", "app:1"]]);
     },
   );
+
+  test("more tasks give way at once than one entry of the log holds", () => {
+    const replicas = 32;
+    const env = [`LONG=${"a".repeat(transactionBytesMax / replicas)}`];
+    const crowd = new Crowd(1);
+    const reservations = { memoryBytes: Math.floor((4 * gib) / replicas) };
+    const all = { ...startFirst, parallelism: 0 };
+    crowd.create(replicas, { task: { resources: { reservations } } }, all);
+    for (const image of ["app:2", "app:3"]) {
+      crowd.setImage(image, env);
+      crowd.world.advance(10 * second);
+      expect(crowd.waiting).toEqual(Array(replicas).fill(image));
+    }
+  });
 
   test("gets through with a node down", () => {
     const crowd = new Crowd(3);

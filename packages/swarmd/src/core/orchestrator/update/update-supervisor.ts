@@ -66,10 +66,9 @@ export class UpdateSupervisor {
       return;
     }
     this.#writeStarted(store, service.id, now);
-    const overtaken = slots.flatMap((tasks) => findOvertaken(store, service, tasks));
-    store.update((transaction) => {
-      for (const { id } of overtaken) setDesiredState(transaction, id, "SHUTDOWN");
-    });
+    for (const { id } of slots.flatMap((tasks) => findOvertaken(store, service, tasks))) {
+      store.update((transaction) => setDesiredState(transaction, id, "SHUTDOWN"));
+    }
     const restarts = this.#restarts;
     const updater = new Updater({ service, restarts, newTaskId: this.#newTaskId });
     updater.resume(store, begun, clean, now);
