@@ -1,11 +1,12 @@
 // The calls that a node makes to whichever manager it turns to.
 
 import { services } from "@swarmkit/proto";
+import type { Millis } from "../../core/lib/time.ts";
 import { SwarmdError } from "../base/errors.ts";
 import { RpcClient } from "../grpc/client/client.ts";
 import { meaningOf } from "../grpc/client/failure-meaning.ts";
 import { RpcError } from "../grpc/rpc-error.ts";
-import type { RenewalTarget } from "../identity/join/renew.ts";
+import { type RenewalTarget, renewIdentity } from "../identity/join/renew.ts";
 import type { NodeIdentity } from "../identity/node-identity.ts";
 import { dialDispatcher } from "../worker/agent/dispatcher-client.ts";
 import { DispatcherError } from "../worker/agent/dispatcher-connection.ts";
@@ -54,13 +55,16 @@ export async function isRemovedBy(address: string, identity: NodeIdentity): Prom
  */
 export async function askInTurn<Answer>(
   targets: readonly RenewalTarget[],
-  ask: (target: RenewalTarget) => Promise<Answer>,
+  ask: (target: RenewalTarget, others: readonly RenewalTarget[]) => Promise<Answer>,
 ): Promise<Answer> {
   let failure: unknown = new Error("no manager is known");
   let removal: unknown;
   for (const target of targets) {
     try {
-      return await ask(target);
+      return await ask(
+        target,
+        targets.filter((other) => other !== target),
+      );
     } catch (error) {
       // A manager that was left behind, as when the swarm was restored elsewhere, may take a member for removed.
       if (error instanceof SwarmdError && error.code === "node-removed") removal ??= error;
@@ -70,6 +74,15 @@ export async function askInTurn<Answer>(
     }
   }
   throw removal ?? failure;
+}
+
+/** The next certificate, from whichever of the managers answers. */
+export function renewAtAny(
+  targets: readonly RenewalTarget[],
+  current: NodeIdentity,
+  wallNow: () => Millis,
+): Promise<NodeIdentity> {
+  return askInTurn(targets, (target, others) => renewIdentity(current, target, wallNow(), others));
 }
 
 /**

@@ -22,7 +22,6 @@ import { SwarmGossip } from "../gossip/swarm-gossip.ts";
 import { CertificateRenewer } from "../identity/certificate-renewer.ts";
 import { IdentityKeeper } from "../identity/identity-keeper.ts";
 import { fetchUnlockKey } from "../identity/join/fetch-unlock-key.ts";
-import { renewIdentity } from "../identity/join/renew.ts";
 import { SecurityConfig } from "../identity/security-config.ts";
 import {
   becomeWorker,
@@ -49,7 +48,7 @@ import { ConditionKeeper } from "./condition-keeper.ts";
 import { createPluginFinder, createStoragePlugins } from "./create-plugin-finder.ts";
 import { describeNode } from "./describe-node.ts";
 import { leaveSwarm } from "./leave-swarm.ts";
-import { askInTurn, connectDispatcher, isRemovedBy } from "./manager-calls.ts";
+import { askInTurn, connectDispatcher, isRemovedBy, renewAtAny } from "./manager-calls.ts";
 import { ManagerRoute } from "./manager-route.ts";
 import { ManagerSupervisor } from "./manager-supervisor.ts";
 import { findMembership } from "./membership.ts";
@@ -316,8 +315,7 @@ export class SwarmNode {
       wallNow: Date.now,
       prng,
       log,
-      renew: (current) =>
-        askInTurn(route.renewalTargets(), (target) => renewIdentity(current, target, Date.now())),
+      renew: (current) => renewAtAny(route.renewalTargets(), current, Date.now),
       refused: async (error) => {
         if (error.code === "node-removed" && (await removal.judge())) return;
         // A worker's tasks go on; a manager has nothing left to do.

@@ -3,13 +3,13 @@
 import type { Millis } from "../../core/lib/time.ts";
 import type { Logger } from "../base/log.ts";
 import type { IdentityKeeper } from "../identity/identity-keeper.ts";
-import { isExpiredAt, type RenewalTarget, renewIdentity } from "../identity/join/renew.ts";
+import { isExpiredAt, type RenewalTarget } from "../identity/join/renew.ts";
 import type { NodeIdentity } from "../identity/node-identity.ts";
 import type { SecurityConfig } from "../identity/security-config.ts";
 import { hasLog } from "../identity/state-dir/raft-state.ts";
 import type { StatePaths } from "../identity/state-dir/state-paths.ts";
 import { cannotIssue, issueFromOwnLog } from "../manager/backup/renew-expired.ts";
-import { askInTurn, isCertain } from "./manager-calls.ts";
+import { isCertain, renewAtAny } from "./manager-calls.ts";
 
 /** Between two rounds in which no manager had a certificate to give, in milliseconds. */
 const pauseMs = 5000;
@@ -66,7 +66,7 @@ async function renew(options: RenewAtStartOptions): Promise<NodeIdentity> {
     return own;
   }
   try {
-    return await askInTurn(targets(), (target) => renewIdentity(identity, target, wallNow()));
+    return await renewAtAny(targets(), identity, wallNow);
   } catch (error) {
     if (isCertain(error)) throw error;
     const own = await issueOwn(options);

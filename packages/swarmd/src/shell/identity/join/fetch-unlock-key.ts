@@ -10,7 +10,7 @@ export async function fetchUnlockKey(
   target: RenewalTarget,
   identity: NodeIdentity,
 ): Promise<UnlockKey> {
-  const { client } = openClient(target, identity);
+  const client = openClient([target], identity);
   try {
     const timeoutMs = callTimeoutMs;
     const { unlockKey, version } = await client.call(services.CA.GetUnlockKey, {}, { timeoutMs });

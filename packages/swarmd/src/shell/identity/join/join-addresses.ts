@@ -1,15 +1,12 @@
-import type { Method } from "@swarmkit/proto";
-import type { MessageName, MessageTypes } from "@swarmkit/proto/types";
-import { RpcClient, type Trust } from "../../grpc/client/client.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
 import { WrongTimeError } from "../../tls/peer-chain.ts";
 
-/** The managers that a newcomer was told of. It turns to one, and to the next when that one does not answer. */
+/** The managers that may be asked for a certificate. A node turns to one, and to the next when that one does not answer. */
 export class JoinAddresses {
   readonly #addresses: readonly string[];
   #position = 0;
 
-  /** At least one `host:port`. */
+  /** At least one `host:port`, or `unix:` and a path. */
   constructor(addresses: readonly string[]) {
     this.#addresses = addresses;
   }
@@ -41,56 +38,11 @@ export class JoinAddresses {
   }
 }
 
-/** Calls the manager whose turn it is. A call that is not answered fails, and the next goes to the next manager. */
-export class JoinClient {
-  readonly #managers: JoinAddresses;
-  readonly #trust: Trust;
-  #client: RpcClient | undefined;
-  #wrongTimesCount = 0;
-
-  constructor(managers: JoinAddresses, trust: Trust) {
-    this.#managers = managers;
-    this.#trust = trust;
-  }
-
-  async call<Q extends MessageName, R extends MessageName>(
-    method: Method<Q, R>,
-    request: MessageTypes[Q],
-    options: { readonly timeoutMs: number },
-  ): Promise<MessageTypes[R]> {
-    this.#client ??= new RpcClient(this.#managers.current, this.#trust);
-    try {
-      return await this.#client.call(method, request, options);
-    } catch (error) {
-      if (isSilence(error)) {
-        this.close();
-        this.#managers.passOver();
-      }
-      this.#giveUpWrongTime(error);
-      throw error;
-    }
-  }
-
-  /** Clocks do not mend themselves: once every manager's certificate is of another time, no further call is of use. */
-  #giveUpWrongTime(error: unknown): void {
-    if (!(error instanceof RpcError) || !isWrongTime(error)) return;
-    this.#wrongTimesCount += 1;
-    if (this.#wrongTimesCount < this.#managers.count) return;
-    const { cause, message } = error;
-    throw new RpcError("failed-precondition", message, { cause });
-  }
-
-  close(): void {
-    this.#client?.close();
-    this.#client = undefined;
-  }
-}
-
 /** Whether a manager was not spoken to as its certificate is not valid at this machine's time. */
 export function isWrongTime(error: unknown): boolean {
   return error instanceof RpcError && error.cause instanceof WrongTimeError;
 }
 
-function isSilence(error: unknown): boolean {
+export function isSilence(error: unknown): boolean {
   return error instanceof RpcError && error.code === "unavailable";
 }

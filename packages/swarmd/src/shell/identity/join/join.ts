@@ -7,8 +7,9 @@ import { SwarmdError } from "../../base/errors.ts";
 import { RpcClient } from "../../grpc/client/client.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
-import { isWrongTime, type JoinAddresses, JoinClient } from "./join-addresses.ts";
+import { isWrongTime, type JoinAddresses } from "./join-addresses.ts";
 import { firstCallTimeoutMs, requestCertificate } from "./request-certificate.ts";
+import { JoinClient } from "./turning-client.ts";
 
 /** Has a certificate issued with a join token, by any of the managers. */
 export async function joinSwarm(options: {
@@ -74,12 +75,7 @@ async function enter(options: {
   const role = mustBeManager ? "MANAGER" : "WORKER";
   const client = new JoinClient(managers, { kind: "swarm", serverName: "swarm-ca", rootPem });
   try {
-    const order = {
-      ...({ client, token, role, availability: "ACTIVE" } as const),
-      get address() {
-        return managers.current;
-      },
-    };
+    const order = { client, token, role, availability: "ACTIVE" } as const;
     return { ...(await requestCertificate(order)), rootPem };
   } finally {
     client.close();

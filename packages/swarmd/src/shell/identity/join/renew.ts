@@ -1,7 +1,6 @@
 // A member's next certificate. Its role is what the swarm says by now, which is how a node learns that it
 // was promoted or demoted.
 import { SwarmdError } from "../../base/errors.ts";
-import { RpcClient } from "../../grpc/client/client.ts";
 import { meaningOf } from "../../grpc/client/failure-meaning.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
 import {
@@ -10,7 +9,9 @@ import {
   readCertificateFacts,
   toNodeIdentity,
 } from "../node-identity.ts";
+import { JoinAddresses } from "./join-addresses.ts";
 import { requestCertificate, requestForExpired } from "./request-certificate.ts";
+import { TurningClient } from "./turning-client.ts";
 
 /** Where to ask: another manager's `host:port`, or the own control socket. */
 export type RenewalTarget =
@@ -18,6 +19,8 @@ export type RenewalTarget =
   | { readonly kind: "local"; readonly socketPath: string };
 
 /**
+ * Asks `target`. If that takes the request and then answers no more, the certificate is fetched from one of the `others`.
+ *
  * Rejects with an `RpcError`, with `node-removed` when the swarm does not know this node any more, with
  * `certificate-expired` when it was off for too long, or with another coded error when what comes back is
  * not usable.
@@ -26,21 +29,20 @@ export async function renewIdentity(
   current: NodeIdentity,
   target: RenewalTarget,
   nowMs: number,
+  others: readonly RenewalTarget[] = [],
 ): Promise<NodeIdentity> {
   // The own manager knows this node by its socket; others want to see a certificate that is valid.
   const isExpired = target.kind === "remote" && isExpiredAt(current, nowMs);
-  const { address, client } = isExpired
-    ? openAnonymous(target, current)
-    : openClient(target, current);
+  const client = openClient([target, ...others], current, { isAnonymous: isExpired });
   try {
     const role = current.role === "swarm-manager" ? "MANAGER" : "WORKER";
-    const order = { client, address, token: "", role, availability: "ACTIVE" } as const;
-    const request = isExpired ? requestForExpired(order, current) : requestCertificate(order);
+    const order = { client, token: "", role, availability: "ACTIVE" } as const;
+    const request = isExpired ? requestForExpired(client, current) : requestCertificate(order);
     const files = { ...(await request), rootPem: current.rootPem };
     const next = toNodeIdentity(files, "the renewed certificate");
     const flaw = findFlaw(next, nowMs) ?? findStranger(next, current);
     if (flaw === undefined) return next;
-    const message = `the manager at ${address} issued a certificate that is of no use: ${flaw}; if that seems wrong, check the clocks of both`;
+    const message = `the manager at ${client.address} issued a certificate that is of no use: ${flaw}; if that seems wrong, check the clocks of both`;
     throw new SwarmdError("identity-invalid", message);
   } catch (error) {
     if (isUnknownToSwarm(error)) throw removedError(current.nodeId, error);
@@ -84,28 +86,23 @@ export function isExpiredAt(identity: NodeIdentity, nowMs: number): boolean {
   return readCertificateFacts(identity).notAfter <= nowMs;
 }
 
-function openAnonymous(
-  { address }: RenewalTarget & { readonly kind: "remote" },
-  { rootPem }: NodeIdentity,
-): ReturnType<typeof openClient> {
-  const trust = { kind: "swarm", serverName: "swarm-ca", rootPem } as const;
-  return { address, client: new RpcClient(address, trust) };
+/** A line to managers as certificate authorities, to the first of them for as long as it answers. It has to be closed. */
+export function openClient(
+  targets: readonly RenewalTarget[],
+  identity: NodeIdentity,
+  { isAnonymous }: { readonly isAnonymous: boolean } = { isAnonymous: false },
+): TurningClient {
+  const addresses = targets.map((target) =>
+    target.kind === "local" ? `${socketScheme}${target.socketPath}` : target.address,
+  );
+  const anonymous = { kind: "swarm", serverName: "swarm-ca", rootPem: identity.rootPem } as const;
+  const remote = isAnonymous ? anonymous : { ...anonymous, identity };
+  return new TurningClient(new JoinAddresses(addresses), (address) =>
+    address.startsWith(socketScheme) ? { kind: "local" } : remote,
+  );
 }
 
-/** A line to a manager as a certificate authority; it has to be closed. */
-export function openClient(
-  target: RenewalTarget,
-  identity: NodeIdentity,
-): { readonly address: string; readonly client: RpcClient } {
-  if (target.kind === "local") {
-    const address = `unix:${target.socketPath}`;
-    return { address, client: new RpcClient(address, { kind: "local" }) };
-  }
-  const { address } = target;
-  const { rootPem } = identity;
-  const trust = { kind: "swarm", serverName: "swarm-ca", rootPem, identity } as const;
-  return { address, client: new RpcClient(address, trust) };
-}
+const socketScheme = "unix:";
 
 function findStranger(next: NodeIdentity, current: NodeIdentity): string | undefined {
   const isSame = next.nodeId === current.nodeId && next.organization === current.organization;

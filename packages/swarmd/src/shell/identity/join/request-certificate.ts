@@ -4,10 +4,10 @@ import { createPrivateKey as readPrivateKey } from "node:crypto";
 import { services } from "@swarmkit/proto";
 import type { NodeSpecAvailability } from "@swarmkit/proto/types";
 import { SwarmdError } from "../../base/errors.ts";
-import type { RpcClient } from "../../grpc/client/client.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
 import { createCertificateRequest, createPrivateKey } from "../../tls/x509.ts";
 import type { NodeIdentity } from "../node-identity.ts";
+import type { TurningClient } from "./turning-client.ts";
 
 /** One call, in milliseconds; SwarmKit allows the same. */
 export const callTimeoutMs = 5000;
@@ -22,9 +22,7 @@ const certificateTimeoutMs = 60_000;
 const retryDelayMs = 500;
 
 export interface CertificateOrder {
-  readonly client: Pick<RpcClient, "call">;
-  /** Of the manager that is asked, for errors; another one's after a call that was not answered. */
-  readonly address: string;
+  readonly client: TurningClient;
   /** Empty when the node's certificate says who asks. */
   readonly token: string;
   readonly role: "MANAGER" | "WORKER";
@@ -45,44 +43,43 @@ export async function requestCertificate(
   // renews is known, and asks another manager instead.
   const giveUpAt = performance.now() + certificateTimeoutMs;
   const { nodeId } = token === "" ? await issue() : await untilAnswered(issue, giveUpAt);
-  const certificate = await awaitSignature(order, nodeId, csr);
+  const certificate = await awaitSignature(client, nodeId, csr);
   const keyPem = key.export({ type: "pkcs8", format: "pem" }).toString();
   return { certificatePem: Buffer.from(certificate).toString("utf8"), keyPem };
 }
 
 /** A new certificate for the key of one that has expired, and thus counts as none. */
 export async function requestForExpired(
-  order: Pick<CertificateOrder, "address" | "client">,
+  client: TurningClient,
   { certificatePem, keyPem, nodeId }: NodeIdentity,
 ): Promise<{ readonly certificatePem: string; readonly keyPem: string }> {
   const csr = Buffer.from(createCertificateRequest(readPrivateKey(keyPem)));
   const request = { certificate: Buffer.from(certificatePem), csr };
   const { RenewExpired } = services.Admission;
-  await order.client.call(RenewExpired, request, { timeoutMs: callTimeoutMs });
-  const certificate = await awaitSignature(order, nodeId, csr);
+  await client.call(RenewExpired, request, { timeoutMs: callTimeoutMs });
+  const certificate = await awaitSignature(client, nodeId, csr);
   return { certificatePem: Buffer.from(certificate).toString("utf8"), keyPem };
 }
 
 /** Asks until there is a certificate for our own request: it may have replaced another one's. */
 async function awaitSignature(
-  order: Pick<CertificateOrder, "address" | "client">,
+  client: TurningClient,
   nodeId: string,
   csr: Buffer,
 ): Promise<Uint8Array> {
   const giveUpAt = performance.now() + certificateTimeoutMs;
   const { NodeCertificateStatus } = services.NodeCA;
-  const ask = () =>
-    order.client.call(NodeCertificateStatus, { nodeId }, { timeoutMs: callTimeoutMs });
+  const ask = () => client.call(NodeCertificateStatus, { nodeId }, { timeoutMs: callTimeoutMs });
   for (;;) {
     const { certificate, status } = await untilAnswered(ask, giveUpAt);
     const isOurs = certificate !== undefined && csr.equals(certificate.csr);
     if (isOurs && status?.state === "FAILED") {
-      const message = `the manager at ${order.address} refused a certificate: ${status.err}`;
+      const message = `the manager at ${client.address} refused a certificate: ${status.err}`;
       throw new SwarmdError("join-refused", message);
     }
     if (isOurs && certificate.certificate.length > 0) return certificate.certificate;
     if (performance.now() >= giveUpAt) {
-      const message = `the manager at ${order.address} did not sign a certificate in time: see its log`;
+      const message = `the manager at ${client.address} did not sign a certificate in time: see its log`;
       throw new SwarmdError("join-refused", message);
     }
     await pause();

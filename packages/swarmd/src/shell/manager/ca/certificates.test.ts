@@ -239,6 +239,15 @@ describe("renewing", () => {
     },
   );
 
+  test("goes on at another manager when one stops while the node waits there", async () => {
+    const other = new Authority();
+    const others = [{ kind: "remote", address: await other.listen() }] as const;
+    authority.successor = other;
+    const next = await renewIdentity(current, { kind: "remote", address }, Date.now(), others);
+    other.close();
+    expect([next.nodeId, authority.callers, other.callers]).toEqual(["node1", ["node1"], []]);
+  });
+
   test("does not take another node's certificate", async () => {
     authority.nodeId = "node2";
     await expect(renew()).rejects.toMatchObject({ code: "identity-invalid" });

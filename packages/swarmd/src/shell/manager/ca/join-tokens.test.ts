@@ -5,7 +5,9 @@ import { services } from "@swarmkit/proto";
 import type { JoinTokens } from "@swarmkit/proto/types";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { RpcClient } from "../../grpc/client/client.ts";
+import { JoinAddresses } from "../../identity/join/join-addresses.ts";
 import { requestCertificate } from "../../identity/join/request-certificate.ts";
+import { JoinClient } from "../../identity/join/turning-client.ts";
 import { createCertificateRequest, createPrivateKey } from "../../tls/x509.ts";
 import { RealManagers } from "../testing/real-managers.ts";
 
@@ -106,14 +108,9 @@ function issue(token: string, csr: Uint8Array = aRequest(), client = joiner) {
 
 /** Joins, and answers the certificate's subject. */
 async function joinAs(token: string): Promise<string> {
-  const order = {
-    client: joiner,
-    address: "",
-    token,
-    role: "WORKER",
-    availability: "ACTIVE",
-  } as const;
-  const { certificatePem } = await requestCertificate(order);
+  const client = new JoinClient(new JoinAddresses([swarm.first.address]), swarm.asCaller());
+  const order = { client, token, role: "WORKER", availability: "ACTIVE" } as const;
+  const { certificatePem } = await requestCertificate(order).finally(() => client.close());
   return new X509Certificate(certificatePem).subject;
 }
 

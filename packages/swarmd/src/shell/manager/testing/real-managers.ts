@@ -16,7 +16,9 @@ import { idleMeter, type Meter } from "../../base/metrics/meter.ts";
 import type { SwarmdFlags } from "../../base/swarmd-flags.ts";
 import { RpcClient } from "../../grpc/client/client.ts";
 import type { Trust } from "../../grpc/client/connection.ts";
+import { JoinAddresses } from "../../identity/join/join-addresses.ts";
 import { requestCertificate } from "../../identity/join/request-certificate.ts";
+import { JoinClient } from "../../identity/join/turning-client.ts";
 import { SecurityConfig } from "../../identity/security-config.ts";
 import { openStateDir, type StateDir } from "../../identity/state-dir/state-dir.ts";
 import { parseFlags } from "../../node/flags.ts";
@@ -179,10 +181,9 @@ export class RealManagers {
 
   /** Has a node join by the workers' token; answers its id. */
   async addWorker(): Promise<string> {
-    const { address } = this.first;
-    const client = new RpcClient(address, this.asCaller());
+    const client = new JoinClient(new JoinAddresses([this.first.address]), this.asCaller());
     const token = this.founding.joinTokens.worker;
-    const order = { client, address, token, role: "WORKER", availability: "ACTIVE" } as const;
+    const order = { client, token, role: "WORKER", availability: "ACTIVE" } as const;
     const { certificatePem } = await requestCertificate(order);
     client.close();
     return /^CN=(.+)$/m.exec(new X509Certificate(certificatePem).subject)?.[1] ?? "";

@@ -1,0 +1,69 @@
+import type { Method } from "@swarmkit/proto";
+import type { MessageName, MessageTypes } from "@swarmkit/proto/types";
+import { RpcClient, type Trust } from "../../grpc/client/client.ts";
+import { RpcError } from "../../grpc/rpc-error.ts";
+import { isSilence, isWrongTime, type JoinAddresses } from "./join-addresses.ts";
+
+/** Calls the manager whose turn it is. A call that is not answered fails, and the next goes to the next manager. */
+export class TurningClient {
+  readonly #managers: JoinAddresses;
+  readonly #trustAt: (address: string) => Trust;
+  #client: RpcClient | undefined;
+
+  constructor(managers: JoinAddresses, trustAt: (address: string) => Trust) {
+    this.#managers = managers;
+    this.#trustAt = trustAt;
+  }
+
+  /** Of the manager that the next call goes to. */
+  get address(): string {
+    return this.#managers.current;
+  }
+
+  async call<Q extends MessageName, R extends MessageName>(
+    method: Method<Q, R>,
+    request: MessageTypes[Q],
+    options: { readonly timeoutMs: number },
+  ): Promise<MessageTypes[R]> {
+    this.#client ??= new RpcClient(this.address, this.#trustAt(this.address));
+    try {
+      return await this.#client.call(method, request, options);
+    } catch (error) {
+      if (isSilence(error)) {
+        this.close();
+        this.#managers.passOver();
+      }
+      throw error;
+    }
+  }
+
+  close(): void {
+    this.#client?.close();
+    this.#client = undefined;
+  }
+}
+
+/** A newcomer's. Clocks do not mend themselves: once every manager's certificate is of another time, no further call is of use. */
+export class JoinClient extends TurningClient {
+  #wrongTimesLeft: number;
+
+  constructor(managers: JoinAddresses, trust: Trust) {
+    super(managers, () => trust);
+    this.#wrongTimesLeft = managers.count;
+  }
+
+  override async call<Q extends MessageName, R extends MessageName>(
+    method: Method<Q, R>,
+    request: MessageTypes[Q],
+    options: { readonly timeoutMs: number },
+  ): Promise<MessageTypes[R]> {
+    try {
+      return await super.call(method, request, options);
+    } catch (error) {
+      if (!(error instanceof RpcError) || !isWrongTime(error)) throw error;
+      this.#wrongTimesLeft -= 1;
+      if (this.#wrongTimesLeft > 0) throw error;
+      throw new RpcError("failed-precondition", error.message, { cause: error.cause });
+    }
+  }
+}
