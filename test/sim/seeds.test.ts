@@ -1,4 +1,8 @@
 import { expect, test } from "vitest";
+import type { ManagerCore } from "../../packages/swarmd/src/core/manager/manager-core.ts";
+import type { ClusterFounding } from "../../packages/swarmd/src/core/model/new-cluster.ts";
+import type { MakeManager } from "./machine/cluster.ts";
+import { SimManager } from "./machine/manager.ts";
 import { runSeeds } from "./run-seeds.ts";
 import { type RunResult, runSimulation } from "./simulation.ts";
 
@@ -21,6 +25,27 @@ test("a thousand swarms break no guarantee, and work again once all faults end",
   expect(sum(({ answeredCount }) => answeredCount)).toBeGreaterThan(100 * seedsCount);
   expect(sum(({ snapshotsCount }) => snapshotsCount)).toBeGreaterThan(seedsCount / 10);
   expect(sum(({ isJudged }) => (isJudged ? 1 : 0))).toBeGreaterThan(0.99 * seedsCount);
+});
+
+test("nor do clients that are so many that their writes share entries", () => {
+  let sharedCount = 0;
+  class Counting extends SimManager {
+    protected override createCore(founding: ClusterFounding | undefined): ManagerCore {
+      const core = super.createCore(founding);
+      core.store.onCommit(({ events, isRestored }) => {
+        const written = events.filter(({ table }) => table === "config");
+        if (isRestored !== true && written.length > 1) sharedCount += 1;
+      });
+      return core;
+    }
+  }
+  const makeManager: MakeManager = (options) => new Counting(options);
+  const clients = { clientsCount: 16, keysCount: 16, clientPauseMs: 5, valueBytes: 0 };
+  const run = { config: { ...clients, agentsCount: 0, hasServices: false }, makeManager };
+  const { failures, results } = runSeeds({ from: 1, count: 10, wallNow: () => 0, run });
+  expect(failures.map(({ message }) => message)).toEqual([]);
+  expect(results.filter(({ isJudged }) => !isJudged)).toEqual([]);
+  expect(sharedCount).toBeGreaterThan(100);
 });
 
 test("one seed gives one run", () => {

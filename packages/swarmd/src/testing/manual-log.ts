@@ -17,6 +17,9 @@ export class ManualLog implements ReplicaLog {
   /** Contexts of the reads that were asked for. */
   readonly reads: Uint8Array[] = [];
   committed = 0;
+  /** Whether proposals may wait; `takeWork` ends their wait. */
+  isSaving = false;
+  #deferred: (() => void) | undefined;
 
   lastIndex(): number {
     return this.entries.length;
@@ -24,6 +27,17 @@ export class ManualLog implements ReplicaLog {
 
   propose(data: Uint8Array): ReturnType<ReplicaLog["propose"]> {
     return this.#append(data, false);
+  }
+
+  defer(propose: () => void): boolean {
+    if (this.isSaving) this.#deferred = propose;
+    return this.isSaving;
+  }
+
+  takeWork(): void {
+    const propose = this.#deferred;
+    this.#deferred = undefined;
+    propose?.();
   }
 
   proposeConfChange(): ReturnType<ReplicaLog["proposeConfChange"]> {

@@ -132,6 +132,21 @@ test("a leader that learns of its successor by a snapshot leads no more before i
   expect(told).toEqual(["leads", "leads no more", "snapshot 100"]);
 });
 
+test("a proposal is deferred only behind entries that are not saved, and leaves with the next work", () => {
+  const leader = new Group(["1", "2", "3"]).elect();
+  const { replica } = leader;
+  const propose = (text: string) => () => void replica.propose(Buffer.from(text));
+  expect(replica.defer(propose("never"))).toBe(false);
+  propose("first")();
+  const work = replica.takeWork();
+  expect([replica.defer(propose("replaced")), replica.defer(propose("second"))]).toEqual([
+    true,
+    true,
+  ]);
+  if (work !== undefined) leader.finish(work);
+  expect(replica.takeWork()?.entries.map(({ data }) => String(data))).toEqual(["second"]);
+});
+
 test("a member that a snapshot says was removed is told", () => {
   const group = new Group(["1", "2", "3"]);
   const leader = group.elect();

@@ -29,6 +29,7 @@ import type { MembershipCodec } from "./codec.ts";
 import { Membership } from "./membership.ts";
 import { splitMessages, withVoter } from "./outgoing.ts";
 import type { ReplicaHost } from "./replica-host.ts";
+import { findSnapshotFlaw } from "./snapshot-flaw.ts";
 
 /** Limit of the entries that are proposed and not applied yet, in bytes of data and overhead. */
 export const uncommittedBytesMax: number = 32 * 1024 * 1024;
@@ -104,6 +105,8 @@ export class Replica {
   #appliedTerm = 0;
   #reads: ReadState[] = [];
   #taken: { readonly work: Work; readonly ready: Ready } | undefined;
+  #deferred: (() => void) | undefined;
+  #deferredCount = 0;
 
   constructor(options: ReplicaOptions) {
     const { raftId, storage, snapshot, prng, electionTicks, heartbeatTicks } = options;
@@ -225,6 +228,24 @@ export class Replica {
     return this.#append(() => this.#node.propose(data));
   }
 
+  /**
+   * While earlier entries wait for their save, a proposal loses no time by waiting for the next Work. Then `propose` is
+   * called just before that is taken, in place of what was deferred before. False, and it is not called, when none wait.
+   */
+  defer(propose: () => void): boolean {
+    const isSaved = this.#endIndex === this.#options.storage.lastIndex();
+    if (this.#isStopped || (isSaved && this.#deferred === undefined)) return false;
+    this.#deferred = propose;
+    this.#deferredCount += 1;
+    this.#options.wake();
+    return true;
+  }
+
+  /** How often something was deferred since the start. */
+  get deferredCount(): number {
+    return this.#deferredCount;
+  }
+
   /** Appends a membership change, as propose() does. */
   proposeConfChange(change: ConfChange): ReplicaProposal {
     const encoded = this.#options.codec.encodeConfChange(change);
@@ -260,7 +281,9 @@ export class Replica {
    */
   step(message: Message): string | undefined {
     if (this.#isStopped) return undefined;
-    const flaw = message.type === "snapshot" ? this.#findFlaw(message.snapshot) : undefined;
+    const isNews =
+      message.type === "snapshot" && message.snapshot.metadata.index > this.#appliedIndex;
+    const flaw = isNews ? findSnapshotFlaw(message.snapshot.data, this.#options) : undefined;
     if (flaw !== undefined) return flaw;
     this.#node.step(message);
     this.#options.wake();
@@ -288,6 +311,9 @@ export class Replica {
 
   /** All there is to save and send; undefined when there is nothing, or when earlier work is not saved. */
   takeWork(): Work | undefined {
+    const propose = this.#deferred;
+    this.#deferred = undefined;
+    propose?.();
     if (this.#isStopped || !this.#node.hasReady()) return undefined;
     const ready = this.#node.ready();
     const { entries, hardState, snapshot, mustSync } = ready;
@@ -366,21 +392,6 @@ export class Replica {
     this.#endIndex = result.index;
     this.#options.wake();
     return { ok: true, index: result.index };
-  }
-
-  /** Why the host could not be restored from a snapshot. One that brings nothing new is not looked into. */
-  #findFlaw({ data, metadata }: Snapshot): string | undefined {
-    if (metadata.index <= this.#appliedIndex) return undefined;
-    const { codec, host } = this.#options;
-    try {
-      const { membership, store } = codec.splitSnapshot(data, "it");
-      // What is left of a broken one may still look like a message, though like an empty one.
-      if (membership.members.length === 0) return "it names no manager";
-      host.checkSnapshot(store);
-      return undefined;
-    } catch (error) {
-      return error instanceof Error ? error.message : String(error);
-    }
   }
 
   #restore(snapshot: Snapshot): void {

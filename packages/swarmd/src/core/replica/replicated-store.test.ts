@@ -4,6 +4,7 @@ import { replicaCodec } from "../../shell/manager/raft/replica-codec.ts";
 import { aService, testEpoch } from "../../testing/builders.ts";
 import { ManualLog } from "../../testing/manual-log.ts";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
+import { changesPerTransactionMax, transactionBytesMax } from "../store/limits.ts";
 import type { Batch, Commit, ReadView, WriteTransaction } from "../store/types.ts";
 import { ReplicatedStore } from "./replicated-store.ts";
 
@@ -141,6 +142,115 @@ describe("writes", () => {
       "reaction 1: false",
       "reaction 2: false",
       "reaction 3: false",
+    ]);
+  });
+});
+
+/** What each entry has written, once all are committed. */
+function commitAll(): readonly (readonly string[])[] {
+  const written: string[][] = [];
+  const forget = store.onCommit(({ events }) => {
+    written.push(events.map(({ object }) => object.id));
+  });
+  log.takeWork();
+  log.commitAll(store);
+  forget();
+  return written;
+}
+
+function scale(id: string, replicas: number, seen?: number) {
+  return (transaction: WriteTransaction): Outcome<number | undefined> => {
+    const service = transaction.get("service", id) ?? aService();
+    const meta = { ...service.meta, version: { index: seen ?? service.meta.version.index } };
+    const spec = { ...service.spec, replicated: { replicas } };
+    const done = transaction.update("service", { ...service, meta, spec });
+    if (!done.ok) return refuse("unknown", done.message);
+    return succeed(transaction.get("service", id)?.meta.version.index);
+  };
+}
+
+describe("writes that come while the log saves", () => {
+  beforeEach(() => {
+    log.isSaving = true;
+  });
+
+  test("share an entry, and each has its own answer", async () => {
+    const writes = ["a", "b", "a", "c"].map((name) => write(create(name)));
+    expect(log.entries).toEqual([]);
+    expect(commitAll()).toEqual([["a", "b", "c"]]);
+    expect((await Promise.all(writes)).map(({ ok }) => ok)).toEqual([true, true, false, true]);
+  });
+
+  test("leave nothing in it when they are refused halfway, or throw", async () => {
+    void write(create("a"));
+    void write((transaction) =>
+      create("b")(transaction).ok ? refuse("unknown", "no") : succeed(0),
+    );
+    const failing = write((transaction) => {
+      create("c")(transaction);
+      throw new Error("planted");
+    });
+    await expect(failing).rejects.toThrow("planted");
+    expect(commitAll()).toEqual([["a"]]);
+    expect(store.view().count("service")).toBe(1);
+  });
+
+  test("give no two states of an object one version", async () => {
+    void write(create("a"));
+    const writes = [scale("a", 1), scale("a", 2), scale("a", 3, 2)].map(write);
+    expect(commitAll()).toEqual([["a"], ["a"], ["a"]]);
+    expect(await Promise.all(writes)).toEqual([
+      succeed(2),
+      succeed(3),
+      refuse("unknown", "update out of sequence"),
+    ]);
+  });
+
+  test("begin another entry when it has changes enough", () => {
+    for (let count = 0; count <= changesPerTransactionMax; count += 1) {
+      void write(create(`s${count}`));
+    }
+    expect(commitAll().map(({ length }) => length)).toEqual([changesPerTransactionMax, 1]);
+  });
+
+  test("begin another entry when it has bytes enough, and are refused as ever when none holds them", async () => {
+    const writes = [0.3, 0.3, 0.3, 1].map((share, id) => {
+      const labels = { text: "x".repeat(share * transactionBytesMax) };
+      const service = aService({ id: `${id}`, spec: { annotations: { name: `s${id}`, labels } } });
+      return write((transaction) => succeed(transaction.create("service", service)));
+    });
+    expect(commitAll()).toEqual([["0", "1"], ["2"]]);
+    expect(await writes.at(-1)).toMatchObject({ message: expect.stringContaining("too large") });
+    expect(store.isBehind).toBe(false);
+  });
+
+  test("keep their places among the leader's own updates", () => {
+    void write(create("a"));
+    void batch(() => undefined);
+    void write(create("b"));
+    void batch((own) => own.update(create("c")));
+    void write(create("d"));
+    expect(commitAll()).toEqual([["a", "b"], ["c"], ["d"]]);
+  });
+
+  test("hold a membership change back no longer than themselves", () => {
+    void write(create("a"));
+    const change = { id: "1", type: "add-node", nodeId: "7", context: new Uint8Array() } as const;
+    store.changeMembership(change, () => undefined);
+    log.takeWork();
+    expect(log.entries.map(({ isConfChange }) => isConfChange)).toEqual([false, true]);
+  });
+
+  test("may be repeated elsewhere when the lead is lost before they have left", async () => {
+    const writes = [write(create("a")), write(create("b"))];
+    log.takeWork();
+    writes.push(write(create("c")), write(create("d")));
+    store.abandon();
+    log.takeWork();
+    expect(log.entries).toHaveLength(1);
+    expect((await Promise.all(writes)).map((outcome) => outcome.ok || outcome.code)).toEqual([
+      ...["unavailable", "unavailable"],
+      ...["not-leader", "not-leader"],
     ]);
   });
 });

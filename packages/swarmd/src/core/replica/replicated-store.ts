@@ -1,13 +1,13 @@
 // The store behind the replicated log: writes go to the speculative root and into the log, and count when
-// their entry is committed. One fsync carries all that gathered meanwhile. Answers come by callback, at
-// once or later, each exactly once.
+// their entry is committed. One fsync carries all that gathered meanwhile, and writes that wait for it share
+// an entry. Answers come by callback, at once or later, each exactly once.
 import type { ConfChange } from "@swarmkit/raft";
 import { assert } from "../lib/assert.ts";
 import type { Load } from "../lib/load.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import type { DroppedUpdate } from "../store/batch-writer.ts";
-import { MemoryStore } from "../store/memory-store.ts";
+import { MemoryStore, type Transacted } from "../store/memory-store.ts";
 import type { Batch, Commit, Proposal, ReadView, WriteTransaction } from "../store/types.ts";
 import type { EntryCodec } from "./codec.ts";
 import { FreshReads } from "./fresh-reads.ts";
@@ -16,7 +16,7 @@ import type { Replica, ReplicaProposal } from "./replica.ts";
 /** The part of the replica that the store needs. */
 export type ReplicaLog = Pick<
   Replica,
-  "isLeader" | "lastIndex" | "propose" | "proposeConfChange" | "readIndex"
+  "defer" | "isLeader" | "lastIndex" | "propose" | "proposeConfChange" | "readIndex"
 >;
 
 /** Proposals that wait for room in the log when outside callers are asked to come back later. */
@@ -39,11 +39,14 @@ type Settlement =
   /** It never got into the log, and never will. */
   | "not-proposed";
 
+type Settle = (settlement: Settlement) => void;
+
 interface InFlight {
   readonly index: number;
   /** Absent for a membership change. */
-  readonly proposal: Proposal | undefined;
-  settle: (settlement: Settlement) => void;
+  proposal: Proposal | undefined;
+  /** Whoever waits for it, in the order of their coming. */
+  readonly waiting: Settle[];
 }
 
 interface WaitingChange {
@@ -67,6 +70,8 @@ export class ReplicatedStore {
   /** How many of `#inFlight` are in the log. */
   #loggedCount = 0;
   #inFlightBytes = 0;
+  /** The last of `#inFlight` while further writes may join it: until the log would take it anyhow. */
+  #open: InFlight | undefined;
   #waitingChanges: WaitingChange[] = [];
   readonly #listeners = new Set<(commit: Commit) => void>();
   readonly #reads: FreshReads;
@@ -109,6 +114,7 @@ export class ReplicatedStore {
   /**
    * Runs a transaction and answers when it is committed; a refused one leaves nothing behind. What a
    * transaction saw may be in flight itself, so even a refusal is told only when that is committed.
+   * `change` may be run twice, and then the second run counts: it must do nothing but to its transaction.
    */
   write<T>(
     now: Millis,
@@ -121,15 +127,20 @@ export class ReplicatedStore {
       done(refusal ?? notLeader);
       return;
     }
-    const at = { index: this.#nextIndex(log), now };
-    const transacted = this.#memory.transact(at, change, ({ ok }) => ok);
+    const transacted = this.#transact(log, now, change);
     if (!transacted.ok) {
       done(refuse("invalid-argument", transacted.message));
       return;
     }
     const { value, proposal } = transacted;
-    if (proposal === undefined) this.#answerUnchanged(value, done);
-    else this.#propose([proposal], (settlement) => done(toOutcome(settlement, value)));
+    if (proposal === undefined) {
+      this.#answerUnchanged(value, done);
+      return;
+    }
+    const entry = this.#enqueue(proposal);
+    entry.waiting.push((settlement) => done(toOutcome(settlement, value)));
+    this.#open = log.defer(this.#closeEntry) ? entry : undefined;
+    this.#fillLog();
   }
 
   /**
@@ -190,7 +201,7 @@ export class ReplicatedStore {
     if (first?.proposal !== undefined && first.index === entry.index) {
       this.#takeFirst();
       this.#publish(this.#memory.commit(first.proposal));
-      first.settle("committed");
+      settle(first, "committed");
       this.#fillLog();
       return;
     }
@@ -203,7 +214,7 @@ export class ReplicatedStore {
     const first = this.#inFlight[0];
     if (first?.index === index) {
       this.#takeFirst();
-      first.settle("committed");
+      settle(first, "committed");
     }
     this.#fillLog();
   }
@@ -214,10 +225,11 @@ export class ReplicatedStore {
     const loggedCount = this.#loggedCount;
     this.#loggedCount = 0;
     this.#inFlightBytes = 0;
+    this.#open = undefined;
     const waiting = this.#waitingChanges;
     this.#waitingChanges = [];
-    this.#inFlight.splice(0).forEach(({ settle }, position) => {
-      settle(position < loggedCount ? "lost" : "not-proposed");
+    this.#inFlight.splice(0).forEach((entry, position) => {
+      settle(entry, position < loggedCount ? "lost" : "not-proposed");
     });
     for (const { done } of waiting) done(notLeader);
     this.#reads.abandon();
@@ -242,6 +254,20 @@ export class ReplicatedStore {
     return this.#log?.isLeader === true ? this.#log : undefined;
   }
 
+  #transact<T>(
+    log: ReplicaLog,
+    now: Millis,
+    change: (transaction: WriteTransaction) => Outcome<T>,
+  ): Transacted<Outcome<T>> {
+    const shared = this.#open === undefined ? undefined : this.#memory.extend(now, change, isOk);
+    return shared ?? this.#memory.transact({ index: this.#nextIndex(log), now }, change, isOk);
+  }
+
+  readonly #closeEntry = (): void => {
+    this.#open = undefined;
+    this.#fillLog();
+  };
+
   /** What was seen is true once all that was in flight is committed, or a quorum confirms the lead. */
   #answerUnchanged<T>(value: Outcome<T>, done: (outcome: Outcome<T>) => void): void {
     const last = this.#inFlight.at(-1);
@@ -249,11 +275,7 @@ export class ReplicatedStore {
       this.readFresh((fresh) => done(fresh.ok ? value : fresh));
       return;
     }
-    const { settle } = last;
-    last.settle = (settlement) => {
-      settle(settlement);
-      done(settlement === "committed" ? value : notLeader);
-    };
+    last.waiting.push((settlement) => done(settlement === "committed" ? value : notLeader));
   }
 
   /** Before anybody is told of it: what they write then may find the lead lost, and end all in flight. */
@@ -266,14 +288,24 @@ export class ReplicatedStore {
    * Puts proposals in line, all of them before the first goes into the log: a log that takes nothing any
    * more has all given up at once. `done` is told of the last, and so of all.
    */
-  #propose(proposals: readonly Proposal[], done: (settlement: Settlement) => void): void {
-    for (const proposal of proposals) {
-      const isLast = proposal === proposals.at(-1);
-      const settle = isLast ? done : () => undefined;
-      this.#inFlight.push({ index: proposal.index, proposal, settle });
-      this.#inFlightBytes += countBytes(proposal);
+  #propose(proposals: readonly Proposal[], done: Settle): void {
+    for (const proposal of proposals) this.#enqueue(proposal);
+    this.#inFlight.at(-1)?.waiting.push(done);
+    this.#closeEntry();
+  }
+
+  /** Behind all others, or in place of the one that it has extended. */
+  #enqueue(proposal: Proposal): InFlight {
+    this.#inFlightBytes += countBytes(proposal);
+    const open = this.#open;
+    if (open?.index === proposal.index) {
+      this.#inFlightBytes -= countBytes(open.proposal);
+      open.proposal = proposal;
+      return open;
     }
-    this.#fillLog();
+    const entry = { index: proposal.index, proposal, waiting: [] };
+    this.#inFlight.push(entry);
+    return entry;
   }
 
   /** Hands proposals to the log, in order, while it has room; then membership changes. */
@@ -283,6 +315,7 @@ export class ReplicatedStore {
     for (;;) {
       const next = this.#inFlight[this.#loggedCount];
       if (next === undefined) break;
+      if (next === this.#open) return;
       assert(next.index === log.lastIndex() + 1, "the log and the store went apart");
       assert(next.proposal !== undefined, "a membership change was put in line");
       this.#requestId += 1n;
@@ -314,7 +347,7 @@ export class ReplicatedStore {
     this.#inFlight.push({
       index: result.index,
       proposal: undefined,
-      settle: (settlement) => next.done(toOutcome(settlement, succeed(undefined))),
+      waiting: [(settlement) => next.done(toOutcome(settlement, succeed(undefined)))],
     });
     this.#loggedCount += 1;
   }
@@ -326,6 +359,14 @@ export class ReplicatedStore {
   #publish(commit: Commit): void {
     for (const listener of this.#listeners) listener(commit);
   }
+}
+
+function settle({ waiting }: InFlight, settlement: Settlement): void {
+  for (const tell of waiting) tell(settlement);
+}
+
+function isOk({ ok }: Outcome<unknown>): boolean {
+  return ok;
 }
 
 function countBytes(proposal: Proposal | undefined): number {

@@ -25,6 +25,8 @@ export interface Prepared {
   readonly proposal: Proposal;
   readonly root: Root;
   readonly events: readonly StoreEvent[];
+  /** Of its actions, as `EncodedActions` counts them. */
+  readonly bytes: number;
 }
 
 /** An update of a batch that no Raft entry can hold: it was not made. */
@@ -74,9 +76,7 @@ export class BatchWriter implements Batch {
     this.#draft.run(change);
     const added = encodeEvents(this.#draft.events.slice(before), this.#encodeAction);
     if (added.list.length === 0) return;
-    const isFull =
-      before + added.list.length > changesPerTransactionMax ||
-      this.#actions.bytes + added.bytes >= batchBytesMax;
+    const isFull = !hasRoom(before, this.#actions.bytes, added);
     if (added.bytes + requestIdBytesMax > transactionBytesMax) this.#drop(before, added);
     else if (isFull && before > 0) this.#moveToNextEntry(before);
     else append(this.#actions, added);
@@ -144,7 +144,29 @@ export function encodeEvents(
 
 export function prepare(index: number, draft: Draft, actions: EncodedActions): Prepared {
   const proposal: Proposal = { index, actions: actions.list, encodedActions: actions.encoded };
-  return { proposal, root: draft.root, events: draft.events };
+  return { proposal, root: draft.root, events: draft.events, bytes: actions.bytes };
+}
+
+/** Two transactions as one entry, the second made on the root of the first; undefined when that would be too full. */
+export function join(first: Prepared, draft: Draft, added: EncodedActions): Prepared | undefined {
+  const { index, actions, encodedActions } = first.proposal;
+  if (!hasRoom(actions.length, first.bytes, added)) return undefined;
+  return {
+    proposal: {
+      index,
+      actions: actions.concat(added.list),
+      encodedActions: encodedActions.concat(added.encoded),
+    },
+    root: draft.root,
+    events: first.events.concat(draft.events),
+    bytes: first.bytes + added.bytes,
+  };
+}
+
+function hasRoom(changes: number, bytes: number, added: EncodedActions): boolean {
+  return (
+    changes + added.list.length <= changesPerTransactionMax && bytes + added.bytes < batchBytesMax
+  );
 }
 
 function append(actions: GrowingActions, added: EncodedActions): void {

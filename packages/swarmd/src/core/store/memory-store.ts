@@ -13,6 +13,7 @@ import {
   type DroppedUpdate,
   type EncodeAction,
   encodeEvents,
+  join,
   type Prepared,
   prepare,
 } from "./batch-writer.ts";
@@ -20,7 +21,7 @@ import { Draft } from "./draft.ts";
 import { droppedUpdatesMax, requestIdBytesMax, transactionBytesMax } from "./limits.ts";
 import { createRoot, type Root, RootView } from "./root.ts";
 import { fromSnapshot, toSnapshot } from "./snapshot.ts";
-import type { Batch, Commit, Proposal, ReadView, WriteTransaction } from "./types.ts";
+import type { Batch, Commit, Proposal, ReadView, StoreEvent, WriteTransaction } from "./types.ts";
 
 /** What a transaction came to. `proposal` is undefined when nothing is to be committed. */
 export type Transacted<R> =
@@ -78,6 +79,30 @@ export class MemoryStore {
     const prepared = prepare(at.index, draft, actions);
     this.#inFlight.push(prepared);
     return { ok: true, value, proposal: prepared.proposal };
+  }
+
+  /**
+   * As `transact`, but into the entry of the newest proposal, which must not have left yet: the proposal that is answered
+   * takes its place. Undefined, and nothing is kept, when the transaction needs an entry of its own.
+   */
+  extend<R>(
+    now: Millis,
+    change: (transaction: WriteTransaction) => R,
+    shouldKeep: (value: R) => boolean,
+  ): Transacted<R> | undefined {
+    const last = this.#inFlight.at(-1);
+    assert(last !== undefined, "there is no proposal to extend");
+    const { index } = last.proposal;
+    const draft = new Draft(last.root, { index, now });
+    const value = draft.run(change);
+    if (!shouldKeep(value) || draft.events.length === 0) {
+      return { ok: true, value, proposal: undefined };
+    }
+    if (draft.events.some((event) => isWrittenAgain(event, index))) return undefined;
+    const joined = join(last, draft, encodeEvents(draft.events, this.#encodeAction));
+    if (joined === undefined) return undefined;
+    this.#inFlight[this.#inFlight.length - 1] = joined;
+    return { ok: true, value, proposal: joined.proposal };
   }
 
   /**
@@ -156,6 +181,13 @@ export class MemoryStore {
     const last = this.#inFlight.at(-1)?.proposal.index ?? this.#committedIndex;
     assert(index > last, `index ${index} does not come after ${last}, the store's newest`);
   }
+}
+
+/** Two states of the object would have one version. Whoever was told of the first could write over the second. */
+function isWrittenAgain(event: StoreEvent, index: number): boolean {
+  if (event.kind === "create") return false;
+  const before = event.kind === "update" ? event.old : event.object;
+  return before.meta.version.index === index;
 }
 
 const tooLarge = {

@@ -202,6 +202,41 @@ test("entries that take long to seal leave others their turns before they are wr
   await driver.stop();
 });
 
+test.each([
+  ["one has", 1, 4],
+  ["many have", 8, 1],
+])(
+  "where %s written at once, what four turns bring takes so many writes",
+  async (_, together, expected) => {
+    const files = new MemoryDisk();
+    // No time passes, so that no turn is long, nothing waits for too long, and no tick writes.
+    const nowMs = systemClock.now();
+    const options = {
+      files,
+      segmentBytes,
+      tickMs: 60_000,
+      clock: { ...systemClock, now: () => nowMs },
+    };
+    const { driver, host } = await openLeader("/raft", options);
+    for (let count = 0; count < together; count += 1)
+      driver.replica.propose(Buffer.from("earlier"));
+    await host.until(() => host.applied.length === together);
+    let writes = 0;
+    files.fault = (operation) => {
+      if (operation === "write") writes += 1;
+      return undefined;
+    };
+    for (const text of ["0", "1", "2", "3"]) {
+      const turn = setImmediate();
+      driver.replica.propose(Buffer.from(text));
+      await turn;
+    }
+    await host.until(() => host.applied.length === together + 4);
+    expect(writes).toBe(expected);
+    await driver.stop();
+  },
+);
+
 test("entries are applied while the disk writes those that came meanwhile", async () => {
   const files = new MemoryDisk();
   const order: string[] = [];

@@ -88,8 +88,10 @@ export class RaftDriver {
   #progress = 0;
   /** How often there may have been something to write. */
   #wakeCount = 0;
-  /** Entries that one write had of late: as many as the last had, and half of what counted before at least. */
+  /** Changes that one write had of late: as many as the last had, and half of what counted before at least. */
   #savedTogether = 0;
+  /** The replica's count at the last write: what is deferred shares entries. */
+  #deferredCount = 0;
   /** Undefined while there is no work. */
   #turnBeganAt: Millis | undefined;
   #snapshotBeganAt: Millis = 0;
@@ -296,7 +298,10 @@ export class RaftDriver {
     const { wal } = this.#raftLog;
     this.#isSaving = true;
     if (entries.length > 0) {
-      this.#savedTogether = Math.max(entries.length, this.#savedTogether / 2);
+      const { deferredCount } = this.replica;
+      const changes = Math.max(entries.length, deferredCount - this.#deferredCount);
+      this.#savedTogether = Math.max(changes, this.#savedTogether / 2);
+      this.#deferredCount = deferredCount;
     }
     for (const entry of entries) {
       wal.append([entry], undefined);
