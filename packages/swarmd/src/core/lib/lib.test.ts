@@ -13,6 +13,15 @@ describe("ids", () => {
     }
   });
 
+  test("it is the middle of the number in base 36, as SwarmKit's are", () => {
+    const bytes = fc.uint8Array({ minLength: idEntropyBytes, maxLength: idEntropyBytes });
+    const property = fc.property(bytes, (entropy) => {
+      const number = BigInt(`0x${Buffer.from(entropy).toString("hex")}`) | (1n << 135n);
+      expect(formatId(entropy)).toBe(number.toString(36).slice(1, 26));
+    });
+    fc.assert(property, { seed: 1 });
+  });
+
   test("other entropy gives another id", () => {
     const ids = createIdSource(createPrng(1));
     expect(new Set(Array.from({ length: 1000 }, ids)).size).toBe(1000);

@@ -161,9 +161,10 @@ export class Draft implements WriteTransaction {
 
   #write<T extends TableName>(table: T, kind: StoreEvent["kind"], object: Tables[T]): void {
     const objects = this.#own(table);
-    const old = objects.get(object.id);
+    const old = kind === "update" ? objects.get(object.id) : undefined;
     const stored = deepFreeze(object);
     if (kind === "remove") objects.delete(object.id);
+    else if (kind === "create") objects.add(stored);
     else objects.put(stored);
     const event =
       kind === "update" ? { table, kind, object: stored, old } : { table, kind, object: stored };

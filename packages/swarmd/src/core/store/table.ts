@@ -158,12 +158,20 @@ export class Table<T extends TableName> {
     }
   }
 
+  /** Adds an object whose id is known to be new. */
+  add(object: Tables[T]): void {
+    this.#write(this.#addRow(object.id), undefined, object);
+  }
+
   /** Adds the object, or puts it in place of the one with its id. */
   put(object: Tables[T]): void {
+    const row = this.#rowOf(object.id);
+    if (row === undefined) this.add(object);
+    else this.#write(row, this.#rows.get(row), object);
+  }
+
+  #write(row: number, old: Tables[T] | undefined, object: Tables[T]): void {
     const { id } = object;
-    const known = this.#rowOf(id);
-    const row = known ?? this.#addRow(id);
-    const old = known === undefined ? undefined : this.#rows.get(row);
     this.#rows.set(row, object);
     this.#rename({ id, row }, old, object);
     for (const [name, index] of this.#indexes) {
