@@ -32,11 +32,11 @@ const minutesDefault = 50;
 const minutesMax = 10_000;
 /** More sockets than a machine gives one process by default. */
 const nodesMax = 10_000;
-/** What one service may have. */
-const tasksMax = 100_000;
+const tasksMax = 1_000_000;
 
 interface LonePlace extends Place {
   readonly size: ScaleSize;
+  readonly dockerRounds: number;
   readonly minutes: number;
 }
 
@@ -76,6 +76,7 @@ const usage = `usage: pnpm bench [--only NAME ...] [--rounds N] [--nodes N] [--t
   --rounds N        rounds of every part (default ${roundsDefault})
   --nodes N         nodes of the parts scale and scale-failover (default ${sizeDefault.nodes})
   --tasks N         their tasks (default ${sizeDefault.tasks})
+  --docker-rounds N rounds of the part scale with Docker's manager, from 0 to --rounds (default: all)
   --minutes N       how long the part churn measures, after ten minutes of warming up (default ${minutesDefault});
                     it runs only when it is named
   --directory PATH  folder for state directories, which decides the disk (default ${tmpdir()})
@@ -86,6 +87,7 @@ interface Options {
   readonly names: readonly string[];
   readonly rounds: number;
   readonly size: ScaleSize;
+  readonly dockerRounds: number;
   readonly minutes: number;
   readonly directory: string;
   readonly install: boolean;
@@ -93,7 +95,7 @@ interface Options {
 
 async function bench(options: Options, signal: AbortSignal): Promise<void> {
   await buildPrograms();
-  const { names, rounds, size, minutes, directory: parent, install } = options;
+  const { names, rounds, size, dockerRounds, minutes, directory: parent, install } = options;
   const figures: Figure[] = [];
   let conditions = await describeConditions(undefined, parent);
   const measure = async <Where>(
@@ -114,7 +116,7 @@ async function bench(options: Options, signal: AbortSignal): Promise<void> {
       await measure(shared, world);
     });
   }
-  await measure(alone, { parent, signal, size, minutes });
+  await measure(alone, { parent, signal, size, dockerRounds, minutes });
   process.stdout.write(`Conditions: ${conditions}; ${rounds} rounds.\n\n`);
   if (figures.length > 0) process.stdout.write(formatTable(figures));
 }
@@ -128,6 +130,7 @@ function parseOptions(words: readonly string[]): Options | undefined {
       rounds: { type: "string" },
       nodes: { type: "string" },
       tasks: { type: "string" },
+      "docker-rounds": { type: "string" },
       minutes: { type: "string" },
       directory: { type: "string" },
       install: { type: "boolean" },
@@ -136,19 +139,21 @@ function parseOptions(words: readonly string[]): Options | undefined {
   });
   if (values.help === true) return undefined;
   const count = (
-    name: "rounds" | "nodes" | "tasks" | "minutes",
+    name: "rounds" | "nodes" | "tasks" | "docker-rounds" | "minutes",
     standard: number,
     max: number,
+    min = 1,
   ): number => {
     const value = Number(values[name] ?? standard);
-    if (Number.isInteger(value) && value >= 1 && value <= max) return value;
-    throw new Error(`--${name} ${values[name]}: give a whole number from 1 to ${max}`);
+    if (Number.isInteger(value) && value >= min && value <= max) return value;
+    throw new Error(`--${name} ${values[name]}: give a whole number from ${min} to ${max}`);
   };
   const rounds = count("rounds", roundsDefault, roundsMax);
   const size = {
     nodes: count("nodes", sizeDefault.nodes, nodesMax),
     tasks: count("tasks", sizeDefault.tasks, tasksMax),
   };
+  const dockerRounds = count("docker-rounds", rounds, rounds, 0);
   const minutes = count("minutes", minutesDefault, minutesMax);
   const only = values.only ?? partNames.filter((name) => name !== onlyWhenNamed);
   const unknown = only.find((name) => !partNames.includes(name));
@@ -157,7 +162,15 @@ function parseOptions(words: readonly string[]): Options | undefined {
   }
   const names = partNames.filter((name) => only.includes(name));
   const directory = realpathSync(values.directory ?? tmpdir());
-  return { names, rounds, size, minutes, directory, install: values.install ?? false };
+  return {
+    names,
+    rounds,
+    size,
+    dockerRounds,
+    minutes,
+    directory,
+    install: values.install ?? false,
+  };
 }
 
 const abort = new AbortController();

@@ -6,6 +6,7 @@ import {
   services,
   type Task,
 } from "../../packages/proto/src/index.ts";
+import { replicasMax } from "../../packages/spec/src/replicas.ts";
 import { RpcClient } from "../../packages/swarmd/src/shell/grpc/client/client.ts";
 
 const timeoutMs = 60_000;
@@ -32,24 +33,38 @@ export class Control {
     return service.id;
   }
 
+  /** Creates as few services as may have so many tasks, and returns their ids. */
+  async createTasks(name: string, count: number): Promise<readonly string[]> {
+    const ids: string[] = [];
+    for (let left = count; left > 0; left -= replicasMax) {
+      const id = await this.createService({
+        annotations: { name: `${name}-${ids.length + 1}` },
+        task: { container: { image: "none" } },
+        replicated: { replicas: Math.min(left, replicasMax) },
+      });
+      ids.push(id);
+    }
+    return ids;
+  }
+
   async removeService(serviceId: string): Promise<void> {
     const request = getCodec("RemoveServiceRequest").create({ serviceId });
     await this.#client.call(services.Control.RemoveService, request, { timeoutMs });
   }
 
-  async listTasks(serviceId: string): Promise<readonly Task[]> {
-    const request = getCodec("ListTasksRequest").create({ filters: { serviceIds: [serviceId] } });
+  async listTasks(...serviceIds: readonly string[]): Promise<readonly Task[]> {
+    const request = getCodec("ListTasksRequest").create({ filters: { serviceIds } });
     const { tasks } = await this.#client.call(services.Control.ListTasks, request, { timeoutMs });
     return tasks;
   }
 
-  /** How many tasks of a service are RUNNING; the manager only counts them. */
-  async countRunning(serviceId: string): Promise<number> {
-    const request = getCodec("ListServiceStatusesRequest").create({ services: [serviceId] });
+  /** How many tasks of these services are RUNNING; the manager only counts them. */
+  async countRunning(...serviceIds: readonly string[]): Promise<number> {
+    const request = getCodec("ListServiceStatusesRequest").create({ services: serviceIds });
     const { statuses } = await this.#client.call(services.Control.ListServiceStatuses, request, {
       timeoutMs,
     });
-    return statuses[0]?.runningTasks ?? 0;
+    return statuses.reduce((sum, { runningTasks }) => sum + runningTasks, 0);
   }
 
   /** How many nodes are READY. */

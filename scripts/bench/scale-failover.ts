@@ -30,15 +30,15 @@ interface Round {
 }
 
 interface Started {
-  readonly serviceId: string;
-  /** From its creation until all of its tasks run. */
+  readonly serviceIds: readonly string[];
+  /** From their creation until all of their tasks run. */
   readonly runningMs: number;
 }
 
 interface Swarm extends Managers {
   readonly crowd: Crowd;
   readonly size: ScaleSize;
-  readonly serviceId: string;
+  readonly serviceIds: readonly string[];
   readonly signal: AbortSignal;
 }
 
@@ -53,9 +53,9 @@ export async function measureScaleFailover(
     const crowd = await startNodes(await entranceOf(world), what);
     const rounds: Round[] = [];
     try {
-      const { serviceId, runningMs } = await startService(world, crowd, place);
+      const { serviceIds, runningMs } = await startService(world, crowd, place);
       say(`scale-failover: ${size.tasks} tasks RUNNING after ${runningMs.toFixed(0)} ms`);
-      const swarm = { ...world, crowd, size, serviceId, signal };
+      const swarm = { ...world, crowd, size, serviceIds, signal };
       for (let round = 1; round <= roundCount; round += 1) {
         signal.throwIfAborted();
         rounds.push(await measureRound(swarm, `round-${round}`));
@@ -77,23 +77,19 @@ async function startService(
   try {
     await waitForWorkers(control, size.nodes + managers - 1);
     const start = performance.now();
-    const serviceId = await control.createService({
-      annotations: { name: "scale" },
-      task: { container: { image: "none" } },
-      replicated: { replicas: size.tasks },
-    });
+    const serviceIds = await control.createTasks("scale", size.tasks);
     await waitUntil(
       async () => ((await crowd.look(signal)).running === size.tasks ? true : undefined),
       { what: "all tasks to run", timeoutMs: runningMaxMs, signal },
     );
-    return { serviceId, runningMs: performance.now() - start };
+    return { serviceIds, runningMs: performance.now() - start };
   } finally {
     control.close();
   }
 }
 
 async function measureRound(world: Swarm, name: string): Promise<Round> {
-  const { swarm, order, size, serviceId, crowd, signal } = world;
+  const { swarm, order, size, serviceIds, crowd, signal } = world;
   await pause(settleMs);
   const [leader, other] = await order();
   if (other === undefined) throw new Error("there is no other manager");
@@ -109,7 +105,7 @@ async function measureRound(world: Swarm, name: string): Promise<Round> {
       return (await control.countReadyNodes()) >= size.nodes + managers - 1 ? true : undefined;
     };
     const round = await timeKill(leader, { control, name, areBack });
-    const tasks = await control.listTasks(serviceId);
+    const tasks = await control.listTasks(...serviceIds);
     const kept = tasks.filter(({ status }) => status.state === "RUNNING").length;
     if (tasks.length !== size.tasks || kept !== size.tasks) {
       throw new Error(`of ${size.tasks} tasks ${kept} ran on, and there are ${tasks.length} now`);

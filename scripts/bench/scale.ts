@@ -49,6 +49,8 @@ interface Cost {
 }
 
 interface Run extends Cost {
+  /** From their removal until none runs. */
+  readonly goneMs: number;
   /** Sessions that agents lost while tasks came, and while they went. */
   readonly lost: readonly [number, number];
 }
@@ -59,12 +61,17 @@ interface Measured {
   readonly peakMib: number;
 }
 
-type ScalePlace = Place & { readonly size: ScaleSize };
+type ScalePlace = Place & {
+  readonly size: ScaleSize;
+  /** Docker's manager takes minutes for a round of the largest sizes. */
+  readonly dockerRounds: number;
+};
 
 export async function measureScale(place: ScalePlace, rounds: number): Promise<readonly Figure[]> {
   const ours = await measureOurs(place, rounds);
   const rows = toRows(place.size, ours);
-  const theirs = await measureDocker(place, rounds);
+  const theirs =
+    place.dockerRounds === 0 ? undefined : await measureDocker(place, place.dockerRounds);
   if (theirs === undefined) return rows.map(toFigure);
   const baseline = toRows(place.size, theirs);
   return rows.flatMap((row, index) => compare(row, baseline[index]?.values ?? []));
@@ -124,7 +131,7 @@ async function measure(
   }
 }
 
-/** Creates a service, waits for its tasks, and takes it away again. */
+/** Creates the tasks, waits for them, and takes them away again. */
 async function runService(
   {
     name,
@@ -135,12 +142,12 @@ async function runService(
   }: Subject & Pick<Place, "signal"> & { readonly crowd: Crowd },
   { tasks, round }: { readonly tasks: number; readonly round: number },
 ): Promise<Run> {
-  let serviceId = "";
+  let serviceIds: readonly string[] = [];
   const lostSessions = async (): Promise<number> => (await crowd.look(signal)).lostSessions;
   const countInCrowd = async (): Promise<number> => (await crowd.look(signal)).running;
   // To count 10,000 tasks takes Docker's manager 0.2 s, so it is asked once the agents say that all run.
   const waitForRunning = async (wanted: number): Promise<void> => {
-    for (const count of [countInCrowd, () => control.countRunning(serviceId)]) {
+    for (const count of [countInCrowd, () => control.countRunning(...serviceIds)]) {
       const check = async (): Promise<true | undefined> =>
         (await count()) === wanted ? true : undefined;
       await waitUntil(check, { what: `${wanted} tasks to run`, timeoutMs: taskTimeoutMs, signal });
@@ -148,18 +155,14 @@ async function runService(
   };
   const before = await lostSessions();
   const cost = await measureCost(pid, async () => {
-    serviceId = await control.createService({
-      annotations: { name: `scale-${round}` },
-      task: { container: { image: "none" } },
-      replicated: { replicas: tasks },
-    });
+    serviceIds = await control.createTasks(`scale-${round}`, tasks);
     await waitForRunning(tasks);
   });
   const between = await lostSessions();
   const said = `scale: ${name}: round ${round}: ${tasks} tasks`;
   say(`${said} RUNNING after ${cost.elapsedMs.toFixed(0)} ms`);
   const removal = await measureCost(pid, async () => {
-    await control.removeService(serviceId);
+    for (const id of serviceIds) await control.removeService(id);
     await waitForRunning(0);
   });
   await pause(settleMs);
@@ -167,7 +170,7 @@ async function runService(
   say(
     `${said} gone after ${removal.elapsedMs.toFixed(0)} ms; sessions lost: ${lost.join(", then ")}`,
   );
-  return { ...cost, lost };
+  return { ...cost, goneMs: removal.elapsedMs, lost };
 }
 
 async function measureCost(pid: number | undefined, run: () => Promise<void>): Promise<Cost> {
@@ -203,9 +206,14 @@ function toRows({ nodes, tasks }: ScaleSize, { idle, runs, peakMib }: Measured):
       values: runs.map(({ elapsedMs }) => elapsedMs),
       ...(aim && { medianMax: aim.runningMsMax }),
     },
-    { name: "sessions lost meanwhile", unit: "", values: runs.map(({ lost }) => lost[0]) },
-    { name: "- until the tasks are gone", unit: "", values: runs.map(({ lost }) => lost[1]) },
-    { name: "manager's share of a core meanwhile", unit: "%", values: runs.map(toPercent) },
+    {
+      name: "the same tasks removed: none RUNNING",
+      unit: "ms",
+      values: runs.map(({ goneMs }) => goneMs),
+    },
+    { name: "sessions lost while they came", unit: "", values: runs.map(({ lost }) => lost[0]) },
+    { name: "- while they went", unit: "", values: runs.map(({ lost }) => lost[1]) },
+    { name: "manager's share of a core while they came", unit: "%", values: runs.map(toPercent) },
     {
       name: "manager's CPU time per task",
       unit: "ms",
@@ -224,7 +232,11 @@ function toRows({ nodes, tasks }: ScaleSize, { idle, runs, peakMib }: Measured):
 function compare(ours: Row, baseline: readonly number[]): readonly Figure[] {
   const { unit, values } = ours;
   const both = [ours, { name: "- the same of Docker's manager", unit, values: baseline }];
-  const ratio = { name: "- ours / Docker's", unit: "×", values: ratios(values, baseline) };
+  const ratio = {
+    name: "- ours / Docker's",
+    unit: "×",
+    values: ratios(values.slice(0, baseline.length), baseline),
+  };
   return (unit === "" ? both : [...both, ratio]).map(toFigure);
 }
 
