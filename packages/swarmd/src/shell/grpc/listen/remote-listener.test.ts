@@ -66,6 +66,21 @@ test("who calls before the manager serves is answered once it does", async () =>
   session.destroy();
 });
 
+test("a connection whose handshake ends after the listener is not served", async () => {
+  const port = await listener.listen("127.0.0.1", 0);
+  listener.serve();
+  // By TLS 1.3 the caller is done a message before the listener.
+  const socket = dial({ port, minVersion: "TLSv1.3" });
+  socket.once("secureConnect", () => listener.close());
+  const outcome = await new Promise((resolve) => {
+    socket.once("data", () => resolve("served"));
+    socket.on("error", () => resolve("ended"));
+    socket.once("close", () => resolve("ended"));
+  });
+  socket.destroy();
+  expect(outcome).toBe("ended");
+});
+
 test.each(["TLSv1.2", "TLSv1.3"] as const)("no %s session is resumed", async (version) => {
   const port = await listener.listen("127.0.0.1", 0);
   const first = dial({ port, minVersion: version, maxVersion: version });

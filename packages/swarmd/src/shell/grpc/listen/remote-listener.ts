@@ -56,6 +56,7 @@ export class RemoteListener {
   readonly #log: Logger;
   #rootPem: string;
   #isServing = false;
+  #isClosed = false;
 
   /** Callers without a certificate are served by `strangers`, which may have narrower limits. */
   constructor(
@@ -155,8 +156,9 @@ export class RemoteListener {
     this.#sweeper.sweep(nowMs);
   }
 
-  /** Stops listening and ends all connections. */
+  /** Stops listening and ends all connections, those amid their handshake when that is over. */
   close(): void {
+    this.#isClosed = true;
     this.#sweeper.stop();
     this.#queue.close();
     for (const { socket } of this.#connections.all) socket.destroy();
@@ -166,6 +168,11 @@ export class RemoteListener {
   #judge(socket: TLSSocket): void {
     // A reset by the other end is not our failure; what was entered here goes when the socket closes.
     socket.on("error", () => {});
+    // Its calls would wait for a leader that a stopped manager never hears of, instead of going to another.
+    if (this.#isClosed) {
+      socket.destroy();
+      return;
+    }
     const address = `${socket.remoteAddress}:${socket.remotePort}`;
     const peer = identifyPeer(socket, this.#rootPem);
     if (peer === undefined) {
