@@ -48,6 +48,12 @@ test("nor do clients that are so many that their writes share entries", () => {
   expect(sharedCount).toBeGreaterThan(100);
 });
 
+test("a client that calls seldom, as in long runs, is not taken for one that gets no answer", () => {
+  const run = { config: { clientsCount: 1, clientPauseMs: 120_000 } };
+  const { failures } = runSeeds({ from: 1, count: 10, wallNow: () => 0, run });
+  expect(failures.map(({ message }) => message)).toEqual([]);
+});
+
 test("one seed gives one run", () => {
   const first = runSimulation(7);
   expect(runSimulation(7)).toEqual(first);

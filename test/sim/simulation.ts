@@ -135,6 +135,7 @@ class Simulation {
     this.#faults.heal();
     this.#world.note("faults", "end");
     const sinceMs = this.#world.nowMs;
+    for (const client of clients) client.hurry();
     const before = clients.map(({ doneCount }) => doneCount);
     for (;;) {
       this.#world.runUntil(this.#world.nowMs + probeMs);

@@ -30,6 +30,8 @@ export interface SimClientOptions {
 }
 
 const callTimeoutMs = 4000;
+/** Mean pause of a client that has to show that it is served. */
+const hurriedPauseMs = 1000;
 const label = "value";
 
 export class SimClient implements Endpoint {
@@ -45,6 +47,10 @@ export class SimClient implements Endpoint {
   readonly #versions = new Map<string, number>();
   #count = 0;
   #isStopped = false;
+  #pauseMs: number;
+  /** Of the pause that counts; undefined during a call. */
+  #pauseNumber: number | undefined;
+  #pausesCount = 0;
   /** Writes that were answered as done. */
   doneCount = 0;
 
@@ -54,12 +60,20 @@ export class SimClient implements Endpoint {
     this.address = options.address;
     this.#random = new Random(options.seed, options.name);
     this.#caller = new Caller(options.world, options.network, this);
+    this.#pauseMs = options.pauseMs;
     this.#padding = new Uint8Array(options.valueBytes);
   }
 
   start(): void {
     this.#isStopped = false;
     this.#pause();
+  }
+
+  /** A client that calls seldom does so often from now on. */
+  hurry(): void {
+    if (this.#pauseMs <= hurriedPauseMs) return;
+    this.#pauseMs = hurriedPauseMs;
+    if (this.#pauseNumber !== undefined) this.#pause();
   }
 
   /** No further calls; what is under way is still answered. */
@@ -69,7 +83,8 @@ export class SimClient implements Endpoint {
 
   handle(kind: string, first: unknown): boolean {
     if (kind !== "next-call") return this.#caller.handle(kind, first);
-    if (this.#isStopped) return false;
+    if (this.#isStopped || first !== this.#pauseNumber) return false;
+    this.#pauseNumber = undefined;
     const key = this.#random.pick(this.#options.keys);
     this.run(key, this.#choose(key), () => this.#pause());
     return true;
@@ -103,8 +118,10 @@ export class SimClient implements Endpoint {
   }
 
   #pause(): void {
-    const { world, pauseMs } = this.#options;
-    world.post(this.#random.exponential(pauseMs), this, "next-call");
+    this.#pausesCount += 1;
+    this.#pauseNumber = this.#pausesCount;
+    const pauseMs = this.#random.exponential(this.#pauseMs);
+    this.#options.world.post(pauseMs, this, "next-call", this.#pauseNumber);
   }
 
   #choose(key: string): StoreInput {
