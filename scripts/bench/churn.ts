@@ -4,7 +4,7 @@ import { seededRandom } from "../../test/lib/random.ts";
 import type { LocalNode } from "../lib/local-node.ts";
 import type { LocalSwarm } from "../lib/local-swarm.ts";
 import { say, waitUntil } from "../lib/run.ts";
-import { readHeapBytes } from "./inspector.ts";
+import { type Heap, readHeap } from "./inspector.ts";
 import { type Managers, type Place, withManagers } from "./managers.ts";
 import type { Figure } from "./report.ts";
 import { median, summarize } from "./statistics.ts";
@@ -23,7 +23,7 @@ export interface ChurnPlace extends Place {
 }
 
 /** Heap in use at each sample, by node. */
-type Samples = ReadonlyMap<LocalNode, number[]>;
+type Samples = ReadonlyMap<LocalNode, Heap[]>;
 
 export async function measureChurn({ minutes, ...place }: ChurnPlace): Promise<readonly Figure[]> {
   const nodeFlags = ["--inspect-port=127.0.0.1:0"];
@@ -59,19 +59,28 @@ export async function measureChurn({ minutes, ...place }: ChurnPlace): Promise<r
 async function take(samples: Samples, phase: string): Promise<void> {
   const words: string[] = [];
   for (const [node, own] of samples) {
-    own.push((await readHeapBytes(node)) / bytesPerMib);
-    words.push(`${node.name} ${own.at(-1)?.toFixed(1)}`);
+    const { allBytes, codeBytes } = await readHeap(node);
+    own.push({ allBytes, codeBytes });
+    const [all, code] = [allBytes, codeBytes].map((bytes) => (bytes / bytesPerMib).toFixed(1));
+    words.push(`${node.name} ${all} (${code})`);
   }
-  say(`churn: ${phase}: MiB of heap: ${words.join(", ")}`);
+  say(`churn: ${phase}: MiB of heap (of which code): ${words.join(", ")}`);
 }
 
 /** The first and the last fifth of the time after the warm-up are compared: single samples depend on what runs just then. */
 function toFigures(samples: Samples, minutes: number): readonly Figure[] {
-  return [...samples].map(([{ name }, all]) => {
-    const counted = all.slice(-minutes);
-    const share = Math.max(1, Math.floor(counted.length / 5));
-    const growth = median(counted.slice(-share)) / median(counted.slice(0, share));
-    return { name: `${name}: heap at the end / at first`, unit: "×", summary: summarize([growth]) };
+  return [...samples].flatMap(([{ name }, all]) => {
+    const growthOf = (bytesOf: (heap: Heap) => number) => {
+      const counted = all.slice(-minutes).map(bytesOf);
+      const share = Math.max(1, Math.floor(counted.length / 5));
+      return summarize([median(counted.slice(-share)) / median(counted.slice(0, share))]);
+    };
+    const whole = growthOf(({ allBytes }) => allBytes);
+    const data = growthOf(({ allBytes, codeBytes }) => allBytes - codeBytes);
+    return [
+      { name: `${name}: heap at the end / at first`, unit: "×", summary: whole },
+      { name: "- without compiled code", unit: "×", summary: data },
+    ];
   });
 }
 

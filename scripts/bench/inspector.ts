@@ -4,8 +4,18 @@ import { waitUntil } from "../lib/run.ts";
 
 const openTimeoutMs = 10_000;
 
-/** Bytes of a node's heap that are in use after everything else was collected. Its Node needs `--inspect-port`. */
-export async function readHeapBytes(node: LocalNode): Promise<number> {
+/** Bytes in use after everything else was collected. */
+export interface Heap {
+  readonly allBytes: number;
+  /** The part that is what V8 has made of the program. It compiles each function anew as it is called more often. */
+  readonly codeBytes: number;
+}
+
+const codeBytesExpression = `((code) => code.code_and_metadata_size + code.bytecode_and_metadata_size)(
+  process.getBuiltinModule("node:v8").getHeapCodeStatistics())`;
+
+/** The node's Node needs `--inspect-port`. */
+export async function readHeap(node: LocalNode): Promise<Heap> {
   if (findInspector(node) === undefined) node.process?.kill("SIGUSR1");
   const url = await waitUntil(() => findInspector(node), {
     what: `${node.name}'s inspector to open`,
@@ -19,7 +29,10 @@ export async function readHeapBytes(node: LocalNode): Promise<number> {
     });
     await request(socket, 1, "HeapProfiler.collectGarbage");
     const { usedSize } = await request(socket, 2, "Runtime.getHeapUsage");
-    return Number(usedSize);
+    const { result } = await request(socket, 3, "Runtime.evaluate", {
+      expression: codeBytesExpression,
+    });
+    return { allBytes: Number(usedSize), codeBytes: (result as { readonly value: number }).value };
   } finally {
     socket.close();
   }
@@ -34,6 +47,7 @@ function request(
   socket: WebSocket,
   id: number,
   method: string,
+  params: object = {},
 ): Promise<Readonly<Record<string, unknown>>> {
   return new Promise((resolve) => {
     const listen = ({ data }: MessageEvent): void => {
@@ -43,6 +57,6 @@ function request(
       resolve(message.result);
     };
     socket.addEventListener("message", listen);
-    socket.send(JSON.stringify({ id, method }));
+    socket.send(JSON.stringify({ id, method, params }));
   });
 }

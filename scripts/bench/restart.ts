@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import type { LocalNode } from "../lib/local-node.ts";
 import { say, waitUntil } from "../lib/run.ts";
 import { fillStore, services, tasks } from "./full-store.ts";
-import { readHeapBytes } from "./inspector.ts";
+import { readHeap } from "./inspector.ts";
 import { connect, type Managers, type Place, withManagers } from "./managers.ts";
 import type { Figure } from "./report.ts";
 import { ratios, summarize } from "./statistics.ts";
@@ -99,7 +99,7 @@ async function ask(manager: LocalNode): Promise<number | undefined> {
 
 async function measureMemory(node: LocalNode): Promise<Memory> {
   // The heap first: reading it collects garbage, and what is measured then is what is needed.
-  const heapBytes = await readHeapBytes(node);
+  const { allBytes: heapBytes } = await readHeap(node);
   const status = readFileSync(`/proc/${node.process?.pid}/status`, "utf8");
   const rssKib = Number(/^VmRSS:\s+(\d+) kB/m.exec(status)?.[1]);
   return { rssBytes: rssKib * 1024, heapBytes };

@@ -2,6 +2,7 @@
 // whether anything grows with time. Clients ask seldom, as all that they were told is kept for the end.
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
+import { forgetIdleMessages, idleMessagesMs } from "../../packages/proto/src/index.ts";
 import type { RunConfig } from "./run-config.ts";
 import { type RunResult, runSimulation } from "./simulation.ts";
 
@@ -37,7 +38,13 @@ export function runLong(
   setFlagsFromString("--expose-gc");
   const collectGarbage: () => void = runInNewContext("gc");
   let nextMs = warmUpMs;
+  let forgetAtMs = idleMessagesMs;
   const watcher = (atMs: number): void => {
+    // As swarmd does.
+    if (atMs >= forgetAtMs) {
+      forgetAtMs += idleMessagesMs;
+      forgetIdleMessages();
+    }
     if (atMs < nextMs) return;
     nextMs += hourMs;
     collectGarbage();

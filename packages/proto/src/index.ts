@@ -17,3 +17,4 @@ export {
   type GrpcServiceDefinition,
   grpcServiceDefinition,
 } from "./services.ts";
+export { forgetIdleMessages, idleMessagesMs } from "./shared-messages.ts";

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { getCodec } from "./codec.ts";
+import { forgetIdleMessages } from "./shared-messages.ts";
 
 const task = getCodec("Task");
 const spec = getCodec("TaskSpec");
@@ -67,4 +68,16 @@ test("specs that no longer fit what is remembered are decoded again", () => {
   const again = spec.decode(encoded);
   expect(again).toEqual(first);
   expect(again).not.toBe(first);
+});
+
+test("a spec that has not come for a whole period is let go, and one that keeps coming is not", () => {
+  const [idle, busy] = ["idle", "busy"].map((image) =>
+    spec.encode(spec.create({ container: { image } })),
+  );
+  const [firstIdle, firstBusy] = [spec.decode(idle), spec.decode(busy)];
+  forgetIdleMessages();
+  spec.decode(busy);
+  forgetIdleMessages();
+  expect(spec.decode(busy)).toBe(firstBusy);
+  expect(spec.decode(idle)).not.toBe(firstIdle);
 });

@@ -38,17 +38,33 @@ interface Decoded {
   readonly message: PlainMessage;
 }
 
+/** One for each decoder that remembers: forgets what has not come since the last call. */
+const forgetters: (() => void)[] = [];
+
+/** How often a program that runs for long calls `forgetIdleMessages`. */
+export const idleMessagesMs = 60_000;
+
+/**
+ * Lets go of the decoded messages that have not come again since the last call. A small one takes twenty times its bytes
+ * in memory: without this, the specs of services that are long gone come to some 40 MiB.
+ */
+export function forgetIdleMessages(): void {
+  for (const forget of forgetters) forget();
+}
+
 /** Gives the same frozen message for the same bytes, as long as they come again soon enough. */
 export function rememberDecoded(decode: Decode): Decode {
   let recent = new Map<number, Decoded>();
   let older = new Map<number, Decoded>();
   let recentBytes = 0;
+  const forget = (): void => {
+    older = recent;
+    recent = new Map();
+    recentBytes = 0;
+  };
+  forgetters.push(forget);
   const remember = (key: number, decoded: Decoded): void => {
-    if (recentBytes > rememberedBytesTotal) {
-      older = recent;
-      recent = new Map();
-      recentBytes = 0;
-    }
+    if (recentBytes > rememberedBytesTotal) forget();
     recent.set(key, decoded);
     recentBytes += decoded.bytes.length;
   };

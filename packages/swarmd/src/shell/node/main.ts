@@ -1,4 +1,5 @@
 // swarmd: from the command line to a running node, and back on a signal.
+import { forgetIdleMessages, idleMessagesMs } from "@swarmkit/proto";
 import { systemClock } from "../base/clock.ts";
 import { SwarmdError } from "../base/errors.ts";
 import { createLogger, type Logger } from "../base/log.ts";
@@ -63,6 +64,7 @@ async function run(flags: SwarmdFlags, log: Logger): Promise<void> {
   service.follow(() => node.condition);
   await Promise.race([node.start(), stopping.promise]).catch(fatal);
   if (typeof keepCompiled === "function") void keepCompiled();
+  setInterval(forgetIdleMessages, idleMessagesMs);
   await stopping.promise;
   await node.stop();
   service.end(lastWords);
