@@ -4,14 +4,15 @@
 //
 // Reads all of these tables and the cluster's address pools. Writes Network.driverState and ipam,
 // Service.endpoint, Node.attachments, and of tasks networks, endpoint and status (NEW and PENDING only).
-import type { Cluster, Network, Task } from "@swarmkit/proto/types";
+import type { Cluster, Network, Service, Task } from "@swarmkit/proto/types";
 import { defaultAddressPool, defaultSubnetSize, isIngress, parseSubnet } from "@swarmkit/spec";
+import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import type { Component } from "../store/component.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import { isMereProgress } from "../store/task-progress.ts";
-import type { Batch, Commit } from "../store/types.ts";
+import type { Batch, Commit, StoreEvent } from "../store/types.ts";
 import { allocateNetwork, type DefaultPools } from "./allocate-network.ts";
 import { allocateNode } from "./allocate-node.ts";
 import { allocateService, isAllocated, type ServiceFacts } from "./allocate-service.ts";
@@ -34,6 +35,8 @@ export class Allocator implements Component {
   /** Keys of what has come, or become free, since the waiters were asked last. */
   readonly #news = new Set<string>();
   readonly #inUse = new NumbersInUse(this.#news);
+  /** States of services that have all that they need. */
+  readonly #served = new WeakSet<Service>();
   #defaults = toDefaultPools(undefined);
   #ingressId: string | undefined;
 
@@ -70,8 +73,7 @@ export class Allocator implements Component {
       if (table === "service") this.#allocateService(object.id, store);
     }
     for (const event of commit.events) {
-      if (event.table !== "task" || isMereProgress(event)) continue;
-      this.#allocateTask(event.object.id, store, now);
+      if (event.table === "task" && isNews(event)) this.#allocateTask(event.object.id, store, now);
     }
     for (const id of findChangedNodes(commit)) this.#allocateNode(id, store);
     this.#serveWaiting(store, now);
@@ -81,6 +83,21 @@ export class Allocator implements Component {
 
   nextDeadline(): undefined {
     return undefined;
+  }
+
+  /**
+   * Creates a NEW task. If all that it needs can be had at once it begins as PENDING, which spares it a write and a
+   * round through the log; else it is looked at when it is committed, as any other.
+   */
+  addTask(task: Task, store: Batch, now: Millis): void {
+    const service = store.get("service", task.serviceId);
+    const isServed = service !== undefined && this.#served.has(service);
+    const state = isServed ? allocateTask(task, service, this.#facts(store)) : undefined;
+    const first = state?.ok === true ? { ...toPending(task, now), ...state.value } : task;
+    store.update((transaction) => {
+      assert(transaction.create("task", first).ok, `there is a task ${task.id} already`);
+    });
+    this.#inUse.settle(taskKey(task.id), claimsOfTask(store.get("task", task.id) ?? task));
   }
 
   /**
@@ -145,6 +162,7 @@ export class Allocator implements Component {
       this.#solve(key);
       return;
     }
+    this.#served.delete(service);
     this.#inUse.settleService(service, store);
     const endpoint = allocateService(service, this.#facts(store));
     if (!endpoint.ok) {
@@ -159,7 +177,9 @@ export class Allocator implements Component {
         transaction.update("service", { ...current, endpoint: endpoint.value });
       });
     }
-    this.#inUse.settleService(store.get("service", id) ?? service, store);
+    const served = store.get("service", id) ?? service;
+    this.#inUse.settleService(served, store);
+    this.#served.add(served);
     this.#solve(key);
   }
 
@@ -257,6 +277,14 @@ export class Allocator implements Component {
     if (table === "task") this.#allocateTask(id, store, now);
     if (table === "node") this.#allocateNode(id, store);
   }
+}
+
+/** A task that is past NEW, and on no network, neither waits for anything nor holds anything. */
+function isNews(event: StoreEvent & { readonly table: "task" }): boolean {
+  const isOfInterest = ({ networks, status }: Task): boolean =>
+    status.state === "NEW" || networks.length > 0;
+  if (event.kind !== "update") return isOfInterest(event.object);
+  return (isOfInterest(event.old) || isOfInterest(event.object)) && !isMereProgress(event);
 }
 
 function toDefaultPools(cluster: Cluster | undefined): DefaultPools {

@@ -16,17 +16,22 @@ export interface ComponentOptions extends RootRotatorOptions {
 }
 
 /**
- * What a leader consists of, in the order in which each commit is shown to them: a service becomes
- * tasks, tasks get what they need of the network, then a node. What has nothing to do with tasks is last.
+ * What a leader consists of, in the order in which each commit is shown to them: a service gets what it
+ * needs of the network, then tasks, which get the same as they are made, and then a node. What has nothing to do with
+ * tasks is last.
  */
 export function createComponents(options: ComponentOptions): readonly Component[] {
+  const allocator = new Allocator();
   return [
-    new Orchestrator({ newTaskId: options.ids }),
+    allocator,
+    new Orchestrator({
+      newTaskId: options.ids,
+      addTask: (task, store, now) => allocator.addTask(task, store, now),
+    }),
     new ConstraintEnforcer(),
     new VolumeEnforcer(),
     new TaskReaper(),
     new RunReaper(),
-    new Allocator(),
     new Scheduler(),
     new KeyManager(options),
     new PendingNodeReaper(),

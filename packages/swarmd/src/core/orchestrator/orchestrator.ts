@@ -22,10 +22,18 @@ import { isRelevantChange } from "./node-fitness.ts";
 import { planReplicated } from "./replicated/plan-replicated.ts";
 import { RestartSupervisor } from "./restart/restart-supervisor.ts";
 import { takeOverTasks } from "./restart/task-init.ts";
-import { carryOut, type FindStanding, planRemoval, type ServicePlan } from "./service-plan.ts";
+import {
+  type AddTask,
+  carryOut,
+  type FindStanding,
+  type PlanMeans,
+  planRemoval,
+  type ServicePlan,
+} from "./service-plan.ts";
 import { StepwisePlans } from "./stepwise-plans.ts";
 import { isNodeInvalid, needsRestart } from "./task-health.ts";
 import { UpdateSupervisor } from "./update/update-supervisor.ts";
+import { addTaskAsItIs } from "./writes.ts";
 
 type TaskEvent = Extract<StoreEvent, { table: "task" }>;
 type ServiceEvent = Extract<StoreEvent, { table: "service" }>;
@@ -34,9 +42,15 @@ type NodeEvent = Extract<StoreEvent, { table: "node" }>;
 /** Tasks that are looked at in one go; services that are left then have their turn in the next. */
 const lookedAtMax = 20_000;
 
+export interface OrchestratorOptions {
+  readonly newTaskId: IdSource;
+  /** For the tasks that plans add, of which there may be very many. Without it they are written as they are. */
+  readonly addTask?: AddTask;
+}
+
 export class Orchestrator implements Component {
   readonly name = "orchestrator";
-  readonly #newTaskId: IdSource;
+  readonly #means: PlanMeans;
   readonly #restarts: RestartSupervisor;
   readonly #updates: UpdateSupervisor;
   readonly #findStanding: FindStanding;
@@ -50,11 +64,11 @@ export class Orchestrator implements Component {
   /** Since when some of them are left for the next go. */
   #leftAt: Millis | undefined;
 
-  constructor(options: { readonly newTaskId: IdSource }) {
-    this.#newTaskId = options.newTaskId;
-    this.#restarts = new RestartSupervisor(options);
-    this.#updates = new UpdateSupervisor({ ...options, restarts: this.#restarts });
-    this.#plans = new StepwisePlans({ ...options, restarts: this.#restarts });
+  constructor({ newTaskId, addTask = addTaskAsItIs }: OrchestratorOptions) {
+    this.#restarts = new RestartSupervisor({ newTaskId });
+    this.#means = { restarts: this.#restarts, newTaskId, addTask };
+    this.#updates = new UpdateSupervisor(this.#means);
+    this.#plans = new StepwisePlans(this.#means);
     this.#findStanding = (tasks, service) => this.#restarts.findStanding(tasks, service);
   }
 
@@ -181,7 +195,7 @@ export class Orchestrator implements Component {
       }
       const place = findPlace(store, service, nodeId);
       const plan = planGlobal(store, service, [place], this.#findStanding);
-      carryOut(store, service, plan, { restarts: this.#restarts, newTaskId: this.#newTaskId, now });
+      carryOut(store, service, plan, { ...this.#means, now });
       // A node that was paused during an update has missed it.
       const dirty = plan.kept.filter((tasks) => isSlotDirty(store, service, tasks));
       if (dirty.length > 0) this.#updates.update(store, service, dirty, now);

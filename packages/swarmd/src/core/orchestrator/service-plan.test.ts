@@ -4,7 +4,7 @@ import { aStartedWorld, countingIds } from "../../testing/orchestration-world.ts
 import { planReplicated } from "./replicated/plan-replicated.ts";
 import { RestartSupervisor } from "./restart/restart-supervisor.ts";
 import { carryOut } from "./service-plan.ts";
-import { setDesiredState } from "./writes.ts";
+import { addTaskAsItIs, setDesiredState } from "./writes.ts";
 
 test("a plan that is older than the state does no harm", () => {
   const { harness, tasks } = aStartedWorldOfThree();
@@ -17,7 +17,8 @@ test("a plan that is older than the state does no harm", () => {
       transaction.remove("task", tasks[0] ?? "");
       setDesiredState(transaction, tasks[1] ?? "", "ORPHANED");
     });
-    carryOut(store, service, plan, { restarts, newTaskId: countingIds("y"), now: harness.now });
+    const means = { restarts, newTaskId: countingIds("y"), addTask: addTaskAsItIs };
+    carryOut(store, service, plan, { ...means, now: harness.now });
     expect(store.get("task", tasks[0] ?? "")).toBeUndefined();
     expect(store.get("task", tasks[1] ?? "")?.desiredState).toBe("ORPHANED");
     expect(store.get("task", tasks[2] ?? "")?.desiredState).toBe("REMOVE");

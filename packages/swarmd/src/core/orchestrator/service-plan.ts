@@ -9,7 +9,7 @@ import type { Batch, ReadView } from "../store/types.ts";
 import type { Instance } from "./instance.ts";
 import type { RestartSupervisor } from "./restart/restart-supervisor.ts";
 import { mayRun } from "./task-health.ts";
-import { createTask, discardTask, setDesiredState } from "./writes.ts";
+import { discardTask, setDesiredState } from "./writes.ts";
 
 export interface ServicePlan {
   /**
@@ -38,6 +38,16 @@ export interface Ending {
 
 /** Tells which of an instance's tasks stand for it (`RestartSupervisor.findStanding`). */
 export type FindStanding = RestartSupervisor["findStanding"];
+
+/** Writes a task that is NEW. */
+export type AddTask = (task: Task, store: Batch, now: Millis) => void;
+
+/** What it takes to carry out a plan. */
+export interface PlanMeans {
+  readonly restarts: RestartSupervisor;
+  readonly newTaskId: IdSource;
+  readonly addTask: AddTask;
+}
 
 /** `tasks` are all that the instance has had: none of them stands for it, but one may still run. */
 export function planAddition(
@@ -86,14 +96,9 @@ export function carryOut(
   store: Batch,
   service: Service | undefined,
   plan: ServicePlan,
-  shared: {
-    readonly restarts: RestartSupervisor;
-    readonly newTaskId: IdSource;
-    readonly now: Millis;
-  },
+  { restarts, newTaskId, addTask, now }: PlanMeans & { readonly now: Millis },
 ): string | undefined {
   let lastTaskId: string | undefined;
-  const { restarts, newTaskId, now } = shared;
   for (const { tasks, desired } of plan.ended) {
     store.update((transaction) => {
       for (const { id } of tasks) if (setDesiredState(transaction, id, desired)) lastTaskId = id;
@@ -103,9 +108,7 @@ export function carryOut(
   for (const { instance, waitsForStop } of plan.added) {
     if (service === undefined) break;
     const task = newTask({ ...instance, id: newTaskId(), service, cluster, now });
-    store.update((transaction) =>
-      createTask(transaction, waitsForStop ? { ...task, desiredState: "READY" } : task),
-    );
+    addTask(waitsForStop ? { ...task, desiredState: "READY" } : task, store, now);
     if (waitsForStop)
       restarts.delayStart({ taskId: task.id, instance, delayMs: 0, waitsForStop }, now);
     lastTaskId = task.id;

@@ -6,6 +6,7 @@ import { countingIds } from "../../testing/orchestration-world.ts";
 import { planReplicated } from "./replicated/plan-replicated.ts";
 import { RestartSupervisor } from "./restart/restart-supervisor.ts";
 import { StepwisePlans, stepInstancesMax, stepWaitMsMax } from "./stepwise-plans.ts";
+import { addTaskAsItIs } from "./writes.ts";
 
 let harness: ComponentHarness;
 let plans: StepwisePlans;
@@ -13,7 +14,8 @@ let plans: StepwisePlans;
 beforeEach(() => {
   const newTaskId = countingIds("task");
   harness = new ComponentHarness([]);
-  plans = new StepwisePlans({ newTaskId, restarts: new RestartSupervisor({ newTaskId }) });
+  const restarts = new RestartSupervisor({ newTaskId });
+  plans = new StepwisePlans({ newTaskId, restarts, addTask: addTaskAsItIs });
 });
 
 test("a short plan is carried out at once", () => {

@@ -2,11 +2,9 @@
 // manager from everything else for seconds, and lose it the lead.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
-import type { IdSource } from "../lib/ids.ts";
 import type { Millis } from "../lib/time.ts";
 import type { Batch } from "../store/types.ts";
-import type { RestartSupervisor } from "./restart/restart-supervisor.ts";
-import { carryOut, type ServicePlan, splitPlan } from "./service-plan.ts";
+import { carryOut, type PlanMeans, type ServicePlan, splitPlan } from "./service-plan.ts";
 
 /** Instances of a service that are dealt with in one step. */
 export const stepInstancesMax = 2000;
@@ -29,16 +27,14 @@ interface OpenPlan extends PlannedService {
 }
 
 export class StepwisePlans {
-  readonly #restarts: RestartSupervisor;
-  readonly #newTaskId: IdSource;
+  readonly #means: PlanMeans;
   /** By the ids of the services. */
   readonly #open = new Map<string, OpenPlan>();
   /** When a service has its next step, or is planned again. */
   readonly #deadlines = new DeadlineQueue();
 
-  constructor(options: { readonly restarts: RestartSupervisor; readonly newTaskId: IdSource }) {
-    this.#restarts = options.restarts;
-    this.#newTaskId = options.newTaskId;
+  constructor(means: PlanMeans) {
+    this.#means = means;
   }
 
   isOpen(serviceId: string): boolean {
@@ -89,8 +85,7 @@ export class StepwisePlans {
   #takeStep(serviceId: string, open: OpenPlan, store: Batch, now: Millis): void {
     const { service, plan, isOutdated } = open;
     const [step, rest] = splitPlan(plan, stepInstancesMax);
-    const shared = { restarts: this.#restarts, newTaskId: this.#newTaskId, now };
-    const lastTaskId = carryOut(store, service, step, shared);
+    const lastTaskId = carryOut(store, service, step, { ...this.#means, now });
     if (rest === undefined) {
       this.#open.delete(serviceId);
       return;

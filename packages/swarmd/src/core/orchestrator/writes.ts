@@ -3,7 +3,7 @@
 import type { Service, Task, TaskState } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { assert } from "../lib/assert.ts";
-import type { WriteResult, WriteTransaction } from "../store/types.ts";
+import type { Batch, WriteResult, WriteTransaction } from "../store/types.ts";
 import { isForward, isNodeLost } from "./task-health.ts";
 
 /**
@@ -40,6 +40,11 @@ export function discardTask(transaction: WriteTransaction, taskId: string): bool
 
 export function createTask(transaction: WriteTransaction, task: Task): void {
   mustWrite(transaction.create("task", task));
+}
+
+/** The same as an update of its own. */
+export function addTaskAsItIs(task: Task, store: Batch): void {
+  store.update((transaction) => createTask(transaction, task));
 }
 
 /** Replaces parts of a service that the transaction has just read. */

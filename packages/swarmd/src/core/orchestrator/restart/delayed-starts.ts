@@ -47,6 +47,10 @@ export class DelayedStarts {
     this.#deadlines.set(start.taskId, notBefore);
   }
 
+  get isEmpty(): boolean {
+    return this.#pending.size === 0;
+  }
+
   has(taskId: string): boolean {
     return this.#pending.has(taskId);
   }

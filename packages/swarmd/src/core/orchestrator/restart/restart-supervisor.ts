@@ -106,6 +106,7 @@ export class RestartSupervisor {
 
   /** Takes notice of a task that stops and of a node that is lost: others may wait for it. */
   observe(event: StoreEvent, view: ReadView, now: Millis): void {
+    if (this.#starts.isEmpty) return;
     if (event.table === "task") {
       this.#observeTask(event.object, view, now);
       if (event.kind === "remove") this.#starts.cancel(event.object.id);

@@ -28,14 +28,15 @@ export class TaskReaper implements Component {
 
   start(store: Batch, now: Millis): void {
     // What the last leader had marked is not known: all that may be reaped is looked at.
-    for (const task of store.find("task", { by: "all" })) this.#mark(task, store);
+    for (const task of store.find("task", { by: "all" })) this.#mark(task, false, store);
     this.#act(store);
     this.#arm(store, now);
   }
 
   handle(commit: Commit, store: Batch, now: Millis): void {
     for (const event of commit.events) {
-      if (event.table === "task" && event.kind !== "remove") this.#mark(event.object, store);
+      if (event.table !== "task" || event.kind === "remove") continue;
+      this.#mark(event.object, event.kind === "create", store);
     }
     this.#arm(store, now);
   }
@@ -48,15 +49,14 @@ export class TaskReaper implements Component {
     return this.#deadline;
   }
 
-  #mark(task: Task, view: ReadView): void {
+  #mark(task: Task, isNew: boolean, view: ReadView): void {
     if (isRemovable(task)) this.#toRemove.add(task.id);
+    // A new task makes the history longer; one that is over may be what can be dropped.
+    if (!isNew && !isHistory(task)) return;
     const service = view.get("service", task.serviceId);
     if (service === undefined) return;
-    // A new task makes the history longer; one that is over may be what can be dropped.
-    if (task.status.state === "NEW" || isHistory(task)) {
-      const instance = instanceOf(task, service);
-      this.#dirty.set(instanceKey(instance), instance);
-    }
+    const instance = instanceOf(task, service);
+    this.#dirty.set(instanceKey(instance), instance);
   }
 
   #arm(store: Batch, now: Millis): void {
