@@ -58,6 +58,6 @@ export function valuesWithPrefix<V>(map: OrderedMap<V>, prefix: string): V[] {
 
 /** Plain order of UTF-16 units, the same on every machine. */
 export function compareStrings(left: string, right: string): number {
-  if (left === right) return 0;
-  return left < right ? -1 : 1;
+  if (left < right) return -1;
+  return left === right ? 0 : 1;
 }

@@ -16,8 +16,13 @@ export interface TableSchema<T extends TableName> {
   readonly isNameUnique: boolean;
   /** True when a name is looked for in every object, for the reason that `scanned` has. */
   readonly areNamesScanned?: true;
-  /** Further indexes by the `by` of the query that they answer. None may have more than one key. */
+  /**
+   * Further indexes by the `by` of the query that they answer. None may have more than one key. An empty key is not
+   * filed, but looked for in every object: each task begins without a node, and has one a moment later.
+   */
   readonly indexes: Readonly<Record<string, (object: Tables[T]) => string>>;
+  /** True only if both have the same keys in all indexes; quicker than making the keys. */
+  readonly areFiledAlike?: (left: Tables[T], right: Tables[T]) => boolean;
   /**
    * Keys that are looked for in every object, by the `by` of their query: they change often, or are asked for
    * rarely, and an index would cost more at each write than it ever saves.
@@ -55,6 +60,10 @@ export const schemas: { readonly [T in TableName]: TableSchema<T> } = {
       node: (task) => task.nodeId,
       slot: (task) => slotKey(task.serviceId, task.slot),
     },
+    areFiledAlike: (left, right) =>
+      left.nodeId === right.nodeId &&
+      left.slot === right.slot &&
+      left.serviceId === right.serviceId,
     scanned: { "task-state": (task) => task.status.state },
   },
   cluster: {

@@ -94,7 +94,10 @@ export class Table<T extends TableName> {
     for (const [row, object] of kept.entries()) rows.set(row, object);
     const indexes = new Map<string, Index>();
     for (const [name, keyOf] of Object.entries(schema.indexes)) {
-      indexes.set(name, loadIndex(kept, keyOf));
+      indexes.set(
+        name,
+        loadIndex(kept, (object) => keyOf(object) || undefined),
+      );
     }
     const nameKeyOf = (object: Tables[T]): string | undefined => toOptionalKey(schema.name(object));
     return new Table(schema, {
@@ -151,8 +154,8 @@ export class Table<T extends TableName> {
       default: {
         const { index, key } = toIndexLookup(selection);
         const entries = this.#indexes.get(index);
-        if (entries !== undefined) return this.#findByKey(entries, key);
-        const keyOf = this.#schema.scanned?.[index];
+        if (entries !== undefined && key !== "") return this.#findByKey(entries, key);
+        const keyOf = this.#schema.indexes[index] ?? this.#schema.scanned?.[index];
         return keyOf === undefined ? [] : this.all().filter((object) => keyOf(object) === key);
       }
     }
@@ -174,12 +177,8 @@ export class Table<T extends TableName> {
     const { id } = object;
     this.#rows.set(row, object);
     this.#rename({ id, row }, old, object);
-    for (const [name, index] of this.#indexes) {
-      const keyOf = this.#schema.indexes[name];
-      if (keyOf === undefined) continue;
-      const oldKey = old === undefined ? undefined : keyOf(old);
-      this.#reindex(index, { id, row }, oldKey, keyOf(object));
-    }
+    if (old !== undefined && this.#schema.areFiledAlike?.(old, object) === true) return;
+    this.#refile({ id, row }, old, object);
   }
 
   delete(id: string): void {
@@ -191,9 +190,7 @@ export class Table<T extends TableName> {
     this.#freeRows = { row, next: this.#freeRows };
     this.#knownRows.delete(id);
     this.#rename({ id, row }, old, undefined);
-    for (const [name, index] of this.#indexes) {
-      this.#reindex(index, { id, row }, this.#schema.indexes[name]?.(old), undefined);
-    }
+    this.#refile({ id, row }, old, undefined);
   }
 
   /** Id of another object that has this object's name, in a table whose names are unique. */
@@ -270,6 +267,15 @@ export class Table<T extends TableName> {
   #rename(place: Place, old: Tables[T] | undefined, object: Tables[T] | undefined): void {
     if (this.#names === undefined) return;
     this.#reindex(this.#names, place, this.#nameKey(old), this.#nameKey(object));
+  }
+
+  #refile(place: Place, old: Tables[T] | undefined, object: Tables[T] | undefined): void {
+    for (const [name, index] of this.#indexes) {
+      const keyOf = this.#schema.indexes[name];
+      if (keyOf === undefined) continue;
+      const oldKey = (old && keyOf(old)) || undefined;
+      this.#reindex(index, place, oldKey, (object && keyOf(object)) || undefined);
+    }
   }
 
   #reindex(
