@@ -1,6 +1,7 @@
 import type { AssignmentChange, DeepPartial, Task } from "@swarmkit/proto/types";
 import { describe, expect, test } from "vitest";
 import { aTask, testEpoch } from "../../testing/builders.ts";
+import { countSteps } from "../../testing/count-steps.ts";
 import type { ControllerCall } from "./call.ts";
 import { withoutCredentials } from "./registry-credentials.ts";
 import { callRetryDelayMs } from "./task-machine.ts";
@@ -235,4 +236,16 @@ describe("leaving", () => {
   test("is done at once without tasks", () => {
     expect(new Play().give({ type: "leave" })).toEqual(["left"]);
   });
+});
+
+test("a step of one task costs as much among a thousand as among ten", () => {
+  const [few = 0, many] = [10, 1000].map((count) => {
+    const play = new Play();
+    play.complete(...Array.from({ length: count }, (_, number) => update(anAssigned(`${number}`))));
+    return countSteps(() => {
+      play.finish("0", "prepare");
+      play.worker.nextDeadline();
+    });
+  });
+  expect(many).toBeLessThan(1.5 * few);
 });

@@ -7,6 +7,7 @@ import type {
   Task,
 } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
+import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import { earliest, type Millis } from "../lib/time.ts";
 import type { CallOutcome, ControllerCall } from "./call.ts";
 import { Dependencies, type DependencyState, type TaskDependencies } from "./dependencies.ts";
@@ -98,6 +99,8 @@ export type WorkerEffect =
 
 export class Worker {
   readonly #machines: Map<string, TaskMachine> = new Map();
+  /** Of the machines that have one. The next is asked for after every step of any of them. */
+  readonly #deadlines: DeadlineQueue = new DeadlineQueue();
   readonly #dependencies: Dependencies = new Dependencies();
   readonly #resources: NodeResources = new NodeResources(this.#dependencies);
   /** Tasks that were assigned anew before their removal was done. */
@@ -161,12 +164,7 @@ export class Worker {
   }
 
   nextDeadline(): Millis | undefined {
-    const machines = [...this.#machines.values()];
-    return earliest([
-      this.#listAt,
-      this.#resources.nextDeadline(),
-      ...machines.map((machine) => machine.nextDeadline()),
-    ]);
+    return earliest([this.#listAt, this.#resources.nextDeadline(), this.#deadlines.next()]);
   }
 
   /** Every assigned task with its current status, as each new session is told. */
@@ -274,10 +272,7 @@ export class Worker {
 
   #tick(now: Millis): void {
     if (this.#listAt !== undefined && this.#listAt <= now) this.#listTraces();
-    for (const [taskId, machine] of [...this.#machines]) {
-      const deadline = machine.nextDeadline();
-      if (deadline !== undefined && deadline <= now) this.#run(taskId, { type: "tick" }, now);
-    }
+    for (const taskId of this.#deadlines.takeDue(now)) this.#run(taskId, { type: "tick" }, now);
   }
 
   #dependenciesOf(task: Task): TaskDependencies {
@@ -313,6 +308,7 @@ export class Worker {
     if (machine === undefined) return;
     const wasRemoving = machine.isRemoving;
     const effects = machine.step(input, now);
+    this.#arm(taskId, machine.nextDeadline());
     const hasBegunRemoval = machine.isRemoving && !wasRemoving;
     // Written down before the first call: a crash in between must not bring the task back.
     if (hasBegunRemoval || effects.some(({ type }) => type === "store")) {
@@ -323,6 +319,12 @@ export class Worker {
     if (effects.some(({ type }) => type === "report") && !machine.isRemoving) {
       this.#effects.push({ type: "report", task: machine.task });
     }
+  }
+
+  #arm(taskId: string, at: Millis | undefined): void {
+    if (this.#deadlines.get(taskId) === at) return;
+    this.#deadlines.delete(taskId);
+    if (at !== undefined) this.#deadlines.set(taskId, at);
   }
 
   #translate(machine: TaskMachine, effect: TaskEffect, now: Millis): void {

@@ -7,6 +7,9 @@ import { type NodeIdentity, readIssuerOf } from "../identity/node-identity.ts";
 import type { NodePlugins } from "../plugins/csi/node-plugins.ts";
 import type { Executor } from "../worker/executor/port.ts";
 
+/** A node is described three times a minute, and to find its issuer costs more than all the rest. */
+const issuers = new WeakMap<NodeIdentity, ReturnType<typeof readIssuerOf>>();
+
 /** What the node tells its managers of itself: the parts of executor, flags, certificate and storage plug-ins. */
 export async function describeNode(
   executor: Executor,
@@ -19,7 +22,8 @@ export async function describeNode(
 ): Promise<NodeDescription> {
   const { flags, identity, storage } = options;
   const [description, csiInfo] = await Promise.all([executor.describe(), storage?.describe()]);
-  const issuer = readIssuerOf(identity);
+  const issuer = issuers.get(identity) ?? readIssuerOf(identity);
+  issuers.set(identity, issuer);
   const { resources } = description;
   const { genericResources: given } = flags;
   return {
