@@ -23,8 +23,8 @@ export class WireWriter {
     return this.#raw(field << 3).#raw(value);
   }
 
-  /** A decimal uint64 under `field`. */
-  id(field: number, value: string): this {
+  /** A uint64, or its decimal form, under `field`. */
+  id(field: number, value: string | bigint): this {
     this.#raw(field << 3);
     let rest = BigInt(value);
     for (; rest >= 0x80n; rest >>= 7n) this.#byte(Number(rest & 0x7fn) | 0x80);

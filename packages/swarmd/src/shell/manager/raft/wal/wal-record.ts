@@ -50,12 +50,13 @@ export class RecordEncoder {
     return this.#rollingCrc;
   }
 
-  /** Appends one record. */
+  /** Appends one record; its data must stay as it is until `take`. */
   append(record: WalRecord): void {
     if (record.data !== undefined) this.#rollingCrc = crc32c(record.data, this.#rollingCrc);
-    const frame = encodeFrame(encodeRecord(record, this.#rollingCrc));
-    this.#chunks.push(frame);
-    this.#chunksBytes += frame.length;
+    for (const part of encodeFrame(record, this.#rollingCrc)) {
+      this.#chunks.push(part);
+      this.#chunksBytes += part.length;
+    }
   }
 
   /** A record that holds only the checksum so far. */
@@ -103,23 +104,17 @@ export function decodeRecord(payload: Uint8Array): StoredRecord {
   return { type, crc, data };
 }
 
-/** The record's bytes, without its frame. */
-function encodeRecord(record: WalRecord, crc: number): Uint8Array {
-  const writer = new WireWriter((record.data?.length ?? 0) + 24);
-  writer.number(1, record.type).number(2, crc);
-  if (record.data !== undefined) writer.bytes(3, record.data);
-  return writer.finish();
-}
-
-function encodeFrame(payload: Uint8Array): Uint8Array {
-  const paddingBytes = (8 - (payload.length % 8)) % 8;
-  const frame = new Uint8Array(frameWordBytes + payload.length + paddingBytes);
-  const view = new DataView(frame.buffer);
-  view.setUint32(0, payload.length >>> 0, true);
-  const high = Math.floor(payload.length / 2 ** 32);
-  view.setUint32(4, high | (paddingBytes === 0 ? 0 : (0x80 | paddingBytes) << 24), true);
-  frame.set(payload, frameWordBytes);
-  return frame;
+/** The record in its frame, in parts: its data may be large, and is not copied for this. */
+function encodeFrame({ type, data }: WalRecord, crc: number): readonly Uint8Array[] {
+  const writer = new WireWriter().number(1, type).number(2, crc);
+  const fields = (data === undefined ? writer : writer.lengthOf(3, data.length)).finish();
+  const recordBytes = fields.length + (data?.length ?? 0);
+  const paddingBytes = (8 - (recordBytes % 8)) % 8;
+  const word = Buffer.allocUnsafe(frameWordBytes);
+  word.writeUInt32LE(recordBytes >>> 0, 0);
+  const high = Math.floor(recordBytes / 2 ** 32);
+  word.writeInt32LE(high | (paddingBytes === 0 ? 0 : (0x80 | paddingBytes) << 24), 4);
+  return [word, fields, ...(data === undefined ? [] : [data]), new Uint8Array(paddingBytes)];
 }
 
 function isRecordType(type: number): type is RecordType {
