@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { swarmdOptions } from "../lib/node-options.ts";
 import { say, waitUntil } from "../lib/run.ts";
 import type { Control } from "./control.ts";
 import type { Place } from "./managers.ts";
@@ -36,7 +37,8 @@ export async function startNodes(
   { signal, ...what }: Pick<ManyNodes, "as" | "count" | "atOnce"> & Pick<Place, "signal">,
 ): Promise<Crowd> {
   const request = { ...what, ...entrance };
-  const [execPath = "", ...execArgv] = [...launcher, process.execPath, ...process.execArgv];
+  const node = [process.execPath, ...process.execArgv, ...swarmdOptions];
+  const [execPath = "", ...execArgv] = [...launcher, ...node];
   const children: ChildProcess[] = [];
   const stop = (): void => {
     for (const child of children) child.disconnect();

@@ -18,7 +18,7 @@ import { connectDispatcher } from "../../packages/swarmd/src/shell/node/manager-
 import { Remotes } from "../../packages/swarmd/src/shell/node/remotes.ts";
 import { Agent } from "../../packages/swarmd/src/shell/worker/agent/agent.ts";
 import type { AgentJournal } from "../../packages/swarmd/src/shell/worker/agent/journal.ts";
-import { FakeExecutor } from "../../packages/swarmd/src/shell/worker/executor/fake.ts";
+import { FakeExecutor, FakeHost } from "../../packages/swarmd/src/shell/worker/executor/fake.ts";
 import { describeError, say } from "../lib/run.ts";
 
 /** What the process is asked for. */
@@ -64,7 +64,8 @@ const forgetful: AgentJournal = {
 
 /** How many sessions ended before their time, by reason. */
 const lostSessions = new Map<string, number>();
-const executors: FakeExecutor[] = [];
+/** Tasks that run on each host; undefined when they have changed. To count takes CPU time from what is measured. */
+const runningCounts = new Map<FakeHost, number | undefined>();
 const inSession = new Set<number>();
 let retries = 0;
 
@@ -108,8 +109,9 @@ async function startAgent(
   { number, identity }: { readonly number: number; readonly identity: NodeIdentity },
 ): Promise<void> {
   const hostname = `node-${number}`;
-  const executor = new FakeExecutor({ clock: systemClock, hostname });
-  executors.push(executor);
+  const host = new FakeHost();
+  host.watch(() => runningCounts.set(host, undefined));
+  const executor = new FakeExecutor({ clock: systemClock, hostname, host });
   const command = parseFlags(["--hostname", hostname]);
   if (command.kind !== "run") throw new Error("not a command to run");
   const { flags } = command;
@@ -145,10 +147,15 @@ async function startAgent(
   await promise;
 }
 
-async function look(): Promise<CrowdState> {
-  const lists = await Promise.all(executors.map((executor) => executor.list()));
+function look(): CrowdState {
+  let running = 0;
+  for (const [host, known] of runningCounts) {
+    const count = known ?? host.taskIds.filter((id) => host.find(id)?.state === "running").length;
+    runningCounts.set(host, count);
+    running += count;
+  }
   return {
-    running: lists.flat().filter(({ isRunning }) => isRunning).length,
+    running,
     inSession: inSession.size,
     lostSessions: [...lostSessions.values()].reduce((sum, count) => sum + count, 0),
   };
@@ -166,7 +173,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const [request] = await once(process, "message");
   try {
     await run(request as ManyNodes);
-    process.on("message", async () => answer(await look()));
+    process.on("message", () => answer(look()));
     answer({ retries });
   } catch (error) {
     answer({ retries, error: describeError(error) });
