@@ -26,7 +26,7 @@ export interface Entrance extends Pick<ManyNodes, "addresses" | "token"> {
 
 export interface Crowd {
   /** How all nodes are; costs no manager anything. */
-  look(signal: AbortSignal): Promise<CrowdState>;
+  look(signal: AbortSignal, managerAddress?: string): Promise<CrowdState>;
   /** Ends the nodes. */
   stop(): void;
 }
@@ -57,12 +57,16 @@ export async function startNodes(
     stop();
     throw error;
   }
-  return { look: (during) => look(children, during), stop };
+  return { look: (during, address = "") => look(children, address, during), stop };
 }
 
-async function look(children: readonly ChildProcess[], signal: AbortSignal): Promise<CrowdState> {
+async function look(
+  children: readonly ChildProcess[],
+  managerAddress: string,
+  signal: AbortSignal,
+): Promise<CrowdState> {
   const answers = children.map(async (child): Promise<CrowdState> => {
-    child.send("look");
+    child.send(managerAddress);
     const [state] = await once(child, "message", { signal });
     return state;
   });
@@ -72,6 +76,7 @@ async function look(children: readonly ChildProcess[], signal: AbortSignal): Pro
   return {
     running: sumOf("running"),
     inSession: sumOf("inSession"),
+    withManager: sumOf("withManager"),
     lostSessions: sumOf("lostSessions"),
   };
 }

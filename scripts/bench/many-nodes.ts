@@ -1,6 +1,6 @@
 // Many nodes in one process, as the part `mass-join` starts it: each joins with the token, by connections and a
 // certificate of its own, and then is an agent with a fake executor. Says so when all that was asked is done, and
-// then answers every further message with how its nodes are.
+// then answers every further message, which is a manager's address, with how its nodes are.
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { createPrng } from "../../packages/swarmd/src/core/lib/prng.ts";
@@ -48,6 +48,8 @@ export interface CrowdState {
   readonly inSession: number;
   /** Sessions that ended before their time, since the start. */
   readonly lostSessions: number;
+  /** Sessions that there are with the manager that was asked about. */
+  readonly withManager: number;
 }
 
 /** A join that fails is tried again after this time, as whatever supervises swarmd does. */
@@ -66,7 +68,8 @@ const forgetful: AgentJournal = {
 const lostSessions = new Map<string, number>();
 /** Tasks that run on each host; undefined when they have changed. To count takes CPU time from what is measured. */
 const runningCounts = new Map<FakeHost, number | undefined>();
-const inSession = new Set<number>();
+/** By the node's number: the address of its manager. */
+const inSession = new Map<number, string>();
 let retries = 0;
 
 async function run(request: ManyNodes): Promise<void> {
@@ -131,8 +134,9 @@ async function startAgent(
     describe: () => describeNode(executor, { identity, flags }),
     log: silentLogger,
     observer: {
+      sessionMessage: ({ managers }) => remotes.weigh(managers),
       registered: () => {
-        inSession.add(number);
+        inSession.set(number, address);
         remotes.markReached();
         resolve();
       },
@@ -147,7 +151,7 @@ async function startAgent(
   await promise;
 }
 
-function look(): CrowdState {
+function look(manager: unknown): CrowdState {
   let running = 0;
   for (const [host, known] of runningCounts) {
     const count = known ?? host.taskIds.filter((id) => host.find(id)?.state === "running").length;
@@ -157,6 +161,7 @@ function look(): CrowdState {
   return {
     running,
     inSession: inSession.size,
+    withManager: [...inSession.values()].filter((address) => address === manager).length,
     lostSessions: [...lostSessions.values()].reduce((sum, count) => sum + count, 0),
   };
 }
@@ -173,7 +178,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   const [request] = await once(process, "message");
   try {
     await run(request as ManyNodes);
-    process.on("message", () => answer(look()));
+    process.on("message", (manager) => answer(look(manager)));
     answer({ retries });
   } catch (error) {
     answer({ retries, error: describeError(error) });

@@ -1,5 +1,6 @@
 // Three managers start many tasks, and then their leader is killed: until the next write, the longest wait of a write while
 // its agents look for another manager, and until all of them are back. Agents as in the part `scale`.
+import { readFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import type { LocalNode } from "../lib/local-swarm.ts";
 import { say, waitUntil } from "../lib/run.ts";
@@ -16,17 +17,24 @@ const joinsAtOnce = 50;
 const backMaxMs = 300_000;
 const runningMaxMs = 1_800_000;
 const killedMaxMs = 2000;
+const allReadyMaxMs = 60_000;
 const allRunningMaxMs = 60_000;
 /** Between two writes while agents come back. */
 const betweenMs = 50;
 const settleMs = 5000;
 /** The agents are busy coming back, and to count what they run is work for them. */
 const lookMs = 1000;
+const leadLostLine = '"msg":"this manager leads no more"';
 
-interface Round {
+interface Times {
   readonly firstWriteMs: number;
   readonly longestWaitMs: number;
   readonly allBackMs: number;
+}
+
+interface Round extends Times {
+  /** Of the agents, those whose line was to the manager that was killed. */
+  readonly cutOffPercent: number;
 }
 
 interface Started {
@@ -61,11 +69,17 @@ export async function measureScaleFailover(
         rounds.push(await measureRound(swarm, `round-${round}`));
         say(`scale-failover: round ${round}: ${JSON.stringify(rounds.at(-1))}`);
       }
-      return toFigures(size, runningMs, rounds);
+      return toFigures(size, { runningMs, rounds, lostLeads: countLostLeads(world) });
     } finally {
       crowd.stop();
     }
   });
+}
+
+/** Since the managers were first started. One that is killed says nothing. */
+function countLostLeads({ swarm }: Managers): number {
+  const logs = swarm.managers.map(({ logFile }) => readFileSync(logFile, "utf8"));
+  return logs.join("").split(leadLostLine).length - 1;
 }
 
 async function startService(
@@ -95,7 +109,7 @@ async function measureRound(world: Swarm, name: string): Promise<Round> {
   if (other === undefined) throw new Error("there is no other manager");
   const control = connect(other);
   try {
-    const { lostSessions } = await crowd.look(signal);
+    const { lostSessions, withManager } = await crowd.look(signal, leader.address);
     const areBack = async (): Promise<true | undefined> => {
       await pause(lookMs);
       const now = await crowd.look(signal);
@@ -104,13 +118,13 @@ async function measureRound(world: Swarm, name: string): Promise<Round> {
       if (!isNew || now.inSession < size.nodes) return undefined;
       return (await control.countReadyNodes()) >= size.nodes + managers - 1 ? true : undefined;
     };
-    const round = await timeKill(leader, { control, name, areBack });
+    const times = await timeKill(leader, { control, name, areBack });
     const tasks = await control.listTasks(...serviceIds);
     const kept = tasks.filter(({ status }) => status.state === "RUNNING").length;
     if (tasks.length !== size.tasks || kept !== size.tasks) {
       throw new Error(`of ${size.tasks} tasks ${kept} ran on, and there are ${tasks.length} now`);
     }
-    return round;
+    return { ...times, cutOffPercent: (100 * withManager) / size.nodes };
   } finally {
     control.close();
     await leader.stop();
@@ -131,7 +145,7 @@ async function timeKill(
     readonly name: string;
     readonly areBack: () => Promise<true | undefined>;
   },
-): Promise<Round> {
+): Promise<Times> {
   const start = performance.now();
   leader.process?.kill("SIGKILL");
   await writeUntilDone(control, name, start);
@@ -153,8 +167,11 @@ async function timeKill(
 
 function toFigures(
   { nodes, tasks }: ScaleSize,
-  runningMs: number,
-  rounds: readonly Round[],
+  {
+    runningMs,
+    rounds,
+    lostLeads,
+  }: { readonly runningMs: number; readonly rounds: readonly Round[]; readonly lostLeads: number },
 ): readonly Figure[] {
   const summary = (key: keyof Round) => summarize(rounds.map((round) => round[key]));
   return [
@@ -171,6 +188,13 @@ function toFigures(
       medianMax: killedMaxMs,
     },
     { name: "- longest wait of a write after it", unit: "ms", summary: summary("longestWaitMs") },
-    { name: "- until all nodes are READY", unit: "ms", summary: summary("allBackMs") },
+    {
+      name: "- until all nodes are READY",
+      unit: "ms",
+      summary: summary("allBackMs"),
+      medianMax: allReadyMaxMs,
+    },
+    { name: "- agents that were with it", unit: "%", summary: summary("cutOffPercent") },
+    { name: "other leaders lost", unit: "", summary: summarize([lostLeads]), medianMax: 0 },
   ];
 }

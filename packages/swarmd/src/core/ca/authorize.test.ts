@@ -42,7 +42,13 @@ describe("forwarded calls", () => {
     const decision = authorize(anyNode, manager, forwardedFor("worker1", "swarm-worker"), context);
     expect(decision).toEqual({
       ok: true,
-      value: { nodeId: "worker1", role: "swarm-worker", address: "10.0.0.9:1", isLocal: false },
+      value: {
+        nodeId: "worker1",
+        role: "swarm-worker",
+        address: "10.0.0.9:1",
+        isLocal: false,
+        forwardedBy: "manager2",
+      },
     });
   });
 

@@ -56,6 +56,8 @@ export interface Caller {
   /** Remote address; of the original caller when a manager forwarded the call. */
   readonly address: string;
   readonly isLocal: boolean;
+  /** The manager that has passed on the call of a node. */
+  readonly forwardedBy?: string;
 }
 
 /**
@@ -115,7 +117,8 @@ function authorizeForwarded(
   // The blacklist applies to forwarded identities too; SwarmKit leaves that gap open.
   const forwardedRefusal = checkCertificate(rule, certificate, context);
   if (forwardedRefusal === undefined) {
-    return allowed({ nodeId, role: roleOf(certificate), address, isLocal: false });
+    const role = roleOf(certificate);
+    return allowed({ nodeId, role, address, isLocal: false, forwardedBy: forwarder.nodeId });
   }
   return rule.insecure ? allowed(anonymous) : denied(forwardedRefusal);
 }

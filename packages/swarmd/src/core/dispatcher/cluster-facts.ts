@@ -1,22 +1,18 @@
-import type {
-  Cluster,
-  EncryptionKey,
-  Node,
-  Peer,
-  SessionMessage,
-  WeightedPeer,
-} from "@swarmkit/proto/types";
+import type { Cluster, EncryptionKey, Node, Peer, SessionMessage } from "@swarmkit/proto/types";
 import { fromDuration } from "@swarmkit/spec";
 import { isEqual } from "../lib/equal.ts";
 import type { Millis } from "../lib/time.ts";
-import { heartbeatPeriodMsDefault, managerWeight } from "./limits.ts";
+import { heartbeatPeriodMsDefault } from "./limits.ts";
+import { ManagerShares } from "./manager-shares.ts";
 
 /**
  * What every session message tells besides the node itself: the managers, the network keys, the trust
  * root. Every message carries all of it, as agents take an absent section for an empty one.
  */
 export class ClusterFacts {
-  #managers: readonly WeightedPeer[] = [];
+  /** Agents hear of them with their next message: these change with every session. */
+  readonly shares: ManagerShares = new ManagerShares();
+  #managers: readonly Peer[] = [];
   #networkKeys: readonly EncryptionKey[] = [];
   #rootCaPem: Uint8Array = new Uint8Array();
   #heartbeatPeriodMs: Millis = heartbeatPeriodMsDefault;
@@ -26,8 +22,7 @@ export class ClusterFacts {
   }
 
   /** True when agents are to be told. */
-  setManagers(peers: readonly Peer[]): boolean {
-    const managers = peers.map((peer) => ({ peer, weight: managerWeight }));
+  setManagers(managers: readonly Peer[]): boolean {
     if (isEqual(managers, this.#managers)) return false;
     this.#managers = managers;
     return true;
@@ -48,7 +43,7 @@ export class ClusterFacts {
     return {
       sessionId,
       node,
-      managers: this.#managers,
+      managers: this.shares.weigh(this.#managers),
       networkBootstrapKeys: this.#networkKeys,
       RootCA: this.#rootCaPem,
     };

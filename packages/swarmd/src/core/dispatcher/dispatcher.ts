@@ -144,6 +144,7 @@ export class Dispatcher {
     }
     markReady(nodeId, { ...input, message: this.#copies.messageFor(nodeId) }, store);
     this.#orphanings.delete(nodeId);
+    this.#facts.shares.set(nodeId, input.forwardedBy ?? this.#leaderId);
     this.#sessions.beat(nodeId, this.#facts.heartbeatPeriodMs, now);
     const session = this.#sessions.get(nodeId);
     if (session === undefined) return effects;
@@ -349,6 +350,7 @@ export class Dispatcher {
 
   #loseNode(nodeId: string, store: Batch, now: Millis): DispatcherEffects {
     const session = this.#sessions.end(nodeId);
+    this.#facts.shares.delete(nodeId);
     const reason = session === undefined ? unknownHeartbeatFailure : heartbeatFailure;
     markDown(nodeId, reason, store);
     this.#orphanings.set(nodeId, now + orphanAfterMs);
@@ -360,6 +362,7 @@ export class Dispatcher {
   #forgetNode(nodeId: string): DispatcherEffects {
     this.#orphanings.delete(nodeId);
     const session = this.#sessions.forget(nodeId);
+    this.#facts.shares.delete(nodeId);
     const released = this.#releaseCopies(nodeId);
     if (session === undefined) return released;
     return [...this.#closeStreams(session, mustDisconnect), ...released];

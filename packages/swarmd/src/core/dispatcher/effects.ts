@@ -65,6 +65,8 @@ export interface OpenSessionInput {
   readonly nodeId: string;
   /** Host part of the address that the agent was seen at. */
   readonly address: string;
+  /** The manager that has passed the call on; undefined when the agent is with the leader. */
+  readonly forwardedBy?: string | undefined;
   /** Undefined: what is known of the node stays. */
   readonly description: NodeDescription | undefined;
   /** Session to resume; "" asks for a new one. */

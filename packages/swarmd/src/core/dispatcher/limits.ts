@@ -121,3 +121,10 @@ export const engineSettleMs: Millis = 100;
 
 /** Weight that SwarmKit gives every manager in session messages. */
 export const managerWeight = 10;
+
+/**
+ * Weight of a manager that has no agents. It may have none because it is gone, and cost who tries it some seconds: so
+ * managers are weighed only where there are enough sessions to be a load.
+ */
+export const emptyManagerWeight = 100;
+export const weighedSessionsMin = 100;

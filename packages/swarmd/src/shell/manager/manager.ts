@@ -181,6 +181,7 @@ export class Manager {
       },
       componentsStarted: () => this.#options.log.info("this manager leads"),
       leadLost: () => {
+        this.#options.log.info("this manager leads no more");
         this.#parts.leaderServices.stop();
         this.#parts.timer.arm();
         this.#showLeader();

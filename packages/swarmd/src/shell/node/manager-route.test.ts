@@ -101,3 +101,21 @@ test("certificates are asked for at the own manager, then at some others", async
   expect(new Set(targets.map((target) => JSON.stringify(target))).size).toBe(6);
   expect(targets).not.toContainEqual(remote("self"));
 });
+
+test("managers are chosen by their weights, but none that has just failed", async () => {
+  await know("full", "empty");
+  ownSocket = undefined;
+  const weights = { full: 10, empty: 100 };
+  remotes.weigh(
+    Object.entries(weights).map(([nodeId, weight]) => ({
+      peer: { nodeId, addr: remote(nodeId).address },
+      weight,
+    })),
+  );
+  const chosen = Array.from({ length: 1100 }, () => route.remote()?.address);
+  const emptyCount = chosen.filter((address) => address === remote("empty").address).length;
+  expect(emptyCount).toBeGreaterThan(960);
+  expect(emptyCount).toBeLessThan(1040);
+  remotes.markFailed(remote("empty").address);
+  expect(route.next()).toEqual(remote("full"));
+});

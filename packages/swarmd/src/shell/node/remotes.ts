@@ -1,5 +1,5 @@
 // The managers that this node knows, kept in `state.json` as SwarmKit keeps them.
-import type { Peer } from "@swarmkit/proto/types";
+import type { Peer, WeightedPeer } from "@swarmkit/proto/types";
 import type { Prng } from "../../core/lib/prng.ts";
 import { isUnspecifiedHost, parseHostPort } from "../base/address.ts";
 import { atomicWrite, readFileIfAny } from "../base/atomic-file.ts";
@@ -8,6 +8,8 @@ import { SwarmdError } from "../base/errors.ts";
 const stateFileMode = 0o600;
 /** Managers remembered; SwarmKit's own advice is seven at most. */
 const peersMax = 100;
+/** Of a manager of which none was told; SwarmKit's. */
+const weightDefault = 10;
 
 interface StoredPeer {
   readonly node_id: string;
@@ -20,6 +22,8 @@ export class Remotes {
   #addresses: ReadonlyMap<string, string>;
   /** Addresses that were tried in vain since one was reached, the last of them last. */
   readonly #failed = new Set<string>();
+  /** By address, as the leader has last told. */
+  #weights: ReadonlyMap<string, number> = new Map();
 
   private constructor(path: string, addresses: ReadonlyMap<string, string>) {
     this.#path = path;
@@ -37,7 +41,7 @@ export class Remotes {
   }
 
   /**
-   * The managers other than the node `except`, in the order in which to try them: at random, those that
+   * The managers other than the node `except`, in the order in which to try them: drawn by their weights, those that
    * were tried in vain lately after the others, and the last of them last.
    */
   inOrder(prng: Prng, options: { readonly except?: string } = {}): readonly string[] {
@@ -46,7 +50,7 @@ export class Remotes {
       .map(([, address]) => address);
     const untried = known.filter((address) => !this.#failed.has(address));
     const failed = [...this.#failed].filter((address) => known.includes(address));
-    return [...shuffled(untried, prng), ...failed];
+    return [...this.#draw(untried, prng), ...failed];
   }
 
   /** The first of them; undefined when none is known. */
@@ -64,6 +68,11 @@ export class Remotes {
     this.#failed.clear();
   }
 
+  /** The leader gives more weight to managers that have fewer agents. */
+  weigh(managers: readonly WeightedPeer[]): void {
+    this.#weights = new Map(managers.map(({ peer, weight }) => [peer?.addr ?? "", weight]));
+  }
+
   /**
    * Takes over the list that a manager sent. Addresses that nobody can dial are left out: a manager
    * that was not told its own address says 0.0.0.0, and the one that we reached it by is better.
@@ -78,11 +87,16 @@ export class Remotes {
     const json = JSON.stringify(stored.map(([node_id, addr]) => ({ node_id, addr })));
     await atomicWrite(this.#path, json, stateFileMode);
   }
-}
 
-function shuffled(addresses: readonly string[], prng: Prng): readonly string[] {
-  const rest = [...addresses];
-  return addresses.flatMap(() => rest.splice(Math.floor(prng() * rest.length), 1));
+  /** Each comes first as often as its weight says (Efraimidis and Spirakis, 2006). */
+  #draw(addresses: readonly string[], prng: Prng): readonly string[] {
+    const weightOf = (address: string): number =>
+      Math.max(this.#weights.get(address) ?? weightDefault, 1);
+    return addresses
+      .map((address) => ({ address, key: prng() ** (1 / weightOf(address)) }))
+      .sort((left, right) => right.key - left.key)
+      .map(({ address }) => address);
+  }
 }
 
 /** One address that makes no sense must not cost us those of the other managers. */

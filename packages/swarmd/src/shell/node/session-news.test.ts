@@ -28,6 +28,7 @@ beforeEach(() => {
       force: () => heard.push("renew"),
     },
     remotes: {
+      weigh: (managers) => heard.push(...managers.map(({ weight }) => `weight ${weight}`)),
       observe: async (peers) => {
         heard.push(`managers ${peers.map(({ addr }) => addr).join(" ")}`.trimEnd());
       },
@@ -43,7 +44,7 @@ function tell(init: DeepPartial<SessionMessage>): readonly string[] {
 
 test("managers are remembered", () => {
   const managers = [{ peer: { nodeId: "a", addr: "10.0.0.1:4242" }, weight: 10 }, {}];
-  expect(tell({ managers })).toEqual(["managers 10.0.0.1:4242"]);
+  expect(tell({ managers })).toEqual(["weight 10", "weight 0", "managers 10.0.0.1:4242"]);
 });
 
 test.each([

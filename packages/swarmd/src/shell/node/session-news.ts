@@ -10,7 +10,7 @@ export interface SessionNewsOptions {
   readonly security: SecurityConfig;
   readonly keeper: Pick<IdentityKeeper, "adoptRoot">;
   readonly renewer: Pick<CertificateRenewer, "expectRole" | "force">;
-  readonly remotes: Pick<Remotes, "observe">;
+  readonly remotes: Pick<Remotes, "observe" | "weigh">;
   readonly log: Logger;
 }
 
@@ -32,6 +32,7 @@ export class SessionNews {
   observe(message: SessionMessage): void {
     const { log, remotes } = this.#options;
     const peers = message.managers.flatMap(({ peer }) => (peer === undefined ? [] : [peer]));
+    remotes.weigh(message.managers);
     remotes.observe(peers).catch((error: Error) => {
       log.warn("cannot remember the managers", { reason: error.message });
     });

@@ -119,10 +119,10 @@ export class DispatcherApi {
     { description, sessionId }: SessionRequest,
     stream: AgentStream<SessionMessage>,
   ): Promise<void> {
-    const { address, nodeId } = stream.caller;
+    const { address, forwardedBy, nodeId } = stream.caller;
     return this.#hold(stream, (streamId) => {
       const input = { streamId, nodeId, address: hostOf(address), description, sessionId };
-      this.#perform(this.#dispatcher.openSession(input));
+      this.#perform(this.#dispatcher.openSession({ ...input, forwardedBy }));
     });
   }
 
