@@ -10,7 +10,13 @@ import {
   type OutgoingHttpHeaders,
 } from "node:http2";
 import { connect as connectPlain, type Socket } from "node:net";
-import { checkServerIdentity, connect as connectTls, type PeerCertificate } from "node:tls";
+import {
+  checkServerIdentity,
+  connect as connectTls,
+  createSecureContext,
+  type PeerCertificate,
+  type SecureContext,
+} from "node:tls";
 import { systemClock } from "../../base/clock.ts";
 import { findServerFlaw } from "../../tls/peer-chain.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
@@ -52,6 +58,7 @@ const pingTimeoutMs = 2000;
 const callsMax = 900;
 /** Connections to one server; together they carry more calls than a swarm has agents. */
 const connectionsMax = 100;
+const minVersion = "TLSv1.2";
 
 /** One connection, and the calls on it. */
 export class Connection implements CallOwner {
@@ -284,15 +291,16 @@ function dial(target: string, trust: Trust): Socket {
   if (unixPath !== undefined) return connectPlain(unixPath);
   const { host, port } = splitAddress(target);
   if (trust.kind === "local") return connectPlain({ host, port });
-  const common = { host, port, ALPNProtocols: ["h2"], minVersion: "TLSv1.2" } as const;
+  const common = { host, port, ALPNProtocols: ["h2"], minVersion } as const;
   if (trust.kind === "unverified") {
     return connectTls({ ...common, servername: "swarm-ca", rejectUnauthorized: false });
   }
   const { serverName, rootPem, identity, nodeId } = trust;
-  const own = identity === undefined ? {} : { cert: identity.certificatePem, key: identity.keyPem };
+  const own =
+    identity === undefined ? { ca: rootPem } : { secureContext: contextOf(identity, rootPem) };
   const verify = (name: string, certificate: PeerCertificate): Error | undefined =>
     checkServerIdentity(name, certificate) ?? checkNode(certificate, nodeId);
-  const proof = { servername: serverName, ca: rootPem, checkServerIdentity: verify };
+  const proof = { servername: serverName, checkServerIdentity: verify };
   const socket = connectTls({ ...common, ...own, ...proof, rejectUnauthorized: false });
   socket.once("secureConnect", () => {
     const flaw = findServerFlaw(socket, rootPem, (certificate) => verify(serverName, certificate));
@@ -302,6 +310,18 @@ function dial(target: string, trust: Trust): Socket {
     process.nextTick(() => socket.destroy(flaw));
   });
   return socket;
+}
+
+/** To read certificates and key takes a third of what a connection costs its caller. */
+const contexts = new WeakMap<ServerIdentity, { rootPem: string; context: SecureContext }>();
+
+function contextOf(identity: ServerIdentity, rootPem: string): SecureContext {
+  const known = contexts.get(identity);
+  if (known?.rootPem === rootPem) return known.context;
+  const { certificatePem: cert, keyPem: key } = identity;
+  const context = createSecureContext({ cert, key, ca: rootPem, minVersion });
+  contexts.set(identity, { rootPem, context });
+  return context;
 }
 
 function checkNode({ subject }: PeerCertificate, nodeId: string | undefined): Error | undefined {
