@@ -48,6 +48,7 @@ beforeEach(() => {
     batch: (now, run) => store.batch(now, run),
     components: [ticker, other],
     now: testEpoch - firstBreathMs,
+    taskCount: 0,
   });
   store.onCommit((commit) => loop.handle(commit, testEpoch));
 });
@@ -104,4 +105,12 @@ test("a deadline that comes when this manager does not lead any more ends the lo
   loop.tick(testEpoch + 1000);
   expect(loop.nextDeadline()).toBeUndefined();
   expect(ticker.calls).toEqual(["start"]);
+});
+
+test.each([
+  [50_000, 600],
+  [500_000, 1100],
+])("with %i tasks the first component begins after %i ms", (taskCount, waitMs) => {
+  const options = { batch: () => true, components: [ticker], now: testEpoch, taskCount };
+  expect(new LeaderLoop(options).nextDeadline()).toBe(testEpoch + waitMs);
 });

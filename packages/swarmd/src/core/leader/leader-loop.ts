@@ -15,6 +15,8 @@ const breathMsMax: Millis = 1000;
 
 /** Before the first of them begins, what users have wanted to write while there was no leader is written. */
 export const firstBreathMs: Millis = 100;
+/** And so much later for each task, about as long as the first will take: managers of a large swarm are slower then. */
+const firstBreathMsPerTask: Millis = 0.01;
 
 export class LeaderLoop {
   readonly #batch: RunBatch;
@@ -31,10 +33,12 @@ export class LeaderLoop {
     readonly batch: RunBatch;
     readonly components: readonly Component[];
     readonly now: Millis;
+    readonly taskCount: number;
   }) {
     this.#batch = options.batch;
     this.#waiting = [...options.components];
-    this.#beginAt = options.now + firstBreathMs;
+    const forTasksMs = Math.min(options.taskCount * firstBreathMsPerTask, breathMsMax);
+    this.#beginAt = options.now + firstBreathMs + forTasksMs;
   }
 
   /** Those that have seen the whole state. */

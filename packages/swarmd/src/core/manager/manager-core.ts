@@ -233,6 +233,7 @@ export class ManagerCore implements ReplicaHost {
       batch: (at, run) => this.store.batch(at, run),
       components: createComponents(this.#options),
       now: now(),
+      taskCount: this.store.view().count("task"),
     });
     this.#roles = new RoleManager();
     this.#runRoles((roles, world) => roles.start(world));
