@@ -106,6 +106,18 @@ test("what happens to a task is reported while there is a session, and by the ne
   expect(connect()).toContain("report a REJECTED");
 });
 
+test("a status that a lost leader had answered, but not stored, is told to the next", () => {
+  startWithTask();
+  pass(progressWaitMs);
+  give({ type: "statuses-answered", batch, failure: undefined });
+  give({ type: "failed", epoch, ...reset });
+  pass(progressWaitMs);
+  expect(connect()).not.toContain("report a PREPARING");
+  version = 0;
+  assign(update({ task }));
+  expect(pass(progressWaitMs)).toEqual(["report a PREPARING"]);
+});
+
 test("a report that the manager refuses does not end the session, and one that fails does", () => {
   startWithTask();
   pass(progressWaitMs);

@@ -133,12 +133,10 @@ export class AgentCore {
 
   #routeSession(effect: SessionEffect, now: Millis): void {
     switch (effect.type) {
-      case "registered": {
-        const { sessionId } = effect;
-        this.#stepReporter({ type: "registered", sessionId, tasks: this.tasks() }, now);
+      case "registered":
+        this.#stepReporter(effect, now);
         this.#effects.push(effect);
         return;
-      }
       case "observe": {
         const { message, isNodeChanged } = effect;
         const { node } = message;
@@ -150,6 +148,9 @@ export class AgentCore {
         const { changes, set } = effect;
         const isSpare = isSpareSessionId(this.#session.sessionId ?? "");
         this.#stepWorker({ type: "assignments", set, changes, isSpare }, now);
+        if (set !== "COMPLETE") return;
+        const told = changes.flatMap(({ assignment }) => assignment?.task ?? []);
+        this.#stepReporter({ type: "complete-set", told, own: this.tasks() }, now);
         return;
       }
       case "session-lost": {

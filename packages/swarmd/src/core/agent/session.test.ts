@@ -3,7 +3,6 @@ import { describe, expect, test } from "vitest";
 import { aNode, testEpoch } from "../../testing/builders.ts";
 import {
   describeIntervalMs,
-  registerAgainTimeoutMs,
   registerTimeoutMsMax,
   rpcTimeoutMs,
   Session,
@@ -188,7 +187,8 @@ describe("a session with a manager that does not answer", () => {
 
   test.each([
     [5000, rpcTimeoutMs],
-    [12_000, registerAgainTimeoutMs],
+    [8000, 20_000],
+    [60_000, 30_000],
   ])("asked to beat every %i ms, gives the next manager %i ms", (periodMs, timeoutMs) => {
     const play = new Play(0);
     play.register();

@@ -30,9 +30,11 @@ export const registerTimeoutMsMax = 60_000;
 
 /**
  * The same after a session that stood, of one of thousands of nodes: the swarm has lost its leader, and all of them ask at
- * the same time. Who asks anew only makes it take longer. A small swarm would give the node up meanwhile.
+ * the same time. To ask anew only makes it take longer. The heartbeat period tells how many they are, and a new leader
+ * waits for four of them at least.
  */
-export const registerAgainTimeoutMs: Millis = 15_000;
+const registerAgainPeriods = 2.5;
+const registerAgainMsMax: Millis = 30_000;
 
 /** Longest time until a heartbeat is answered, after some that were not; each doubles it. */
 const heartbeatTimeoutMsMax = 20_000;
@@ -249,7 +251,8 @@ export class Session {
     const until = now + this.#backoff.nextDelayMs();
     const hasStood = this.#phase.name === "active";
     const isOneOfThousands = this.#heartbeatPeriodMs > crowdPeriodMs;
-    if (hasStood && isOneOfThousands) this.#registerTimeoutMs = registerAgainTimeoutMs;
+    const crowdMs = Math.min(registerAgainPeriods * this.#heartbeatPeriodMs, registerAgainMsMax);
+    if (hasStood && isOneOfThousands) this.#registerTimeoutMs = crowdMs;
     // The manager itself is there, and knows the next leader first.
     this.#end({ message, retryAt: until, code }, hasStood && code === "leader-lost");
     this.#phase = { name: "waiting", until };

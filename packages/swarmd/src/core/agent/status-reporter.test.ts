@@ -35,11 +35,8 @@ class Play {
   }
 
   register(...tasks: readonly (readonly [string, TaskState])[]): string[] {
-    return this.give({
-      type: "registered",
-      sessionId: "session-1",
-      tasks: tasks.map(([id, state]) => aTask({ id, status: { state } })),
-    });
+    for (const [id, state] of tasks) this.status(id, state);
+    return this.give({ type: "registered", sessionId: "session-1" });
   }
 
   /** Lets time pass up to the reporter's deadline, if it has one. */
@@ -158,5 +155,38 @@ describe("a report that is not taken", () => {
     play.status("a", "FAILED");
     play.give({ type: "forget", taskId: "a" });
     expect(play.register()).toEqual([]);
+  });
+});
+
+describe("the first complete set of a session", () => {
+  const running = (id: string) => aTask({ id, status: { state: "RUNNING", message: "started" } });
+  const stored = (id: string, init: object) => ({
+    ...running(id),
+    status: { ...running(id).status, appliedBy: "leader", ...init },
+  });
+  const own = ["same", "behind", "other", "gone"].map(running);
+  const told = [
+    stored("same", {}),
+    stored("behind", { state: "STARTING" }),
+    stored("other", { message: "older" }),
+  ];
+
+  test("has what the manager lacks sent again, and nothing else", () => {
+    const play = new Play();
+    expect(play.register()).toEqual([]);
+    play.give({ type: "complete-set", told, own });
+    expect(play.wait()).toEqual(["behind RUNNING, other RUNNING"]);
+  });
+
+  test("is the only one that is looked at, until the next session", () => {
+    const play = new Play();
+    play.register();
+    play.give({ type: "complete-set", told: own, own });
+    play.give({ type: "complete-set", told, own });
+    expect(play.wait()).toEqual(["nothing to wait for"]);
+    play.give({ type: "session-lost" });
+    play.register();
+    play.give({ type: "complete-set", told, own });
+    expect(play.wait()).toEqual(["behind RUNNING, other RUNNING"]);
   });
 });

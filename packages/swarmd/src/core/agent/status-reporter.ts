@@ -7,6 +7,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { compareTaskStates } from "@swarmkit/spec";
 import type { Millis } from "../lib/time.ts";
+import { isStored } from "../model/reported-status.ts";
 import type { ManagerFailure } from "./manager-failure.ts";
 
 /** Statuses that one call carries; SwarmKit's agent sends one, its dispatcher takes any number. */
@@ -22,8 +23,13 @@ export const progressWaitMs: Millis = 100;
 export type ReporterInput =
   /** The task has a new status. */
   | { readonly type: "status"; readonly task: Task }
-  /** A session begins: every status is sent again, as the last ones may not have arrived. */
-  | { readonly type: "registered"; readonly sessionId: string; readonly tasks: readonly Task[] }
+  /** A session begins: what no manager has answered yet is sent at once. */
+  | { readonly type: "registered"; readonly sessionId: string }
+  /**
+   * All tasks as the manager has them, and as the node has. A manager answers before it has stored a status, so what
+   * the first such set of a session lacks is sent again.
+   */
+  | { readonly type: "complete-set"; readonly told: readonly Task[]; readonly own: readonly Task[] }
   | { readonly type: "session-lost" }
   /** nextDeadline() has come. */
   | { readonly type: "tick" }
@@ -47,6 +53,8 @@ export type ReporterEffect =
 
 export class StatusReporter {
   #sessionId: string | undefined;
+  /** Whether this session has shown what the manager has. */
+  #hasCompared = false;
   readonly #pending: Map<string, TaskStatus> = new Map();
   #inFlight: readonly UpdateTaskStatusRequestTaskStatusUpdate[] = [];
   /** When what is pending is to go. */
@@ -64,8 +72,11 @@ export class StatusReporter {
       case "registered":
         this.#reset();
         this.#sessionId = input.sessionId;
-        for (const task of input.tasks) this.#add(task, now);
+        this.#hasCompared = false;
         this.#sendAt = now;
+        return this.#send(now);
+      case "complete-set":
+        this.#compare(input, now);
         return this.#send(now);
       case "tick":
         return this.#send(now);
@@ -95,6 +106,16 @@ export class StatusReporter {
     this.#sessionId = undefined;
     this.#inFlight = [];
     this.#suspects.clear();
+  }
+
+  #compare({ own, told }: ReporterInput & { type: "complete-set" }, now: Millis): void {
+    if (this.#hasCompared) return;
+    this.#hasCompared = true;
+    const stored = new Map(told.map(({ id, status }) => [id, status]));
+    for (const task of own) {
+      const status = stored.get(task.id);
+      if (status !== undefined && !isStored(task.status, status)) this.#add(task, now);
+    }
   }
 
   #add({ id, status }: Task, now: Millis): void {

@@ -167,7 +167,7 @@ export class Worker {
     return earliest([this.#listAt, this.#resources.nextDeadline(), this.#deadlines.next()]);
   }
 
-  /** Every assigned task with its current status, as each new session is told. */
+  /** Every assigned task with its current status. */
   tasks(): readonly Task[] {
     const machines = [...this.#machines.values()];
     return machines.filter(({ isRemoving }) => !isRemoving).map(({ task }) => task);

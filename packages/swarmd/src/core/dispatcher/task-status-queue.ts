@@ -1,9 +1,9 @@
-import type { Task, TaskStatus } from "@swarmkit/proto/types";
+import type { TaskStatus } from "@swarmkit/proto/types";
 import { compareTaskStates } from "@swarmkit/spec";
-import { isEqual } from "../lib/equal.ts";
 import type { Load } from "../lib/load.ts";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
+import { isStored } from "../model/reported-status.ts";
 import type { Batch, ReadView } from "../store/types.ts";
 import type { TaskStatusInput } from "./effects.ts";
 import { statusUpdatesMax, statusWritesMax } from "./limits.ts";
@@ -66,19 +66,14 @@ export class TaskStatusQueue {
 
   #write(taskId: string, reported: TaskStatus, store: Batch, now: Millis): void {
     const task = store.get("task", taskId);
-    if (task === undefined || isKnown(task, reported) || goesBack(task.status, reported)) return;
+    if (task === undefined) return;
+    if (isStored(reported, task.status) || goesBack(task.status, reported)) return;
     const status = { ...reported, appliedBy: this.#leaderId, appliedAt: toTimestamp(now) };
     store.update((transaction) => {
       const current = transaction.get("task", taskId);
       if (current !== undefined) transaction.update("task", { ...current, status });
     });
   }
-}
-
-/** True when the task has this very status, by whomever and whenever it was written. */
-function isKnown(task: Task, reported: TaskStatus): boolean {
-  const { appliedBy, appliedAt } = task.status;
-  return isEqual({ ...reported, appliedBy, appliedAt }, task.status);
 }
 
 /** True also for a state that this version does not know: it has no place in the order. */
