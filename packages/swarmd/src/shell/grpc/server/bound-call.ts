@@ -13,6 +13,7 @@ import { DecodeError, getCodec, type Method } from "@swarmkit/proto";
 import { authorize, type Caller, type Peer } from "../../../core/ca/authorize.ts";
 import type { Logger } from "../../base/log.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
+import { Turns } from "../../base/turns.ts";
 import { notExecutedTrailer } from "../client/raw-call.ts";
 import { drained } from "../drained.ts";
 import {
@@ -75,6 +76,9 @@ function bindOnce(binding: Binding) {
   };
 }
 
+/** With the leader a manager loses the streams of all its agents at once, just when it has to elect another. */
+const relayedEnds = new Turns(50);
+
 /** Calls that are answered with a stream. */
 function bindStream(binding: Binding) {
   return (call: ServerWritableStream<Uint8Array, unknown>): void => {
@@ -104,7 +108,10 @@ function bindStream(binding: Binding) {
     answer({ binding, call, abort, send, stream: call })
       .then(
         () => end(() => call.end()),
-        (error: unknown) => end(() => fail(call, toServiceError(binding, error))),
+        async (error: unknown) => {
+          if (error instanceof StatusError) await relayedEnds.next();
+          end(() => fail(call, toServiceError(binding, error)));
+        },
       )
       .catch((error: unknown) => logUnanswered(binding, error));
   };

@@ -1,0 +1,15 @@
+import { setImmediate } from "node:timers/promises";
+import { expect, test } from "vitest";
+import { Turns } from "./turns.ts";
+
+test("a few go in each turn, in order, also after all had gone", async () => {
+  const turns = new Turns(2);
+  const gone: number[] = [];
+  for (const number of [1, 2, 3]) void turns.next().then(() => gone.push(number));
+  await setImmediate();
+  expect(gone).toEqual([1, 2]);
+  await setImmediate();
+  expect(gone).toEqual([1, 2, 3]);
+  await turns.next().then(() => gone.push(4));
+  expect(gone).toEqual([1, 2, 3, 4]);
+});

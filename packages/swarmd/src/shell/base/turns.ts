@@ -1,0 +1,20 @@
+/** Spreads many pieces of work over turns of the event loop, so that Raft's messages and ticks come in between. */
+export class Turns {
+  readonly #perTurn: number;
+  readonly #waiting: (() => void)[] = [];
+
+  constructor(perTurn: number) {
+    this.#perTurn = perTurn;
+  }
+
+  /** Resolves in a later turn, in the order of the calls. */
+  next(): Promise<void> {
+    if (this.#waiting.length === 0) setImmediate(() => this.#letSomeGo());
+    return new Promise((resolve) => this.#waiting.push(resolve));
+  }
+
+  #letSomeGo(): void {
+    for (const resolve of this.#waiting.splice(0, this.#perTurn)) resolve();
+    if (this.#waiting.length > 0) setImmediate(() => this.#letSomeGo());
+  }
+}
