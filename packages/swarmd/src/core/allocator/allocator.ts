@@ -35,8 +35,8 @@ export class Allocator implements Component {
   /** Keys of what has come, or become free, since the waiters were asked last. */
   readonly #news = new Set<string>();
   readonly #inUse = new NumbersInUse(this.#news);
-  /** States of services that have all that they need. */
-  readonly #served = new WeakSet<Service>();
+  /** By id: the state in which a service had all that it needs. */
+  readonly #served = new Map<string, Service>();
   #defaults = toDefaultPools(undefined);
   #ingressId: string | undefined;
 
@@ -91,7 +91,7 @@ export class Allocator implements Component {
    */
   addTask(task: Task, store: Batch, now: Millis): void {
     const service = store.get("service", task.serviceId);
-    const isServed = service !== undefined && this.#served.has(service);
+    const isServed = service !== undefined && this.#served.get(service.id) === service;
     const state = isServed ? allocateTask(task, service, this.#facts(store)) : undefined;
     const first = state?.ok === true ? { ...toPending(task, now), ...state.value } : task;
     store.update((transaction) => {
@@ -157,12 +157,12 @@ export class Allocator implements Component {
   #allocateService(id: string, store: Batch): void {
     const key = serviceKey(id);
     const service = store.get("service", id);
+    this.#served.delete(id);
     if (service === undefined) {
       this.#inUse.settle(key, []);
       this.#solve(key);
       return;
     }
-    this.#served.delete(service);
     this.#inUse.settleService(service, store);
     const endpoint = allocateService(service, this.#facts(store));
     if (!endpoint.ok) {
@@ -179,7 +179,7 @@ export class Allocator implements Component {
     }
     const served = store.get("service", id) ?? service;
     this.#inUse.settleService(served, store);
-    this.#served.add(served);
+    this.#served.set(id, served);
     this.#solve(key);
   }
 
