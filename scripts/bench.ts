@@ -4,7 +4,7 @@ import { realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { parseArgs } from "node:util";
 import { measureChurn } from "./bench/churn.ts";
-import { describeConditions } from "./bench/conditions.ts";
+import { describeConditions, watchStolenTime } from "./bench/conditions.ts";
 import { measureCreateService } from "./bench/create-service.ts";
 import { measureCreateToRunning } from "./bench/create-to-running.ts";
 import { measureDockerApi } from "./bench/docker-api.ts";
@@ -98,6 +98,7 @@ async function bench(options: Options, signal: AbortSignal): Promise<void> {
   const { names, rounds, size, dockerRounds, minutes, directory: parent, install } = options;
   const figures: Figure[] = [];
   let conditions = await describeConditions(undefined, parent);
+  const describeStolen = watchStolenTime();
   const measure = async <Where>(
     parts: Readonly<Record<string, Measure<Where>>>,
     where: Where,
@@ -117,7 +118,7 @@ async function bench(options: Options, signal: AbortSignal): Promise<void> {
     });
   }
   await measure(alone, { parent, signal, size, dockerRounds, minutes });
-  process.stdout.write(`Conditions: ${conditions}; ${rounds} rounds.\n\n`);
+  process.stdout.write(`Conditions: ${conditions}; ${describeStolen()}; ${rounds} rounds.\n\n`);
   if (figures.length > 0) process.stdout.write(formatTable(figures));
 }
 

@@ -25,6 +25,22 @@ export async function describeConditions(
   return parts.join("; ");
 }
 
+/** Begins to count. The function that is answered tells how much of its time since then a virtual machine did not get. */
+export function watchStolenTime(): () => string {
+  const before = readCpuTicks();
+  return () => {
+    const { all, stolen } = readCpuTicks();
+    const percent = (100 * (stolen - before.stolen)) / Math.max(1, all - before.all);
+    return `${percent.toFixed(0)} % of the CPU time stolen`;
+  };
+}
+
+/** The first eight counts add up to all time, and the last of them is what the hypervisor gave to others. */
+function readCpuTicks(): { readonly all: number; readonly stolen: number } {
+  const counts = readFileSync("/proc/stat", "utf8").split(/\s+/, 9).slice(1).map(Number);
+  return { all: counts.reduce((sum, count) => sum + count, 0), stolen: counts.at(-1) ?? 0 };
+}
+
 async function describeEngine({ socketPath, version, isPrivate }: Engine): Promise<string> {
   const text = await callEngine(socketPath, { method: "GET", path: "/info" });
   const info = JSON.parse(text) as { readonly Driver: string; readonly DefaultRuntime: string };
