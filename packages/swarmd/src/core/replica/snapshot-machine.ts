@@ -17,7 +17,7 @@ const snapshotIntervalEntriesDefault = 10_000;
  * Data of the entries between two snapshots, unless the older one is larger: entries of many tasks are large, and a
  * start has to read and apply them.
  */
-const snapshotIntervalBytesDefault = 64 * 1024 * 1024;
+const snapshotIntervalBytesDefault = 32 * 1024 * 1024;
 
 /** Entries kept behind a snapshot for followers that are a little late. SwarmKit's value. */
 const slowFollowerEntriesDefault = 500;
