@@ -49,17 +49,19 @@ export class SlotPlaces {
 
   /**
    * Takes notice of a task that has got its node. One that the update does not wait for may have a place that was given
-   * up: the successor of a task whose node was lost, or a task of a service that grows.
+   * up: the successor of a task whose node was lost, or a task of a service that grows. True when the update waits for
+   * it from now on.
    */
-  observe(view: ReadView, service: Service, change: TaskChange): void {
+  observe(view: ReadView, service: Service, change: TaskChange): boolean {
     const { task } = change;
     const instance = instanceOf(task, service);
     // The nodes of a global service do not take each other's places.
-    if (!hasBeenPlaced(change) || instance.nodeId !== "") return;
+    if (!hasBeenPlaced(change) || instance.nodeId !== "") return false;
     const known = this.#slots.get(instance);
     const isFollowed = known?.state.name === "waiting" || known?.state.name === "replacing";
-    if (isFollowed || isTaskDirtyIn(view, service, task) || !this.#pass(view)) return;
+    if (isFollowed || isTaskDirtyIn(view, service, task) || !this.#pass(view)) return false;
     this.#slots.replace(known ?? this.#slots.add(instance), task.id);
+    return true;
   }
 
   /** The new task of a slot has a node. */

@@ -1,5 +1,6 @@
 import type { DeepPartial, Task, UpdateConfig } from "@swarmkit/proto/types";
 import { expect, test } from "vitest";
+import { aTask } from "../../../testing/builders.ts";
 import {
   anOrchestratedWorld,
   aStartedWorld,
@@ -229,3 +230,30 @@ test("stop-first waits for what an earlier update is still stopping", () => {
   expect(world.wanted()).toMatchObject([{ desiredState: "RUNNING" }]);
   expect(images(world)).toEqual(["new:2"]);
 });
+
+test.each([
+  ["PAUSE", "PAUSED", [old]],
+  ["CONTINUE", "UPDATING", []],
+] as const)(
+  "a task that takes the place which the update has given up, and fails, is a failure: %s",
+  (failureAction, state, left) => {
+    const service = { update: { parallelism: 1, failureAction } };
+    const world = aStartedWorld(2, { service, isWithoutWorkers: true });
+    const place = (task: Task | undefined): string => {
+      world.harness.patch("task", task?.id ?? "", {
+        nodeId: "node-1",
+        status: aTask({ status: { state: "ASSIGNED" } }).status,
+      });
+      return task?.id ?? "";
+    };
+    for (const task of world.tasks()) world.report(place(task), "RUNNING");
+    world.updateSpec(({ task }) => ({
+      replicated: { replicas: 3 },
+      task: { ...task, container: { image: "new:1" } },
+    }));
+    world.report(world.tasks()[0]?.id ?? "", "SHUTDOWN");
+    world.report(place(world.tasks().at(-1)), "FAILED");
+    expect(world.service().updateStatus?.state).toBe(state);
+    expect(images(world).filter((image) => image === old)).toEqual(left);
+  },
+);

@@ -158,7 +158,7 @@ export class Updater {
     }
     if (this.#isOver) return;
     const world = { store, service, now };
-    this.#places.observe(store, service, change);
+    if (this.#places.observe(store, service, change)) this.#watched.add(change.task.id);
     const slot = this.#slots.get(instanceOf(change.task, service));
     if (slot !== undefined) this.#look(world, slot);
     this.run(store, now);
