@@ -1,7 +1,8 @@
+import { getCodec } from "@swarmkit/proto";
 import { expect, test } from "vitest";
 import { aTask, aVolume } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
-import { LeaderVolumes } from "./leader-volumes.ts";
+import { LeaderVolumes, lockDelayMs } from "./leader-volumes.ts";
 
 const failure = { ok: false, message: "disk full" } as const;
 
@@ -35,6 +36,21 @@ test("each time of leading asks for the calls anew, and knows nothing of earlier
   const [second] = volumes.start(now);
   expect(second?.job).toEqual(first.job);
   expect(volumes.finished(first, failure, now)).toBeUndefined();
+  expect(volumes.nextDeadline()).toBe(now + lockDelayMs);
+});
+
+test("a new leader deletes no volume while the last one may still have it made", () => {
+  const { harness, now, volumes } = new World();
+  harness.patch("volume", "volume-1", { pendingDelete: true });
+  const [create] = volumes.start(now);
+  if (create === undefined) throw new Error("nothing was asked for");
+  expect(create.job.kind).toBe("create");
+  const volumeInfo = getCodec("VolumeInfo").create({ volumeId: "disk-1" });
+  expect(volumes.finished(create, { ok: true, volumeInfo }, now)).toEqual([]);
+  harness.settle();
+  expect(volumes.tick(now + lockDelayMs - 1)).toEqual([]);
+  expect(volumes.nextDeadline()).toBe(now + lockDelayMs);
+  expect(volumes.tick(now + lockDelayMs)).toMatchObject([{ job: { kind: "delete" } }]);
   expect(volumes.nextDeadline()).toBeUndefined();
 });
 

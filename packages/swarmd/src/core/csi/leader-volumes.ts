@@ -13,6 +13,13 @@ export interface VolumeStore {
   batch(run: (batch: Batch) => void): boolean;
 }
 
+/**
+ * Plug-ins cannot tell a replaced leader's calls from its successor's. One that is cut off steps down within two election
+ * timeouts and gives its calls up, so the successor waits that long (the lock-delay of Burrows: The Chubby lock service,
+ * §2.4).
+ */
+export const lockDelayMs: Millis = 2_000;
+
 const nothing: readonly VolumeCall[] = [];
 
 export class LeaderVolumes {
@@ -34,7 +41,7 @@ export class LeaderVolumes {
 
   /** This manager leads from now on. */
   start(now: Millis): readonly VolumeCall[] {
-    this.#manager = new VolumeManager();
+    this.#manager = new VolumeManager(now + lockDelayMs);
     return this.#run(now, (manager, world) => manager.start(world));
   }
 

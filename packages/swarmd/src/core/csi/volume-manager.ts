@@ -48,6 +48,13 @@ export class VolumeManager {
   readonly #failures = new Map<string, Map<string, Failure>>();
   /** What each node's plug-ins call it; kept when the node goes, as volumes may have to be taken from it. */
   readonly #plugins = new Map<string, readonly NodeCSIInfo[]>();
+  /** Undefined once that time has come. */
+  #lockedUntil: Millis | undefined;
+
+  /** Before `lockedUntil` volumes are only made: any other call could be undone by a late one of the last leader. */
+  constructor(lockedUntil?: Millis) {
+    this.#lockedUntil = lockedUntil;
+  }
 
   start(world: VolumeWorld): readonly VolumeCall[] {
     for (const node of world.committed.find("node", { by: "all" })) this.#learnNode(node);
@@ -86,14 +93,15 @@ export class VolumeManager {
     return this.#advance(world);
   }
 
-  /** When something that failed is to be tried again. */
+  /** When something that failed is to be tried again, or what was held back may begin. */
   nextDeadline(): Millis | undefined {
     // Otherwise the next call waits for one to end.
     if (this.#running.size >= volumeCallsMax) return undefined;
     const failures = [...this.#failures].filter(([volumeId]) => !this.#running.has(volumeId));
-    return earliest(
-      failures.flatMap(([, calls]) => [...calls.values()].map(({ retryAt }) => retryAt)),
-    );
+    return earliest([
+      this.#open.size > 0 ? this.#lockedUntil : undefined,
+      ...failures.flatMap(([, calls]) => [...calls.values()].map(({ retryAt }) => retryAt)),
+    ]);
   }
 
   /** A node that has other plug-ins than before may be what failures were about. */
@@ -114,6 +122,7 @@ export class VolumeManager {
   }
 
   #advance(world: VolumeWorld): readonly VolumeCall[] {
+    if (world.now >= (this.#lockedUntil ?? 0)) this.#lockedUntil = undefined;
     const calls: VolumeCall[] = [];
     for (const id of this.#open) {
       if (this.#running.size >= volumeCallsMax) break;
@@ -121,6 +130,7 @@ export class VolumeManager {
       const volume = world.store.get("volume", id);
       const job = this.#nextJob(id, volume, world);
       if (job === undefined || volume === undefined) continue;
+      if (this.#lockedUntil !== undefined && job.kind !== "create") continue;
       this.#running.set(id, job);
       calls.push(this.#toCall(job, volume, world.store));
     }
