@@ -35,6 +35,27 @@ test.each([
   server.close();
 });
 
+test("each connection of a node trusts the root that it is given", async () => {
+  const { certificatePem: cert, keyPem: key, rootPem } = authority.issue("swarm-manager");
+  const server = createServer({ cert, key, ALPNProtocols: ["h2"] }, (socket) => {
+    socket.on("error", () => undefined).write(settingsFrame);
+  }).listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  const identity = authority.issue("swarm-worker");
+  const otherPem = new SwarmAuthority().issue("swarm-worker").rootPem;
+  const trusted: boolean[] = [];
+  for (const root of [rootPem, otherPem, rootPem]) {
+    const trust = { kind: "swarm", serverName: "swarm-manager", rootPem: root, identity } as const;
+    const connection = new Connection(`127.0.0.1:${port}`, trust);
+    const [{ status }] = await Promise.allSettled([connection.ready]);
+    trusted.push(status === "fulfilled");
+    connection.close();
+  }
+  expect(trusted).toEqual([true, false, true]);
+  server.close();
+});
+
 /** A server in a thread of its own, so that it answers while we are held up. */
 const serverElsewhere = `
 const server = require("node:http2").createServer().listen(0, "127.0.0.1", () => {

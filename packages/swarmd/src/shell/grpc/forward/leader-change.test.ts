@@ -119,6 +119,23 @@ test("streams go on while no leader is known, and end with the next one", async 
   expect(await end).toBe("unavailable");
 });
 
+test("more streams than end in one turn all end with the next leader", async () => {
+  swarm.behaviourOf(0).session = (_, send) => {
+    send("session1");
+    return new Promise(() => {});
+  };
+  const request = getCodec("SessionRequest").create();
+  const client = swarm.aClient();
+  const streams = Array.from({ length: 200 }, () =>
+    client.stream(Dispatcher.Session, request, new AbortController().signal),
+  );
+  await Promise.all(streams.map((stream) => stream.next()));
+  const ends = streams.map((stream) => stream.next().catch((error: RpcError) => error.code));
+  swarm.follower.route.setLeader(swarm.second.member);
+  swarm.clock.advance(1000);
+  expect(await Promise.all(ends)).toEqual(streams.map(() => "unavailable"));
+});
+
 test("streams go on when this manager's certificate is renewed", async () => {
   swarm.behaviourOf(0).session = (_, send) => {
     send("session1");
