@@ -16,6 +16,7 @@ import { describeNode } from "../../packages/swarmd/src/shell/node/describe-node
 import { parseFlags } from "../../packages/swarmd/src/shell/node/flags.ts";
 import { connectDispatcher } from "../../packages/swarmd/src/shell/node/manager-calls.ts";
 import { Remotes } from "../../packages/swarmd/src/shell/node/remotes.ts";
+import { tuneCollector } from "../../packages/swarmd/src/shell/node/tune-collector.ts";
 import { Agent } from "../../packages/swarmd/src/shell/worker/agent/agent.ts";
 import type { AgentJournal } from "../../packages/swarmd/src/shell/worker/agent/journal.ts";
 import { FakeExecutor, FakeHost } from "../../packages/swarmd/src/shell/worker/executor/fake.ts";
@@ -175,6 +176,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
     for (const [reason, count] of lostSessions) say(`${count} sessions were lost: ${reason}`);
     process.exit();
   });
+  tuneCollector();
   const [request] = await once(process, "message");
   try {
     await run(request as ManyNodes);

@@ -10,6 +10,7 @@ import { unlockKeyVariable } from "./flag-sources.ts";
 import { parseFlags } from "./flags.ts";
 import { SwarmNode } from "./node.ts";
 import { ServiceManager } from "./service-manager.ts";
+import { tuneCollector } from "./tune-collector.ts";
 
 /** Of the file that starts the built program: the next start has what is compiled by then. */
 declare const keepCompiled: (() => Promise<void>) | undefined;
@@ -64,6 +65,7 @@ async function run(flags: SwarmdFlags, log: Logger): Promise<void> {
   service.follow(() => node.condition);
   await Promise.race([node.start(), stopping.promise]).catch(fatal);
   if (typeof keepCompiled === "function") void keepCompiled();
+  tuneCollector();
   setInterval(forgetIdleMessages, idleMessagesMs);
   await stopping.promise;
   await node.stop();
