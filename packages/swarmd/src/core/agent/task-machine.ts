@@ -132,9 +132,9 @@ export class TaskMachine {
     // Credentials alone are for the next pull, and nothing to disturb a container with.
     const [known, told] = [before, next].map(withoutCredentials);
     this.#task = next;
-    if (isEqual({ ...told, meta: before.meta }, known)) return;
     const { desiredState, meta } = before;
     if (!isEqual({ ...told, meta, desiredState }, known)) this.#hasUpdate = true;
+    else if (task.desiredState === desiredState) return;
     this.#endPause();
     this.#effects.push({ type: "store", task: next });
     this.#interrupt();

@@ -11,7 +11,8 @@ export function isForAgent({ status }: Task): boolean {
 /** An agent is told of all changes until it has taken the task on, then only of what it did not do. */
 export function isWorthSending(sent: Task, task: Task): boolean {
   if (sent === task) return false;
-  return task.status.state === "ASSIGNED" || !isSameApartFromStatus(sent, task);
+  if (task.status.state === "ASSIGNED" || task.desiredState !== sent.desiredState) return true;
+  return !isSameApartFromStatus(sent, task);
 }
 
 function isSameApartFromStatus(left: Task, right: Task): boolean {

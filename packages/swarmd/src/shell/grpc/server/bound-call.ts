@@ -11,6 +11,7 @@ import {
 } from "@grpc/grpc-js";
 import { DecodeError, getCodec, type Method } from "@swarmkit/proto";
 import { authorize, type Caller, type Peer } from "../../../core/ca/authorize.ts";
+import { abortReason } from "../../base/abort-reason.ts";
 import type { Logger } from "../../base/log.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { Turns } from "../../base/turns.ts";
@@ -148,7 +149,7 @@ export async function answer(incoming: Incoming): Promise<unknown> {
   const { binding, call, abort } = incoming;
   const peer = binding.gate.peerOf(call.getPeer());
   if (peer === undefined) throw new RpcError("unavailable", "the connection is gone");
-  const cancel = (): void => abort.abort();
+  const cancel = (): void => abort.abort(abortReason);
   call.on("cancelled", cancel);
   try {
     const arrival = { ...incoming, peer };

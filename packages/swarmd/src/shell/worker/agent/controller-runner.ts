@@ -2,6 +2,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import type { CallOutcome, ControllerCall, Observation } from "../../../core/agent/call.ts";
 import type { TaskDependencies } from "../../../core/agent/dependencies.ts";
+import { abortReason } from "../../base/abort-reason.ts";
 import type { Logger } from "../../base/log.ts";
 import { type Controller, type Executor, ExecutorError, type TaskExit } from "../executor/port.ts";
 import { type DescribeNode, expandTask, makeFiles, mountVolumes } from "./task-inputs.ts";
@@ -53,7 +54,7 @@ export class ControllerRunner {
   }
 
   cancel(taskId: string): void {
-    this.#running.get(taskId)?.abort.abort();
+    this.#running.get(taskId)?.abort.abort(abortReason);
   }
 
   forget(taskId: string): void {
