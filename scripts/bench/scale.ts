@@ -24,7 +24,8 @@ export interface ScaleSize {
 
 /** Joining is another part's subject. */
 const joinsAtOnce = 50;
-const idleMs = 20_000;
+/** Of each round: about the time between two heartbeats of one of 4,700 agents. */
+const idleMs = 12_000;
 const settleMs = 5000;
 const taskTimeoutMs = 1_800_000;
 
@@ -56,7 +57,7 @@ interface Run extends Cost {
 }
 
 interface Measured {
-  readonly idle: Cost;
+  readonly idle: readonly Cost[];
   readonly runs: readonly Run[];
   readonly peakMib: number;
 }
@@ -116,8 +117,10 @@ async function measure(
   try {
     await waitForWorkers(control, count);
     await pause(settleMs);
-    const idle = await measureCost(pid, () => pause(idleMs));
-    say(`scale: ${name}: ${count} idle agents take ${toPercent(idle).toFixed(1)} % of a core`);
+    const idle: Cost[] = [];
+    while (idle.length < rounds) idle.push(await measureCost(pid, () => pause(idleMs)));
+    const shares = idle.map((cost) => toPercent(cost).toFixed(1)).join(", ");
+    say(`scale: ${name}: ${count} idle agents take ${shares} % of a core`);
     const runs: Run[] = [];
     for (let round = 1; round <= rounds; round += 1) {
       signal.throwIfAborted();
@@ -197,7 +200,7 @@ function toRows({ nodes, tasks }: ScaleSize, { idle, runs, peakMib }: Measured):
     {
       name: `${nodes} idle agents: manager's share of a core`,
       unit: "%",
-      values: [toPercent(idle)],
+      values: idle.map(toPercent),
       ...(nodes === idleShareMax.nodes && { medianMax: idleShareMax.percent }),
     },
     {
