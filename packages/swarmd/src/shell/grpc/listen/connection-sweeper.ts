@@ -4,14 +4,9 @@ import type { Admitted, AdmittedConnections } from "./admitted-connections.ts";
 
 /**
  * How often the connections are looked at, in milliseconds. One on which nothing has come in the meantime is dead:
- * live ones answer the server's pings (`pingIntervalMs`).
+ * live ones answer the server's pings (`QuietPings`).
  */
 const sweepMs = 60_000;
-/**
- * How often a gRPC server behind the listener has to ping, in milliseconds. Once between two sweeps is enough, and each
- * ping costs something: the server also pings the nodes whose heartbeats show that they live.
- */
-export const pingIntervalMs = 40_000;
 /** Connections whose certificates are verified again in one go, after a change of the trust root. */
 const checksPerTurn = 20;
 

@@ -1,5 +1,4 @@
 import { Server, type ServerInterceptor } from "@grpc/grpc-js";
-import { pingIntervalMs } from "../listen/connection-sweeper.ts";
 import { promptStatus } from "./prompt-status.ts";
 import { allowQuickCalls } from "./quick-call.ts";
 
@@ -27,7 +26,6 @@ export function createServer(
     "grpc.enable_channelz": 0,
     "grpc.max_receive_message_length": limits.messageBytesMax,
     "grpc.max_concurrent_streams": limits.streamsMax,
-    "grpc.keepalive_time_ms": pingIntervalMs,
   });
   // Where calls are counted, all of them are.
   if (interceptors.length === 0) allowQuickCalls(server);

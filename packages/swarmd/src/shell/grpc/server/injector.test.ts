@@ -2,9 +2,10 @@ import { once } from "node:events";
 import { connect as connectHttp2, type OutgoingHttpHeaders } from "node:http2";
 import { type AddressInfo, connect, createServer, type Server as NetServer } from "node:net";
 import { Server } from "@grpc/grpc-js";
-import { afterEach, beforeEach, expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { silentLogger } from "../../base/log.ts";
 import { createInjector } from "./injector.ts";
+import { quietMs } from "./quiet-pings.ts";
 
 /** The client's first bytes, and an empty SETTINGS frame. */
 const preface = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0", "latin1");
@@ -37,6 +38,7 @@ beforeEach(async () => {
 });
 
 afterEach(() => {
+  vi.useRealTimers();
   grpc.forceShutdown();
   server.close();
 });
@@ -82,3 +84,36 @@ function frame(
   header.writeUInt32BE(id, 5);
   return Buffer.concat([header, payload]);
 }
+
+test("a caller that is silent is pinged, and one that speaks is not", async () => {
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "performance"] });
+  const silent = connectHttp2(`http://127.0.0.1:${port}`);
+  const speaking = connectHttp2(`http://127.0.0.1:${port}`);
+  const pinged: string[] = [];
+  silent.on("ping", () => pinged.push("silent"));
+  speaking.on("ping", () => pinged.push("speaking"));
+  // The answer comes behind all that the server has sent before.
+  const speak = (session: typeof silent) => new Promise((resolve) => session.ping(resolve));
+  await Promise.all([once(silent, "connect"), once(speaking, "connect")]);
+  // The second comes behind the answer to the server's settings.
+  await speak(silent);
+  await speak(silent);
+  for (let look = 1; look <= 2; look += 1) {
+    await speak(speaking);
+    vi.advanceTimersByTime(quietMs);
+  }
+  await Promise.all([speak(silent), speak(speaking)]);
+  expect(pinged).toEqual(["silent"]);
+  silent.destroy();
+  speaking.destroy();
+});
+
+test("a caller that does not answer a ping loses its connection", async () => {
+  vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "performance"] });
+  const socket = connect(port, "127.0.0.1");
+  socket.write(preface);
+  await once(socket, "data");
+  const closed = once(socket.resume(), "close");
+  vi.advanceTimersByTime(3 * quietMs);
+  expect(await closed).toEqual([false]);
+});

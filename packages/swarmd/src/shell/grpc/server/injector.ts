@@ -3,12 +3,13 @@
 // grpc-js answers a call of an unknown method, or one that is not gRPC, without looking whether its
 // stream is still open. A caller that cancels in the same packet has closed it by then; the answer
 // throws out of an event of Node's, and the process would end. Anyone who can connect can do that.
-import type { IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
+import type { Http2Session, IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import type { Duplex } from "node:stream";
 import { TLSSocket } from "node:tls";
 import { type Server, ServerCredentials } from "@grpc/grpc-js";
 import type { Logger } from "../../base/log.ts";
 import { quickCallsOf } from "./quick-call.ts";
+import { QuietPings } from "./quiet-pings.ts";
 import { meterRequests } from "./request-budget.ts";
 
 /** Takes a connection whose caller has been identified. */
@@ -20,12 +21,16 @@ type StreamHandler = (
   headers: IncomingHttpHeaders,
 ) => void;
 
+/** Gives the listener for a server's new sessions. */
+type SessionHandler = (http2Server: unknown) => (session: Http2Session) => void;
+
 /** Where grpc-js begins with a stream: without and with its own statistics (read in 1.14). */
 const handlerNames = ["_streamHandler", "_channelzHandler"] as const;
 
 /** Connections that it is given speak gRPC with `server` from then on. */
 export function createInjector(server: Server, log: Logger): Inject {
   guardStreams(server, log);
+  pingQuietSessions(server);
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   return (connection) => {
     // A Go node offers no protocol any more once its certificate was renewed (SwarmKit's MutableTLSCreds drop
@@ -34,6 +39,22 @@ export function createInjector(server: Server, log: Logger): Inject {
       connection.alpnProtocol = "h2";
     }
     injector.injectConnection(connection);
+  };
+}
+
+/** The library shows its sessions to nobody. */
+function pingQuietSessions(server: Server): void {
+  const handlers = server as unknown as { _sessionHandler?: SessionHandler };
+  const handle = handlers._sessionHandler;
+  if (handle === undefined)
+    throw new Error("grpc-js has no _sessionHandler any more: see injector.ts");
+  const pings = new QuietPings();
+  handlers._sessionHandler = (http2Server) => {
+    const begin = handle.call(server, http2Server);
+    return (session) => {
+      begin(session);
+      pings.add(session);
+    };
   };
 }
 
