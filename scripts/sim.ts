@@ -16,7 +16,7 @@ const usage = `usage: npm run sim -- [--seed N [--verbose]] [--seeds COUNT] [--f
   --from N       seed of the first of them, 1 by default
   --config JSON  parts of the run that are not to be drawn, see test/sim/run-config.ts
   --bug TEXT     with the planted bug whose title contains TEXT
-  --hours N      one run of N hours, and the heap in use in each
+  --hours N      one run of N hours, and the least heap in use in each
 `;
 
 const { values } = parseArgs({

@@ -9,6 +9,8 @@ import { type RunResult, runSimulation } from "./simulation.ts";
 const hourMs = 3_600_000;
 /** Until then caches fill up. */
 const warmUpMs = hourMs / 6;
+/** The heap goes up and down with what the logs hold of the last minutes, so the least of each hour counts. */
+const sampleMs = hourMs / 12;
 const bytesPerMib = 1024 ** 2;
 
 const config: Partial<RunConfig> = {
@@ -29,7 +31,7 @@ const config: Partial<RunConfig> = {
   },
 };
 
-/** `tell` hears the heap in use after ten minutes, and from then on each hour. */
+/** `tell` hears the least heap in use of each hour, but for the first ten minutes. */
 export function runLong(
   seed: number,
   hours: number,
@@ -37,7 +39,8 @@ export function runLong(
 ): RunResult {
   setFlagsFromString("--expose-gc");
   const collectGarbage: () => void = runInNewContext("gc");
-  let nextMs = warmUpMs;
+  let sampleAtMs = warmUpMs;
+  let leastBytes = Infinity;
   let forgetAtMs = idleMessagesMs;
   const watcher = (atMs: number): void => {
     // As swarmd does.
@@ -45,10 +48,14 @@ export function runLong(
       forgetAtMs += idleMessagesMs;
       forgetIdleMessages();
     }
-    if (atMs < nextMs) return;
-    nextMs += hourMs;
+    if (atMs < sampleAtMs) return;
     collectGarbage();
-    tell({ hours: atMs / hourMs, heapMib: process.memoryUsage().heapUsed / bytesPerMib });
+    leastBytes = Math.min(leastBytes, process.memoryUsage().heapUsed);
+    if (sampleAtMs % hourMs === 0) {
+      tell({ hours: sampleAtMs / hourMs, heapMib: leastBytes / bytesPerMib });
+      leastBytes = Infinity;
+    }
+    sampleAtMs += sampleMs;
   };
   return runSimulation(seed, { config: { ...config, faultsMs: hours * hourMs }, watcher });
 }

@@ -12,7 +12,7 @@ export class VolumeCheck {
   /** Takes the events of a commit, each commit once. */
   take(events: readonly StoreEvent[]): void {
     for (const event of events) {
-      if (event.table === "volume") this.#volumes.set(event.object.id, event.object);
+      if (event.table === "volume") this.#note(event.object, event.kind === "remove");
       if (event.table === "task") this.#count(event.object, event.kind === "remove");
     }
     for (const event of events) {
@@ -20,13 +20,19 @@ export class VolumeCheck {
     }
   }
 
+  #note(volume: Volume, isRemoved: boolean): void {
+    if (isRemoved) this.#volumes.delete(volume.id);
+    else this.#volumes.set(volume.id, volume);
+  }
+
   #count({ id: taskId, volumes, status }: Task, isRemoved: boolean): void {
     const isOver = isRemoved || isTerminal(status.state);
     for (const { id } of volumes) {
       const users = this.#users.get(id) ?? new Set();
-      this.#users.set(id, users);
       if (isOver) users.delete(taskId);
       else if (compareTaskStates(status.state, "ASSIGNED") >= 0) users.add(taskId);
+      if (users.size === 0) this.#users.delete(id);
+      else this.#users.set(id, users);
     }
   }
 
