@@ -46,7 +46,7 @@ export const idleMessagesMs = 60_000;
 
 /**
  * Lets go of the decoded messages that have not come again since the last call. A small one takes twenty times its bytes
- * in memory: without this, the specs of services that are long gone come to some 40 MiB.
+ * in memory, and most are specs of services that are long gone.
  */
 export function forgetIdleMessages(): void {
   for (const forget of forgetters) forget();
