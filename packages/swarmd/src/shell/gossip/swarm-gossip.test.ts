@@ -1,9 +1,9 @@
-import { randomBytes } from "node:crypto";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { connect } from "node:net";
 import { getCodec } from "@swarmkit/proto";
 import { afterEach, expect, test, vi } from "vitest";
+import { createPrng } from "../../core/lib/prng.ts";
 import { systemClock as clock } from "../base/clock.ts";
 import { silentLogger } from "../base/log.ts";
 import { gossipPort } from "./gossip-sockets.ts";
@@ -68,13 +68,17 @@ test("whatever bytes come, by whomever, change nothing", async () => {
   const [one, two] = [start(first), start(second)];
   await untilSeen(one, [first, second]);
   const socket = createSocket("udp4");
-  const sizes = [0, 1, 28, 29, 30, 300, 1400];
-  for (const size of sizes) {
-    const bytes = randomBytes(size);
+  const prng = createPrng(1);
+  const drawn = [0, 1, 28, 29, 30, 300, 1400].map((length) =>
+    Uint8Array.from({ length }, () => prng() * 256),
+  );
+  const pingOfNobody = Uint8Array.of(0, 0x80);
+  for (const bytes of [...drawn, pingOfNobody]) {
     for (const packet of [bytes, seal(bytes, key.key)]) socket.send(packet, gossipPort, first);
     for (const message of [bytes, sealStream(bytes, key.key)]) {
       const caller = connect(gossipPort, first).on("error", () => undefined);
-      caller.end(message);
+      // A connection does not close before its answer is read.
+      caller.end(message).resume();
       await once(caller, "close");
     }
   }
