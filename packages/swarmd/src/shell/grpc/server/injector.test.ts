@@ -104,8 +104,13 @@ test("a caller that is silent is pinged, and one that speaks is not", async () =
   }
   await Promise.all([speak(silent), speak(speaking)]);
   expect(pinged).toEqual(["silent"]);
-  silent.destroy();
   speaking.destroy();
+  // Having answered, it stays, and is asked again.
+  await speak(silent);
+  vi.advanceTimersByTime(2 * quietMs);
+  await speak(silent);
+  expect(pinged).toEqual(["silent", "silent"]);
+  silent.destroy();
 });
 
 test("a caller that does not answer a ping loses its connection", async () => {
