@@ -1,4 +1,5 @@
 // A leader's time: signs of life for the others, and doubts about itself.
+import type { Message } from "./message.ts";
 import type { Raft } from "./raft.ts";
 import { makeWay, toldCommit } from "./removal.ts";
 import { abortTransfer } from "./transfer.ts";
@@ -33,6 +34,15 @@ export function tickLeader(raft: Raft): void {
 /** Writes the heartbeats that reads wait for, unless a tick just did. */
 export function writeReadHeartbeats(raft: Raft): void {
   if (raft.role === "leader" && raft.readOnly.isRoundDue()) writeHeartbeats(raft);
+}
+
+/** Takes out of what is written the messages that promise nothing of the log or the vote. */
+export function takeBeats(raft: Raft): readonly Message[] {
+  const isBeat = ({ type }: Message): boolean =>
+    type === "heartbeat" || type === "heartbeat-response";
+  const beats = raft.messages.filter(isBeat);
+  raft.messages = raft.messages.filter((message) => !isBeat(message));
+  return beats;
 }
 
 function writeHeartbeats(raft: Raft): void {

@@ -3,7 +3,7 @@ import type { ConfChange, ConfChangeV2 } from "./conf-change.ts";
 import type { RawNodeConfig } from "./config.ts";
 import { campaign, tickElection } from "./election.ts";
 import { assert, assertCounter } from "./errors.ts";
-import { tickLeader } from "./heartbeat.ts";
+import { takeBeats, tickLeader } from "./heartbeat.ts";
 import type { Message } from "./message.ts";
 import { type ProposeResult, propose, proposeConfChange } from "./proposal.ts";
 import { Raft } from "./raft.ts";
@@ -24,15 +24,20 @@ export class RawNode {
   private readonly raft: Raft;
   private handed: Handed;
   private outstanding: Ready | undefined = undefined;
+  /** Since the outstanding Ready was taken. */
+  private outstandingTicks = 0;
+  private savedTerm: number;
 
   constructor(config: RawNodeConfig) {
     this.raft = new Raft(config);
     const { hardState } = config.storage.initialState();
     this.handed = { hardState, softState: { leader: undefined, role: "follower" } };
+    this.savedTerm = hardState.term;
   }
 
   /** Moves raft's time; the host calls it at a steady pace. */
   tick(): void {
+    this.outstandingTicks += 1;
     this.raft.caution.tick();
     if (this.raft.role === "leader") tickLeader(this.raft);
     else tickElection(this.raft);
@@ -102,7 +107,21 @@ export class RawNode {
       softState: ready.softState ?? this.handed.softState,
     };
     this.outstanding = ready;
+    this.outstandingTicks = 0;
     return ready;
+  }
+
+  /**
+   * Takes the heartbeats, and the answers to them, that wait behind the outstanding Ready. They may be sent at once, so that a
+   * long save costs no leader. None once the save has taken as long as a leader may be silent: a member whose disk hangs is
+   * of no use, and must look like one that is gone.
+   */
+  takeBeats(): readonly Message[] {
+    const { raft, outstanding, outstandingTicks, savedTerm } = this;
+    const isHung = outstandingTicks > raft.config.electionTicks * raft.caution.factor;
+    // A crash could make this member deny a term that is not saved.
+    if (outstanding === undefined || isHung || savedTerm !== raft.term) return [];
+    return takeBeats(raft);
   }
 
   /** The host has saved, sent and applied all of the outstanding Ready, which it may pass as a check. */
@@ -111,6 +130,7 @@ export class RawNode {
     assert(outstanding !== undefined, "advance() was called without a Ready");
     assert(ready === undefined || ready === outstanding, "advance() was given another Ready");
     this.outstanding = undefined;
+    this.savedTerm = this.handed.hardState.term;
     finishReady(this.raft, outstanding, this.handed.hardState);
   }
 

@@ -85,7 +85,7 @@ class RandomRun {
       if (drawn < 20) member.start();
     } else if (drawn < 40) this.deliverAny();
     else if (drawn < 70) this.work(member);
-    else if (drawn < 79) member.node.tick();
+    else if (drawn < 79) this.tick(member);
     else if (drawn < 86) member.node.propose(encodeText(`v${step}`));
     else if (drawn < 89) this.read(member, `r${step}`);
     else if (drawn < 92) this.proposeConfChange(member);
@@ -145,6 +145,11 @@ class RandomRun {
     if (message.type !== "vote" && message.type !== "pre-vote") return true;
     const { confState } = this.cluster.get(message.to).node.status();
     return confStateMembers(confState).includes(message.from);
+  }
+
+  private tick({ node }: Member): void {
+    node.tick();
+    this.cluster.post(node.takeBeats());
   }
 
   /** Half of the time only the first half of the work, so that inputs and crashes come in between. */

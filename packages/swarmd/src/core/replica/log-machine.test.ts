@@ -28,6 +28,7 @@ const failed: LogInput = { type: "snapshot-failed", error: new Error("disk full"
 class Log {
   appliedIndex = 0;
   appliedBytes = 0;
+  readonly beats: Message[] = [];
   readonly #machine: LogMachine;
   readonly #works: Work[] = [];
   #told: string[] = [];
@@ -45,6 +46,7 @@ class Log {
           return appliedBytes();
         },
         takeWork: () => this.#works.shift(),
+        takeBeats: () => this.beats.splice(0),
         apply: () => this.#told.push("apply"),
         saved: () => this.#told.push("saved"),
         snapshotSaved: ({ index }, kept) => this.#told.push(`compact ${index}, keep ${kept}`),
@@ -108,7 +110,15 @@ test("what promises a save is sent after it, the rest before, and entries are ap
   expect(log.tell({ type: "wake" })).toBe("");
 });
 
-test("what comes during a save waits for the next one", () => {
+test("heartbeats that come during a save leave at the next tick", () => {
+  const log = new Log();
+  log.has({ entries: [entry(1)] });
+  log.tell({ type: "wake" });
+  log.beats.push(heartbeat);
+  expect(log.tell({ type: "tick" })).toBe("flush; send heartbeat");
+});
+
+test("what else comes during a save waits for the next one", () => {
   const log = new Log();
   log.has({ entries: [entry(1)] });
   log.tell({ type: "wake" });

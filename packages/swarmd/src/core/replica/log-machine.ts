@@ -5,6 +5,7 @@
 // - What is proposed during a save travels in the next Work. That is group commit: one write for all that gathered.
 // - Committed entries were saved before, so applying them need not wait for this write.
 // - The rest of the messages promises that the save was done.
+// - Heartbeats and their answers promise nothing: during a save they leave at each tick.
 // - A leader's snapshot replaces the log, so it is on disk before anything else of its Work is saved or applied.
 //
 // The host performs the effects in their order, and answers as they say. The manager's driver does it with files, the
@@ -53,7 +54,7 @@ export type LogEffect =
   /** The log can no longer be kept. */
   | { readonly type: "fail"; readonly error: Error };
 
-type WorkingReplica = Pick<Replica, "takeWork" | "apply" | "saved">;
+type WorkingReplica = Pick<Replica, "takeWork" | "takeBeats" | "apply" | "saved">;
 
 export interface LogMachineOptions extends SnapshotMachineOptions {
   readonly replica: SnapshotMachineOptions["replica"] & WorkingReplica;
@@ -90,7 +91,7 @@ export class LogMachine {
       case "wake":
         return this.isIdle ? this.#takeWork() : nothing;
       case "tick":
-        return [{ type: "flush" }, ...(this.isIdle ? this.#snapshots.takeIfDue() : nothing)];
+        return this.#tick();
       case "save-begun":
         this.#replica.apply(this.#saving());
         return nothing;
@@ -104,6 +105,11 @@ export class LogMachine {
       default:
         return this.#stepSnapshot(input);
     }
+  }
+
+  #tick(): readonly LogEffect[] {
+    if (this.isIdle) return [{ type: "flush" }, ...this.#snapshots.takeIfDue()];
+    return [{ type: "flush" }, { type: "send", messages: this.#replica.takeBeats() }];
   }
 
   #takeWork(): readonly LogEffect[] {

@@ -327,6 +327,11 @@ export class Replica {
     return work;
   }
 
+  /** The signs of life that need not wait for the work that is being saved. */
+  takeBeats(): readonly Message[] {
+    return this.#isStopped ? [] : this.#node.takeBeats();
+  }
+
   /** Brings what is committed to the host. */
   apply(work: Work): void {
     const ready = this.#readyOf(work);
