@@ -24,6 +24,7 @@ const betweenMs = 50;
 const settleMs = 5000;
 /** The agents are busy coming back, and to count what they run is work for them. */
 const lookMs = 1000;
+const linesBeforeLoss = 5;
 const leadLostLine = '"msg":"this manager leads no more"';
 
 interface Times {
@@ -76,10 +77,16 @@ export async function measureScaleFailover(
   });
 }
 
-/** Since the managers were first started. One that is killed says nothing. */
+/** Since the managers were first started. One that is killed says nothing. The logs go with the run, so what led to a loss is shown. */
 function countLostLeads({ swarm }: Managers): number {
-  const logs = swarm.managers.map(({ logFile }) => readFileSync(logFile, "utf8"));
-  return logs.join("").split(leadLostLine).length - 1;
+  const losses = swarm.managers.flatMap(({ logFile }) => {
+    const lines = readFileSync(logFile, "utf8").split("\n");
+    return lines.flatMap((line, at) =>
+      line.includes(leadLostLine) ? [lines.slice(Math.max(0, at - linesBeforeLoss), at + 1)] : [],
+    );
+  });
+  for (const lines of losses) say(`scale-failover: a leader was lost:\n${lines.join("\n")}`);
+  return losses.length;
 }
 
 async function startService(

@@ -94,7 +94,8 @@ export class ManagerCore implements ReplicaHost {
 
   /** How many times as long as usual managers may be silent. */
   get patience(): number {
-    return findLeaderPatience(this.store.view().count("node"));
+    const view = this.store.view();
+    return findLeaderPatience({ nodes: view.count("node"), tasks: view.count("task") });
   }
 
   /** A raft tick has passed. */

@@ -1,6 +1,13 @@
 import { expect, test } from "vitest";
 import { findLeaderPatience } from "./leader-patience.ts";
 
-test("leaders of large swarms get more time, up to four times as much", () => {
-  expect([0, 3, 1500, 3000, 4500, 100_000].map(findLeaderPatience)).toEqual([1, 1, 1, 2, 3, 4]);
+test.each([
+  [0, 0, 1],
+  [300, 6000, 1],
+  [3000, 0, 2],
+  [0, 90_000, 3],
+  [2250, 45_000, 3],
+  [100_000, 0, 4],
+])("a leader of %i nodes and %i tasks gets %i times the usual time", (nodes, tasks, factor) => {
+  expect(findLeaderPatience({ nodes, tasks })).toBe(factor);
 });
