@@ -1,8 +1,10 @@
 // Lets the swarm's managers talk to this host's engine, as far as nodes let it through. It lives beside the session:
 // what goes wrong here never ends that.
+
 import type { EngineRefusal, EngineRequest, EngineRequestHead } from "@swarmkit/proto/types";
 import { exchangesPerNodeMax, pieceBytesMax } from "../../../core/model/engine-limits.ts";
 import { readEngineRequest } from "../../../core/model/engine-request.ts";
+import { abortReason } from "../../base/abort-reason.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
@@ -39,7 +41,7 @@ export class EngineExchanges {
 
   /** Exchanges go on: each ends with its own stream. */
   sessionLost(): void {
-    this.#abort.abort();
+    this.#abort.abort(abortReason);
   }
 
   /** Gives all exchanges up. */

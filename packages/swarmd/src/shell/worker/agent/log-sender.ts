@@ -1,5 +1,6 @@
 // Sends tasks' output to those who want it, as the manager says. It lives beside the session: what goes wrong
 // here is tried again, and never ends the session.
+
 import type { LogMessage, SubscriptionMessage, Task } from "@swarmkit/proto/types";
 import {
   type LogEffect,
@@ -7,6 +8,7 @@ import {
   LogSubscriptions,
 } from "../../../core/agent/log-subscriptions.ts";
 import { missingOutput } from "../../../core/model/missing-output.ts";
+import { abortReason } from "../../base/abort-reason.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
@@ -50,7 +52,7 @@ export class LogSender {
   }
 
   sessionLost(): void {
-    this.#abort.abort();
+    this.#abort.abort(abortReason);
     this.#connection = undefined;
     this.#step({ type: "session-lost" });
   }

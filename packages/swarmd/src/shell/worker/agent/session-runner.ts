@@ -1,7 +1,9 @@
 // Performs what the agent's core asks of its manager on real connections, and feeds back what comes of it.
+
 import { fromDuration } from "@swarmkit/spec";
 import type { AgentInput, ConnectionEffect } from "../../../core/agent/agent-core.ts";
 import type { ManagerFailure } from "../../../core/agent/manager-failure.ts";
+import { abortReason } from "../../base/abort-reason.ts";
 import {
   type ConnectDispatcher,
   type DispatcherConnection,
@@ -42,8 +44,8 @@ export class SessionRunner {
 
   /** Ends what belongs to the session, and the line, too, unless it is to serve for the next one. */
   close({ keepsLine }: { readonly keepsLine: boolean }): void {
-    this.#abort.abort();
-    this.#abortAssignments.abort();
+    this.#abort.abort(abortReason);
+    this.#abortAssignments.abort(abortReason);
     if (keepsLine) return;
     this.#connection?.close();
     this.#connection = undefined;
@@ -95,7 +97,7 @@ export class SessionRunner {
 
   async #followAssignments(effect: Effect<"open-assignments">): Promise<void> {
     const { epoch, stream, sessionId } = effect;
-    this.#abortAssignments.abort();
+    this.#abortAssignments.abort(abortReason);
     this.#abortAssignments = new AbortController();
     const signal = AbortSignal.any([this.#abort.signal, this.#abortAssignments.signal]);
     try {

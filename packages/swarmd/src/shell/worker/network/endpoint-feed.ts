@@ -1,5 +1,6 @@
 import type { Millis } from "../../../core/lib/time.ts";
 import type { EndpointMap } from "../../../core/network/endpoint-map.ts";
+import { abortReason } from "../../base/abort-reason.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
@@ -37,7 +38,7 @@ export class EndpointFeed {
 
   stop(): void {
     this.#source = undefined;
-    this.#following.abort();
+    this.#following.abort(abortReason);
   }
 
   async #follow(source: EndpointSource, signal: AbortSignal): Promise<void> {
