@@ -190,6 +190,14 @@ test("an own snapshot is taken sooner when the entries are larger than that and 
   expect(applyUpTo(log, 3)).toBe("saved; encode-snapshot");
 });
 
+test("unless told otherwise, a start has no more than 32 MiB of entries to apply", () => {
+  const log = new Log();
+  log.appliedBytes = 32 * 2 ** 20 - 1;
+  expect(applyUpTo(log, 1)).toBe("saved");
+  log.appliedBytes += 1;
+  expect(applyUpTo(log, 2)).toBe("saved; encode-snapshot");
+});
+
 test("a leader's snapshot waits until the own one is done, or has failed", () => {
   for (const [end, told] of [
     [removed, "over 5; record 9"],
