@@ -61,7 +61,7 @@ export class DispatcherHost {
   }
 
   start(): void {
-    this.#dispatcher.start([]);
+    this.#dispatcher.start();
   }
 
   stop(): void {

@@ -3,6 +3,7 @@ import { fromDuration } from "@swarmkit/spec";
 import { isEqual } from "../lib/equal.ts";
 import type { Millis } from "../lib/time.ts";
 import { heartbeatPeriodMsDefault } from "./limits.ts";
+import { ManagerAbsences } from "./manager-absences.ts";
 import { ManagerShares } from "./manager-shares.ts";
 
 /**
@@ -12,6 +13,7 @@ import { ManagerShares } from "./manager-shares.ts";
 export class ClusterFacts {
   /** Agents hear of them with their next message: these change with every session. */
   readonly shares: ManagerShares = new ManagerShares();
+  readonly absences: ManagerAbsences = new ManagerAbsences();
   #managers: readonly Peer[] = [];
   #networkKeys: readonly EncryptionKey[] = [];
   #rootCaPem: Uint8Array = new Uint8Array();
@@ -43,7 +45,7 @@ export class ClusterFacts {
     return {
       sessionId,
       node,
-      managers: this.shares.weigh(this.#managers),
+      managers: this.shares.weigh(this.#managers, this.absences.gone),
       networkBootstrapKeys: this.#networkKeys,
       RootCA: this.#rootCaPem,
     };

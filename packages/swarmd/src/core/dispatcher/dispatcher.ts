@@ -239,6 +239,11 @@ export class Dispatcher {
     return this.#facts.setManagers(peers) ? this.#tellAll() : [];
   }
 
+  /** Node ids of the managers that this leader does not reach now. */
+  setUnreached(nodeIds: readonly string[], now: Millis): DispatcherEffects {
+    return this.#facts.absences.setUnreached(nodeIds, now) ? this.#tellAll() : [];
+  }
+
   handle(commit: Commit, committed: ReadView, now: Millis): DispatcherEffects {
     this.#assignments.observe(commit, committed, now);
     const effects = commit.events.flatMap((event) => this.#learn(event, committed));
@@ -257,7 +262,8 @@ export class Dispatcher {
     }
     if (this.#markAt !== undefined && this.#markAt <= now) this.#markSome(store, now);
     this.#statuses.flush(store, now);
-    return [...effects, ...this.#assignments.flush(committed, now)];
+    const news = this.#facts.absences.tick(now) ? this.#tellAll() : [];
+    return [...effects, ...news, ...this.#assignments.flush(committed, now)];
   }
 
   nextDeadline(): Millis | undefined {
@@ -266,6 +272,7 @@ export class Dispatcher {
       this.#copies.nextDeadline(),
       this.#orphanings.next(),
       this.#markAt,
+      this.#facts.absences.nextDeadline(),
       this.#statuses.flushAt,
       this.#assignments.nextDeadline(),
     ]);

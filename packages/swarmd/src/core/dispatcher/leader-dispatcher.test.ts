@@ -52,7 +52,7 @@ class World {
 
 test("a node hears what it is to run once a quorum has confirmed the lead", () => {
   const world = new World();
-  world.dispatcher.start([]);
+  world.dispatcher.start();
   const streamId = world.askForAssignments();
   expect(world.effects).toEqual([]);
   world.answerReads();
@@ -61,7 +61,7 @@ test("a node hears what it is to run once a quorum has confirmed the lead", () =
 
 test("a node that has gone meanwhile is told nothing", () => {
   const world = new World();
-  world.dispatcher.start([]);
+  world.dispatcher.start();
   world.dispatcher.closeStream(world.askForAssignments());
   world.answerReads();
   expect(world.effects).toEqual([]);
@@ -69,7 +69,7 @@ test("a node that has gone meanwhile is told nothing", () => {
 
 test("a node is sent away when no quorum confirms the lead, or the lead has ended", () => {
   const world = new World();
-  world.dispatcher.start([]);
+  world.dispatcher.start();
   const streamId = world.askForAssignments();
   world.answerReads(refuse("unavailable", "no quorum"));
   world.askForAssignments();

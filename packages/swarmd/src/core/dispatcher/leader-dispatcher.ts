@@ -58,10 +58,9 @@ export class LeaderDispatcher {
     return this.#isLeading ? this.#dispatcher?.nextDeadline() : undefined;
   }
 
-  /** This manager leads from now on; agents may turn to `managers`. */
-  start(managers: readonly Peer[]): void {
+  /** This manager leads from now on; which managers there are is told next. */
+  start(): void {
     const dispatcher = new Dispatcher(this.#options);
-    dispatcher.setManagers(managers);
     this.#dispatcher = dispatcher;
     this.#batch((_, batch) => dispatcher.start(batch, this.#now()));
   }
@@ -75,6 +74,10 @@ export class LeaderDispatcher {
 
   setManagers(managers: readonly Peer[]): DispatcherEffects {
     return this.#dispatcher?.setManagers(managers) ?? nothing;
+  }
+
+  setUnreached(nodeIds: readonly string[]): DispatcherEffects {
+    return this.#dispatcher?.setUnreached(nodeIds, this.#now()) ?? nothing;
   }
 
   handle(commit: Commit): DispatcherEffects {

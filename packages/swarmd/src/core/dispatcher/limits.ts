@@ -123,8 +123,12 @@ export const engineSettleMs: Millis = 100;
 export const managerWeight = 10;
 
 /**
- * Weight of a manager that has no agents. It may have none because it is gone, and cost who tries it some seconds: so
+ * Weight of a manager that has no agents. It may have none because it is away, and cost who tries it some seconds: so
  * managers are weighed only where there are enough sessions to be a load.
  */
 export const emptyManagerWeight = 100;
 export const weighedSessionsMin = 100;
+
+/** A manager that the leader has not reached for this time weighs least, also in a small swarm. A machine restarts in less. */
+export const managerGoneMs: Millis = 300_000;
+export const goneManagerWeight = 1;

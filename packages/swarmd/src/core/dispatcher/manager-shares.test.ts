@@ -1,16 +1,18 @@
+import { toDuration } from "@swarmkit/spec";
 import { expect, test } from "vitest";
 import { aCluster, aNode } from "../../testing/builders.ts";
 import { DispatcherWorld } from "../../testing/dispatcher-world.ts";
+import { managerGoneMs } from "./limits.ts";
 
 const managerIds = ["leader-1", "second", "third"];
 
 /** A swarm in which so many agents are with each manager, and one more is yet to come. */
-function aSwarm(...counts: readonly number[]): DispatcherWorld {
+function aSwarm(counts: readonly number[], spec = {}): DispatcherWorld {
   const world = new DispatcherWorld();
   const agents = counts.flatMap((count, place) =>
     Array.from({ length: count }, (_, number) => ({ id: `node-${place}-${number}`, place })),
   );
-  world.harness.create("cluster", aCluster());
+  world.harness.create("cluster", aCluster({ spec }));
   world.harness.create("node", aNode({ id: "last" }), ...agents.map(({ id }) => aNode({ id })));
   world.harness.start();
   world.dispatcher.setManagers(managerIds.map((nodeId) => ({ nodeId, addr: `${nodeId}:4242` })));
@@ -38,11 +40,11 @@ test.each([
   { counts: [24, 100, 25], weights: [55, 10, 55] },
   { counts: [20, 20, 0], weights: [10, 10, 10] },
 ])("managers with $counts agents weigh $weights", ({ counts, weights }) => {
-  expect(weightsIn(aSwarm(...counts))).toEqual(weights);
+  expect(weightsIn(aSwarm(counts))).toEqual(weights);
 });
 
 test("an agent that has moved counts for its new manager alone", () => {
-  const world = aSwarm(49, 100, 0);
+  const world = aSwarm([49, 100, 0]);
   for (let number = 0; number < 50; number += 1) {
     world.proposeSession(`node-1-${number}`, { forwardedBy: "third" });
   }
@@ -51,13 +53,60 @@ test("an agent that has moved counts for its new manager alone", () => {
 });
 
 test("agents that are removed count no more", () => {
-  const world = aSwarm(74, 75, 75);
+  const world = aSwarm([74, 75, 75]);
   for (let number = 0; number < 75; number += 1) world.harness.remove("node", `node-2-${number}`);
   expect(weightsIn(world)).toEqual([10, 10, 100]);
 });
 
 test("agents that are DOWN count no more", () => {
-  const world = aSwarm(75, 75, 0);
+  const world = aSwarm([75, 75, 0]);
   world.harness.advance(60_000);
   expect(weightsIn(world)).toEqual([10, 10, 10]);
+});
+
+/** Agents of this swarm need not beat for an hour. */
+function aQuietSwarm(...counts: readonly number[]): DispatcherWorld {
+  return aSwarm(counts, { dispatcher: { heartbeatPeriod: toDuration(3_600_000) } });
+}
+
+function setUnreached(world: DispatcherWorld, ...nodeIds: readonly string[]): void {
+  world.record(world.dispatcher.setUnreached(nodeIds, world.harness.now));
+}
+
+/** How many agents were told which weights since the last look. */
+function takeTold(world: DispatcherWorld): Readonly<Record<string, number>> {
+  const told: Record<string, number> = {};
+  for (const effect of world.take()) {
+    if (effect.kind !== "session-message") continue;
+    const weights = effect.message.managers.map(({ weight }) => weight).join(" ");
+    told[weights] = (told[weights] ?? 0) + 1;
+  }
+  return told;
+}
+
+test("all agents hear of a manager that is gone for long, and that it is back", () => {
+  const world = aQuietSwarm(50, 100, 0);
+  world.take();
+  setUnreached(world, "third");
+  world.harness.advance(managerGoneMs - 1);
+  setUnreached(world, "third");
+  expect(takeTold(world)).toEqual({});
+  world.harness.advance(1);
+  expect(takeTold(world)).toEqual({ "40 10 1": 150 });
+  setUnreached(world, "third");
+  world.harness.advance(managerGoneMs);
+  expect(takeTold(world)).toEqual({});
+  setUnreached(world);
+  expect(takeTold(world)).toEqual({ "10 10 100": 150 });
+});
+
+test("nobody hears of a manager that is away for a while, however often", () => {
+  const world = aQuietSwarm(75, 75, 0);
+  world.take();
+  for (let count = 0; count < 3; count += 1) {
+    setUnreached(world, "third");
+    world.harness.advance(managerGoneMs - 1);
+    setUnreached(world);
+  }
+  expect(takeTold(world)).toEqual({});
 });

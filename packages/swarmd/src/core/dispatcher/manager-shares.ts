@@ -3,7 +3,12 @@
 // An agent stays with a manager that works: a move would end its tasks' logs and execs. So a manager that is back has no
 // agents, and without weights most would be with one manager after two failures.
 import type { Peer, WeightedPeer } from "@swarmkit/proto/types";
-import { emptyManagerWeight, managerWeight, weighedSessionsMin } from "./limits.ts";
+import {
+  emptyManagerWeight,
+  goneManagerWeight,
+  managerWeight,
+  weighedSessionsMin,
+} from "./limits.ts";
 
 export class ManagerShares {
   /** By node: the manager through which its session came. */
@@ -26,12 +31,14 @@ export class ManagerShares {
     else this.#counts.set(managerId, count);
   }
 
-  /** A manager weighs the more, the more it lacks of an equal share. */
-  weigh(peers: readonly Peer[]): readonly WeightedPeer[] {
+  /** A manager weighs the more, the more it lacks of an equal share. Those that are `gone` have none. */
+  weigh(peers: readonly Peer[], gone: ReadonlySet<string>): readonly WeightedPeer[] {
     const total = this.#managerOf.size;
+    const sharing = peers.filter(({ nodeId }) => !gone.has(nodeId)).length;
     return peers.map((peer) => {
+      if (gone.has(peer.nodeId)) return { peer, weight: goneManagerWeight };
       if (total < weighedSessionsMin) return { peer, weight: managerWeight };
-      const lack = Math.max(0, 1 - (this.#countOf(peer.nodeId) * peers.length) / total);
+      const lack = Math.max(0, 1 - (this.#countOf(peer.nodeId) * sharing) / total);
       return {
         peer,
         weight: Math.round(managerWeight + lack * (emptyManagerWeight - managerWeight)),

@@ -152,7 +152,7 @@ function createLeaderServices(
     prng,
     log,
     storagePlugins,
-    managers: () => core.members().map(({ nodeId, addr }) => ({ nodeId, addr })),
+    managers: () => core.members(),
   });
 }
 

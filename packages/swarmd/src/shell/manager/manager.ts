@@ -167,6 +167,7 @@ export class Manager {
       activityChanged: () => {
         this.#parts.core.reachabilityChanged();
         this.#parts.leaderTracker.update();
+        this.#parts.leaderServices.managersChanged();
       },
     });
   }

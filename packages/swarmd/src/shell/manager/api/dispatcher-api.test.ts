@@ -2,6 +2,7 @@ import { getCodec } from "@swarmkit/proto";
 import type { SessionMessage } from "@swarmkit/proto/types";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Caller } from "../../../core/ca/authorize.ts";
+import { managerGoneMs } from "../../../core/dispatcher/limits.ts";
 import type { ReplicatedStore } from "../../../core/replica/replicated-store.ts";
 import { aCluster, aNode } from "../../../testing/builders.ts";
 import { createLedStore } from "../../../testing/led-store.ts";
@@ -21,6 +22,7 @@ const caller: Caller = {
 let log: ManualLog;
 let store: ReplicatedStore;
 let dispatcher: DispatcherApi;
+let clock: ManualClock;
 let agent: AbortController;
 /** What the agent was told. */
 let told: SessionMessage[];
@@ -30,12 +32,12 @@ beforeEach(() => {
     transaction.create("cluster", aCluster({ id: "cluster1" }));
     transaction.create("node", aNode({ id: "worker1" }));
   }));
-  const clock = new ManualClock();
+  clock = new ManualClock();
   dispatcher = new DispatcherApi({
     store: new StoreClient(store, clock),
     ...{ nodeId: "manager1", clock, ids: () => "session1", prng: () => 0.5 },
     log: silentLogger,
-    managers: () => [],
+    managers: () => [{ nodeId: "manager2", addr: "10.0.0.2:4242", reachability: "UNREACHABLE" }],
     secrets: { get: () => Promise.reject(new Error("there is no driver here")) },
   });
   store.onCommit((commit) => dispatcher.handle(commit));
@@ -83,4 +85,12 @@ test("a manager that leads no more sends its agents away", async () => {
   const session = register();
   dispatcher.stop();
   await expect(session).rejects.toMatchObject({ name: "RefusalError", code: "aborted" });
+});
+
+test("a manager that was never reached since this one leads comes to weigh least", () => {
+  clock.advance(managerGoneMs);
+  log.commitAll(store);
+  void register();
+  const peer = { nodeId: "manager2", addr: "10.0.0.2:4242" };
+  expect(told.map(({ managers }) => managers)).toEqual([[{ peer, weight: 1 }]]);
 });

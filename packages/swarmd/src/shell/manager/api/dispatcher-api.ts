@@ -4,7 +4,6 @@ import type {
   AssignmentsRequest,
   HeartbeatRequest,
   HeartbeatResponse,
-  Peer,
   SessionMessage,
   SessionRequest,
   TasksMessage,
@@ -28,6 +27,7 @@ import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
 import type { Prng } from "../../../core/lib/prng.ts";
+import type { ClusterMember } from "../../../core/model/cluster-member.ts";
 import type { Commit } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
 import { DeadlineTimer } from "../../base/deadline-timer.ts";
@@ -44,7 +44,7 @@ export interface DispatcherApiOptions {
   readonly prng: Prng;
   readonly log: Logger;
   /** Where agents may turn to; asked each time. */
-  readonly managers: () => readonly Peer[];
+  readonly managers: () => readonly Pick<ClusterMember, "addr" | "nodeId" | "reachability">[];
   /** Gives the values of secrets that have a driver. */
   readonly secrets: Pick<SecretProvider, "get">;
 }
@@ -93,13 +93,17 @@ export class DispatcherApi {
 
   /** This manager leads from now on. */
   start(): void {
-    this.#dispatcher.start(this.#options.managers());
-    this.#timer.arm();
+    this.#dispatcher.start();
+    this.managersChanged();
   }
 
-  /** Managers came or went, or have another address. */
+  /** Managers came or went, have another address, or began or ceased to be reached. */
   managersChanged(): void {
-    this.#perform(this.#dispatcher.setManagers(this.#options.managers()));
+    const managers = this.#options.managers();
+    const peers = managers.map(({ nodeId, addr }) => ({ nodeId, addr }));
+    this.#perform(this.#dispatcher.setManagers(peers));
+    const unreached = managers.filter(({ reachability }) => reachability === "UNREACHABLE");
+    this.#perform(this.#dispatcher.setUnreached(unreached.map(({ nodeId }) => nodeId)));
   }
 
   handle(commit: Commit): void {

@@ -79,7 +79,7 @@ export class LeaderServices implements LeaderService {
     for (const service of this.#all) service.handle(commit);
   }
 
-  /** Managers came or went, or have another address. */
+  /** Managers came or went, have another address, or began or ceased to be reached. */
   managersChanged(): void {
     this.dispatcher.managersChanged();
   }
