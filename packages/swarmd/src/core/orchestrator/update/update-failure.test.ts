@@ -267,11 +267,17 @@ test("without a previous spec the update pauses instead of rolling back", () => 
   expect(world.service().updateStatus?.state).toBe("PAUSED");
 });
 
-test("an update is not rolled back to a spec whose secret is gone", () => {
+test.each([
+  [
+    "secret token",
+    { container: { image: old, secrets: [{ secretId: "s", secretName: "token" }] } },
+  ],
+  ["config site", { container: { image: old, configs: [{ configId: "c", configName: "site" }] } }],
+  ["network back", { networks: [{ target: "back" }] }],
+])("an update is not rolled back to a spec whose %s is gone", (what, needs) => {
   const world = withUpdate({ failureAction: "ROLLBACK" });
-  const secrets = [{ secretId: "s", secretName: "token" }];
   const { spec } = world.service();
-  const task = { ...spec.task, container: { image: old, secrets } };
+  const task = { ...spec.task, ...needs };
   const previousSpec = aService({ spec: { ...spec, task } }).spec;
   world.workers.conductOf = () => "never-starts";
   world.setImage("bad:1");
@@ -279,7 +285,7 @@ test("an update is not rolled back to a spec whose secret is gone", () => {
   world.report(world.wanted()[0]?.id ?? "", "FAILED");
   expect(world.service().updateStatus).toMatchObject({
     state: "PAUSED",
-    message: expect.stringMatching(/: it cannot be rolled back, since secret token is gone$/),
+    message: expect.stringContaining(`: it cannot be rolled back, since ${what} is gone`),
   });
 });
 

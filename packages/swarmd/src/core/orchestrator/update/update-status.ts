@@ -2,11 +2,11 @@
 // the transaction sees it, after its caller has made sure that the update is still the newest.
 import type {
   Service,
-  TaskSpec,
+  ServiceSpec,
   UpdateStatus,
   UpdateStatusUpdateState,
 } from "@swarmkit/proto/types";
-import { isUpdateUnderWay } from "@swarmkit/spec";
+import { isUpdateUnderWay, wantedNetworks } from "@swarmkit/spec";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
 import { taskReferences } from "../../model/task-references.ts";
 import type { ReadView, WriteTransaction } from "../../store/types.ts";
@@ -56,8 +56,8 @@ export function writePaused(
 }
 
 /**
- * Brings the previous spec back. The update pauses when there is none, or when a file is gone that its tasks would need:
- * SwarmKit's managers let people remove it.
+ * Brings the previous spec back. The update pauses when there is none, or when something is gone that its tasks would need: a
+ * network that only the previous spec names can be removed, and by SwarmKit's managers a file, too.
  */
 export function writeRolledBack(
   transaction: WriteTransaction,
@@ -65,7 +65,7 @@ export function writeRolledBack(
   failure: UpdateFailure,
 ): void {
   const { previousSpec } = service;
-  const missing = previousSpec && findMissingFile(transaction, previousSpec.task);
+  const missing = previousSpec && findMissing(transaction, previousSpec);
   if (previousSpec === undefined || missing !== undefined) {
     const reason =
       missing === undefined ? undefined : `it cannot be rolled back, since ${missing} is gone`;
@@ -86,8 +86,12 @@ export function writeRolledBack(
   });
 }
 
-function findMissingFile(view: ReadView, spec: TaskSpec): string | undefined {
-  const { secrets, configs } = taskReferences({ spec });
+function findMissing(view: ReadView, spec: ServiceSpec): string | undefined {
+  const network = wantedNetworks(spec.task, spec).find(
+    ({ target }) => view.get("network", target) === undefined,
+  );
+  if (network !== undefined) return `network ${network.target}`;
+  const { secrets, configs } = taskReferences({ spec: spec.task });
   const secret = secrets.find(({ secretId }) => view.get("secret", secretId) === undefined);
   if (secret !== undefined) return `secret ${secret.secretName}`;
   const config = configs.find(({ configId }) => view.get("config", configId) === undefined);
