@@ -21,6 +21,7 @@ import {
 } from "@swarmkit/spec";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { emptyMeta } from "../model/empty.ts";
+import { findIngress } from "../store/find-ingress.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { getById, mapValue, traitsOf } from "./find-objects.ts";
@@ -80,10 +81,6 @@ export function removeNetwork(
 }
 
 /** The network of the routing mesh, if the swarm has one. */
-function findIngress(view: ReadView): Network | undefined {
-  return view.find("network", { by: "all" }).find(isIngress);
-}
-
 function findNetwork(view: ReadView, id: string, name: string): Outcome<Network> {
   if (id !== "" || name === "") return getById(view, "network", id);
   const [network] = view.find("network", { by: "name", name });

@@ -1,6 +1,7 @@
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { isIngress, needsIngress, wantedNetworks } from "@swarmkit/spec";
 import { type Refusal, refuse } from "../lib/outcome.ts";
+import { findIngress } from "../store/find-ingress.ts";
 import type { ReadView } from "../store/types.ts";
 
 /**
@@ -22,7 +23,7 @@ export function checkServiceNetworks(spec: ServiceSpec, view: ReadView): Refusal
     );
   }
   if (!needsIngress(spec.endpoint)) return undefined;
-  if (view.find("network", { by: "all" }).some(isIngress)) return undefined;
+  if (findIngress(view) !== undefined) return undefined;
   return refuse(
     "failed-precondition",
     "service needs ingress network, but no ingress network is present: " +

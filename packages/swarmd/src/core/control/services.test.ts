@@ -218,6 +218,21 @@ describe("updating a service", () => {
       },
     });
   });
+
+  test("does not roll back to a port that another service has taken since", () => {
+    const api = new ControlCaller();
+    api.resultOf("CreateService", { spec: aSpec({ endpoint: { ports: [hostPort] } }) });
+    const spec = aSpec();
+    const index = api.resultOf("UpdateService", { ...at(1), spec }).service?.meta.version.index;
+    const endpoint = { ports: [{ ...hostPort, publishMode: "INGRESS" as const }] };
+    api.add("service", aService({ id: "mesh", spec: { annotations: { name: "mesh" }, endpoint } }));
+    expect(api.call("UpdateService", { ...at(index ?? 0), spec, rollback: "PREVIOUS" })).toEqual(
+      refuse(
+        "invalid-argument",
+        "port '8080' is already in use by service 'mesh' (mesh) as an ingress port",
+      ),
+    );
+  });
 });
 
 describe("an update of a service", () => {

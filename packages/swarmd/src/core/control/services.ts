@@ -104,7 +104,7 @@ export function updateService(
   if (refusal !== undefined) return refusal;
   const service = tx.get("service", serviceId);
   if (service === undefined) return notFound("service", serviceId);
-  const forbidden = checkChange(service, spec, tx);
+  const forbidden = checkChange(service.spec, spec);
   if (forbidden !== undefined) return forbidden;
   const isRollback = request.rollback === "PREVIOUS";
   if (isRollback && service.previousSpec === undefined) {
@@ -117,7 +117,12 @@ export function updateService(
     ? rollBack(service, moment)
     : replaceSpec(service, { spec, specVersion: serviceVersion }, moment);
   const changed = isJob(next.spec) ? startAnew(next, context) : next;
-  const unusable = checkServiceNetworks(changed.spec, tx) ?? checkContainerFiles(changed, tx);
+  const { endpoint } = changed.spec;
+  const hasSamePorts = isEqual(endpoint, service.spec.endpoint);
+  const unusable =
+    (hasSamePorts ? undefined : checkPortConflicts(endpoint, tx, serviceId)) ??
+    checkServiceNetworks(changed.spec, tx) ??
+    checkContainerFiles(changed, tx);
   if (unusable !== undefined) return unusable;
   const meta = { ...service.meta, version: serviceVersion };
   const updated = tx.update("service", { ...changed, meta });
@@ -135,12 +140,7 @@ export function removeService(
 }
 
 /** What of a service must stay as it is. */
-function checkChange(service: Service, spec: ServiceSpec, view: ReadView): Refusal | undefined {
-  const old = service.spec;
-  if (spec.endpoint !== undefined && !isEqual(spec.endpoint, old.endpoint)) {
-    const conflict = checkPortConflicts(spec.endpoint, view, service.id);
-    if (conflict !== undefined) return conflict;
-  }
+function checkChange(old: ServiceSpec, spec: ServiceSpec): Refusal | undefined {
   if (!isEqual(spec.networks, old.networks) && isEqual(spec.task.networks, old.task.networks)) {
     return refuse("unimplemented", "networks must be migrated to TaskSpec before being changed");
   }

@@ -289,6 +289,26 @@ test.each([
   });
 });
 
+test.each([
+  ["INGRESS", "the ingress network is gone"],
+  ["HOST", "port 8080 is in use by service other"],
+] as const)("an update is not rolled back to a port in %s mode when %s", (publishMode, why) => {
+  const world = withUpdate({ failureAction: "ROLLBACK" });
+  const port = { targetPort: 80, publishedPort: 8080 };
+  const endpoint = { ports: [{ ...port, publishMode }] };
+  const previousSpec = aService({ spec: { ...world.service().spec, endpoint } }).spec;
+  world.workers.conductOf = () => "never-starts";
+  world.setImage("bad:1");
+  world.harness.patch("service", "service-1", { previousSpec });
+  const spec = { annotations: { name: "other" }, replicated: { replicas: 0 } };
+  world.harness.create("service", aService({ id: "other", spec, endpoint: { ports: [port] } }));
+  world.report(world.wanted()[0]?.id ?? "", "FAILED");
+  expect(world.service().updateStatus).toMatchObject({
+    state: "PAUSED",
+    message: expect.stringContaining(`: it cannot be rolled back, since ${why}`),
+  });
+});
+
 test("a manual rollback that fails pauses and is not rolled forward", () => {
   const world = aWorldWith({ rollback: { failureAction: "ROLLBACK", parallelism: 0 } });
   world.setImage("new:1");

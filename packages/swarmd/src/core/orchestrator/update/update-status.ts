@@ -6,9 +6,11 @@ import type {
   UpdateStatus,
   UpdateStatusUpdateState,
 } from "@swarmkit/proto/types";
-import { isUpdateUnderWay, wantedNetworks } from "@swarmkit/spec";
+import { isUpdateUnderWay, needsIngress, wantedNetworks } from "@swarmkit/spec";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
 import { taskReferences } from "../../model/task-references.ts";
+import { findIngress } from "../../store/find-ingress.ts";
+import { findPortConflict } from "../../store/find-port-conflict.ts";
 import type { ReadView, WriteTransaction } from "../../store/types.ts";
 import { updateService } from "../writes.ts";
 
@@ -56,8 +58,8 @@ export function writePaused(
 }
 
 /**
- * Brings the previous spec back. The update pauses when there is none, or when something is gone that its tasks would need: a
- * network that only the previous spec names can be removed, and by SwarmKit's managers a file, too.
+ * Brings the previous spec back. The update pauses when there is none, or when its tasks could not start: what only
+ * the previous spec names is free to be removed, or to be taken by another service.
  */
 export function writeRolledBack(
   transaction: WriteTransaction,
@@ -65,10 +67,9 @@ export function writeRolledBack(
   failure: UpdateFailure,
 ): void {
   const { previousSpec } = service;
-  const missing = previousSpec && findMissing(transaction, previousSpec);
-  if (previousSpec === undefined || missing !== undefined) {
-    const reason =
-      missing === undefined ? undefined : `it cannot be rolled back, since ${missing} is gone`;
+  const obstacle = previousSpec && findObstacle(transaction, service.id, previousSpec);
+  if (previousSpec === undefined || obstacle !== undefined) {
+    const reason = obstacle && `it cannot be rolled back, since ${obstacle}`;
     writePaused(transaction, service, reason === undefined ? failure : { ...failure, reason });
     return;
   }
@@ -86,7 +87,17 @@ export function writeRolledBack(
   });
 }
 
+function findObstacle(view: ReadView, serviceId: string, spec: ServiceSpec): string | undefined {
+  const missing = findMissing(view, spec);
+  if (missing !== undefined) return `${missing} is gone`;
+  const conflict = findPortConflict(spec.endpoint, view, serviceId);
+  if (conflict === undefined) return undefined;
+  const { port, owner } = conflict;
+  return `port ${port.publishedPort} is in use by service ${owner.spec.annotations.name}`;
+}
+
 function findMissing(view: ReadView, spec: ServiceSpec): string | undefined {
+  if (needsIngress(spec.endpoint) && findIngress(view) === undefined) return "the ingress network";
   const network = wantedNetworks(spec.task, spec).find(
     ({ target }) => view.get("network", target) === undefined,
   );
