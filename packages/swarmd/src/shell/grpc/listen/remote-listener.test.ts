@@ -16,6 +16,7 @@ import {
   issueLeaf,
 } from "../../tls/x509.ts";
 import { addService } from "../server/service.ts";
+import { raftWindowBytes } from "./raft-window.ts";
 import { RemoteListener } from "./remote-listener.ts";
 
 let grpc: Server;
@@ -243,6 +244,25 @@ async function freePort(): Promise<number> {
   await once(server, "close");
   return port;
 }
+
+test.each([
+  ["swarm-manager", services.RaftLink.Link.path, raftWindowBytes],
+  ["swarm-manager", services.Raft.StreamRaftMessage.path, raftWindowBytes],
+  ["swarm-manager", services.LogBroker.PublishLogs.path, 65_535],
+  ["swarm-worker", services.RaftLink.Link.path, 65_535],
+])("a %s that calls %s may have %i bytes on their way", async (role, path, bytes) => {
+  const port = await listener.listen("127.0.0.1", 0);
+  listener.serve();
+  const { certificatePem: cert, keyPem: key } = aNode(role, authority);
+  const socket = dial({ port, cert, key });
+  const session = connect("https://swarm-ca", { createConnection: () => socket });
+  const headers = { ":method": "POST", ":path": path, "content-type": "application/grpc" };
+  await once(session.request(headers), "response");
+  await new Promise((resolve) => session.ping(resolve));
+  const windows = [session.remoteSettings.initialWindowSize, session.state.remoteWindowSize];
+  expect(windows).toEqual([bytes, bytes]);
+  session.destroy();
+});
 
 function dial(options: ConnectionOptions): TLSSocket {
   const socket = connectTls({

@@ -4,6 +4,7 @@
 // experimental third way hands over certificates that nobody verified. SwarmKit needs "verified if
 // given", so connections are judged here and injected into grpc-js as plain ones.
 import { constants } from "node:crypto";
+import type { Http2Session } from "node:http2";
 import type { AddressInfo } from "node:net";
 import {
   createServer,
@@ -24,6 +25,7 @@ import { ConnectionSweeper } from "./connection-sweeper.ts";
 import { descriptorsMax } from "./descriptors.ts";
 import { HandshakeQueue } from "./handshake-queue.ts";
 import { identifyPeer } from "./peer.ts";
+import { isRaftPath, widenWindow } from "./raft-window.ts";
 
 /** Connections at once; each agent holds one or two. */
 const connectionsMax = 20_000;
@@ -67,7 +69,9 @@ export class RemoteListener {
   ) {
     this.#log = log;
     this.#rootPem = identity.rootPem;
-    this.#injectMember = createInjector(grpcServer, log);
+    this.#injectMember = createInjector(grpcServer, log, ({ session }, path) => {
+      if (session !== undefined && isRaftPath(path)) this.#widenForManager(session);
+    });
     this.#injectStranger =
       strangers === grpcServer ? this.#injectMember : createInjector(strangers, log);
     this.#server = createServer({
@@ -191,6 +195,13 @@ export class RemoteListener {
     } else if (this.#isServing) {
       this.#inject(socket, peer);
     }
+  }
+
+  #widenForManager(session: Http2Session): void {
+    const { remoteAddress, remotePort } = session.socket;
+    const peer = this.peerOf(`${remoteAddress}:${remotePort}`);
+    if (peer?.kind !== "node" || !peer.certificate.roles.includes("swarm-manager")) return;
+    widenWindow(session);
   }
 
   #inject(socket: TLSSocket, peer: Peer): void {

@@ -27,9 +27,12 @@ type SessionHandler = (http2Server: unknown) => (session: Http2Session) => void;
 /** Where grpc-js begins with a stream: without and with its own statistics (read in 1.14). */
 const handlerNames = ["_streamHandler", "_channelzHandler"] as const;
 
+/** Told of each call before it is served. */
+export type CallWatcher = (stream: ServerHttp2Stream, path: string | undefined) => void;
+
 /** Connections that it is given speak gRPC with `server` from then on. */
-export function createInjector(server: Server, log: Logger): Inject {
-  guardStreams(server, log);
+export function createInjector(server: Server, log: Logger, watch?: CallWatcher): Inject {
+  guardStreams(server, log, watch);
   pingQuietSessions(server);
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   return (connection) => {
@@ -59,7 +62,7 @@ function pingQuietSessions(server: Server): void {
 }
 
 /** The library looks its handlers up when an injector is made, so they are replaced before. */
-function guardStreams(server: Server, log: Logger): void {
+function guardStreams(server: Server, log: Logger, watch: CallWatcher | undefined): void {
   const quickCalls = quickCallsOf(server);
   const handlers = server as unknown as Record<string, StreamHandler | undefined>;
   for (const name of handlerNames) {
@@ -69,6 +72,7 @@ function guardStreams(server: Server, log: Logger): void {
       // The library's own listener comes too late for a stream that has failed already.
       stream.on("error", () => {});
       if (stream.destroyed || stream.closed) return;
+      watch?.(stream, headers[":path"]);
       const byLibrary = (): void => {
         meterRequests(stream);
         try {
