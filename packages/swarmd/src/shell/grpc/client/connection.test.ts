@@ -1,5 +1,6 @@
 // Whom a connection takes for a manager, and when it takes one for gone.
 import { once } from "node:events";
+import { createServer as createHttp2Server } from "node:http2";
 import { type AddressInfo, createServer as createPlainServer } from "node:net";
 import { createServer } from "node:tls";
 import { Worker } from "node:worker_threads";
@@ -31,6 +32,21 @@ test.each([
     (error: Error) => error.message,
   );
   expect(outcome).toEqual(isTrusted ? "ready" : expect.stringContaining(serverName));
+  connection.close();
+  server.close();
+});
+
+test("a connection has room for the data of many calls, and each for as much as is asked", async () => {
+  const callWindowBytes = 100_000;
+  const server = createHttp2Server().listen(0, "127.0.0.1");
+  await once(server, "listening");
+  const { port } = server.address() as AddressInfo;
+  const connection = new Connection(`127.0.0.1:${port}`, { kind: "local" }, { callWindowBytes });
+  const [[session]] = await Promise.all([once(server, "session"), connection.ready]);
+  // The answer to the first may have left before the window was told.
+  for (const _ of [1, 2]) await new Promise((resolve) => session.ping(resolve));
+  expect(session.state.remoteWindowSize).toBe(4 * 1024 * 1024);
+  expect(session.remoteSettings.initialWindowSize).toBe(callWindowBytes);
   connection.close();
   server.close();
 });

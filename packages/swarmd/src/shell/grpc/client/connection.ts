@@ -48,6 +48,11 @@ export interface CallOptions {
   readonly metadata?: OutgoingHttpHeaders | undefined;
 }
 
+export interface ConnectionOptions {
+  /** What may be on its way for each call, and wait here for a slow reader, in bytes. Default: HTTP/2's 64 KiB. */
+  readonly callWindowBytes?: number;
+}
+
 /** A connection that the other machine has not taken after this time is given up, in milliseconds. */
 const connectTimeoutMs = 20_000;
 /** The same for one that is taken and not ready: a manager that a whole swarm turns to answers one after the other. */
@@ -58,6 +63,11 @@ const pingTimeoutMs = 2000;
 const callsMax = 900;
 /** Connections to one server; together they carry more calls than a swarm has agents. */
 const connectionsMax = 100;
+/**
+ * What may be on its way for all calls of a connection, in bytes. By HTTP/2 it is as little as for one of them, and hundreds would
+ * take turns with each round trip.
+ */
+const connectionWindowBytes = 4 * 1024 * 1024;
 const minVersion = "TLSv1.2";
 
 /** One connection, and the calls on it. */
@@ -75,7 +85,7 @@ export class Connection implements CallOwner {
   #isSuspect = false;
   #lostReason: string | undefined;
 
-  constructor(target: string, trust: Trust) {
+  constructor(target: string, trust: Trust, { callWindowBytes = 65_535 }: ConnectionOptions = {}) {
     const socket = dial(target, trust);
     this.#scheme = trust.kind === "local" ? "http" : "https";
     this.#authority = trust.kind === "local" ? "localhost" : target;
@@ -97,7 +107,7 @@ export class Connection implements CallOwner {
     socket.on("close", () => lose(`the connection to ${target} is lost`));
     this.#session = connectHttp2("http://localhost", {
       createConnection: () => socket,
-      settings: { enablePush: false },
+      settings: { enablePush: false, initialWindowSize: callWindowBytes },
       maxSessionMemory: Number.MAX_SAFE_INTEGER,
     });
     const giveUp = (): void => this.#drop("it did not get ready in time");
@@ -110,6 +120,7 @@ export class Connection implements CallOwner {
     // With its settings the other end shows that it speaks HTTP/2 and takes calls.
     this.#session.once("remoteSettings", () => {
       clearTimeout(timer);
+      this.#session.setLocalWindowSize(connectionWindowBytes);
       this.#isReady = true;
       resolve();
     });
@@ -174,6 +185,11 @@ export class Connection implements CallOwner {
     });
   }
 
+  /** A machine that has forgotten the connection, as by a reboot, says so when something comes on it. */
+  probe(): void {
+    if (this.#isReady && !this.isSpent) this.#session.ping(() => {});
+  }
+
   /** Takes no new calls, and ends once those on it have. */
   retire(): void {
     this.#isLeaving = true;
@@ -197,13 +213,15 @@ export class Connection implements CallOwner {
 export class ConnectionPool {
   readonly #target: string;
   readonly #trust: Trust;
+  readonly #options: ConnectionOptions;
   #connections: Connection[] = [];
   #dialing: Promise<void> | undefined;
   #isRetired = false;
 
-  constructor(target: string, trust: Trust) {
+  constructor(target: string, trust: Trust, options: ConnectionOptions = {}) {
     this.#target = target;
     this.#trust = trust;
+    this.#options = options;
   }
 
   /** Whether what connections it had are over; the next call makes another. */
@@ -246,6 +264,12 @@ export class ConnectionPool {
     await this.#connections[0]?.reached;
   }
 
+  /** Connects if there is no connection, and probes those that there are. A failure is left to the next call. */
+  prepare(): void {
+    for (const connection of this.#connections) connection.probe();
+    if (this.#connections.every(({ isSpent }) => isSpent)) this.#dial().catch(() => {});
+  }
+
   /** Nothing can be called any more; calls under way go on. */
   retire(): void {
     this.#isRetired = true;
@@ -263,7 +287,7 @@ export class ConnectionPool {
     if (this.#connections.length >= connectionsMax) {
       return Promise.reject(new RpcError("resource-exhausted", "too many calls are under way"));
     }
-    const connection = new Connection(this.#target, this.#trust);
+    const connection = new Connection(this.#target, this.#trust, this.#options);
     this.#connections.push(connection);
     const dialing = connection.ready.finally(() => {
       this.#dialing = undefined;

@@ -131,7 +131,7 @@ export class LeaderClient {
     };
     try {
       await callLeader<unknown>(this.#route, {
-        path: method.path,
+        method,
         isStreaming: requests !== undefined,
         isRedirected: false,
         deadlineMs,

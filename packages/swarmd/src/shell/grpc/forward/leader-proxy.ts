@@ -8,15 +8,17 @@
 // once.
 import type { OutgoingHttpHeaders } from "node:http2";
 import { status } from "@grpc/grpc-js";
+import type { Method } from "@swarmkit/proto";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { leaderLost } from "../client/failure-meaning.ts";
 import type { CallStatus, RawCall } from "../client/raw-call.ts";
 import { RpcError, StatusError } from "../rpc-error.ts";
-import type { Leader, LeaderPool, LeaderRoute } from "./leader-route.ts";
+import type { LeaderPool } from "./leader-lanes.ts";
+import type { Leader, LeaderRoute } from "./leader-route.ts";
 
 /** A call that is looking for the leader, which answers with an `Answer`. */
 export interface RoutedCall<Answer> {
-  readonly path: string;
+  readonly method: Method;
   readonly isStreaming: boolean;
   /** Wall-clock time at which the caller gives up; Infinity when it never does. */
   readonly deadlineMs: number;
@@ -120,7 +122,7 @@ async function tryLeader<Answer>(
   leader: Leader,
   call: RoutedCall<Answer>,
 ): Promise<Attempt<Answer>> {
-  if (leader.kind === "remote") return await forward(leader.connections, call);
+  if (leader.kind === "remote") return await forward(leader.lanes.poolFor(call.method), call);
   try {
     return { isDone: true, answer: await call.serve() };
   } catch (error) {
@@ -133,13 +135,13 @@ async function forward<Answer>(
   connections: LeaderPool,
   call: RoutedCall<Answer>,
 ): Promise<Attempt<Answer>> {
-  const { path, deadlineMs, isStreaming, signal } = call;
+  const { method, deadlineMs, isStreaming, signal } = call;
   const options = { deadlineMs, isStreaming, signal, metadata: call.toMetadata() };
   const relay = call.relay();
   const { promise, resolve } = Promise.withResolvers<CallStatus>();
   let raw: RawCall;
   try {
-    raw = await connections.open(path, options, {
+    raw = await connections.open(method.path, options, {
       onMessage: (message) => relay.onMessage(message),
       onDrain: () => relay.onDrain(),
       onEnd: resolve,

@@ -1,16 +1,14 @@
 // Where the leader is, and the connections to it.
 import type { Load } from "../../../core/lib/load.ts";
 import type { Clock } from "../../base/clock.ts";
-import { ConnectionPool, type Trust } from "../client/connection.ts";
+import type { Trust } from "../client/connection.ts";
 import { RpcError } from "../rpc-error.ts";
+import { LeaderLanes } from "./leader-lanes.ts";
 
 /** Who leads, as a manager that has calls for the leader sees it. */
 export type Leader =
   | { readonly kind: "self" }
-  | { readonly kind: "remote"; readonly connections: LeaderPool };
-
-/** The part of a pool that calls need. */
-export type LeaderPool = Pick<ConnectionPool, "find" | "open">;
+  | { readonly kind: "remote"; readonly lanes: Pick<LeaderLanes, "poolFor"> };
 
 /** What the services of a manager ask to find the leader. */
 export interface LeaderRoute {
@@ -49,12 +47,12 @@ export class LeaderConnections implements LeaderRoute {
   readonly #trust: () => Trust;
   readonly #findUnreached: () => readonly string[];
   readonly #waiting = new Set<() => void>();
-  /** Pools that take no new calls, of leaders that still lead or led a moment ago. */
-  readonly #retired = new Set<ConnectionPool>();
+  /** Lanes that take no new calls, of leaders that still lead or led a moment ago. */
+  readonly #retired = new Set<LeaderLanes>();
   /** Ready connections to managers that may lead next, by `keyOf`. */
-  readonly #spares = new Map<string, ConnectionPool>();
+  readonly #spares = new Map<string, LeaderLanes>();
   #others: readonly RemoteLeader[] = [];
-  #remote: { readonly member: RemoteLeader; readonly pool: ConnectionPool } | undefined;
+  #remote: { readonly member: RemoteLeader; readonly lanes: LeaderLanes } | undefined;
   #leader: Leader | undefined;
   #leaderlessSinceMs: number | undefined;
   #isClosed = false;
@@ -123,18 +121,18 @@ export class LeaderConnections implements LeaderRoute {
     if (this.#isClosed) return;
     this.#others = others;
     const wanted = new Map(others.map((member) => [keyOf(member), member]));
-    for (const [key, pool] of this.#spares) {
-      if (wanted.has(key) && !pool.isLost) continue;
-      pool.close();
+    for (const [key, lanes] of this.#spares) {
+      if (wanted.has(key) && !lanes.isLost) continue;
+      lanes.close();
       this.#spares.delete(key);
     }
     if (this.#remote !== undefined) wanted.delete(keyOf(this.#remote.member));
     for (const [key, { addr }] of wanted) {
       if (this.#spares.has(key)) continue;
-      const pool = new ConnectionPool(addr, this.#trust());
-      this.#spares.set(key, pool);
+      const lanes = new LeaderLanes(addr, this.#trust());
+      this.#spares.set(key, lanes);
       // One that cannot be reached is tried again with the next change.
-      pool.reach().catch(() => undefined);
+      lanes.prepare();
     }
   }
 
@@ -143,7 +141,7 @@ export class LeaderConnections implements LeaderRoute {
     this.#closeSpares();
     const remote = this.#remote;
     if (remote !== undefined) {
-      this.#retire(remote.pool);
+      this.#retire(remote.lanes);
       this.#connect(remote.member);
       if (this.#leader?.kind === "remote") this.#showRemote();
     }
@@ -173,8 +171,8 @@ export class LeaderConnections implements LeaderRoute {
   close(): void {
     this.#isClosed = true;
     this.#closeSpares();
-    this.#remote?.pool.close();
-    for (const pool of this.#retired) pool.close();
+    this.#remote?.lanes.close();
+    for (const lanes of this.#retired) lanes.close();
     this.#retired.clear();
   }
 
@@ -191,38 +189,40 @@ export class LeaderConnections implements LeaderRoute {
 
   #connect(member: RemoteLeader): void {
     const key = keyOf(member);
-    const pool = this.#spares.get(key) ?? new ConnectionPool(member.addr, this.#trust());
+    const lanes = this.#spares.get(key) ?? new LeaderLanes(member.addr, this.#trust());
     this.#spares.delete(key);
-    this.#remote = { member, pool };
+    this.#remote = { member, lanes };
   }
 
   #closeSpares(): void {
-    for (const pool of this.#spares.values()) pool.close();
+    for (const lanes of this.#spares.values()) lanes.close();
     this.#spares.clear();
   }
 
   #showRemote(): void {
-    const connections = this.#remote?.pool;
-    if (connections !== undefined) this.#change({ kind: "remote", connections });
+    const lanes = this.#remote?.lanes;
+    if (lanes === undefined) return;
+    lanes.prepare();
+    this.#change({ kind: "remote", lanes });
   }
 
   /** The leader so far is one no more. */
   #leave(): void {
-    if (this.#remote !== undefined) this.#retire(this.#remote.pool);
+    if (this.#remote !== undefined) this.#retire(this.#remote.lanes);
     this.#remote = undefined;
-    const pools = [...this.#retired];
-    if (pools.length === 0) return;
+    const retired = [...this.#retired];
+    if (retired.length === 0) return;
     this.#clock.setTimer(this.#clock.now() + drainMs, () => {
-      for (const pool of pools) {
-        pool.close();
-        this.#retired.delete(pool);
+      for (const lanes of retired) {
+        lanes.close();
+        this.#retired.delete(lanes);
       }
     });
   }
 
-  #retire(pool: ConnectionPool): void {
-    pool.retire();
-    this.#retired.add(pool);
+  #retire(lanes: LeaderLanes): void {
+    lanes.retire();
+    this.#retired.add(lanes);
   }
 
   #change(leader: Leader | undefined): void {

@@ -201,10 +201,11 @@ function requestsOf<T>(call: AnyCall, decode: (bytes: Uint8Array) => T): Request
 /** Answers a call where the leader is. */
 function route(arrival: Arrival, leader: LeaderRoute): Promise<unknown> {
   const { binding, call, peer, abort, stream } = arrival;
-  const { path, clientStreaming } = binding.method;
+  const { method } = binding;
+  const { clientStreaming } = method;
   const progress = { hasTaken: false, hasSent: false };
   return callLeader(leader, {
-    path,
+    method,
     isStreaming: clientStreaming,
     deadlineMs: Number(call.getDeadline()),
     signal: abort.signal,

@@ -208,9 +208,10 @@ export function aMessage(subscriptionId: string): PublishLogsMessage {
   return { subscriptionId, messages: [], close: false };
 }
 
-/** Whether a manager has no connection to its leader. */
+/** Whether a manager has no connection for users' calls to its leader. */
 export function isDisconnected({ route: { leader } }: TestManager): boolean {
-  return leader?.kind === "remote" && leader.connections.find() === undefined;
+  if (leader?.kind !== "remote") return false;
+  return leader.lanes.poolFor(services.Control.GetNode).find() === undefined;
 }
 
 /** Lets the program go on until something holds. */
