@@ -102,6 +102,12 @@ export class AssignmentStreams {
     this.#flushes.set(nodeId, stream.pacer.freeAt);
   }
 
+  /** As `flush`, when a deadline has come; `latest` has what is written and not committed, too. */
+  tick(view: ReadView, latest: ReadView, now: Millis): readonly DispatcherEffect[] {
+    this.#rush.tick(latest.count("task") > view.count("task"), now);
+    return this.flush(view, now);
+  }
+
   /** Messages whose time has come, in a deterministic order. */
   flush(view: ReadView, now: Millis): readonly DispatcherEffect[] {
     if (now < this.#rush.endsAt) return [];
@@ -119,7 +125,7 @@ export class AssignmentStreams {
     const next = this.#flushes.next();
     // Half of the lead is given back first: a few messages at a time would cost a look at the clock for each.
     const roomAt = this.#caughtUpAt - assignmentLeadMsMax / 2;
-    return next === undefined ? undefined : Math.max(next, this.#rush.endsAt, roomAt);
+    return next === undefined ? undefined : Math.max(next, this.#rush.mayEndAt, roomAt);
   }
 }
 

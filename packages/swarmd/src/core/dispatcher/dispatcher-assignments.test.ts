@@ -3,7 +3,7 @@ import type { AssignmentsMessage, DeepPartial, Task } from "@swarmkit/proto/type
 import { describe, expect, it } from "vitest";
 import { aNode, aTask } from "../../testing/builders.ts";
 import { DispatcherWorld } from "../../testing/dispatcher-world.ts";
-import { assignmentChangesMax, batchWaitMsMax, rushTasksMin } from "./limits.ts";
+import { assignmentChangesMax, batchWaitMsMax, batchWaitMsMin, rushTasksMin } from "./limits.ts";
 
 class Agent {
   readonly world = new DispatcherWorld();
@@ -264,7 +264,9 @@ describe("batches", () => {
     agent.add(...tasks.slice(0, 1));
     expect(agent.takeChanges().length).toBe(assignmentChangesMax);
   });
+});
 
+describe("a rush", () => {
   it("while tasks are made in masses, a node waits for all of its own", () => {
     const agent = new Agent();
     agent.open();
@@ -280,8 +282,29 @@ describe("batches", () => {
     agent.world.harness.advance(1000);
     expect(agent.take()).toEqual([]);
     for (const id of ids.slice(2)) place(id, "node-2");
-    agent.world.harness.advance(batchWaitMsMax);
+    agent.world.harness.advance(batchWaitMsMin);
     expect(agent.takeChanges()).toEqual(["UPDATE task t-0", "UPDATE task t-1"]);
+  });
+
+  it("a node waits on when all have their places, but more are on their way into the log", () => {
+    const agent = new Agent();
+    const { harness } = agent.world;
+    agent.open();
+    const ids = Array.from({ length: rushTasksMin }, (_, index) => `t-${index}`);
+    const placeless = { nodeId: "", status: { state: "PENDING" } } as const;
+    agent.add(...ids.map((id) => ({ id, ...placeless })));
+    const status = { ...harness.get("task", "t-0").status, state: "ASSIGNED" } as const;
+    for (const id of ids) {
+      harness.patch("task", id, { nodeId: id === "t-0" ? "node-1" : "node-2", status });
+    }
+    agent.take();
+    const next = aTask({ id: "next", ...placeless });
+    harness.batch((store) => store.update((transaction) => transaction.create("task", next)));
+    harness.advance(batchWaitMsMax);
+    expect(agent.take()).toEqual([]);
+    harness.patch("task", "next", { nodeId: "node-1", status });
+    harness.advance(batchWaitMsMin);
+    expect(agent.takeChanges().toSorted()).toEqual(["UPDATE task next", "UPDATE task t-0"]);
   });
 });
 

@@ -263,7 +263,7 @@ export class Dispatcher {
     if (this.#markAt !== undefined && this.#markAt <= now) this.#markSome(store, now);
     this.#statuses.flush(store, now);
     const news = this.#facts.absences.tick(now) ? this.#tellAll() : [];
-    return [...effects, ...news, ...this.#assignments.flush(committed, now)];
+    return [...effects, ...news, ...this.#assignments.tick(committed, store, now)];
   }
 
   nextDeadline(): Millis | undefined {

@@ -2,7 +2,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { expect, test } from "vitest";
 import { aTask } from "../../testing/builders.ts";
 import type { StoreEvent } from "../store/types.ts";
-import { batchWaitMsMax, rushMsMax, rushTasksMin } from "./limits.ts";
+import { batchWaitMsMax, batchWaitMsMin, rushMsMax, rushTasksMin } from "./limits.ts";
 import { Rush } from "./rush.ts";
 
 const startedAt = 1000;
@@ -46,6 +46,20 @@ test("the next step of a large service belongs to the same rush", () => {
   const placed = become(200, { nodeId: "node-1" });
   expect(endAfter(make(200), placed, make(200))).toBe(rushMsMax);
   expect(endAfter(make(200), placed, make(200), placed)).toBe(30 + batchWaitMsMax);
+});
+
+test.each([
+  [false, batchWaitMsMin],
+  [true, batchWaitMsMax],
+])("when all have their places and more are written: %s, it ends after %i ms", (isMore, ms) => {
+  const rush = new Rush();
+  rush.observe({ index: 1, events: make(200) }, 0);
+  rush.tick(false, 9);
+  expect(rush.mayEndAt).toBe(rushMsMax);
+  rush.observe({ index: 2, events: become(200, { nodeId: "node-1" }) }, 10);
+  rush.tick(false, 10);
+  rush.tick(isMore, rush.mayEndAt);
+  expect([rush.endsAt, rush.mayEndAt]).toEqual([10 + ms, 10 + ms]);
 });
 
 test("tasks that have ended or are gone wait for no place", () => {

@@ -2,7 +2,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
 import type { Millis } from "../lib/time.ts";
 import type { Commit, StoreEvent } from "../store/types.ts";
-import { batchWaitMsMax, rushMsMax, rushTasksMin } from "./limits.ts";
+import { batchWaitMsMax, batchWaitMsMin, rushMsMax, rushTasksMin } from "./limits.ts";
 
 /**
  * Notices that tasks are made or ended in masses. Until they have their places, or all are told to stop, every node is
@@ -14,10 +14,24 @@ export class Rush {
   #placelessCount = 0;
   #endsAt: Millis = Number.NEGATIVE_INFINITY;
   #endsAtLast: Millis = Number.NEGATIVE_INFINITY;
+  /** When to look whether it is over early: all have their places, and a service's next step would be written by then. */
+  #looksAt: Millis = Number.POSITIVE_INFINITY;
 
   /** When it is over, unless more tasks come; long ago when there is none. */
   get endsAt(): Millis {
     return this.#endsAt;
+  }
+
+  /** When it may be over, if `tick` is called then. */
+  get mayEndAt(): Millis {
+    return Math.min(this.#endsAt, this.#looksAt);
+  }
+
+  /** `isMoreWritten`: tasks have been made whose commit is yet to come. */
+  tick(isMoreWritten: boolean, now: Millis): void {
+    if (now < this.#looksAt) return;
+    this.#looksAt = Number.POSITIVE_INFINITY;
+    if (!isMoreWritten) this.#endsAt = Math.min(this.#endsAt, now);
   }
 
   observe({ events }: Commit, now: Millis): void {
@@ -33,6 +47,7 @@ export class Rush {
     // A large service gets its tasks in steps: the next may follow.
     const pauseEndsAt = this.#placelessCount > 0 ? Infinity : now + batchWaitMsMax;
     this.#endsAt = Math.min(pauseEndsAt, this.#endsAtLast);
+    this.#looksAt = this.#placelessCount > 0 || isEnding ? Infinity : now + batchWaitMsMin;
   }
 }
 
