@@ -25,6 +25,8 @@ export class Tracker {
   private voters: JointVoters = { incoming: [], outgoing: [] };
   private allVoters: readonly RaftId[] = [];
   private progresses: Map<RaftId, Progress> = new Map();
+  /** The same as a list: it is asked for several times at each write. */
+  private memberList: readonly TrackedMember[] = [];
   private votes: Map<RaftId, boolean> = new Map();
 
   constructor(limits: InflightLimits) {
@@ -64,7 +66,7 @@ export class Tracker {
 
   /** Everybody with progress, in numeric order. */
   members(): readonly TrackedMember[] {
-    return Array.from(this.progresses, ([id, progress]) => ({ id, progress }));
+    return this.memberList;
   }
 
   /** Everybody that the leader `id` sends to, in numeric order. */
@@ -87,19 +89,19 @@ export class Tracker {
     this.voters = { incoming, outgoing };
     this.allVoters = sortRaftIds([...incoming, ...outgoing]);
     const known = this.progresses;
-    this.progresses = new Map(
-      confStateMembers(confState).map((id) => [
+    this.setMembers(
+      confStateMembers(confState).map((id) => ({
         id,
-        known.get(id) ?? this.freshProgress(next, true),
-      ]),
+        progress: known.get(id) ?? this.freshProgress(next, true),
+      })),
     );
   }
 
   /** Forgets everything but the membership, as each new term demands. */
   reset(next: number): void {
     this.votes = new Map();
-    this.progresses = new Map(
-      Array.from(this.progresses.keys(), (id) => [id, this.freshProgress(next, false)]),
+    this.setMembers(
+      this.memberList.map(({ id }) => ({ id, progress: this.freshProgress(next, false) })),
     );
   }
 
@@ -133,6 +135,11 @@ export class Tracker {
 
   forgetActivity(): void {
     for (const progress of this.progresses.values()) progress.isActive = false;
+  }
+
+  private setMembers(members: readonly TrackedMember[]): void {
+    this.memberList = members;
+    this.progresses = new Map(members.map(({ id, progress }) => [id, progress]));
   }
 
   private freshProgress(next: number, isActive: boolean): Progress {
