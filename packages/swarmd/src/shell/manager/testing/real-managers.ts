@@ -110,20 +110,25 @@ export interface LeafChoice {
   readonly validityMs?: number;
 }
 
+/** What all managers of a swarm have alike. */
+export interface SharedParts {
+  readonly meter?: Meter;
+  readonly clock?: Clock;
+}
+
 /** A swarm of such managers; the first one leads as long as it runs. */
 export class RealManagers {
   readonly #directory = makeTempDir();
   readonly #managers: RealManager[] = [];
-  readonly #meter: Meter;
+  readonly #shared: SharedParts;
   #founding: ClusterFounding | undefined;
 
-  private constructor(meter: Meter) {
-    this.#meter = meter;
+  private constructor(shared: SharedParts) {
+    this.#shared = shared;
   }
 
-  /** `meter` is told by all managers alike. */
-  static async found(meter: Meter = idleMeter): Promise<RealManagers> {
-    const swarm = new RealManagers(meter);
+  static async found(shared: SharedParts = {}): Promise<RealManagers> {
+    const swarm = new RealManagers(shared);
     await swarm.#start(undefined);
     return swarm;
   }
@@ -206,8 +211,7 @@ export class RealManagers {
 
   async #start(join: { address: string; token: string } | undefined): Promise<RealManager> {
     const path = `${this.#directory.path}/${this.#managers.length}`;
-    const meter = this.#meter;
-    const created = await createManager({ path, meter, ...(join && { join }) });
+    const created = await createManager({ path, ...this.#shared, ...(join && { join }) });
     this.#founding ??= created.founding;
     await created.manager.start();
     const { nodeId } = created.security.identity;

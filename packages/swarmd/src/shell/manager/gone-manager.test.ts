@@ -1,0 +1,75 @@
+// What the transport knows of another manager reaches the agents.
+import { services } from "@swarmkit/proto";
+import { expect, onTestFinished, test } from "vitest";
+import { goneManagerWeight, managerGoneMs, managerWeight } from "../../core/dispatcher/limits.ts";
+import { type Clock, systemClock } from "../base/clock.ts";
+import { RpcClient } from "../grpc/client/client.ts";
+import { RealManagers } from "./testing/real-managers.ts";
+
+const { Control, Dispatcher } = services;
+
+/** The machine's time, and what a test skips. */
+class SkippingClock implements Clock {
+  #skippedMs = 0;
+  readonly #rearms = new Set<() => void>();
+
+  now(): number {
+    return systemClock.now() + this.#skippedMs;
+  }
+
+  setTimer(atMs: number, fire: () => void): () => void {
+    let cancel = (): void => undefined;
+    const rearm = (): void => {
+      cancel();
+      cancel = systemClock.setTimer(atMs - this.#skippedMs, () => {
+        this.#rearms.delete(rearm);
+        fire();
+      });
+    };
+    this.#rearms.add(rearm);
+    rearm();
+    return () => {
+      this.#rearms.delete(rearm);
+      cancel();
+    };
+  }
+
+  skip(durationMs: number): void {
+    this.#skippedMs += durationMs;
+    for (const rearm of this.#rearms) rearm();
+  }
+}
+
+test("agents are told when a manager has not been reached for long", async () => {
+  const clock = new SkippingClock();
+  const swarm = await RealManagers.found({ clock });
+  onTestFinished(() => swarm.stop());
+  await swarm.join();
+  const { manager, nodeId } = await swarm.join();
+  const control = new RpcClient(swarm.first.socket, { kind: "local" });
+  onTestFinished(() => control.close());
+  const untilItIs = async (reachability: string): Promise<void> => {
+    for (;;) {
+      const { node } = await control.call(Control.GetNode, { nodeId }, { timeoutMs: 10_000 });
+      if (node?.managerStatus?.reachability === reachability) return;
+    }
+  };
+  await untilItIs("REACHABLE");
+  const left = new AbortController();
+  onTestFinished(() => left.abort());
+  const weights = new Set<number | undefined>();
+  for await (const { managers } of control.stream(
+    Dispatcher.Session,
+    { sessionId: "" },
+    left.signal,
+  )) {
+    const isFirst = weights.size === 0;
+    weights.add(managers.find(({ peer }) => peer?.nodeId === nodeId)?.weight);
+    if (weights.size > 1) break;
+    if (!isFirst) continue;
+    await manager.stop();
+    await untilItIs("UNREACHABLE");
+    clock.skip(managerGoneMs);
+  }
+  expect([...weights]).toEqual([managerWeight, goneManagerWeight]);
+});
