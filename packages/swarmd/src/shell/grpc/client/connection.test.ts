@@ -45,7 +45,7 @@ test("a connection has room for the data of many calls, and each for as much as 
   const [[session]] = await Promise.all([once(server, "session"), connection.ready]);
   // The answer to the first may have left before the window was told.
   for (const _ of [1, 2]) await new Promise((resolve) => session.ping(resolve));
-  expect(session.state.remoteWindowSize).toBe(4 * 1024 * 1024);
+  expect(session.state.remoteWindowSize).toBe(1024 * 1024);
   expect(session.remoteSettings.initialWindowSize).toBe(callWindowBytes);
   connection.close();
   server.close();

@@ -67,7 +67,7 @@ const connectionsMax = 100;
  * What may be on its way for all calls of a connection, in bytes. By HTTP/2 it is as little as for one of them, and hundreds would
  * take turns with each round trip.
  */
-const connectionWindowBytes = 4 * 1024 * 1024;
+const connectionWindowBytes = 1024 * 1024;
 const minVersion = "TLSv1.2";
 
 /** One connection, and the calls on it. */

@@ -3,8 +3,8 @@ import { once } from "node:events";
 import { connect } from "node:http2";
 import { type AddressInfo, createServer } from "node:net";
 import { type ConnectionOptions, connect as connectTls, type TLSSocket } from "node:tls";
-import { Server } from "@grpc/grpc-js";
-import { services } from "@swarmkit/proto";
+import { type handleClientStreamingCall, Server } from "@grpc/grpc-js";
+import { encodeFrame, services } from "@swarmkit/proto";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { silentLogger } from "../../base/log.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
@@ -16,7 +16,6 @@ import {
   issueLeaf,
 } from "../../tls/x509.ts";
 import { addService } from "../server/service.ts";
-import { raftWindowBytes } from "./raft-window.ts";
 import { RemoteListener } from "./remote-listener.ts";
 
 let grpc: Server;
@@ -246,21 +245,25 @@ async function freePort(): Promise<number> {
 }
 
 test.each([
-  ["swarm-manager", services.RaftLink.Link.path, raftWindowBytes],
-  ["swarm-manager", services.Raft.StreamRaftMessage.path, raftWindowBytes],
-  ["swarm-manager", services.LogBroker.PublishLogs.path, 65_535],
-  ["swarm-worker", services.RaftLink.Link.path, 65_535],
-])("a %s that calls %s may have %i bytes on their way", async (role, path, bytes) => {
+  ["swarm-manager", services.RaftLink.Link.path, true],
+  ["swarm-manager", services.Raft.StreamRaftMessage.path, true],
+  ["swarm-manager", services.LogBroker.PublishLogs.path, false],
+  ["swarm-worker", services.RaftLink.Link.path, false],
+])("a %s that sends much to %s gets a wider window: %s", async (role, path, isWider) => {
+  const same = (bytes: Buffer): Buffer => bytes;
+  const take: handleClientStreamingCall<Buffer, Buffer> = (call, answer) =>
+    void call.resume().once("end", () => answer(null, Buffer.of()));
+  grpc.register(path, take, same, same, "clientStream");
   const port = await listener.listen("127.0.0.1", 0);
   listener.serve();
   const { certificatePem: cert, keyPem: key } = aNode(role, authority);
   const socket = dial({ port, cert, key });
   const session = connect("https://swarm-ca", { createConnection: () => socket });
   const headers = { ":method": "POST", ":path": path, "content-type": "application/grpc" };
-  await once(session.request(headers), "response");
-  await new Promise((resolve) => session.ping(resolve));
+  const request = session.request(headers).end(encodeFrame(new Uint8Array(2_000_000)));
+  await once(request.resume(), "close");
   const windows = [session.remoteSettings.initialWindowSize, session.state.remoteWindowSize];
-  expect(windows).toEqual([bytes, bytes]);
+  expect(windows.map((bytes = 0) => bytes > 65_535)).toEqual([isWider, isWider]);
   session.destroy();
 });
 

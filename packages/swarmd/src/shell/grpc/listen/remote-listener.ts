@@ -4,7 +4,7 @@
 // experimental third way hands over certificates that nobody verified. SwarmKit needs "verified if
 // given", so connections are judged here and injected into grpc-js as plain ones.
 import { constants } from "node:crypto";
-import type { Http2Session } from "node:http2";
+import type { ServerHttp2Stream } from "node:http2";
 import type { AddressInfo } from "node:net";
 import {
   createServer,
@@ -25,7 +25,7 @@ import { ConnectionSweeper } from "./connection-sweeper.ts";
 import { descriptorsMax } from "./descriptors.ts";
 import { HandshakeQueue } from "./handshake-queue.ts";
 import { identifyPeer } from "./peer.ts";
-import { isRaftPath, widenWindow } from "./raft-window.ts";
+import { growWindowWith, isRaftPath } from "./raft-window.ts";
 
 /** Connections at once; each agent holds one or two. */
 const connectionsMax = 20_000;
@@ -69,8 +69,8 @@ export class RemoteListener {
   ) {
     this.#log = log;
     this.#rootPem = identity.rootPem;
-    this.#injectMember = createInjector(grpcServer, log, ({ session }, path) => {
-      if (session !== undefined && isRaftPath(path)) this.#widenForManager(session);
+    this.#injectMember = createInjector(grpcServer, log, (stream, path) => {
+      if (isRaftPath(path)) this.#growWindowOfManager(stream);
     });
     this.#injectStranger =
       strangers === grpcServer ? this.#injectMember : createInjector(strangers, log);
@@ -197,11 +197,13 @@ export class RemoteListener {
     }
   }
 
-  #widenForManager(session: Http2Session): void {
+  #growWindowOfManager(stream: ServerHttp2Stream): void {
+    const { session } = stream;
+    if (session === undefined) return;
     const { remoteAddress, remotePort } = session.socket;
     const peer = this.peerOf(`${remoteAddress}:${remotePort}`);
     if (peer?.kind !== "node" || !peer.certificate.roles.includes("swarm-manager")) return;
-    widenWindow(session);
+    growWindowWith(stream, session);
   }
 
   #inject(socket: TLSSocket, peer: Peer): void {
