@@ -80,7 +80,6 @@ export function removeNetwork(
   return refusal ?? toOutcome(tx.remove("network", network.id), () => ({}));
 }
 
-/** The network of the routing mesh, if the swarm has one. */
 function findNetwork(view: ReadView, id: string, name: string): Outcome<Network> {
   if (id !== "" || name === "") return getById(view, "network", id);
   const [network] = view.find("network", { by: "name", name });
