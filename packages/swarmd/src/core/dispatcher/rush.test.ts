@@ -77,6 +77,11 @@ test("many tasks that are to stop or are gone are a rush, and each step of them 
   expect(endAfter(stop(rushTasksMin - 1))).toBeUndefined();
   expect(endAfter(stop(rushTasksMin), stop(1))).toBe(batchWaitMsMax);
   expect(endAfter(stop(rushTasksMin), stop(rushTasksMin), gone)).toBe(20 + batchWaitMsMax);
+  const rush = new Rush();
+  for (const events of [stop(rushTasksMin), make(1), become(1, { nodeId: "node-1" })]) {
+    rush.observe({ index: 1, events }, 0);
+  }
+  expect(rush.mayEndAt, "beside a task of another service").toBe(batchWaitMsMax);
   const endless = Array.from({ length: 200 }, () => gone);
   expect(endAfter(...endless)).toBe(rushMsMax);
 });

@@ -12,6 +12,8 @@ import { batchWaitMsMax, batchWaitMsMin, rushMsMax, rushTasksMin } from "./limit
 export class Rush {
   /** Tasks that wait for a place since it began. */
   #placelessCount = 0;
+  /** Whether tasks are ended in it: of that nothing tells whether another step follows. */
+  #hasEnds = false;
   #endsAt: Millis = Number.NEGATIVE_INFINITY;
   #endsAtLast: Millis = Number.NEGATIVE_INFINITY;
   /** When to look whether it is over early: all have their places, and a service's next step would be written by then. */
@@ -40,14 +42,16 @@ export class Rush {
     if (now >= this.#endsAt) {
       if (added < rushTasksMin && !isEnding) return;
       this.#placelessCount = 0;
+      this.#hasEnds = false;
       this.#endsAtLast = now + rushMsMax;
     }
     if (added === 0 && !isEnding) return;
     this.#placelessCount += added;
+    this.#hasEnds ||= isEnding;
     // A large service gets its tasks in steps: the next may follow.
     const pauseEndsAt = this.#placelessCount > 0 ? Infinity : now + batchWaitMsMax;
     this.#endsAt = Math.min(pauseEndsAt, this.#endsAtLast);
-    this.#looksAt = this.#placelessCount > 0 || isEnding ? Infinity : now + batchWaitMsMin;
+    this.#looksAt = this.#placelessCount > 0 || this.#hasEnds ? Infinity : now + batchWaitMsMin;
   }
 }
 
