@@ -44,8 +44,8 @@ test("agents are told when a manager has not been reached for long", async () =>
   const clock = new SkippingClock();
   const swarm = await RealManagers.found({ clock });
   onTestFinished(() => swarm.stop());
-  await swarm.join();
   const { manager, nodeId } = await swarm.join();
+  const third = await swarm.join();
   const control = new RpcClient(swarm.first.socket, { kind: "local" });
   onTestFinished(() => control.close());
   const untilItIs = async (reachability: string): Promise<void> => {
@@ -57,19 +57,21 @@ test("agents are told when a manager has not been reached for long", async () =>
   await untilItIs("REACHABLE");
   const left = new AbortController();
   onTestFinished(() => left.abort());
-  const weights = new Set<number | undefined>();
-  for await (const { managers } of control.stream(
-    Dispatcher.Session,
-    { sessionId: "" },
-    left.signal,
-  )) {
-    const isFirst = weights.size === 0;
-    weights.add(managers.find(({ peer }) => peer?.nodeId === nodeId)?.weight);
-    if (weights.size > 1) break;
-    if (!isFirst) continue;
+  const messages = control.stream(Dispatcher.Session, { sessionId: "" }, left.signal);
+  let isStopped = false;
+  let weights: Record<string, number> = {};
+  for await (const { managers } of messages) {
+    weights = Object.fromEntries(managers.map(({ peer, weight }) => [peer?.nodeId, weight]));
+    if (weights[nodeId] !== managerWeight) break;
+    if (isStopped) continue;
+    isStopped = true;
     await manager.stop();
     await untilItIs("UNREACHABLE");
     clock.skip(managerGoneMs);
   }
-  expect([...weights]).toEqual([managerWeight, goneManagerWeight]);
+  expect(weights).toEqual({
+    [swarm.first.nodeId]: managerWeight,
+    [third.nodeId]: managerWeight,
+    [nodeId]: goneManagerWeight,
+  });
 });
