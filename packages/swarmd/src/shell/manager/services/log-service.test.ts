@@ -26,8 +26,8 @@ import { addLogServices } from "./log-service.ts";
 /** Size of a piece of output, and how many a talkative task has. */
 const pieceBytes = 16 * 1024;
 const piecesMax = 300;
-/** Pieces that all buffers between a task and its reader hold together, generously. */
-const underWayMax = 120;
+/** Pieces that all buffers between a task and its reader hold together, generously: 32 are the window between the managers. */
+const underWayMax = 152;
 
 const talkative = aTask({ id: "talkative", nodeId: "worker1", status: { state: "RUNNING" } });
 const quiet = aTask({ id: "quiet", nodeId: "worker1", status: { state: "RUNNING" } });
