@@ -8,7 +8,8 @@ import type { StatePaths } from "../identity/state-dir/state-paths.ts";
 import type { ExecutorFactory } from "./choose-executor.ts";
 import { DockerExecutor } from "./docker/docker-executor.ts";
 import { FakeExecutor } from "./executor/fake.ts";
-import { type NetworkedEngine, OverlayNetworks } from "./network/overlay-networks.ts";
+import type { NetworkedEngine } from "./network/networked-engine.ts";
+import { OverlayNetworks } from "./network/overlay-networks.ts";
 import { ProcessExecutor } from "./process/process-executor.ts";
 
 /** Path of the engine's socket. */

@@ -12,7 +12,8 @@ import type {
   OutputPiece,
   TaskTrace,
 } from "../executor/port.ts";
-import type { NetworkedEngine, OverlayNetworks } from "../network/overlay-networks.ts";
+import type { NetworkedEngine } from "../network/networked-engine.ts";
+import type { OverlayNetworks } from "../network/overlay-networks.ts";
 import { AttachmentController } from "./attachment-controller.ts";
 import { taskLabels } from "./container-config.ts";
 import { readContainerLogs } from "./container-logs.ts";

@@ -1,5 +1,5 @@
 // Places in overlay networks that running containers have lost: somebody has removed their devices.
-import type { LostPlaces } from "../network/overlay-networks.ts";
+import type { LostPlaces } from "../network/networked-engine.ts";
 import { taskLabels } from "./container-config.ts";
 import type { Engine } from "./engine.ts";
 

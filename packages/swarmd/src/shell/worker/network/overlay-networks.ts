@@ -38,6 +38,7 @@ import { MeshTasks } from "./mesh-tasks.ts";
 import { NameServers } from "./name-servers.ts";
 import { hasNetworks } from "./namespaces.ts";
 import { findMissingPrograms } from "./needed-programs.ts";
+import { type NetworkedEngine, registerDriver, repairEngine } from "./networked-engine.ts";
 import { OwnFeed } from "./own-feed.ts";
 import { PathProbes } from "./path-probes.ts";
 import { probeKernel } from "./probe-kernel.ts";
@@ -48,26 +49,6 @@ const readyMsMax: Millis = 60_000;
 const retryDelayMs: Millis = 1000;
 /** The node's description waits so long for an engine that does not find the driver yet. */
 const openingMsMax: Millis = 10_000;
-
-/** Places whose containers have no device, or had none when it was looked for. */
-export interface LostPlaces {
-  readonly driver: string;
-  readonly addresses: readonly string[];
-  /** Looks whether the device is missing now. To join anew cuts a container off for seconds. */
-  readonly isLost: (address: string) => Promise<boolean>;
-}
-
-/** The engine whose containers join. It is never asked while it waits for an answer of its driver. */
-export interface NetworkedEngine {
-  /** Has the engine look for the driver of this name. Rejects when it finds none, or does not answer. */
-  findDriver(name: string): Promise<void>;
-  /** Removes the networks of this driver that two calls in a row have found without a container. */
-  removeUnused(driver: string): Promise<void>;
-  /** Has running containers join networks anew in which they have lost their places, and gives their addresses. */
-  giveAgain(places: LostPlaces): Promise<readonly string[]>;
-  /** Where the host reaches the containers of tasks, by the tasks' ids. */
-  readHostAddresses(): Promise<ReadonlyMap<string, string>>;
-}
 
 export interface OverlayNetworksOptions {
   readonly clock: Clock;
@@ -165,7 +146,8 @@ export class OverlayNetworks implements HostNetworks {
       done: ({ drainingTaskIds }) => this.#drains.tell(drainingTaskIds),
       meshDone: ({ callers }) => this.#set({ takesCallers: callers !== undefined }),
       checked: (absentAddresses) => {
-        void this.#tidyEngine(absentAddresses);
+        const isLost = (address: string): Promise<boolean> => this.#kernel.isAbsent(address);
+        void repairEngine(options.engine, { addresses: absentAddresses, isLost }, log);
         this.attached.checked(absentAddresses);
         this.#meshTasks.look();
       },
@@ -393,7 +375,7 @@ export class OverlayNetworks implements HostNetworks {
       this.#plugin = await EnginePlugin.open(join(pluginFolder, `${driverName}.sock`), ports);
       if (this.#plugin === undefined) throw new Error("another swarmd of this host carries them");
       if (signal.aborted) await this.#plugin.close();
-      await this.#introduce(signal);
+      await registerDriver(this.#options.engine, this.#options.clock, signal);
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       if (!signal.aborted) log.info("this node carries no overlay networks", { reason });
@@ -431,35 +413,6 @@ export class OverlayNetworks implements HostNetworks {
     }
     this.#turn = await taking;
     this.#lack = undefined;
-  }
-
-  /** An engine that is away is waited for. */
-  async #introduce(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      try {
-        return await this.#options.engine.findDriver(driverName);
-      } catch (error) {
-        if (!(error instanceof ExecutorError && error.retryable)) throw error;
-        await pause(this.#options.clock, retryDelayMs, signal);
-      }
-    }
-  }
-
-  /** Brings the engine to what the kernel has. One that is away is asked at the next check. */
-  async #tidyEngine(absentAddresses: readonly string[]): Promise<void> {
-    const { engine, log } = this.#options;
-    try {
-      await engine.removeUnused(driverName);
-      if (absentAddresses.length === 0) return;
-      const isLost = (address: string): Promise<boolean> => this.#kernel.isAbsent(address);
-      const places = { driver: driverName, addresses: absentAddresses, isLost };
-      const addresses = await engine.giveAgain(places);
-      if (addresses.length === 0) return;
-      log.warn("containers had lost their network devices and got new ones", { addresses });
-    } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      log.info("the engine's networks are not tidied up", { reason });
-    }
   }
 
   #plans(): readonly NetworkPlan[] {

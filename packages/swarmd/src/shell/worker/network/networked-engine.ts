@@ -1,0 +1,63 @@
+// What overlay networks need from the Docker engine, and the chores that keep the engine in step with the kernel.
+import type { Millis } from "../../../core/lib/time.ts";
+import type { Clock } from "../../base/clock.ts";
+import type { Logger } from "../../base/log.ts";
+import { pause } from "../../base/pause.ts";
+import { ExecutorError } from "../executor/port.ts";
+import { driverName } from "./engine-plugin.ts";
+
+const retryDelayMs: Millis = 1000;
+
+/** Endpoints whose container has lost its network interface, or had none at the last check. */
+export interface LostPlaces {
+  readonly driver: string;
+  readonly addresses: readonly string[];
+  /** Checks again, because reconnecting cuts a container off for seconds. */
+  readonly isLost: (address: string) => Promise<boolean>;
+}
+
+/** The engine whose containers join. It is never called while it waits for a response from its driver. */
+export interface NetworkedEngine {
+  /** Makes the engine look for the driver of this name. Rejects when it finds none, or does not respond. */
+  findDriver(name: string): Promise<void>;
+  /** Removes the networks of this driver that two calls in a row have found without a container. */
+  removeUnused(driver: string): Promise<void>;
+  /** Reconnects running containers to networks in which they have lost their interfaces, and returns their addresses. */
+  giveAgain(places: LostPlaces): Promise<readonly string[]>;
+  /** The addresses at which the host reaches the containers of tasks, by task id. */
+  readHostAddresses(): Promise<ReadonlyMap<string, string>>;
+}
+
+/** Resolves when the engine has found the driver. Waits for an engine that is not running. */
+export async function registerDriver(
+  engine: NetworkedEngine,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<void> {
+  while (!signal.aborted) {
+    try {
+      return await engine.findDriver(driverName);
+    } catch (error) {
+      if (!(error instanceof ExecutorError && error.retryable)) throw error;
+      await pause(clock, retryDelayMs, signal);
+    }
+  }
+}
+
+/** Removes unused networks and restores lost interfaces. After a failure the next periodic check tries again. */
+export async function repairEngine(
+  engine: NetworkedEngine,
+  lost: Omit<LostPlaces, "driver">,
+  log: Logger,
+): Promise<void> {
+  try {
+    await engine.removeUnused(driverName);
+    if (lost.addresses.length === 0) return;
+    const addresses = await engine.giveAgain({ ...lost, driver: driverName });
+    if (addresses.length === 0) return;
+    log.warn("containers had lost their network devices and got new ones", { addresses });
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : String(error);
+    log.info("the engine's networks are not tidied up", { reason });
+  }
+}
