@@ -13,8 +13,8 @@ import { join, resolve } from "node:path";
 import { swarmdOptions } from "./node-options.ts";
 import { describeError, lastLines, waitUntil } from "./run.ts";
 
-/** The program is the built one of the tree that the script or test runs in. */
-const swarmdPath: string = resolve("packages/swarmd/dist/swarmd.cjs");
+/** The built program of the tree that the script or test runs in. */
+const currentSwarmd: string = resolve("packages/swarmd/dist/swarmd.cjs");
 /** Its first lines would have it keep there what was compiled for the next start, if they started it. */
 const compiledFolder: string = resolve("node_modules/.cache/swarmd");
 /** A swarmd that does not end by itself after SIGTERM is killed, in milliseconds. */
@@ -39,6 +39,8 @@ export interface LocalNodeOptions {
   readonly place?: NodePlace | undefined;
   /** Options of Node itself, for example a profiler's. */
   readonly nodeFlags?: readonly string[] | undefined;
+  /** The swarmd of another release, which runs until `upgrade`. */
+  readonly swarmd?: string | undefined;
 }
 
 export class LocalNode {
@@ -50,12 +52,14 @@ export class LocalNode {
   /** Its remote API; undefined when its own flags say where it listens. */
   readonly address: string | undefined;
   process: ChildProcess | undefined;
-  readonly #command: readonly string[];
+  /** Starts Node where the node lives. */
+  readonly #launcher: readonly string[];
+  #swarmd: string;
   readonly #directory: string;
   /** Where the log of the process that was started last begins. */
   #logStartBytes = 0;
 
-  constructor({ name, directory, flags, place, nodeFlags = [] }: LocalNodeOptions) {
+  constructor({ name, directory, flags, place, nodeFlags = [], swarmd }: LocalNodeOptions) {
     this.name = name;
     this.#directory = directory;
     this.stateDirectory = join(directory, name);
@@ -66,13 +70,8 @@ export class LocalNode {
     const files = ["--state-dir", this.stateDirectory];
     const socket = ["--listen-control-api", this.controlSocket];
     this.flags = [...files, ...socket, "--hostname", name, ...listen, ...flags];
-    this.#command = [
-      ...(place?.launcher ?? []),
-      process.execPath,
-      ...swarmdOptions,
-      ...nodeFlags,
-      swarmdPath,
-    ];
+    this.#launcher = [...(place?.launcher ?? []), process.execPath, ...swarmdOptions, ...nodeFlags];
+    this.#swarmd = swarmd ?? currentSwarmd;
     mkdirSync(this.stateDirectory, { recursive: true, mode: 0o700 });
   }
 
@@ -80,7 +79,7 @@ export class LocalNode {
   start(more: readonly string[] = []): void {
     const log = openSync(this.logFile, "a");
     this.#logStartBytes = fstatSync(log).size;
-    const [program = "", ...words] = [...this.#command, ...this.flags, ...more];
+    const [program = "", ...words] = [...this.#launcher, this.#swarmd, ...this.flags, ...more];
     this.process = spawn(program, words, {
       // A Ctrl-C in the terminal is for the script: it removes the services first.
       detached: true,
@@ -110,6 +109,13 @@ export class LocalNode {
     const timer = setTimeout(() => child.kill("SIGKILL"), stopTimeoutMs);
     await ended;
     clearTimeout(timer);
+  }
+
+  /** Replaces the running swarmd with the current one, on the same state. Does not wait until it is ready. */
+  async upgrade(): Promise<void> {
+    await this.stop();
+    this.#swarmd = currentSwarmd;
+    this.start();
   }
 
   /** Stops the process where it is, as a machine does that swaps or a virtual one that is moved. */

@@ -25,6 +25,8 @@ export interface LocalSwarmOptions {
   readonly flags: readonly string[];
   /** Options of Node itself for every swarmd, for example a profiler's. */
   readonly nodeFlags?: readonly string[];
+  /** The swarmd of another release, which each node runs until its `upgrade`. */
+  readonly swarmd?: string | undefined;
   /** Gives each node a place to live; by default a free port of the loopback interface. */
   readonly place?: (name: string) => NodePlace | Promise<NodePlace>;
 }
@@ -115,10 +117,10 @@ export class LocalSwarm {
 
   /** Makes a node of its own flags, which is not started yet. */
   addNode(name: string, flags: readonly string[], place?: NodePlace): LocalNode {
-    const { directory, flags: common, nodeFlags } = this.#options;
+    const { directory, flags: common, nodeFlags, swarmd } = this.#options;
     // Of two of a kind the last counts.
     const all = [...common, ...flags];
-    const node = new LocalNode({ name, directory, flags: all, place, nodeFlags });
+    const node = new LocalNode({ name, directory, flags: all, place, nodeFlags, swarmd });
     this.nodes.push(node);
     return node;
   }

@@ -26,6 +26,15 @@ trap 'pkill -TERM -P $entered' TERM INT
 while ! wait $entered && kill -0 $entered 2> /dev/null; do :; done
 `;
 
+export interface HostsOptions {
+  /** How many of the first hosts are managers; one by default. The others are workers. */
+  readonly managers?: number;
+  /** For every swarmd. */
+  readonly flags?: readonly string[];
+  /** The swarmd of another release, which each node runs until its `upgrade`. */
+  readonly swarmd?: string | undefined;
+}
+
 export class ContainerHosts {
   readonly local: LocalSwarm;
   readonly engines = new Map<string, GoEngine>();
@@ -35,26 +44,24 @@ export class ContainerHosts {
   readonly #folder: TestFolder;
   #outside: NodePlace | undefined;
 
-  private constructor(lab: NetworkLab, folder: TestFolder, flags: readonly string[]) {
+  private constructor(lab: NetworkLab, folder: TestFolder, { flags = [], swarmd }: HostsOptions) {
     this.#lab = lab;
     this.#folder = folder;
     this.local = new LocalSwarm({
       directory: folder.path,
       flags: ["--engine-addr", `unix://${engineSocket}`, ...flags],
+      swarmd,
       place: (name) => this.#place(name),
     });
   }
 
-  /** The first are managers, one unless said otherwise; the others are workers. Every node has the flags. */
   static async start(
     tag: string,
     names: readonly string[],
-    {
-      managers = 1,
-      flags = [],
-    }: { readonly managers?: number; readonly flags?: readonly string[] } = {},
+    options: HostsOptions = {},
   ): Promise<ContainerHosts> {
-    const hosts = new ContainerHosts(await NetworkLab.create(tag), makeTestFolder(), flags);
+    const { managers = 1 } = options;
+    const hosts = new ContainerHosts(await NetworkLab.create(tag), makeTestFolder(), options);
     try {
       for (const name of names.slice(0, managers)) await hosts.local.startManager(name);
       for (const name of names.slice(managers)) await hosts.local.startWorker(name);
@@ -67,7 +74,7 @@ export class ContainerHosts {
 
   /** A swarm that `docker swarm init` has made on the first of these hosts, with the others as managers. */
   static async startDocker(tag: string, names: readonly string[]): Promise<ContainerHosts> {
-    const hosts = new ContainerHosts(await NetworkLab.create(tag), makeTestFolder(), []);
+    const hosts = new ContainerHosts(await NetworkLab.create(tag), makeTestFolder(), {});
     try {
       const [first = "", ...others] = names;
       const founder = await hosts.#startEngine(first);
