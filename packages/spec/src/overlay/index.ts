@@ -1,5 +1,12 @@
 export { networkHindranceOf, withNetworkHindrance } from "./hindrance.ts";
 export {
+  type NetworkProblem,
+  type NetworkProblems,
+  networkProblemsMax,
+  networkProblemsOf,
+  withNetworkProblems,
+} from "./network-problems.ts";
+export {
   defaultPort,
   encryptedPort,
   findOptionFault,

@@ -1,7 +1,12 @@
 // What keeps the networks between hosts from working, and what to do: from what nodes say of themselves and of each other.
 import type { Node, Service } from "@swarmkit/proto/types";
 import { compareText, overlayDriver } from "@swarmkit/spec";
-import { networkHindranceOf, type PathFault, pathFaultsOf } from "@swarmkit/spec/overlay";
+import {
+  networkHindranceOf,
+  networkProblemsOf,
+  type PathFault,
+  pathFaultsOf,
+} from "@swarmkit/spec/overlay";
 import { formatDetails } from "./details.ts";
 import type { Reason } from "./explain-placement.ts";
 import { nameSome, nodeName } from "./names.ts";
@@ -33,6 +38,7 @@ export function findNetworkHealth(
       .sort(compareText),
     findings: [
       ...shown.flatMap((node) => explainNode(node)),
+      ...shown.filter(isUp).flatMap((node) => explainProblems(node)),
       ...explainPaths(nodes, wanted),
       ...services.flatMap((service) => [...findTakenPorts(service, shown).values()]),
     ],
@@ -83,6 +89,13 @@ function explainNode(node: Node): readonly Reason[] {
   ];
 }
 
+function explainProblems(node: Node): readonly Reason[] {
+  return networkProblemsOf(node.description?.engine).map(({ remedy, why }) => ({
+    why: `${nodeName(node)}: ${why}`,
+    remedy,
+  }));
+}
+
 /** Each pair once: no answer may mean that the question was lost, or the answer. */
 function explainPaths(nodes: readonly Node[], wanted: Node | undefined): readonly Reason[] {
   const byId = new Map(nodes.filter(isUp).map((node) => [node.id, node]));
@@ -115,8 +128,14 @@ function explainPath(pair: readonly Node[], fault: PathFault): Reason {
         "'--opt com.docker.network.driver.mtu=1300', or let it pass on parts of packets",
     };
   }
+  const why = `${names} do not reach each other in the swarm's networks`;
+  for (const node of pair) {
+    const cause = networkProblemsOf(node.description?.engine).find((each) => each.affectsPaths);
+    if (cause === undefined) continue;
+    return { why, remedy: `first fix what ${nodeName(node)} reports: ${cause.why}` };
+  }
   return {
-    why: `${names} do not reach each other in the swarm's networks`,
+    why,
     remedy: `let UDP port 4789 through between ${hosts.join(" and ")}, both ways: firewalls of the hosts, and of their provider`,
   };
 }

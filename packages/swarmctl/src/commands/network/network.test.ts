@@ -125,6 +125,27 @@ test("doctor says what keeps hosts from each other, and what to do", async () =>
   await expect(text).toMatchFileSnapshot(golden("network-doctor"));
 });
 
+test("doctor names the problem that a node reports instead of a closed port", async () => {
+  const plugins = [{ type: "Network", name: "overlay" }];
+  const ask = (problem: string): Promise<string> => {
+    const labels = {
+      "swarmkit.ts.path.node2id": "silent",
+      "swarmkit.ts.network-problem.a": problem,
+    };
+    const nodes = [
+      aNode("1", { description: { hostname: "1", engine: { plugins, labels } } }),
+      aNode("2", { description: { hostname: "2", engine: { plugins } } }),
+    ];
+    return transcribe(["network doctor"], { handlers: fakeCluster({ nodes }) });
+  };
+  const problem = { why: "port 53 is in use", remedy: "stop dnsmasq" };
+  const named = await ask(JSON.stringify(problem));
+  expect(named).toMatch(/1: port 53 is in use\n.*stop dnsmasq/);
+  expect(named).not.toContain("4789");
+  expect(await ask(JSON.stringify({ ...problem, affectsPaths: false }))).toMatch(/dnsmasq.*4789/s);
+  expect(await ask("null")).toContain("4789");
+});
+
 test("create gives ranges and gateways to the subnets that hold them", async () => {
   const subnets = "--subnet 10.1.0.0/24,10.2.0.0/24";
   const lines = [

@@ -75,6 +75,7 @@ export class DockerExecutor implements Executor {
       pathFaults: this.networks?.pathFaults,
       tunnelKey: this.networks?.tunnelKey,
       takenPorts: this.networks?.takenPorts,
+      problems: this.networks?.problems.all,
     });
     return this.networks?.takesCallers ? withMeshCallers(description) : description;
   }

@@ -1,9 +1,11 @@
-import type { GenericResource, PluginDescription } from "@swarmkit/proto/types";
+import type { EngineDescription, GenericResource, PluginDescription } from "@swarmkit/proto/types";
 import { overlayDriver } from "@swarmkit/spec";
 import {
+  type NetworkProblems,
   type PathFault,
   type TakenPorts,
   withNetworkHindrance,
+  withNetworkProblems,
   withPathFaults,
   withTakenPorts,
   withTunnelKey,
@@ -28,21 +30,14 @@ export interface OverlayFacts {
   readonly tunnelKey?: string | undefined;
   /** Published ports that do not lead to their services there. */
   readonly takenPorts?: TakenPorts | undefined;
+  readonly problems?: NetworkProblems | undefined;
 }
 
 /** The engine's host as SwarmKit's agent describes it. */
 export function toDescription(
   info: DockerInfo,
   plugins: readonly PluginInfo[],
-  {
-    hasOverlays,
-    hindrance,
-    pathFaults = new Map(),
-    takenPorts = new Map(),
-    tunnelKey,
-  }: OverlayFacts = {
-    hasOverlays: false,
-  },
+  overlays: OverlayFacts = { hasOverlays: false },
 ): ExecutorDescription {
   const labels = (info.Labels ?? []).map((label): [string, string] => {
     const [key = "", ...rest] = label.split("=");
@@ -51,7 +46,7 @@ export function toDescription(
   const engine = {
     engineVersion: info.ServerVersion,
     labels: Object.fromEntries(labels),
-    plugins: toPlugins(info, plugins, hasOverlays),
+    plugins: toPlugins(info, plugins, overlays.hasOverlays),
   };
   return {
     hostname: info.Name,
@@ -61,14 +56,16 @@ export function toDescription(
       memoryBytes: info.MemTotal,
       generic: (info.GenericResources ?? []).map(toGenericResource),
     },
-    engine: withTunnelKey(
-      withTakenPorts(
-        withPathFaults(withNetworkHindrance(engine, hindrance), pathFaults),
-        takenPorts,
-      ),
-      hasOverlays ? tunnelKey : undefined,
-    ),
+    engine: withOverlayFacts(engine, overlays),
   };
+}
+
+function withOverlayFacts(plain: EngineDescription, facts: OverlayFacts): EngineDescription {
+  let engine = withNetworkHindrance(plain, facts.hindrance);
+  engine = withPathFaults(engine, facts.pathFaults ?? new Map());
+  engine = withTakenPorts(engine, facts.takenPorts ?? new Map());
+  engine = withNetworkProblems(engine, facts.problems ?? new Map());
+  return withTunnelKey(engine, facts.hasOverlays ? facts.tunnelKey : undefined);
 }
 
 function toGenericResource({

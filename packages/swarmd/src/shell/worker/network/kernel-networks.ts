@@ -11,6 +11,7 @@ import { MeshKernel, removeMesh } from "./mesh-kernel.ts";
 import type { NameServers } from "./name-servers.ts";
 import { listUnderWay, listUnused, removeNamespace } from "./namespaces.ts";
 import { NetworkNamespace } from "./network-namespace.ts";
+import type { ProblemReports } from "./problem-reports.ts";
 import type { PublishedPorts } from "./published-ports.ts";
 
 /** Between two looks at whether somebody has changed what is ours: firewalls are loaded anew, and people tidy up. */
@@ -31,6 +32,7 @@ export interface KernelNetworksOptions {
   readonly names: NameServers;
   readonly encryption: HostEncryption;
   readonly ports: PublishedPorts;
+  readonly problems: ProblemReports;
   /** Asked each time. */
   readonly wanted: () => WantedNetworks;
   /** Called after each regular check, with the addresses of this node's tasks that have no device in their network. */
@@ -164,6 +166,7 @@ export class KernelNetworks {
     done.push(await this.#try("of former tasks", () => this.#removeUnused(plans)));
     this.#failures = this.#newFailures;
     this.#newFailures = new Map();
+    this.#options.problems.noteKernelFailures(this.#failures);
     return done.every((isDone) => isDone);
   }
 

@@ -42,6 +42,7 @@ import { type NetworkedEngine, registerDriver, repairEngine } from "./networked-
 import { OwnFeed } from "./own-feed.ts";
 import { PathProbes } from "./path-probes.ts";
 import { probeKernel } from "./probe-kernel.ts";
+import { ProblemReports } from "./problem-reports.ts";
 import { PublishedPorts } from "./published-ports.ts";
 
 /** A task does not wait longer for its network: its manager may know a better node. */
@@ -77,6 +78,7 @@ export class OverlayNetworks implements HostNetworks {
   readonly #drains: DrainReports;
   /** Containers on its networks that are no tasks of a service. */
   readonly attached: AttachedContainers = new AttachedContainers();
+  readonly problems: ProblemReports = new ProblemReports(() => this.#describe());
   readonly #closing = new AbortController();
   #nodeId = "";
   #plugin: EnginePlugin | undefined;
@@ -136,6 +138,7 @@ export class OverlayNetworks implements HostNetworks {
     this.#kernel = new KernelNetworks({
       ...{ clock, log, names: this.#names, ports: this.#ports },
       encryption: this.#encryption,
+      problems: this.problems,
       wanted: () => ({
         plans: this.#whyNoEngines ? this.#plans().map(withoutForeign) : this.#plans(),
         encryption: planEncryption(this.#map, this.#nodeId),
