@@ -1,5 +1,5 @@
 // Listening on a unix socket whose file decides who may connect.
-import { chmodSync, chownSync, existsSync, lstatSync, rmSync } from "node:fs";
+import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync, rmdirSync, rmSync } from "node:fs";
 import { connect, type Server } from "node:net";
 import { dirname } from "node:path";
 import { SwarmdError } from "./errors.ts";
@@ -20,8 +20,9 @@ export interface UnixSocketOptions {
 /** Rejects with a coded error. A socket file that nobody listens on any more is replaced. */
 export async function listenOnSocket(server: Server, options: UnixSocketOptions): Promise<void> {
   const { flag, name, path } = options;
+  removeEmptyDirectory(path);
   try {
-    await tryListen(server, path);
+    await listenPrivately(server, path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "EADDRINUSE") throw toListenError(error, options);
     // Nothing but a dead socket may be removed: the path could be a slip of the pen.
@@ -36,13 +37,39 @@ export async function listenOnSocket(server: Server, options: UnixSocketOptions)
       throw new SwarmdError("address-in-use", message, { cause: error });
     }
     rmSync(path, { force: true });
-    await tryListen(server, path).catch((again: unknown) => {
+    await listenPrivately(server, path).catch((again: unknown) => {
       throw toListenError(again, options);
     });
   }
   giveToGroup(server, options);
   // The umask has taken what was too much, and may have taken what the group needs.
   chmodSync(path, socketMode);
+}
+
+/**
+ * Creates the directory of a socket. It is never removed, because containers may have mounted it. A failure is reported
+ * by `listenOnSocket`.
+ */
+export function createSocketDirectory(path: string): void {
+  try {
+    mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
+  } catch {
+    // The directory is still missing, and the listener says so.
+  }
+}
+
+/** Whether a path is under /run, where a missing directory is normal after a reboot and not a typing error. */
+export function isRuntimePath(path: string): boolean {
+  return /^(\/var)?\/run\//.test(path);
+}
+
+/** `docker run -v` creates a directory in place of a source that does not exist yet, for example at boot. */
+function removeEmptyDirectory(path: string): void {
+  try {
+    rmdirSync(path);
+  } catch {
+    // There is none.
+  }
 }
 
 /** Whether somebody listens on a socket file; one who is too busy to answer does. */
@@ -59,7 +86,8 @@ export function isAlive(path: string): Promise<boolean> {
   });
 }
 
-function tryListen(server: Server, path: string): Promise<void> {
+/** Creates the socket file with no access for other users. */
+export function listenPrivately(server: Server, path: string): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once("error", reject);
     // The file appears within this call, and with the right bits: nobody can be quicker.

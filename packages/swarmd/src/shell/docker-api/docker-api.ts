@@ -8,7 +8,7 @@ import type { Clock } from "../base/clock.ts";
 import { SwarmdError } from "../base/errors.ts";
 import type { Logger } from "../base/log.ts";
 import type { DockerApiAddress } from "../base/swarmd-flags.ts";
-import { listenOnSocket } from "../base/unix-socket.ts";
+import { createSocketDirectory, listenOnSocket } from "../base/unix-socket.ts";
 import { containerRoutes } from "./containers/container-routes.ts";
 import { EngineEvents } from "./containers/engine-events.ts";
 import { ApiServer } from "./http/api-server.ts";
@@ -30,6 +30,8 @@ export interface DockerApiOptions {
   readonly node: DockerApiNode;
   /** Plugins that have a say in each request. */
   readonly authorization?: AuthorizationPlugins | undefined;
+  /** Requests wait for this, so that a manager that is still starting does not answer like a worker. */
+  readonly ready?: Promise<void> | undefined;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -59,13 +61,17 @@ export class DockerApi {
 
   /** Rejects with a coded error. */
   async open(): Promise<void> {
-    const { addresses, authorization, log, node } = this.#options;
+    const { addresses, authorization, log, node, ready } = this.#options;
     const routes = listRoutes(node, this.#feed);
     void this.#feed.follow(node.manager, this.#closing.signal);
     for (const address of addresses) {
       const tls = address.kind === "tcp" ? address.tls : undefined;
       const server = new ApiServer({
-        ...{ routes, tls, authorization, log },
+        routes,
+        tls,
+        authorization,
+        ready,
+        log,
         isReadOnly: address.isReadOnly,
       });
       this.#servers.push(server);
@@ -101,6 +107,7 @@ async function listen(server: Server, address: DockerApiAddress): Promise<void> 
   if (address.kind === "unix") {
     const { group, path } = address;
     const groupFlag = "--docker-api-group";
+    createSocketDirectory(path);
     await listenOnSocket(server, { path, group, name: "Docker API's socket", flag, groupFlag });
     return;
   }

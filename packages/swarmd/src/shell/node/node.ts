@@ -15,9 +15,8 @@ import { drawBytes } from "../base/draw-bytes.ts";
 import { SwarmdError } from "../base/errors.ts";
 import type { Logger } from "../base/log.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
-import { DockerApi } from "../docker-api/docker-api.ts";
-import { AuthorizationPlugins } from "../docker-api/http/authorization.ts";
-import type { NodeFacts } from "../docker-api/swarm/context.ts";
+import { createSocketDirectory, isRuntimePath } from "../base/unix-socket.ts";
+import type { DockerApi } from "../docker-api/docker-api.ts";
 import { SwarmGossip } from "../gossip/swarm-gossip.ts";
 import { CertificateRenewer } from "../identity/certificate-renewer.ts";
 import { IdentityKeeper } from "../identity/identity-keeper.ts";
@@ -45,6 +44,7 @@ import { chooseExecutor } from "../worker/choose-executor.ts";
 import type { Executor } from "../worker/executor/port.ts";
 import { createExecutorFactory } from "../worker/executor-factory.ts";
 import { ConditionKeeper } from "./condition-keeper.ts";
+import { createDockerApi } from "./create-docker-api.ts";
 import { createPluginFinder, createStoragePlugins } from "./create-plugin-finder.ts";
 import { describeNode } from "./describe-node.ts";
 import { leaveSwarm } from "./leave-swarm.ts";
@@ -94,6 +94,7 @@ export class SwarmNode {
   readonly #status: StatusSocket;
   readonly #gossip: SwarmGossip;
   readonly #condition = new ConditionKeeper();
+  readonly #ready = Promise.withResolvers<void>();
   #nodeSocket: NodeSocket | undefined;
   #dockerApi: DockerApi | undefined;
   #manager: Manager | undefined;
@@ -116,6 +117,7 @@ export class SwarmNode {
     const { flags, log } = this.#options;
     await this.#observation.open(flags, log);
     this.#stateDir = await openStateDir(flags.stateDir);
+    if (isRuntimePath(flags.listenControlApi)) createSocketDirectory(flags.listenControlApi);
     await this.#status.open();
     const { paths } = this.#stateDir;
     const factory = createExecutorFactory(flags, paths, { gossip: this.#gossip, log });
@@ -123,6 +125,7 @@ export class SwarmNode {
     const parts = await this.#enterSwarm(paths);
     await this.#takeCommands(parts);
     const { nodeId, role } = parts.security.identity;
+    this.#ready.resolve();
     this.#condition.started();
     log.info("node is ready", { node: nodeId, role });
   }
@@ -169,23 +172,22 @@ export class SwarmNode {
       leave,
     });
     await this.#nodeSocket.open();
-    const { route, security, supervisor } = parts;
-    const { listenDockerApi: addresses = [] } = flags;
-    if (addresses.length === 0) return;
-    const status = (): NodeFacts => {
-      const { nodeId, role } = security.identity;
-      return { nodeId, isManager: role === "swarm-manager", managers: route.remotes() };
-    };
+  }
+
+  /** Comes before the agent: a task that mounts the socket is rejected while the file does not exist. */
+  async #serveDockerApi(parts: Parts): Promise<void> {
+    const { flags, log } = this.#options;
+    const { executor, route, security, supervisor } = parts;
+    const leave = (request: LeaveSwarmRequest): Promise<Outcome<LeaveSwarmResponse>> =>
+      this.#leave(request, parts);
     const manager = (): ManagerApi | undefined =>
       supervisor.isServing ? this.#manager?.api : undefined;
-    const node = { manager, status, leave };
-    const { dockerApiAuthorization: plugins = [] } = flags;
-    const authorization =
-      plugins.length === 0
-        ? undefined
-        : new AuthorizationPlugins(plugins, createPluginFinder(flags));
-    this.#dockerApi = new DockerApi({ addresses, node, authorization, clock: systemClock, log });
-    await this.#dockerApi.open();
+    const ready = this.#ready.promise;
+    this.#dockerApi = createDockerApi(flags, { security, route, manager, leave, ready }, log);
+    await this.#dockerApi?.open();
+    for (const address of flags.listenDockerApi ?? []) {
+      if (address.kind === "unix") executor.socketCreated?.(address.path);
+    }
   }
 
   async #leave(request: LeaveSwarmRequest, parts: Parts): Promise<Outcome<LeaveSwarmResponse>> {
@@ -248,13 +250,17 @@ export class SwarmNode {
     if (plan.kind === "refuse") throw refusal(plan.why, paths);
     if (!isManager) await becomeWorker(paths, security.keys);
     const isAgentFirst = plan.kind === "agent-first";
-    if (isAgentFirst) await this.#startAgent(parts);
+    const runTasks = async (): Promise<void> => {
+      await this.#serveDockerApi(parts);
+      await this.#startAgent(parts);
+    };
+    if (isAgentFirst) await runTasks();
     const isPatient = isAgentFirst && !plan.awaitsManager;
     if ((await parts.supervisor.start({ isPatient })) === "never-founded") {
       if (hasServed) throw lostLogError(paths, "holds no swarm");
       return await this.#foundAgain(paths);
     }
-    if (!isAgentFirst) await this.#startAgent(parts);
+    if (!isAgentFirst) await runTasks();
     parts.renewer.start();
     return parts;
   }
@@ -386,6 +392,7 @@ export class SwarmNode {
       },
       started: async () => {
         founding = undefined;
+        this.#executor?.socketCreated?.(flags.listenControlApi);
         await unmarkJoining(paths);
       },
       forget: async () => {

@@ -50,6 +50,8 @@ export interface ApiServerOptions {
   readonly isReadOnly: boolean;
   /** Who else has a say in each request. */
   readonly authorization?: AuthorizationPlugins | undefined;
+  /** Requests wait for this, so that a manager that is still starting does not answer like a worker. */
+  readonly ready?: Promise<void> | undefined;
   readonly log: Logger;
   readonly limits?: Partial<ApiServerLimits> | undefined;
 }
@@ -157,6 +159,7 @@ export class ApiServer {
   }
 
   async #answer({ request, response, ...caller }: Received): Promise<Answer> {
+    await this.#options.ready;
     const url = URL.parse(request.url ?? "", "http://localhost");
     const { version: asked, path } = splitVersion(url?.pathname ?? "");
     const found = this.#router.find(request.method ?? "", path);

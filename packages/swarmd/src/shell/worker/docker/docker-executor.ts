@@ -27,6 +27,7 @@ import { LocalNetworks } from "./local-networks.ts";
 import { giveAgain } from "./lost-places.ts";
 import { toDescription } from "./node-description.ts";
 import { SharedEngine } from "./shared-engine.ts";
+import { SocketMounts } from "./socket-mounts.ts";
 import { listTasksWithVolumes, removeVolumes } from "./task-volumes.ts";
 
 export interface DockerExecutorOptions {
@@ -48,6 +49,7 @@ export class DockerExecutor implements Executor {
   readonly #events: EngineEvents;
   readonly #images: ImagePuller;
   readonly #localNetworks: LocalNetworks;
+  readonly #socketMounts: SocketMounts;
   #nodeId: string | undefined;
 
   constructor({ socketPath, clock, log, overlays }: DockerExecutorOptions) {
@@ -55,6 +57,7 @@ export class DockerExecutor implements Executor {
     this.#engine = new Engine(socketPath);
     this.#events = new EngineEvents({ engine: this.#engine, clock, log });
     this.#images = new ImagePuller(this.#engine);
+    this.#socketMounts = new SocketMounts({ engine: this.#engine, clock, log });
     const networks = overlays?.({
       findDriver: (name) => this.#engine.findNetworkDriver(name),
       removeUnused: (driver) => this.#localNetworks.removeUnused(driver),
@@ -118,6 +121,10 @@ export class DockerExecutor implements Executor {
     this.#events.watchStarts(listener);
   }
 
+  socketCreated(path: string): void {
+    this.#socketMounts.refresh(path);
+  }
+
   async removeOrphan(taskId: string): Promise<void> {
     const containers = await this.#engine.listContainers([`${taskLabels.taskId}=${taskId}`]);
     for (const container of containers) {
@@ -142,6 +149,7 @@ export class DockerExecutor implements Executor {
   }
 
   async close(): Promise<void> {
+    this.#socketMounts.close();
     await this.networks?.close();
     await this.#events.close();
     this.#engine.close();

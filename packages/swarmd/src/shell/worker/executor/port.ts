@@ -128,6 +128,8 @@ export interface Executor {
    * to `list` soon. An executor whose tasks nobody else can start has none to give.
    */
   watch?(listener: () => void): void;
+  /** Called after swarmd has created the unix socket at `path`, so that containers that mount the old file get the new one. */
+  socketCreated?(path: string): void;
   /** Removes whatever is left of a task that the agent does not know. */
   removeOrphan(taskId: string): Promise<void>;
   /**

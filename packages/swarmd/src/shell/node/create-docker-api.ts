@@ -1,0 +1,35 @@
+// Connects the Docker API to the parts of a node.
+import { systemClock } from "../base/clock.ts";
+import type { Logger } from "../base/log.ts";
+import type { SwarmdFlags } from "../base/swarmd-flags.ts";
+import { DockerApi } from "../docker-api/docker-api.ts";
+import { AuthorizationPlugins } from "../docker-api/http/authorization.ts";
+import type { DockerApiNode, NodeFacts } from "../docker-api/swarm/context.ts";
+import type { SecurityConfig } from "../identity/security-config.ts";
+import { createPluginFinder } from "./create-plugin-finder.ts";
+import type { ManagerRoute } from "./manager-route.ts";
+
+export interface DockerApiParts extends Pick<DockerApiNode, "manager" | "leave"> {
+  readonly security: SecurityConfig;
+  readonly route: ManagerRoute;
+  /** Resolves when the node has started. */
+  readonly ready: Promise<void>;
+}
+
+/** Undefined unless a flag asks for the API. */
+export function createDockerApi(
+  flags: SwarmdFlags,
+  { leave, manager, ready, route, security }: DockerApiParts,
+  log: Logger,
+): DockerApi | undefined {
+  const { listenDockerApi: addresses = [], dockerApiAuthorization: plugins = [] } = flags;
+  if (addresses.length === 0) return undefined;
+  const status = (): NodeFacts => {
+    const { nodeId, role } = security.identity;
+    return { nodeId, isManager: role === "swarm-manager", managers: route.remotes() };
+  };
+  const node = { manager, status, leave };
+  const authorization =
+    plugins.length === 0 ? undefined : new AuthorizationPlugins(plugins, createPluginFinder(flags));
+  return new DockerApi({ addresses, node, authorization, ready, clock: systemClock, log });
+}
