@@ -386,7 +386,8 @@ export const messages: Readonly<Record<string, string>> = {
 3 places ServicePlace repeated
 4 ports PortConfig repeated
 5 host_ports PortConfig repeated
-6 sticky bool`,
+6 sticky bool
+7 stack string`,
   CarriedSubnet: `swarmkit.extension.v1.CarriedSubnet
 1 subnet string
 2 gateway string

@@ -520,7 +520,7 @@ export interface CarriedEndpoint extends Message {
   readonly tunnelKey: string;
   /** Empty when it follows from the address, as with all that managers tell of. */
   readonly mac: string;
-  /** Other names of a container of Docker's engine. */
+  /** Further DNS names of the container: its hostname, its short id, and a standalone container's aliases. */
   readonly aliases: readonly string[];
   /** It is on a host of Docker's engine, which tells by gossip how it is reached. */
   readonly byGossip: boolean;
@@ -554,6 +554,8 @@ export interface CarriedService extends Message {
   readonly hostPorts: readonly PortConfig[];
   /** One caller gets one task. */
   readonly sticky: boolean;
+  /** The name of its stack; empty without one. */
+  readonly stack: string;
 }
 
 /** A part of a network's addresses. */

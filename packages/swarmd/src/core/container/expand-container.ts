@@ -8,7 +8,7 @@ import {
   parseEach,
   type TemplateScope,
 } from "@swarmkit/spec/template";
-import { type TemplateNode, taskScope } from "./task-scope.ts";
+import { type TemplateNode, taskScope } from "../model/task-scope.ts";
 
 /** Whether anything in the container depends on where and as what it runs. */
 export function hasTemplates({ hostname, env, mounts }: ContainerSpec): boolean {

@@ -18,8 +18,8 @@ import {
   type TemplateFunction,
 } from "@swarmkit/spec/template";
 import { taskReferences } from "../model/task-references.ts";
+import { type TemplateNode, taskScope } from "../model/task-scope.ts";
 import { fromBytes, fromText, toBytes } from "./byte-text.ts";
-import { type TemplateNode, taskScope } from "./task-scope.ts";
 import { parseUserNumber } from "./user-number.ts";
 
 /** Where secrets are that name no place of their own; configs begin at the root. */

@@ -19,6 +19,8 @@ export const attachmentsPerNodeMax = 1000;
 /** Characters of a container's id, and of an address. */
 const textLengthMax = 128;
 const addressesMax = 16;
+const aliasesMax = 64;
+const aliasLengthMax = 253;
 
 export interface AttachmentContext {
   readonly now: Millis;
@@ -27,14 +29,17 @@ export interface AttachmentContext {
   readonly nodeId: string;
 }
 
-/** The task's id is the attachment's. Its node hears of its addresses as it does of any task's. */
+/**
+ * The task's id is the attachment's. Its node hears of its addresses as it does of any task's. A node learns a container's DNS
+ * names only after the container has joined, and then repeats the request with them as aliases.
+ */
 export function attachNetwork(
   { config, containerId }: AttachNetworkRequest,
   tx: WriteTransaction,
   { now, ids, nodeId }: AttachmentContext,
 ): Outcome<AttachNetworkResponse> {
   if (config === undefined || config.target === "") return invalidArgument;
-  const { target, addresses } = config;
+  const { target, addresses, aliases } = config;
   const isTooLong = [containerId, ...addresses].some(({ length }) => length > textLengthMax);
   if (isTooLong || addresses.length > addressesMax) return invalidArgument;
   const network = tx.get("network", target) ?? tx.find("network", { by: "name", name: target })[0];
@@ -45,6 +50,11 @@ export function attachNetwork(
   const attached = tx
     .find("task", { by: "node", nodeId })
     .filter(({ spec }) => spec.attachment !== undefined);
+  const known = attached.find(
+    ({ spec }) =>
+      spec.attachment?.containerId === containerId && spec.networks[0]?.target === network.id,
+  );
+  if (known !== undefined && aliases.length > 0) return setAliases(known, aliases, tx);
   if (attached.length >= attachmentsPerNodeMax) {
     const why = `this node has ${attachmentsPerNodeMax} containers on networks already`;
     return refuse("resource-exhausted", `${why}: stop some, or use a service`);
@@ -76,6 +86,19 @@ export function attachNetwork(
     volumes: [],
   };
   return toOutcome(tx.create("task", task), () => ({ attachmentId: task.id }));
+}
+
+function setAliases(
+  task: Task,
+  aliases: readonly string[],
+  tx: WriteTransaction,
+): Outcome<AttachNetworkResponse> {
+  if (aliases.length > aliasesMax || aliases.some(({ length }) => length > aliasLengthMax)) {
+    return invalidArgument;
+  }
+  const networks = task.spec.networks.map((network) => ({ ...network, aliases }));
+  const named = { ...task, spec: { ...task.spec, networks } };
+  return toOutcome(tx.update("task", named), () => ({ attachmentId: task.id }));
 }
 
 export function detachNetwork(

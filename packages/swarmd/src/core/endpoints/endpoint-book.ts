@@ -28,7 +28,12 @@ interface Members {
   readonly serviceIds: Set<string>;
 }
 
-const unknownNode: NodeFacts = { address: "", isDown: true, byGossip: false };
+const unknownNode: NodeFacts = {
+  address: "",
+  isDown: true,
+  byGossip: false,
+  description: { hostname: "" },
+};
 
 export class EndpointBook {
   readonly #networks = new Map<string, CarriedNetwork>();

@@ -22,7 +22,10 @@ import {
 } from "@swarmkit/spec";
 import { isVersion6, version6SubnetOf } from "@swarmkit/spec/addresses";
 import { isSticky, tunnelKeyOf } from "@swarmkit/spec/overlay";
+import { stackLabel } from "@swarmkit/spec/stack";
 import { carriesByGossip } from "@swarmkit/spec/swarmd-version";
+import { dnsNamesOf } from "./task-dns-names.ts";
+import type { TemplateNode } from "./task-scope.ts";
 
 /** What a task's places say of its node. */
 export interface NodeFacts {
@@ -32,11 +35,15 @@ export interface NodeFacts {
   readonly isDown: boolean;
   /** Docker's engine tells how its places are reached. */
   readonly byGossip: boolean;
+  /** For templates in the hostnames of its tasks. */
+  readonly description: TemplateNode;
 }
 
 export function factsOf(node: Node): NodeFacts {
   const isDown = node.status.state === "DOWN";
-  return { address: hostOf(node), isDown, byGossip: carriesByGossip(node) };
+  const { hostname = "", platform } = node.description ?? {};
+  const description = { hostname, platform };
+  return { address: hostOf(node), isDown, byGossip: carriesByGossip(node), description };
 }
 
 /** Where other nodes reach a node. */
@@ -72,9 +79,9 @@ export function toCarriedNetwork(network: Network): CarriedNetwork | undefined {
 
 /** A task's places, from when it has a node until it has ended. */
 export function placesOfTask(task: Task, node: NodeFacts): readonly CarriedEndpoint[] {
-  const { id: taskId, nodeId, serviceId, serviceAnnotations, slot, status } = task;
-  if (nodeId === "" || isTerminal(status.state)) return [];
-  const taskName = `${serviceAnnotations.name}.${slot === 0 ? nodeId : slot}`;
+  const { id: taskId, nodeId, serviceId, status } = task;
+  if (nodeId === "" || isTerminal(status.state) || task.networks.length === 0) return [];
+  const [taskName = "", ...aliases] = dnsNamesOf(task, node.description);
   const state = stateOf(task, node);
   return task.networks.flatMap((attachment) =>
     toPlace(attachment, { owner: taskId, nodeId, nodeAddress: node.address }).map((place) => ({
@@ -83,6 +90,7 @@ export function placesOfTask(task: Task, node: NodeFacts): readonly CarriedEndpo
       taskId,
       serviceId,
       taskName,
+      aliases,
       state,
     })),
   );
@@ -157,5 +165,6 @@ export function toCarriedService({ endpoint, id, spec }: Service): CarriedServic
     ports: ports.filter(isOfMesh),
     hostPorts: ports.filter((port) => !isOfMesh(port)),
     sticky: isSticky(spec),
+    stack: spec.annotations.labels[stackLabel] ?? "",
   };
 }

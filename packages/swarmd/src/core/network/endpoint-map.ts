@@ -25,7 +25,9 @@ export class EndpointMap {
   readonly #byAddress = new RecordIndex<CarriedEndpoint>(ofTask(({ address }) => [bare(address)]));
   readonly #byTaskName = new RecordIndex<CarriedEndpoint>(
     ofTask(({ aliases, networkId, taskName }) =>
-      [taskName, ...aliases].map((name) => keyOf(networkId, name.toLowerCase())),
+      [taskName, ...aliases]
+        .filter((name) => name !== "")
+        .map((name) => keyOf(networkId, name.toLowerCase())),
     ),
   );
   readonly #byService = new RecordIndex<CarriedEndpoint>(

@@ -6,6 +6,7 @@ import type {
   Node,
   Task,
 } from "@swarmkit/proto/types";
+import { stackLabel } from "@swarmkit/spec/stack";
 import { factsOf, placesOfNode, placesOfTask, toCarriedNetwork } from "../model/carried-records.ts";
 
 export function toOwnRecords(node: Node, tasks: readonly Task[]): EndpointsMessage {
@@ -33,7 +34,10 @@ function toService({ endpoint, networks, serviceAnnotations, serviceId }: Task):
   );
   const ports = endpoint?.ports ?? [];
   return {
-    ...{ id: serviceId, name: serviceAnnotations.name, sticky: false },
+    id: serviceId,
+    name: serviceAnnotations.name,
+    sticky: false,
+    stack: serviceAnnotations.labels[stackLabel] ?? "",
     places: networks.flatMap(({ aliases, network }) =>
       network === undefined
         ? []

@@ -1,0 +1,26 @@
+import type { Task } from "@swarmkit/proto/types";
+import { expandTemplate, isTemplate } from "@swarmkit/spec/template";
+import { type TemplateNode, taskScope } from "./task-scope.ts";
+
+/** Of a container's short id, which is also its default hostname. */
+export const shortIdLength = 12;
+
+/** The DNS names of a task's container, its main name first. Empty for a standalone container that is not named yet. */
+export function dnsNamesOf(task: Task, node: TemplateNode): readonly string[] {
+  const { nodeId, serviceAnnotations, slot, spec, status } = task;
+  if (spec.attachment !== undefined) return spec.networks[0]?.aliases ?? [];
+  const names = [
+    `${serviceAnnotations.name}.${slot === 0 ? nodeId : slot}`,
+    hostnameOf(task, node),
+    status.container?.containerId.slice(0, shortIdLength) ?? "",
+  ];
+  return names.filter((name) => name !== "");
+}
+
+/** Empty for an invalid template: the node rejects such a task. */
+function hostnameOf(task: Task, node: TemplateNode): string {
+  const hostname = task.spec.container?.hostname ?? "";
+  if (!isTemplate(hostname)) return hostname;
+  const expanded = expandTemplate(hostname, taskScope(task, node));
+  return expanded.ok ? expanded.value : "";
+}
