@@ -41,6 +41,8 @@ const networks = new OverlayNetworks({
     removeUnused: async () => undefined,
     giveAgain: async () => [],
     readHostAddresses: async () => new Map(),
+    listSandboxes: async function* () {},
+    readContainerNames: async () => undefined,
   },
 });
 await networks.isOffered();

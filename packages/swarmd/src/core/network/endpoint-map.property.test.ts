@@ -4,6 +4,7 @@ import type { CarriedEndpoint, CarriedService, EndpointsMessage } from "@swarmki
 import { expect, test } from "vitest";
 import { createPrng, type Prng } from "../lib/prng.ts";
 import { EndpointMap } from "./endpoint-map.ts";
+import { listKnownNames } from "./known-names.ts";
 import { Names } from "./names.ts";
 import { bare, planNetworks } from "./network-plan.ts";
 import { NetworkPlanner } from "./network-planner.ts";
@@ -62,7 +63,7 @@ function aMessage(prng: Prng): EndpointsMessage {
   });
 }
 
-/** All answers that are right: of two tasks in one place, either is, but for one that takes connections. */
+/** The answer by a scan of one network; none when the name is unknown there. */
 function answersOn(map: EndpointMap, networkId: string, name: string): readonly string[][] {
   const wanted = name.toLowerCase().replace(/^tasks\./, "");
   const isCalled = ({ name: own, places }: CarriedService): boolean =>
@@ -82,8 +83,11 @@ function answersOn(map: EndpointMap, networkId: string, name: string): readonly 
   const named = tasks.filter(({ taskId, taskName }) =>
     [taskName, `${taskName}.${taskId}`].some((own) => own.toLowerCase() === wanted),
   );
-  const active = named.filter(({ state }) => state === "ACTIVE");
-  return (active.length > 0 ? active : named).map(({ address }) => [bare(address)]);
+  return ["ACTIVE", "REACHABLE", "DRAINING"]
+    .map((best) => named.filter(({ state }) => state === best).map(({ address }) => bare(address)))
+    .filter((addresses) => addresses.length > 0)
+    .slice(0, 1)
+    .map((addresses) => addresses.sort());
 }
 
 function checkNames(map: EndpointMap): void {
@@ -95,16 +99,23 @@ function checkNames(map: EndpointMap): void {
   );
   for (const { address, networkId, taskId, taskName } of map.endpoints.values()) {
     const asker = bare(address);
+    const scope = names.scopeOf([asker]);
     if (taskId === "") {
-      expect(names.find("web0", asker)).toBeUndefined();
+      expect(names.find("web0", scope)).toBeUndefined();
       continue;
     }
-    expect(names.findOwner(asker, asker)).toBe(taskName);
-    const others = [...map.endpoints.values()].filter((other) => other.taskId === taskId);
+    const network = map.networks.get(networkId);
+    expect(names.findOwner(asker, scope)).toBe(network && `${taskName}.${taskId}.${network.name}`);
+    const own = [...map.endpoints.values()].filter(
+      (other) => other.taskId === taskId && map.networks.has(other.networkId),
+    );
+    const known = scope.networks.flatMap((each) => listKnownNames(map, each));
     for (const name of wanted) {
-      const own = answersOn(map, networkId, name);
-      const all = own.length > 0 ? own : others.flatMap((o) => answersOn(map, o.networkId, name));
-      const found = names.find(name, asker);
+      const all = own.flatMap((other) => answersOn(map, other.networkId, name));
+      const found = names.find(name, scope);
+      // The kernel has to hold back these names while swarmd restarts.
+      const isHeld = known.some((pattern) => `${name}.`.startsWith(pattern.toLowerCase()));
+      if (found !== undefined) expect(isHeld).toBe(true);
       if (all.length === 0) expect(found).toBeUndefined();
       else expect(all).toContainEqual([...(found ?? ["nothing"])].sort());
     }

@@ -11,8 +11,19 @@ import { Names } from "./names.ts";
 const caller = { taskId: "t0", serviceId: "s0", taskName: "caller.1", address: "10.0.1.4/24" };
 const places = [
   aTaskPlace(caller),
-  aTaskPlace({ taskId: "t1", taskName: "web.1", address: "10.0.1.5/24" }),
-  aTaskPlace({ taskId: "t2", taskName: "web.2", address: "10.0.1.6/24", state: "DRAINING" }),
+  aTaskPlace({
+    taskId: "t1",
+    taskName: "web.1",
+    address: "10.0.1.5/24",
+    aliases: ["Web-1", "web", "any"],
+  }),
+  aTaskPlace({
+    taskId: "t2",
+    taskName: "web.2",
+    address: "10.0.1.6/24",
+    state: "DRAINING",
+    aliases: ["any"],
+  }),
 ];
 const services = [
   aCarriedService({
@@ -29,35 +40,45 @@ test.each([
   ["its tasks are those that take connections", "tasks.web", ["10.0.1.5"]],
   ["a task is found by its place, also while it ends", "web.2", ["10.0.1.6"]],
   ["a service without an address of its own is its tasks", "caller", ["10.0.1.4"]],
+  ["a task is found by its full name", "web.1.t1", ["10.0.1.5"]],
+  ["a task is found by its hostname", "web-1", ["10.0.1.5"]],
+  ["a shared hostname resolves to the healthy tasks", "any", ["10.0.1.5"]],
+  ["a service may be qualified by its network", "www.back", ["10.0.1.9"]],
+  ["so may its tasks", "tasks.web.back", ["10.0.1.5"]],
+  ["so may the name that a reverse lookup returns", "web.1.t1.back", ["10.0.1.5"]],
+  ["another network does not qualify it", "web.front", undefined],
   ["others may know other names", "example.org", undefined],
 ])("%s", (_, name, expected) => {
-  expect(names.find(name, "10.0.1.4")).toEqual(expected);
+  expect(names.find(name, names.scopeOf(["10.0.1.4"]))).toEqual(expected);
 });
 
 test("who is not on the network learns nothing of it", () => {
-  expect(names.find("web", "10.0.2.4")).toBeUndefined();
+  expect(names.find("web", names.scopeOf(["10.0.2.4"]))).toBeUndefined();
 });
 
 test("an address leads back to its owner's name", () => {
   const question = { type: "PTR", name: "5.1.0.10.in-addr.arpa" };
-  expect(answerQuestion(names, question, "10.0.1.4")).toEqual([
-    { ...question, ttl: 1, data: "web.1" },
+  expect(answerQuestion(names, question, names.scopeOf(["10.0.1.4"]))).toEqual([
+    { ...question, ttl: 1, data: "web.1.t1.back" },
   ]);
 });
 
 test("a name that has no address of a kind is still a name", () => {
-  expect(answerQuestion(names, { type: "AAAA", name: "web" }, "10.0.1.4")).toEqual([]);
+  expect(answerQuestion(names, { type: "AAAA", name: "web" }, names.scopeOf(["10.0.1.4"]))).toEqual(
+    [],
+  );
 });
 
 test("on a network with IPv6 names have addresses of both kinds, and both lead back", () => {
   const networks = [aCarriedNetwork({ version6Subnet: "fd00:1::/64" })];
   const dual = new Names(aMapOf({ networks, endpoints: places, services }));
-  const ask = (type: string, name: string) => answerQuestion(dual, { type, name }, "10.0.1.4");
+  const ask = (type: string, name: string) =>
+    answerQuestion(dual, { type, name }, dual.scopeOf(["10.0.1.4"]));
   expect(ask("AAAA", "web")?.map(({ data }) => data)).toEqual(["fd00:1::a00:109"]);
   expect(ask("AAAA", "tasks.web")?.map(({ data }) => data)).toEqual(["fd00:1::a00:105"]);
   const digits = "fd00000100000000000000000a000105";
   const reversed = [...digits].reverse().join(".");
-  expect(ask("PTR", `${reversed}.ip6.arpa`)?.map(({ data }) => data)).toEqual(["web.1"]);
+  expect(ask("PTR", `${reversed}.ip6.arpa`)?.map(({ data }) => data)).toEqual(["web.1.t1.back"]);
   expect(ask("PTR", `${reversed.replace("0.0.d.f", "1.0.d.f")}.ip6.arpa`)).toBeUndefined();
 });
 
@@ -67,7 +88,8 @@ test("a service's ports are found by their names and numbers", () => {
   const all = new Names(
     aMapOf({ networks: [aCarriedNetwork()], endpoints: places, services: published }),
   );
-  const ask = (name: string, type = "SRV") => answerQuestion(all, { type, name }, "10.0.1.4");
+  const ask = (name: string, type = "SRV") =>
+    answerQuestion(all, { type, name }, all.scopeOf(["10.0.1.4"]));
   const found = [expect.objectContaining({ type: "SRV", data: { port: 8080, target: "web.1" } })];
   expect(ask("_http._tcp.web")).toEqual(found);
   expect(ask("_8080._tcp.web")).toEqual(found);
@@ -81,7 +103,107 @@ test("tasks that have IPv6 only ask from there, and get no addresses of IPv4", (
   const networks = [aCarriedNetwork({ version6Subnet: "fd00:1::/64", options })];
   const six = new Names(aMapOf({ networks, endpoints: places, services }));
   const ask = (type: string) =>
-    answerQuestion(six, { type, name: "web" }, "fd00:1::a00:104")?.map(({ data }) => data);
+    answerQuestion(six, { type, name: "web" }, six.scopeOf(["fd00:1::a00:104"]))?.map(
+      ({ data }) => data,
+    );
   expect(ask("AAAA")).toEqual(["fd00:1::a00:109"]);
   expect(ask("A")).toEqual([]);
+});
+
+/** The client is on all networks; each service is `[name, network, stack, isHealthy]` and has the alias `db`. */
+function resolveShared(name, clientStack, members) {
+  const networks = [
+    aCarriedNetwork({ id: "i", name: "ingress", ingress: true }),
+    aCarriedNetwork({ id: "a", name: "a", internal: true }),
+    aCarriedNetwork({ id: "c", name: "c" }),
+    aCarriedNetwork({ id: "b", name: "b" }),
+  ];
+  const client = networks.map(({ id }, index) =>
+    aTaskPlace({ ...caller, id, networkId: id, nodeId: "n1", address: `10.0.${index}.4/24` }),
+  );
+  const endpoints = members.map(([id, networkId, , isHealthy], index) =>
+    aTaskPlace({
+      taskId: id,
+      serviceId: id,
+      taskName: `${id}.1`,
+      networkId,
+      nodeId: "n1",
+      address: `10.1.0.${index}/24`,
+      state: isHealthy ? "ACTIVE" : "REACHABLE",
+    }),
+  );
+  const shared = members.map(([id, networkId, stack]) =>
+    aCarriedService({
+      id,
+      name: id,
+      stack,
+      places: [{ networkId, virtualAddress: id, aliases: ["db"] }],
+    }),
+  );
+  const all = new Names(
+    aMapOf({
+      networks,
+      endpoints: [...client, ...endpoints],
+      services: [
+        ...shared,
+        aCarriedService({ id: "s0", name: "caller", stack: clientStack, places: [] }),
+      ],
+    }),
+  );
+  const scope = all.scopeOf(["10.0.0.4"]);
+  return { found: all.find(name, scope), isOnIngress: all.isOnIngress(name, scope) };
+}
+
+test.each([
+  [
+    "a shared alias resolves to all services",
+    [
+      ["blue", "b", "", true],
+      ["green", "b", "", true],
+    ],
+    ["blue", "green"],
+  ],
+  [
+    "a service without a healthy task is left out",
+    [
+      ["blue", "b", "", false],
+      ["green", "c", "", true],
+    ],
+    ["green"],
+  ],
+  [
+    "unless none has one",
+    [
+      ["blue", "b", "", false],
+      ["green", "b", "", false],
+    ],
+    ["blue", "green"],
+  ],
+  [
+    "networks are searched by name, internal ones last",
+    [
+      ["x", "a", "", true],
+      ["y", "c", "", true],
+      ["z", "b", "", true],
+    ],
+    ["z"],
+  ],
+  [
+    "the client's stack wins, also while it is down",
+    [
+      ["theirs", "b", "other", true],
+      ["ours", "c", "shop", false],
+    ],
+    ["ours"],
+  ],
+  ["ingress has no names", [["web", "i", "", true]], undefined],
+])("%s", (_, members, expected) => {
+  expect(resolveShared("db", "shop", members).found).toEqual(expected);
+});
+
+test("a local task's name on ingress is not resolved, and is kept from the engine", () => {
+  const members = [["web", "i", "", true]];
+  expect(resolveShared("web.1.web", "", members)).toEqual({ found: undefined, isOnIngress: true });
+  expect(resolveShared("10.1.0.0", "", members).isOnIngress).toBe(true);
+  expect(resolveShared("example.org", "", members).isOnIngress).toBe(false);
 });

@@ -1,20 +1,50 @@
-// What names mean to a task: services, their aliases and tasks on the networks that it is on.
-import type { CarriedEndpoint, PortConfig } from "@swarmkit/proto/types";
+// Resolves the swarm's DNS names for a container: services, aliases and tasks on the networks that it is attached to.
+import type {
+  CarriedEndpoint,
+  CarriedNetwork,
+  CarriedService,
+  EndpointState,
+  PortConfig,
+} from "@swarmkit/proto/types";
+import { compareText } from "@swarmkit/spec";
 import { isVersion6, toVersion4, toVersion6 } from "@swarmkit/spec/addresses";
 import { hasVersion4 } from "@swarmkit/spec/overlay";
 import type { EndpointMap } from "./endpoint-map.ts";
 import { bare } from "./network-plan.ts";
 
-/** Before a service's name it stands for the tasks themselves. */
-const tasksPrefix = "tasks.";
+/** `tasks.web` resolves to the tasks of `web` instead of its virtual IP. */
+export const tasksPrefix = "tasks.";
 
-/** A task that answers on a port. */
+/** Of several tasks with one name, those in the first state that any of them has are returned. */
+const preferredStates: readonly EndpointState[] = ["ACTIVE", "REACHABLE", "DRAINING"];
+
+/** What one container can resolve. */
+export interface NameScope {
+  /** In search order, without `ingress`, which has no names. */
+  readonly networks: readonly CarriedNetwork[];
+  readonly ingress: CarriedNetwork | undefined;
+  /** One of the container's own; undefined for an unknown client. */
+  readonly endpoint: CarriedEndpoint | undefined;
+  /** The stack of the container's service; empty without one. */
+  readonly stack: string;
+}
+
+/** A task that listens on a port. */
 export interface NamedPort {
   readonly taskName: string;
   readonly port: number;
 }
 
-/** Finds names for whoever asks from one of the node's networks. */
+interface ServiceMatch {
+  readonly network: CarriedNetwork;
+  readonly services: readonly CarriedService[];
+}
+
+interface AddressMatch {
+  readonly network: CarriedNetwork;
+  readonly addresses: readonly string[];
+}
+
 export class Names {
   readonly #map: EndpointMap;
 
@@ -22,105 +52,175 @@ export class Names {
     this.#map = map;
   }
 
-  /**
-   * The addresses that a name has for the task at `asker`; undefined when it is none of the swarm's. An empty list: there
-   * is such a service, and nobody answers for it now.
-   */
-  find(name: string, asker: string, version: 4 | 6 = 4): readonly string[] | undefined {
-    const wanted = name.toLowerCase().replace(/\.$/, "");
-    for (const networkId of this.#networksOf(asker)) {
-      const found = this.#findOn(networkId, wanted);
-      if (found === undefined) continue;
-      const options = this.#map.networks.get(networkId)?.options ?? {};
-      if (version === 4) return hasVersion4(options) ? found : [];
-      const subnet = this.#version6SubnetOf(networkId);
-      return subnet === "" ? [] : found.map((address) => toVersion6(address, subnet));
+  /** The scope of the container that has these addresses. */
+  scopeOf(addresses: readonly string[]): NameScope {
+    const endpoints = addresses
+      .flatMap((address) => this.#map.tasksAt(this.#toVersion4(address)))
+      .flatMap(({ taskId }) => this.#map.placesOfTask(taskId));
+    const ids = new Set(endpoints.map(({ networkId }) => networkId));
+    const all = [...ids].flatMap((id) => this.#map.networks.get(id) ?? []);
+    const [endpoint] = endpoints;
+    return {
+      networks: all.filter(({ ingress }) => !ingress).sort(compareNetworks),
+      ingress: all.find(({ ingress }) => ingress),
+      stack: this.#map.services.get(endpoint?.serviceId ?? "")?.stack ?? "",
+      endpoint,
+    };
+  }
+
+  /** Undefined for a name that is not the swarm's. An empty list: the name exists and has no such address now. */
+  find(name: string, scope: NameScope, version: 4 | 6 = 4): readonly string[] | undefined {
+    for (const [wanted, within] of readings(name, scope)) {
+      const match = this.#findAddresses(wanted, within);
+      if (match === undefined) continue;
+      const { addresses, network } = match;
+      if (version === 4) return hasVersion4(network.options) ? addresses : [];
+      const subnet = network.version6Subnet;
+      return subnet === "" ? [] : addresses.map((address) => toVersion6(address, subnet));
     }
     return undefined;
   }
 
-  /**
-   * The tasks that answer on a published port of a service, which is given by its name or number. Undefined when the service is
-   * none of the swarm's.
-   */
+  /** The tasks behind a published port, which is given by name or number. Undefined when there is no such service. */
   findPorts(
     { port, protocol, service: name }: Readonly<Record<"port" | "protocol" | "service", string>>,
-    asker: string,
+    scope: NameScope,
   ): readonly NamedPort[] | undefined {
-    const isIt = (own: PortConfig): boolean =>
-      own.protocol.toLowerCase() === protocol &&
-      [own.name.toLowerCase(), String(own.targetPort)].includes(port);
-    for (const networkId of this.#networksOf(asker)) {
-      const [service] = this.#map.servicesNamed(networkId, name.toLowerCase().replace(/\.$/, ""));
-      if (service === undefined) continue;
-      const targets = [...service.ports, ...service.hostPorts].filter(isIt);
-      const numbers = new Set(targets.map(({ targetPort }) => targetPort));
-      return this.#map
-        .tasksOfService(networkId, service.id)
-        .filter(({ state }) => state === "ACTIVE")
-        .flatMap(({ taskName }) => [...numbers].map((number) => ({ taskName, port: number })));
+    const isWanted = (config: PortConfig): boolean =>
+      config.protocol.toLowerCase() === protocol &&
+      [config.name.toLowerCase(), String(config.targetPort)].includes(port);
+    for (const [wanted, within] of readings(name, scope)) {
+      const match = this.#findServices(wanted, within);
+      if (match === undefined) continue;
+      return match.services.flatMap((service) => {
+        const configs = [...service.ports, ...service.hostPorts].filter(isWanted);
+        const numbers = [...new Set(configs.map(({ targetPort }) => targetPort))];
+        return this.#healthyTasks(match.network, service).flatMap(({ taskName }) =>
+          numbers.map((number) => ({ taskName, port: number })),
+        );
+      });
     }
     return undefined;
   }
 
-  /** The name of the task or service that has an address. */
-  findOwner(wanted: string, asker: string): string | undefined {
-    for (const networkId of this.#networksOf(asker)) {
-      const subnet = this.#version6SubnetOf(networkId);
-      const address = isVersion6(wanted) ? toVersion4(wanted, subnet) : wanted;
+  /** The name of the task or service that has an address. A task's is qualified by its network, as in Docker. */
+  findOwner(wanted: string, { networks }: NameScope): string | undefined {
+    for (const { id, name, version6Subnet } of networks) {
+      const address = isVersion6(wanted) ? toVersion4(wanted, version6Subnet) : wanted;
       if (address === undefined) continue;
-      const task = this.#map.tasksAt(address).find((endpoint) => endpoint.networkId === networkId);
-      if (task !== undefined) return task.taskName;
-      const [service] = this.#map.servicesAt(networkId, address);
+      const task = this.#map.tasksAt(address).find(({ networkId }) => networkId === id);
+      if (task !== undefined) {
+        return task.taskName === "" ? undefined : `${containerNameOf(task)}.${name}`;
+      }
+      const [service] = this.#map.servicesAt(id, address);
       if (service !== undefined) return service.name;
     }
     return undefined;
   }
 
-  #version6SubnetOf(networkId: string): string {
-    return this.#map.networks.get(networkId)?.version6Subnet ?? "";
+  /** Whether a name or address is that of a task on the client's node in `ingress`, where the engine knows it. */
+  isOnIngress(nameOrAddress: string, scope: NameScope): boolean {
+    const { endpoint, ingress } = scope;
+    if (ingress === undefined) return false;
+    const named = readings(nameOrAddress, { ...scope, networks: [ingress] }).flatMap(([name]) =>
+      this.#findTasks(ingress.id, name),
+    );
+    return [...named, ...this.#map.tasksAt(nameOrAddress)].some(
+      ({ networkId, nodeId }) => networkId === ingress.id && nodeId === endpoint?.nodeId,
+    );
   }
 
-  /** Of a task that asks from its IPv6 address. */
-  #version4Of(asker: string): string {
-    if (!isVersion6(asker)) return asker;
-    const subnets = [...this.#map.networks.values()].map(({ version6Subnet }) => version6Subnet);
-    const found = subnets.map((subnet) => toVersion4(asker, subnet));
-    return found.find((address) => address !== undefined) ?? asker;
+  /** The map is indexed by IPv4 addresses, also for networks whose tasks have none. */
+  #toVersion4(address: string): string {
+    if (!isVersion6(address)) return address;
+    const networks = [...this.#map.networks.values()];
+    const found = networks.map(({ version6Subnet }) => toVersion4(address, version6Subnet));
+    return found.find((other) => other !== undefined) ?? address;
   }
 
-  /** An address belongs to one task, and the task may be on other networks too. */
-  #networksOf(asker: string): readonly string[] {
-    const [own] = this.#map.tasksAt(this.#version4Of(asker));
-    if (own === undefined) return [];
-    const all = this.#map.placesOfTask(own.taskId).map(({ networkId }) => networkId);
-    return [own.networkId, ...all.filter((networkId) => networkId !== own.networkId)];
-  }
-
-  #findOn(networkId: string, wanted: string): readonly string[] | undefined {
-    const isOfTasks = wanted.startsWith(tasksPrefix);
-    const serviceName = isOfTasks ? wanted.slice(tasksPrefix.length) : wanted;
-    const [service] = this.#map.servicesNamed(networkId, serviceName);
-    if (service !== undefined) {
-      const virtual = service.places.find((place) => place.networkId === networkId)?.virtualAddress;
-      if (virtual && !isOfTasks) return [bare(virtual)];
-      return this.#map
-        .tasksOfService(networkId, service.id)
-        .filter(({ state }) => state === "ACTIVE")
-        .map(({ address }) => bare(address));
+  /** A service wins over a task's equal hostname, which would otherwise bypass load balancing. */
+  #findAddresses(name: string, scope: NameScope): AddressMatch | undefined {
+    const isOfTasks = name.startsWith(tasksPrefix);
+    const match = this.#findServices(isOfTasks ? name.slice(tasksPrefix.length) : name, scope);
+    if (match !== undefined) {
+      const { network, services } = match;
+      const addresses = services.flatMap((service) => {
+        const place = service.places.find(({ networkId }) => networkId === network.id);
+        if (place?.virtualAddress && !isOfTasks) return [bare(place.virtualAddress)];
+        return this.#healthyTasks(network, service).map(({ address }) => bare(address));
+      });
+      return { network, addresses };
     }
-    const tasks = this.#findTasks(networkId, wanted);
-    const task = tasks.find(({ state }) => state === "ACTIVE") ?? tasks[0];
-    return task && [bare(task.address)];
+    for (const network of scope.networks) {
+      const tasks = this.#findTasks(network.id, name);
+      const best = preferredStates.find((wanted) => tasks.some(({ state }) => state === wanted));
+      if (best === undefined) continue;
+      const chosen = tasks.filter(({ state }) => state === best);
+      return { network, addresses: chosen.map(({ address }) => bare(address)) };
+    }
+    return undefined;
   }
 
-  /** As `web.2`, or with the task's id behind it. */
-  #findTasks(networkId: string, wanted: string): readonly CarriedEndpoint[] {
-    const named = this.#map.tasksNamed(networkId, wanted);
-    if (named.length > 0) return named;
-    const end = wanted.lastIndexOf(".");
-    return this.#map
-      .tasksNamed(networkId, wanted.slice(0, Math.max(end, 0)))
-      .filter(({ taskId }) => taskId === wanted.slice(end + 1));
+  /**
+   * Several services may share a name. Those of the client's own stack hide all others, also while they are down: `db` must
+   * never become another stack's database. Of the rest, those without a healthy task count only if none has one.
+   */
+  #findServices(name: string, { networks, stack }: NameScope): ServiceMatch | undefined {
+    const named = networks
+      .map((network) => ({ network, services: this.#map.servicesNamed(network.id, name) }))
+      .filter(({ services }) => services.length > 0);
+    if (named.length <= 1 && (named[0]?.services.length ?? 0) <= 1) return named[0];
+    const own = narrow(named, (service) => stack !== "" && service.stack === stack);
+    return narrow(own, (service, network) => this.#healthyTasks(network, service).length > 0)[0];
   }
+
+  #healthyTasks(network: CarriedNetwork, service: CarriedService): readonly CarriedEndpoint[] {
+    const tasks = this.#map.tasksOfService(network.id, service.id);
+    return tasks.filter(({ state }) => state === "ACTIVE");
+  }
+
+  /** By `web.2`, `web.2.TASKID`, hostname or container id. */
+  #findTasks(networkId: string, name: string): readonly CarriedEndpoint[] {
+    const named = this.#map.tasksNamed(networkId, name);
+    const end = name.lastIndexOf(".");
+    if (named.length > 0 || end === -1) return named;
+    return this.#map
+      .tasksNamed(networkId, name.slice(0, end))
+      .filter(({ taskId }) => taskId === name.slice(end + 1));
+  }
+}
+
+/** Docker's search order: internal networks last, then by name. */
+function compareNetworks(left: CarriedNetwork, right: CarriedNetwork): number {
+  return Number(left.internal) - Number(right.internal) || compareText(left.name, right.name);
+}
+
+function containerNameOf({ serviceId, taskId, taskName }: CarriedEndpoint): string {
+  return serviceId === "" ? taskName : `${taskName}.${taskId}`;
+}
+
+/** Names and networks may both contain dots: a name is tried whole, then as `NAME.NETWORK` for each network that fits. */
+function readings(name: string, scope: NameScope): readonly (readonly [string, NameScope])[] {
+  const whole = name.toLowerCase().replace(/\.$/, "");
+  const qualified = scope.networks
+    .filter((network) => whole.endsWith(`.${network.name.toLowerCase()}`))
+    .map((network) => {
+      const rest = whole.slice(0, -network.name.length - 1);
+      return [rest, { ...scope, networks: [network] }] as const;
+    });
+  return [[whole, scope], ...qualified];
+}
+
+/** Keeps the preferred services, or all of them if none is preferred. */
+function narrow(
+  matches: readonly ServiceMatch[],
+  isPreferred: (service: CarriedService, network: CarriedNetwork) => boolean,
+): readonly ServiceMatch[] {
+  const preferred = matches
+    .map(({ network, services }) => ({
+      network,
+      services: services.filter((service) => isPreferred(service, network)),
+    }))
+    .filter(({ services }) => services.length > 0);
+  return preferred.length > 0 ? preferred : matches;
 }

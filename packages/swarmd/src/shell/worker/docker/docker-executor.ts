@@ -17,6 +17,7 @@ import type { OverlayNetworks } from "../network/overlay-networks.ts";
 import { AttachmentController } from "./attachment-controller.ts";
 import { taskLabels } from "./container-config.ts";
 import { readContainerLogs } from "./container-logs.ts";
+import { listSandboxes, readContainerNames } from "./container-names.ts";
 import { isRunning } from "./container-state.ts";
 import { DockerController } from "./docker-controller.ts";
 import { Engine } from "./engine.ts";
@@ -63,6 +64,8 @@ export class DockerExecutor implements Executor {
       removeUnused: (driver) => this.#localNetworks.removeUnused(driver),
       giveAgain: (places) => giveAgain(this.#engine, places),
       readHostAddresses: () => readHostAddresses(this.#engine),
+      listSandboxes: () => listSandboxes(this.#engine),
+      readContainerNames: (network, id) => readContainerNames(this.#engine, network, id),
     });
     if (networks !== undefined) this.networks = networks;
     this.#localNetworks = new LocalNetworks(this.#engine, networks);

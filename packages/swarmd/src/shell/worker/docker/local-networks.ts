@@ -48,7 +48,7 @@ export class LocalNetworks {
     return this.#overlays !== undefined;
   }
 
-  /** Where the task's container asks for names first; none for one that is on no overlay network. */
+  /** Empty unless swarmd cannot redirect the container's queries, and has to be its upstream DNS server instead. */
   nameServersOf(task: Task): readonly string[] {
     const overlay = attachedNetworks(task).find(({ isOverlay }) => isOverlay);
     const server = this.#overlays?.nameServerOf(overlay?.attachment.network?.id ?? "");
@@ -61,7 +61,8 @@ export class LocalNetworks {
     for (const network of attachedNetworks(task)) {
       const settings = toEndpointSettings(network);
       const id = network.attachment.network?.id ?? "";
-      if (network.isOverlay) await this.#overlays?.ready(id, signal);
+      const [address = ""] = network.attachment.addresses;
+      if (network.isOverlay) await this.#overlays?.ready(id, address, signal);
       // The engine's own networks have a new id whenever it starts, and go by their names.
       const NetworkID = network.isPredefined ? undefined : await this.#ensure(network, signal);
       const { name } = network;

@@ -103,7 +103,8 @@ export function toEndpointSettings(network: AttachedNetwork): EndpointSettings {
       ...(ipv4 !== undefined && !lacksVersion4(network) && { IPv4Address: ipv4 }),
       ...(ipv6 !== undefined && { IPv6Address: ipv6 }),
     },
-    Aliases: [...attachment.aliases],
+    // The engine would resolve an alias to its own containers, healthy or not, instead of the service's virtual IP.
+    Aliases: network.isOverlay ? [] : [...attachment.aliases],
     DriverOpts: { ...attachment.driverAttachmentOpts },
   } as EndpointSettings;
 }

@@ -1,6 +1,13 @@
 // Containers that somebody has started by hand on an attachable network. Managers know each as a task without a service,
 // which keeps its address. The engine has chosen that among its own: somebody else in the swarm may have it.
+import type { Millis } from "../../../core/lib/time.ts";
+import type { Clock } from "../../base/clock.ts";
+import { pause } from "../../base/pause.ts";
 import type { EndpointSource } from "../executor/port.ts";
+import type { NetworkedEngine } from "./networked-engine.ts";
+
+const namingDelayMs: Millis = 200;
+const namingAttemptsMax = 300;
 
 export interface Attachment {
   readonly networkId: string;
@@ -9,32 +16,84 @@ export interface Attachment {
   readonly endpointId: string;
 }
 
+export interface AttachedContainersOptions {
+  readonly clock: Clock;
+  readonly engine: Pick<NetworkedEngine, "readContainerNames">;
+  readonly signal: AbortSignal;
+}
+
 export class AttachedContainers {
+  readonly #options: AttachedContainersOptions;
+  /** By endpoint id, until the managers have their DNS names. */
+  readonly #unnamed = new Map<string, Attachment & { readonly attachmentId: string }>();
   #source: EndpointSource | undefined;
   /** By address: who waits until the container has left. */
   readonly #waiting = new Map<string, Set<() => void>>();
   #absent: ReadonlySet<string> = new Set();
+
+  constructor(options: AttachedContainersOptions) {
+    this.#options = options;
+  }
 
   follow(source: EndpointSource | undefined): void {
     this.#source = source;
   }
 
   /** Asks managers for the address, and gives the attachment's id. The node hears of the place as of any task's. */
-  async ask({ address, endpointId, networkId: target }: Attachment): Promise<string> {
+  async ask(attachment: Attachment): Promise<string> {
+    const attachmentId = await this.#request(attachment, []);
+    this.#unnamed.set(attachment.endpointId, { ...attachment, attachmentId });
+    return attachmentId;
+  }
+
+  /** Publishes the container's DNS names to the other nodes. The engine tells them only after its driver has responded. */
+  joined(endpointId: string, networkName: string): void {
+    if (this.#unnamed.has(endpointId)) void this.#publishNames(endpointId, networkName);
+  }
+
+  async #publishNames(endpointId: string, networkName: string): Promise<void> {
+    const { clock, engine, signal } = this.#options;
+    for (let attempt = 0; attempt < namingAttemptsMax && !signal.aborted; attempt += 1) {
+      await pause(clock, namingDelayMs, signal);
+      try {
+        const names = await engine.readContainerNames(networkName, endpointId);
+        const attachment = this.#unnamed.get(endpointId);
+        if (attachment === undefined) return;
+        if (names === undefined) continue;
+        const attachmentId = await this.#request(attachment, names);
+        // Docker's managers and those of earlier releases create a second attachment instead.
+        if (attachmentId !== attachment.attachmentId) await this.giveUp(attachmentId);
+        break;
+      } catch {
+        // The engine or the manager is unavailable.
+      }
+    }
+    this.#unnamed.delete(endpointId);
+  }
+
+  async #request(attachment: Attachment, aliases: readonly string[]): Promise<string> {
+    const { address, endpointId, networkId: target } = attachment;
     const source = this.#source;
     if (source === undefined) throw new Error("no manager can give it an address now: try again");
-    const wish = { target, addresses: [address], aliases: [], driverAttachmentOpts: {} };
-    const request = { config: wish, containerId: endpointId };
-    return (await source.attachNetwork(request)).attachmentId;
+    const config = { target, addresses: [address], aliases, driverAttachmentOpts: {} };
+    return (await source.attachNetwork({ config, containerId: endpointId })).attachmentId;
+  }
+
+  #forget(isIt: (attachment: Attachment & { readonly attachmentId: string }) => boolean): void {
+    for (const [endpointId, attachment] of this.#unnamed) {
+      if (isIt(attachment)) this.#unnamed.delete(endpointId);
+    }
   }
 
   /** The container does not start after all. Its manager may not hear of it: the next checks do the same. */
   async giveUp(attachmentId: string): Promise<void> {
+    this.#forget((attachment) => attachment.attachmentId === attachmentId);
     await this.#source?.detachNetwork({ attachmentId }).catch(() => undefined);
   }
 
   /** The container with this address has gone. */
   left(address: string): void {
+    this.#forget((attachment) => attachment.address === address);
     for (const settle of this.#waiting.get(address) ?? []) settle();
   }
 

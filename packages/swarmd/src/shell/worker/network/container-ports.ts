@@ -6,7 +6,8 @@ import { bare, macOf, type NetworkPlan } from "../../../core/network/network-pla
 import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
 import type { AttachedContainers, Attachment } from "./attached-containers.ts";
-import type { NetworkPorts } from "./engine-plugin.ts";
+import type { SwarmDns } from "./dns/swarm-dns.ts";
+import type { JoinedPort, NetworkPorts } from "./engine-plugin.ts";
 import type { KernelNetworks } from "./kernel-networks.ts";
 import { changeLinks } from "./kernel-tools.ts";
 import type { Port } from "./network-namespace.ts";
@@ -18,7 +19,8 @@ export interface ContainerPortsOptions {
   readonly clock: Clock;
   readonly networks: Pick<KernelNetworks, "find" | "nextRound">;
   readonly plans: () => readonly NetworkPlan[];
-  readonly attached: Pick<AttachedContainers, "ask" | "giveUp">;
+  readonly attached: Pick<AttachedContainers, "ask" | "giveUp" | "joined">;
+  readonly dns: Pick<SwarmDns, "join" | "leave">;
   /** Whether a task of this node is to have the address. */
   readonly isMet: (address: string) => boolean;
   /** The container with this address has gone. Nobody waits for what is done then. */
@@ -86,24 +88,38 @@ export class ContainerPorts implements NetworkPorts {
     }
   }
 
-  async join(endpointId: string): ReturnType<NetworkPorts["join"]> {
+  async join(endpointId: string, sandbox: string): Promise<JoinedPort> {
     const port = this.#ports.get(endpointId);
     const namespace = port && this.#options.networks.find(port.networkId);
     if (port === undefined || namespace?.plan === undefined) {
       throw new Error("swarmd was started meanwhile: start the container again");
     }
-    await removeDevice(port.device);
+    const { address, device, networkId } = port;
+    const { hasVersion4, isInternal, name } = namespace.plan;
+    const serverAddress = bare(namespace.plan.address);
+    await removeDevice(device);
     await namespace.addPort(port);
-    return { device: port.device, isInternal: namespace.plan.isInternal };
+    await this.#options.dns.join(sandbox, {
+      endpointId,
+      networkId,
+      address,
+      serverAddress,
+      hasVersion4,
+    });
+    this.#options.attached.joined(endpointId, name);
+    // Queries to 127.0.0.11 are IPv4 in any network.
+    return { device, isInternal, routes: hasVersion4 ? [] : [`${serverAddress}/32`] };
   }
 
   async leave(endpointId: string): Promise<void> {
     const port = this.#ports.get(endpointId);
     if (port !== undefined) this.#options.left(port.address);
+    await this.#options.dns.leave(endpointId);
     await removeDevice(deviceOf(endpointId));
   }
 
   async remove(endpointId: string): Promise<void> {
+    await this.#options.dns.leave(endpointId);
     this.#ports.delete(endpointId);
     await removeDevice(deviceOf(endpointId));
   }

@@ -13,13 +13,23 @@ export const driverName = "swarmkit";
 export const pluginFolder = "/run/docker/plugins";
 
 const bodyBytesMax = 1024 * 1024;
+/** A route without a next hop. */
+const connectedRoute = 1;
+
+export interface JoinedPort {
+  /** The interface that the engine moves into the container. */
+  readonly device: string;
+  readonly isInternal: boolean;
+  /** Further destinations on that interface, in CIDR notation. */
+  readonly routes: readonly string[];
+}
 
 /** What a container's place needs. Each may be asked for again. */
 export interface NetworkPorts {
   /** `address` has the length of its prefix, and says which network it is. */
   create(endpointId: string, address: string): Promise<{ readonly mac: string }>;
-  /** Gives the device that goes into the container. */
-  join(endpointId: string): Promise<{ readonly device: string; readonly isInternal: boolean }>;
+  /** `sandbox` is the path of the container's network namespace, which may not exist yet. */
+  join(endpointId: string, sandbox: string): Promise<JoinedPort>;
   leave(endpointId: string): Promise<void>;
   /** The container has gone, and its device is back from it. */
   remove(endpointId: string): Promise<void>;
@@ -27,6 +37,7 @@ export interface NetworkPorts {
 
 interface EndpointRequest {
   readonly EndpointID: string;
+  readonly SandboxKey?: string;
   readonly Interface?: {
     readonly Address?: string;
     readonly AddressIPv6?: string;
@@ -80,11 +91,11 @@ function toHandlers(ports: NetworkPorts): Readonly<Record<string, Handler>> {
     },
     "NetworkDriver.EndpointOperInfo": () => ({ Value: {} }),
     // Without a gateway the engine gives the container one more device, by which it reaches the world.
-    "NetworkDriver.Join": async ({ EndpointID }) => {
-      const { device, isInternal } = await ports.join(EndpointID);
+    "NetworkDriver.Join": async ({ EndpointID, SandboxKey = "" }) => {
+      const { device, isInternal, routes } = await ports.join(EndpointID, SandboxKey);
       return {
         InterfaceName: { SrcName: device, DstPrefix: "eth" },
-        StaticRoutes: [],
+        StaticRoutes: routes.map((Destination) => ({ Destination, RouteType: connectedRoute })),
         DisableGatewayService: isInternal,
       };
     },

@@ -5,10 +5,10 @@ import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
+import type { SwarmDns } from "./dns/swarm-dns.ts";
 import type { EncryptionPlans, HostEncryption } from "./host-encryption.ts";
 import { changeLinks } from "./kernel-tools.ts";
 import { MeshKernel, removeMesh } from "./mesh-kernel.ts";
-import type { NameServers } from "./name-servers.ts";
 import { listUnderWay, listUnused, removeNamespace } from "./namespaces.ts";
 import { NetworkNamespace } from "./network-namespace.ts";
 import type { ProblemReports } from "./problem-reports.ts";
@@ -29,7 +29,7 @@ export interface WantedNetworks extends EncryptionPlans {
 export interface KernelNetworksOptions {
   readonly clock: Clock;
   readonly log: Logger;
-  readonly names: NameServers;
+  readonly names: Pick<SwarmDns, "keepOnly" | "serve">;
   readonly encryption: HostEncryption;
   readonly ports: PublishedPorts;
   readonly problems: ProblemReports;
@@ -198,10 +198,10 @@ export class KernelNetworks {
 
   /** Networks that this node has left, and those that an earlier swarmd had. */
   async #removeUnused(plans: readonly NetworkPlan[]): Promise<void> {
+    this.#options.names.keepOnly(new Set(plans.map(({ id }) => id)));
     for (const [id, namespace] of [...this.#namespaces]) {
       if (plans.some((plan) => plan.id === id)) continue;
       this.#namespaces.delete(id);
-      await this.#options.names.stop(id);
       await namespace.close();
     }
     const kept = new Set(plans.map(({ namespace }) => namespace));

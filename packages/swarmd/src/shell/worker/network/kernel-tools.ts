@@ -12,6 +12,9 @@ const signalStatusMin = 128;
 /** Where iproute2 keeps namespaces by name. */
 export const namespacesFolder = "/run/netns";
 
+/** EX_TEMPFAIL. */
+export const notYetStatus = 75;
+
 const shell = new ToolShell();
 
 /** A tool has refused, or is not there. */
@@ -48,6 +51,14 @@ export async function changeBridge(
 export async function changeRules(script: string, place: Place = {}): Promise<void> {
   if (script === "") return;
   await change(...within(place, "nft", ["-f", "-"]), [script]);
+}
+
+/** Runs a shell script in the network namespace at a path. False when it exits with `notYetStatus`. */
+export async function runInside(path: string, script: string, input: string): Promise<boolean> {
+  const words = [`--net=${path}`, "--", "sh", "-ec", script];
+  const { complaint, status } = await shell.run("nsenter", words, input);
+  if (status === 0 || status === notYetStatus) return status === 0;
+  throw new KernelError(complaint || `exit status ${status}`);
 }
 
 /** Settings as `sysctl` takes them. */

@@ -1,212 +1,139 @@
-// Answers tasks that ask for names, in each network on the node's own address there. The engine passes on to it what it
-// does not know itself.
+// The DNS sockets of each overlay network, on the node's own address there.
 import type { RemoteInfo } from "node:dgram";
 import type { Socket } from "node:net";
-import { decode, encode, type Packet, RECURSION_AVAILABLE, TRUNCATED_RESPONSE } from "dns-packet";
-import { answerQuestion, type NameRecord } from "../../../core/network/answer-question.ts";
-import type { Names } from "../../../core/network/names.ts";
+import type { Millis } from "../../../core/lib/time.ts";
 import { bare, type NetworkPlan } from "../../../core/network/network-plan.ts";
 import type { Clock } from "../../base/clock.ts";
-import { bindInside, type InsideSockets } from "./bind-inside.ts";
-import { askOutside } from "./outside-names.ts";
-import { PathQuestions, pathName } from "./path-questions.ts";
+import { bindInside, type InsideSockets } from "./dns/bind-inside.ts";
+import { isResponse, withLength } from "./dns/dns-message.ts";
+import type { DnsClient } from "./dns/responder.ts";
+import { PathQuestions } from "./path-questions.ts";
 
-/** What an answer by UDP may have when the asker does not say. */
-const plainBytesMax = 512;
-/** Questions to others under way at a time. */
-const outsideQuestionsMax = 1000;
 const connectionsMax = 100;
-const idleConnectionMs = 10_000;
-const nameError = 3;
-const serverFailure = 2;
-/** Then the engine asks the next server of the task's. */
-const refused = 5;
+const idleConnectionMs: Millis = 15_000;
+
+export type ServedNetwork = Pick<
+  NetworkPlan,
+  "address" | "hasVersion4" | "id" | "namespace" | "version6Address"
+>;
 
 export interface NameServersOptions {
   readonly clock: Clock;
-  readonly names: Names;
-  /** Whether the task at this address names servers of its own for what is none of the swarm's. */
-  readonly hasOwnServers: (address: string) => boolean;
+  readonly respond: (query: Buffer, client: DnsClient) => Promise<Buffer | undefined>;
+  /** A response to a query that was sent from one of these sockets. */
+  readonly heard: (response: Buffer, from: RemoteInfo) => void;
 }
 
 interface NameServer {
-  readonly address: string;
-  readonly sockets: InsideSockets;
-  /** By IPv6, where tasks have nothing else. */
-  readonly others: InsideSockets | undefined;
-}
-
-/** Where a question comes from. */
-interface Asker {
-  readonly address: string;
-  readonly transport: "udp" | "tcp";
-  /** Networks without a way out keep their questions, too. */
-  readonly isInternal: boolean;
+  readonly network: ServedNetwork;
+  /** IPv4 first. */
+  readonly sockets: readonly InsideSockets[];
 }
 
 export class NameServers {
   readonly #options: NameServersOptions;
   readonly #servers = new Map<string, NameServer>();
   readonly paths: PathQuestions;
-  #outsideQuestions = 0;
-  #questions = 0;
 
   constructor(options: NameServersOptions) {
     this.#options = options;
     this.paths = new PathQuestions(options.clock);
   }
 
-  /** How many names have been asked for. */
-  get questions(): number {
-    return this.#questions;
+  get networks(): readonly ServedNetwork[] {
+    return [...this.#servers.values()].map(({ network }) => network);
   }
 
-  /** By which this node speaks in a network, as long as it answers there. */
   socketOf(networkId: string): InsideSockets["udp"] | undefined {
-    return this.#servers.get(networkId)?.sockets.udp;
+    return this.#servers.get(networkId)?.sockets[0]?.udp;
   }
 
-  /** Answers in this network; does so already: nothing. */
-  async serve(plan: NetworkPlan): Promise<void> {
-    const { id, isInternal, namespace } = plan;
-    const address = bare(plan.address);
-    if (this.#servers.get(id)?.address === address) return;
-    await this.stop(id);
-    const sockets = await bindInside(namespace, address);
-    const other = plan.hasVersion4 ? undefined : plan.version6Address;
-    const others = other && (await bindInside(namespace, bare(other)));
-    this.#servers.set(id, { address, sockets, others: others || undefined });
-    for (const each of [sockets, others]) if (each) this.#listen(each, id, isInternal);
-  }
-
-  #listen({ tcp, udp }: InsideSockets, id: string, isInternal: boolean): void {
-    udp.on("message", (message, from) => {
-      if (!this.paths.hear(message, from)) {
-        void this.#answerDatagram(udp, message, from, isInternal);
+  /** Listens in a network. False when it does so already. */
+  async serve({
+    address,
+    hasVersion4,
+    id,
+    namespace,
+    version6Address,
+  }: ServedNetwork): Promise<boolean> {
+    if (this.#servers.get(id)?.network.address === address) return false;
+    this.stop(id);
+    const network = { address, hasVersion4, id, namespace, version6Address };
+    const addresses = hasVersion4 || !version6Address ? [address] : [address, version6Address];
+    const sockets: InsideSockets[] = [];
+    try {
+      for (const own of addresses) {
+        sockets.push(this.#listen(await bindInside(namespace, bare(own)), network));
       }
-    });
-    udp.on("error", () => void this.stop(id));
-    tcp.maxConnections = connectionsMax;
-    tcp.on("connection", (socket) => void this.#answerConnection(socket, isInternal));
+    } catch (error) {
+      closeAll(sockets);
+      throw error;
+    }
+    this.#servers.set(id, { network, sockets });
+    return true;
   }
 
-  async stop(networkId: string): Promise<void> {
-    const server = this.#servers.get(networkId);
+  stop(networkId: string): void {
+    closeAll(this.#servers.get(networkId)?.sockets ?? []);
     this.#servers.delete(networkId);
-    for (const sockets of [server?.sockets, server?.others]) {
-      sockets?.udp.close();
-      sockets?.tcp.close();
+  }
+
+  #listen(sockets: InsideSockets, { id, namespace }: ServedNetwork): InsideSockets {
+    const { tcp, udp: socket } = sockets;
+    socket.on("message", (message, from) => {
+      if (isResponse(message)) {
+        this.paths.hear(message, from);
+        this.#options.heard(message, from);
+        return;
+      }
+      const client: DnsClient = { address: from.address, transport: "udp", namespace, socket };
+      void this.#answerDatagram(message, client, from.port);
+    });
+    socket.on("error", () => this.stop(id));
+    tcp.maxConnections = connectionsMax;
+    tcp.on("connection", (connection) => {
+      const address = connection.remoteAddress ?? "";
+      void this.#answerConnection(connection, { address, transport: "tcp", namespace, socket });
+    });
+    return sockets;
+  }
+
+  async #answerDatagram(query: Buffer, client: DnsClient, port: number): Promise<void> {
+    const response = await this.#options.respond(query, client);
+    try {
+      if (response !== undefined) client.socket.send(response, port, client.address, ignore);
+    } catch {
+      // The node has left the network and closed the socket.
     }
   }
 
-  async close(): Promise<void> {
-    for (const id of [...this.#servers.keys()]) await this.stop(id);
-  }
-
-  async #answerDatagram(
-    socket: InsideSockets["udp"],
-    query: Buffer,
-    { address, port }: RemoteInfo,
-    isInternal: boolean,
-  ): Promise<void> {
-    const answer = await this.#answer(query, { address, transport: "udp", isInternal });
-    // The network may have gone meanwhile.
-    if (answer !== undefined) socket.send(answer, port, address, () => undefined);
-  }
-
-  async #answerConnection(socket: Socket, isInternal: boolean): Promise<void> {
-    socket.on("error", () => undefined);
-    socket.setTimeout(idleConnectionMs, () => socket.destroy());
-    const asker: Asker = { address: socket.remoteAddress ?? "", transport: "tcp", isInternal };
+  async #answerConnection(connection: Socket, client: DnsClient): Promise<void> {
+    connection.on("error", ignore);
+    connection.setTimeout(idleConnectionMs, () => connection.destroy());
     let waiting = Buffer.alloc(0);
     try {
-      for await (const chunk of socket as AsyncIterable<Buffer>) {
+      for await (const chunk of connection as AsyncIterable<Buffer>) {
         waiting = Buffer.concat([waiting, chunk]);
         while (waiting.length >= 2 && waiting.length >= 2 + waiting.readUInt16BE(0)) {
           const end = 2 + waiting.readUInt16BE(0);
-          const answer = await this.#answer(waiting.subarray(2, end), asker);
-          if (answer !== undefined) socket.write(withLength(answer));
+          const response = await this.#options.respond(waiting.subarray(2, end), client);
+          // Waiting for the write keeps a client that does not read from filling memory.
+          if (response) await new Promise((done) => connection.write(withLength(response), done));
           waiting = waiting.subarray(end);
         }
       }
     } catch {
-      // The asker has gone.
+      // The client has disconnected.
     }
-    socket.destroy();
-  }
-
-  async #answer(bytes: Buffer, asker: Asker): Promise<Buffer | undefined> {
-    const query = read(bytes);
-    const [question] = query?.questions ?? [];
-    if (query === undefined || question === undefined) return undefined;
-    if (question.name === pathName) return write(query, [], asker.transport);
-    this.#questions += 1;
-    const records = answerQuestion(this.#options.names, question, asker.address);
-    if (records !== undefined) return write(query, records, asker.transport);
-    if (this.#options.hasOwnServers(asker.address)) return refuse(query, refused);
-    if (asker.isInternal) return refuse(query, nameError);
-    return (await this.#askOutside(bytes, asker)) ?? refuse(query, serverFailure);
-  }
-
-  async #askOutside(query: Buffer, { transport }: Asker): Promise<Buffer | undefined> {
-    if (this.#outsideQuestions >= outsideQuestionsMax) return undefined;
-    this.#outsideQuestions += 1;
-    try {
-      if (transport === "udp") return await askOutside(query, "udp");
-      return (await askOutside(withLength(query), "tcp"))?.subarray(2);
-    } finally {
-      this.#outsideQuestions -= 1;
-    }
+    connection.destroy();
   }
 }
 
-function read(bytes: Buffer): Packet | undefined {
-  try {
-    const packet = decode(bytes);
-    return packet.type === "query" ? packet : undefined;
-  } catch {
-    return undefined;
+function closeAll(sockets: readonly InsideSockets[]): void {
+  for (const { tcp, udp } of sockets) {
+    udp.close();
+    tcp.close();
   }
 }
 
-/** Whoever hears that it is not all asks again by TCP. */
-function write(query: Packet, records: readonly NameRecord[], transport: "udp" | "tcp"): Buffer {
-  const answers = shuffle(records);
-  const whole = encode(toResponse(query, answers));
-  const option = query.additionals?.find(({ type }) => type === "OPT");
-  const offered = option !== undefined && "udpPayloadSize" in option ? option.udpPayloadSize : 0;
-  const bytesMax = Math.max(plainBytesMax, offered);
-  if (transport === "tcp" || whole.length <= bytesMax) return whole;
-  const share = Math.floor((answers.length * bytesMax) / whole.length) - 1;
-  return encode(toResponse(query, answers.slice(0, Math.max(share, 0)), TRUNCATED_RESPONSE));
-}
-
-function refuse(query: Packet, code: number): Buffer {
-  return encode(toResponse(query, [], code));
-}
-
-function toResponse(
-  { flags = 0, id, questions }: Packet,
-  answers: readonly NameRecord[],
-  more = 0,
-): Packet {
-  return {
-    type: "response",
-    ...(id !== undefined && { id }),
-    flags: (flags & 0x0100) | RECURSION_AVAILABLE | more,
-    questions: questions ?? [],
-    answers: [...answers],
-  };
-}
-
-/** Callers take the first. */
-function shuffle<T>(items: readonly T[]): readonly T[] {
-  const start = Math.floor(Math.random() * items.length);
-  return [...items.slice(start), ...items.slice(0, start)];
-}
-
-function withLength(message: Buffer): Buffer {
-  const length = Buffer.alloc(2);
-  length.writeUInt16BE(message.length);
-  return Buffer.concat([length, message]);
-}
+function ignore(): void {}

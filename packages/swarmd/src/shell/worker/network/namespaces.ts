@@ -55,7 +55,8 @@ export async function listUnused(kept: ReadonlySet<string>): Promise<readonly st
   return unused;
 }
 
-async function listOurs(): Promise<readonly string[]> {
+/** The namespaces of overlay networks. */
+export async function listOurs(): Promise<readonly string[]> {
   return (await listAll()).filter((name) => ours.test(name));
 }
 

@@ -26,6 +26,10 @@ export interface NetworkedEngine {
   giveAgain(places: LostPlaces): Promise<readonly string[]>;
   /** The addresses at which the host reaches the containers of tasks, by task id. */
   readHostAddresses(): Promise<ReadonlyMap<string, string>>;
+  /** The paths of the running containers' network namespaces. */
+  listSandboxes(): AsyncIterable<string>;
+  /** The DNS names of the container that has an endpoint. Undefined until it has joined the network. */
+  readContainerNames(network: string, endpointId: string): Promise<readonly string[] | undefined>;
 }
 
 /** Resolves when the engine has found the driver. Waits for an engine that is not running. */

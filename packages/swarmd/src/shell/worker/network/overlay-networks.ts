@@ -9,7 +9,6 @@ import { EndpointMap } from "../../../core/network/endpoint-map.ts";
 import { planIpsec } from "../../../core/network/ipsec.ts";
 import { type MeshPlan, planMesh } from "../../../core/network/mesh.ts";
 import { calledTasks } from "../../../core/network/mesh-callers.ts";
-import { Names } from "../../../core/network/names.ts";
 import {
   bare,
   chooseEngineRange,
@@ -27,6 +26,7 @@ import type { SwarmGossip } from "../../gossip/swarm-gossip.ts";
 import { type EndpointSource, ExecutorError, type HostNetworks } from "../executor/port.ts";
 import { AttachedContainers } from "./attached-containers.ts";
 import { ContainerPorts } from "./container-ports.ts";
+import { SwarmDns } from "./dns/swarm-dns.ts";
 import { DrainReports } from "./drain-reports.ts";
 import { EndpointFeed } from "./endpoint-feed.ts";
 import { driverName, EnginePlugin, pluginFolder } from "./engine-plugin.ts";
@@ -35,7 +35,6 @@ import { HostEncryption } from "./host-encryption.ts";
 import { KernelNetworks } from "./kernel-networks.ts";
 import { hasKeptCallers } from "./mesh-kernel.ts";
 import { MeshTasks } from "./mesh-tasks.ts";
-import { NameServers } from "./name-servers.ts";
 import { hasNetworks } from "./namespaces.ts";
 import { findMissingPrograms } from "./needed-programs.ts";
 import { type NetworkedEngine, registerDriver, repairEngine } from "./networked-engine.ts";
@@ -63,11 +62,9 @@ export class OverlayNetworks implements HostNetworks {
   readonly #options: OverlayNetworksOptions;
   readonly #map = new EndpointMap();
   readonly #planner = new NetworkPlanner();
-  /** Addresses of tasks that name servers of their own. An address that comes to another task is looked at again. */
-  readonly #withOwnServers = new Set<string>();
   /** Addresses of tasks from before their containers are there until these have gone. */
   readonly #met = new Set<string>();
-  readonly #names: NameServers;
+  readonly #dns: SwarmDns;
   readonly #paths: PathProbes;
   readonly #ports: PublishedPorts;
   readonly #kernel: KernelNetworks;
@@ -77,7 +74,7 @@ export class OverlayNetworks implements HostNetworks {
   readonly #meshTasks: MeshTasks;
   readonly #drains: DrainReports;
   /** Containers on its networks that are no tasks of a service. */
-  readonly attached: AttachedContainers = new AttachedContainers();
+  readonly attached: AttachedContainers;
   readonly problems: ProblemReports = new ProblemReports(() => this.#describe());
   readonly #closing = new AbortController();
   #nodeId = "";
@@ -102,12 +99,12 @@ export class OverlayNetworks implements HostNetworks {
   constructor(options: OverlayNetworksOptions) {
     this.#options = options;
     const { clock, log } = options;
-    this.#names = new NameServers({
-      ...{ clock, names: new Names(this.#map) },
-      hasOwnServers: (address) => this.#withOwnServers.has(address),
-    });
+    const { engine } = options;
+    this.attached = new AttachedContainers({ clock, engine, signal: this.#closing.signal });
+    this.#dns = new SwarmDns({ clock, log, engine, map: this.#map, problems: this.problems });
     this.#paths = new PathProbes({
-      ...{ clock, names: this.#names },
+      clock,
+      names: this.#dns.servers,
       paths: () => choosePaths(this.#map, this.#nodeId),
       mtuOf: (networkId) => this.#kernel.find(networkId)?.plan?.mtu,
       changed: () => this.#describe(),
@@ -136,7 +133,7 @@ export class OverlayNetworks implements HostNetworks {
     });
     this.#drains = new DrainReports(log);
     this.#kernel = new KernelNetworks({
-      ...{ clock, log, names: this.#names, ports: this.#ports },
+      ...{ clock, log, names: this.#dns, ports: this.#ports },
       encryption: this.#encryption,
       problems: this.problems,
       wanted: () => ({
@@ -151,6 +148,7 @@ export class OverlayNetworks implements HostNetworks {
       checked: (absentAddresses) => {
         const isLost = (address: string): Promise<boolean> => this.#kernel.isAbsent(address);
         void repairEngine(options.engine, { addresses: absentAddresses, isLost }, log);
+        void this.#dns.check();
         this.attached.checked(absentAddresses);
         this.#meshTasks.look();
       },
@@ -215,7 +213,7 @@ export class OverlayNetworks implements HostNetworks {
       networks: this.#plans().length,
       endpoints: this.#map.endpoints.size,
       failures: this.#kernel.failureCount,
-      questions: this.#names.questions,
+      questions: this.#dns.questions,
       unreachedNodes: this.#paths.faults.size,
       takenPorts: this.#ports.taken.size,
     };
@@ -238,6 +236,7 @@ export class OverlayNetworks implements HostNetworks {
 
   taskGone(taskId: string): void {
     this.#own.taskGone(taskId);
+    this.#dns.taskGone(taskId);
   }
 
   follow(source: EndpointSource, keys: readonly EncryptionKey[]): void {
@@ -258,11 +257,11 @@ export class OverlayNetworks implements HostNetworks {
     await Promise.all([byManagers, this.#gossip.drained(taskId)]);
   }
 
-  /** Resolves when a task can join the network. */
-  async ready(networkId: string, signal: AbortSignal): Promise<void> {
+  /** Resolves when the task with this address can join the network. Until then the node's own address there may change. */
+  async ready(networkId: string, address: string, signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     const endAt = clock.now() + readyMsMax;
-    while (this.#kernel.find(networkId) === undefined) {
+    while (!this.#kernel.find(networkId)?.plan?.localAddresses.includes(bare(address))) {
       signal.throwIfAborted();
       // Managers of Docker's do not know it, and may find another node for the task.
       const { options = {} } = this.#map.networks.get(networkId) ?? {};
@@ -291,8 +290,9 @@ export class OverlayNetworks implements HostNetworks {
     return `network ${name} cannot be made on this node: ${reason}`;
   }
 
-  /** Where the network's tasks ask for names. */
+  /** The DNS server with which a task on this network has to be created; undefined where its queries are redirected. */
   nameServerOf(networkId: string): string | undefined {
+    if (this.#dns.canRedirect) return undefined;
     const plan = this.#kernel.find(networkId)?.plan;
     const address = plan?.hasVersion4 === false ? plan.version6Address : plan?.address;
     return address && bare(address);
@@ -305,12 +305,10 @@ export class OverlayNetworks implements HostNetworks {
   }
 
   /** Tells of a task of this node before it asks for names. */
-  meet({ networks, spec }: Task): void {
-    const isOwn = (spec.container?.dnsConfig?.nameservers ?? []).length > 0;
-    for (const address of networks.flatMap(({ addresses }) => addresses.map(bare))) {
-      this.#met.add(address);
-      if (isOwn) this.#withOwnServers.add(address);
-      else this.#withOwnServers.delete(address);
+  meet(task: Task): void {
+    this.#dns.taskAdded(task);
+    for (const { addresses } of task.networks) {
+      for (const address of addresses) this.#met.add(bare(address));
     }
   }
 
@@ -338,7 +336,7 @@ export class OverlayNetworks implements HostNetworks {
     this.#kernel.stop();
     this.#paths.stop();
     this.#ports.close();
-    await this.#names.close();
+    await this.#dns.close({ isUsed });
     await this.#plugin?.close();
     if (this.#isAble && !isUsed) await this.#kernel.removeAll().catch(() => undefined);
     this.#turn?.end();
@@ -352,6 +350,12 @@ export class OverlayNetworks implements HostNetworks {
     const hadNetworks = await hasNetworks();
     if (!hadNetworks) this.#opened.resolve();
     try {
+      // First of all, because containers' queries are waiting.
+      if (hadNetworks && process.getuid?.() === 0) {
+        await this.#takeTurn(signal);
+        signal.throwIfAborted();
+        await this.#dns.resume();
+      }
       const { whyNoCallers: reason } = await probeKernel();
       this.#canKeepCallers = reason === undefined;
       if (reason !== undefined) {
@@ -359,7 +363,7 @@ export class OverlayNetworks implements HostNetworks {
           reason,
         });
       }
-      await this.#takeTurn(signal);
+      if (this.#turn === undefined) await this.#takeTurn(signal);
       signal.throwIfAborted();
       // Other nodes go on to send such calls as they have begun.
       this.#takesCallers = hadNetworks && this.#canKeepCallers && (await hasKeptCallers());
@@ -368,6 +372,7 @@ export class OverlayNetworks implements HostNetworks {
         ...{ clock: this.#options.clock, networks: this.#kernel },
         plans: () => this.#plans(),
         attached: this.attached,
+        dns: this.#dns,
         isMet: (address) => this.#met.has(address),
         left: (address) => {
           this.#met.delete(address);
@@ -379,10 +384,12 @@ export class OverlayNetworks implements HostNetworks {
       if (this.#plugin === undefined) throw new Error("another swarmd of this host carries them");
       if (signal.aborted) await this.#plugin.close();
       await registerDriver(this.#options.engine, this.#options.clock, signal);
+      await this.#dns.probe();
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
       if (!signal.aborted) log.info("this node carries no overlay networks", { reason });
       await this.#plugin?.close();
+      await this.#dns.close({ isUsed: true });
       this.#turn?.end();
       this.#lack = reason;
       this.#describe();
@@ -437,6 +444,7 @@ export class OverlayNetworks implements HostNetworks {
   #changed(): void {
     this.#gossip.update(this.#nodeId);
     if (!this.#isAble || !this.#isTold || (this.#own.isOn && !this.#gossip.isSettled)) return;
+    this.#dns.changed();
     this.#kernel.changed();
     if (this.#canKeepCallers) this.#meshTasks.note(calledTasks(this.#map, this.#nodeId));
   }

@@ -13,7 +13,6 @@ const answerMsMax: Millis = 1000;
 const triesMax = 3;
 /** Headers of IP and UDP. */
 const headerBytes = 28;
-const isAnswerBit = 0x80;
 
 export class PathQuestions {
   readonly #clock: Clock;
@@ -24,11 +23,9 @@ export class PathQuestions {
     this.#clock = clock;
   }
 
-  /** True for an answer, which nobody has to answer again. */
-  hear(message: Buffer, from: RemoteInfo): boolean {
-    if (((message[2] ?? 0) & isAnswerBit) === 0) return false;
-    if (from.port === port) this.#open.get(message.readUInt16BE(0))?.();
-    return true;
+  /** Takes a response that has arrived on a server's socket. */
+  hear(response: Buffer, from: RemoteInfo): void {
+    if (from.port === port) this.#open.get(response.readUInt16BE(0))?.();
   }
 
   /** Whether the node at this address answers a packet of so many bytes, or of as few as possible. */

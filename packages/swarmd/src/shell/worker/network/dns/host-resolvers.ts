@@ -1,25 +1,35 @@
-// Names that are none of the swarm's: asked of those whom this host asks.
+// Forwards DNS queries to the host's resolvers, for the cases in which a container's engine cannot.
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { connect, isIPv6 } from "node:net";
-import type { Millis } from "../../../core/lib/time.ts";
+import type { Millis } from "../../../../core/lib/time.ts";
+import { isFailure, type Transport, withLength } from "./dns-message.ts";
 
-const resolverTimeoutMs: Millis = 2000;
+/** Three unreachable resolvers must not use up the 4 seconds for which an engine waits. */
+const nextResolverAfterMs: Millis = 1000;
+const resolverTimeoutMs: Millis = 4000;
 const port = 53;
 const answerBytesMax = 65_537;
 
-/** Passes a message of DNS on as it is, and gives the first answer; undefined when nobody answers. */
-export async function askOutside(
+/** The first response that is neither SERVFAIL nor REFUSED; undefined without one. */
+export async function askHostResolvers(
   query: Buffer,
-  transport: "udp" | "tcp",
+  transport: Transport,
 ): Promise<Buffer | undefined> {
+  const ask = async (resolver: string): Promise<Buffer> => {
+    const response = await (transport === "udp" ? askByUdp : askByTcp)(query, resolver);
+    if (isFailure(response)) throw new Error(`${resolver} cannot resolve the name`);
+    return response;
+  };
+  const asked: Promise<Buffer>[] = [];
   for (const resolver of await readResolvers()) {
-    const ask = transport === "udp" ? askByUdp : askByTcp;
-    const answer = await ask(query, resolver).catch(() => undefined);
-    if (answer !== undefined) return answer;
+    asked.push(ask(resolver));
+    const late = once(AbortSignal.timeout(nextResolverAfterMs), "abort").then(() => undefined);
+    const response = await Promise.race([Promise.any(asked), late]).catch(() => undefined);
+    if (response !== undefined) return response;
   }
-  return undefined;
+  return await Promise.any(asked).catch(() => undefined);
 }
 
 /** Read each time: a host may move from one network to another. */
@@ -32,7 +42,7 @@ async function askByUdp(query: Buffer, resolver: string): Promise<Buffer> {
   const socket = createSocket(isIPv6(resolver) ? "udp6" : "udp4");
   try {
     const signal = AbortSignal.timeout(resolverTimeoutMs);
-    // Only this resolver is heard.
+    // A connected socket ignores datagrams from other addresses.
     socket.connect(port, resolver);
     await once(socket, "connect", { signal });
     socket.send(query);
@@ -43,20 +53,19 @@ async function askByUdp(query: Buffer, resolver: string): Promise<Buffer> {
   }
 }
 
-/** `query` and the answer have their length before them, as always in TCP. */
 async function askByTcp(query: Buffer, resolver: string): Promise<Buffer> {
   const socket = connect({ port, host: resolver });
   socket.setTimeout(resolverTimeoutMs, () => socket.destroy(new Error("no answer")));
-  socket.write(query);
+  socket.write(withLength(query));
   let answer = Buffer.alloc(0);
   try {
     for await (const chunk of socket as AsyncIterable<Buffer>) {
       answer = Buffer.concat([answer, chunk]);
       const isWhole = answer.length >= 2 && answer.length >= 2 + answer.readUInt16BE(0);
-      if (isWhole) return answer;
+      if (isWhole) return answer.subarray(2);
       if (answer.length > answerBytesMax) break;
     }
-    throw new Error("the answer is not whole");
+    throw new Error("the response is incomplete");
   } finally {
     socket.destroy();
   }

@@ -1,0 +1,52 @@
+// Lists the names that `Names` resolves on a network, so that the kernel can recognize them while swarmd is not running.
+import type { CarriedNetwork, CarriedService } from "@swarmkit/proto/types";
+import type { EndpointMap } from "./endpoint-map.ts";
+import { tasksPrefix } from "./names.ts";
+import { bare } from "./network-plan.ts";
+
+/** A name that ends with a dot matches only itself. Any other also matches the names that continue with more labels. */
+export type NamePattern = string;
+
+export function listKnownNames(map: EndpointMap, network: CarriedNetwork): readonly NamePattern[] {
+  const qualify = (name: string): readonly NamePattern[] => [
+    `${name}.`,
+    `${name}.${network.name}.`,
+  ];
+  const tasks = map
+    .endpointsOf(network.id)
+    .filter(({ taskName }) => taskName !== "")
+    .flatMap(({ address, aliases, serviceId, taskName }) => [
+      // `web.2` also stands for `web.2.TASKID` and their qualified forms.
+      ...(serviceId === "" ? qualify(taskName) : [taskName]),
+      ...aliases.flatMap(qualify),
+      reverseNameOf(address),
+    ]);
+  const services = [...map.services.values()].flatMap((service) => {
+    const place = service.places.find(({ networkId }) => networkId === network.id);
+    if (place === undefined) return [];
+    const prefixes = ["", tasksPrefix, ...portPrefixesOf(service)];
+    const names = [service.name, ...place.aliases];
+    return [
+      ...names.flatMap((name) => prefixes.flatMap((prefix) => qualify(prefix + name))),
+      ...(place.virtualAddress === "" ? [] : [reverseNameOf(place.virtualAddress)]),
+    ];
+  });
+  return [...tasks, ...services];
+}
+
+/** A range may have thousands of ports, and nobody looks those up by SRV records. */
+const portsMax = 16;
+
+function portPrefixesOf({ hostPorts, ports }: CarriedService): readonly string[] {
+  return [...ports, ...hostPorts]
+    .slice(0, portsMax)
+    .flatMap(({ name, protocol, targetPort }) =>
+      [name, String(targetPort)]
+        .filter((port) => port !== "")
+        .map((port) => `_${port}._${protocol}.`),
+    );
+}
+
+function reverseNameOf(address: string): NamePattern {
+  return `${bare(address).split(".").reverse().join(".")}.in-addr.arpa.`;
+}

@@ -1,0 +1,21 @@
+// The part of an endpoint map that DNS needs, as a plain value that can be saved.
+import { getCodec } from "@swarmkit/proto";
+import type { DeepPartial, EndpointsMessage } from "@swarmkit/proto/types";
+import { EndpointMap } from "./endpoint-map.ts";
+
+/** Partial, because another release may have written it. */
+export type MapSnapshot = DeepPartial<EndpointsMessage>;
+
+export function takeSnapshot(map: EndpointMap): MapSnapshot {
+  return {
+    networks: [...map.networks.values()],
+    endpoints: [...map.endpoints.values()].filter(({ taskId }) => taskId !== ""),
+    services: [...map.services.values()],
+  };
+}
+
+export function restoreMap(snapshot: MapSnapshot): EndpointMap {
+  const map = new EndpointMap();
+  map.take(getCodec("EndpointsMessage").create(snapshot));
+  return map;
+}

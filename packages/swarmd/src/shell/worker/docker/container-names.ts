@@ -1,0 +1,37 @@
+// What the engine knows about containers and DNS needs.
+import { shortIdLength } from "../../../core/model/task-dns-names.ts";
+import type { Engine } from "./engine.ts";
+
+/** The paths of the running containers' network namespaces. */
+export async function* listSandboxes(
+  engine: Pick<Engine, "findContainer" | "listContainers">,
+): AsyncIterable<string> {
+  const containers = await engine.listContainers([]);
+  for (const { Id } of containers.filter(({ State }) => State === "running")) {
+    const info = await engine.findContainer(Id);
+    if (info?.State.Running && info.NetworkSettings.SandboxKey)
+      yield info.NetworkSettings.SandboxKey;
+  }
+}
+
+/** The DNS names of the container that has an endpoint, its own name first. Undefined until the container has joined. */
+export async function readContainerNames(
+  engine: Pick<Engine, "findContainer" | "findNetwork">,
+  networkName: string,
+  endpointId: string,
+): Promise<readonly string[] | undefined> {
+  const { Containers = {} } = (await engine.findNetwork(networkName)) ?? {};
+  const [id] = Object.entries(Containers).find(([, own]) => own.EndpointID === endpointId) ?? [];
+  const info = id === undefined ? undefined : await engine.findContainer(id);
+  if (info === undefined) return undefined;
+  const places = Object.values(info.NetworkSettings.Networks);
+  const aliases: readonly string[] =
+    places.find((own) => own.EndpointID === endpointId)?.Aliases ?? [];
+  const names = [
+    info.Name.slice(1),
+    ...aliases,
+    info.Config.Hostname,
+    info.Id.slice(0, shortIdLength),
+  ];
+  return [...new Set(names)].filter((name) => name !== "");
+}

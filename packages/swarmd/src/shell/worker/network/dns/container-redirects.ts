@@ -1,0 +1,145 @@
+// The containers of this node whose DNS queries come to swarmd first.
+import type { Clock } from "../../../base/clock.ts";
+import { type ContainerEndpoint, RedirectedContainer } from "./redirected-container.ts";
+import { inspectSandbox } from "./sandbox.ts";
+import { SavedState } from "./saved-state.ts";
+
+export interface ContainerRedirectsOptions {
+  readonly clock: Clock;
+  /** A container has come, gone, or changed its networks. */
+  readonly changed: () => void;
+  /** Reports each attempt to set a container up: with undefined when it has succeeded. */
+  readonly completed: (error: unknown) => void;
+}
+
+type SavedContainers = readonly Pick<RedirectedContainer, "endpoints" | "sandbox">[];
+
+export class ContainerRedirects {
+  readonly #options: ContainerRedirectsOptions;
+  readonly #saved = new SavedState<SavedContainers>("containers");
+  readonly #bySandbox = new Map<string, RedirectedContainer>();
+  #byAddress: ReadonlyMap<string, RedirectedContainer> = new Map();
+
+  constructor(options: ContainerRedirectsOptions) {
+    this.#options = options;
+  }
+
+  get all(): readonly RedirectedContainer[] {
+    return [...this.#bySandbox.values()];
+  }
+
+  find(address: string): RedirectedContainer | undefined {
+    return this.#byAddress.get(address);
+  }
+
+  /** Takes over the containers of the previous swarmd. */
+  restore(): void {
+    for (const { endpoints, sandbox } of this.#saved.read() ?? []) {
+      if (inspectSandbox(sandbox) === "visible") this.#add(sandbox, endpoints);
+    }
+    this.#index();
+  }
+
+  /** The previous swarmd may have been killed while one was starting, or the engine may have restarted since. */
+  async refreshAll(): Promise<void> {
+    for (const container of this.all) await container.apply().catch(this.#options.completed);
+  }
+
+  /** Where the namespace exists already, the container's queries are redirected when this resolves. */
+  async join(sandbox: string, endpoint: ContainerEndpoint): Promise<void> {
+    // An engine that was killed has not said that the last owner of the address has left.
+    this.#remove(({ address }) => address === endpoint.address);
+    const known = this.#bySandbox.get(sandbox);
+    const container = known ?? this.#add(sandbox, []);
+    container.endpoints = [...container.endpoints, endpoint];
+    this.#update();
+    if (known !== undefined) return;
+    try {
+      if (inspectSandbox(sandbox) === "visible") await container.apply();
+    } catch (error) {
+      await this.leave(endpoint.endpointId);
+      throw error;
+    }
+    this.#complete(container);
+  }
+
+  /** Resolves when the container may join again. */
+  async leave(endpointId: string): Promise<void> {
+    const container = this.#remove((endpoint) => endpoint.endpointId === endpointId);
+    if (container === undefined) return;
+    this.#update();
+    if (container.endpoints.length === 0) await container.settled;
+  }
+
+  /** Follows a change of the node's own address in a network. */
+  moveServer(networkId: string, serverAddress: string): void {
+    const isStale = (endpoint: ContainerEndpoint): boolean =>
+      endpoint.networkId === networkId && endpoint.serverAddress !== serverAddress;
+    const stale = this.all.filter(({ endpoints }) => endpoints.some(isStale));
+    for (const container of stale) {
+      container.endpoints = container.endpoints.map((endpoint) =>
+        isStale(endpoint) ? { ...endpoint, serverAddress } : endpoint,
+      );
+      container.apply().catch(this.#options.completed);
+    }
+    if (stale.length > 0) this.#update();
+  }
+
+  /** Forgets the containers that have gone without the engine saying so. */
+  async prune(): Promise<void> {
+    for (const container of this.all) {
+      await container.settled;
+      if (inspectSandbox(container.sandbox) === "visible") continue;
+      for (const { endpointId } of container.endpoints) await this.leave(endpointId);
+    }
+  }
+
+  close(): void {
+    for (const container of this.all) container.close();
+    if (this.#bySandbox.size === 0) this.#saved.remove();
+  }
+
+  #add(sandbox: string, endpoints: readonly ContainerEndpoint[]): RedirectedContainer {
+    const container = new RedirectedContainer(sandbox, endpoints, this.#options.clock);
+    this.#bySandbox.set(sandbox, container);
+    return container;
+  }
+
+  /** Returns the container that had such an endpoint. */
+  #remove(isIt: (endpoint: ContainerEndpoint) => boolean): RedirectedContainer | undefined {
+    const container = this.all.find(({ endpoints }) => endpoints.some(isIt));
+    if (container === undefined) return undefined;
+    const [carrier] = container.endpoints;
+    container.endpoints = container.endpoints.filter((endpoint) => !isIt(endpoint));
+    if (container.endpoints.length === 0) {
+      container.close();
+      this.#bySandbox.delete(container.sandbox);
+    }
+    // The container may keep running without this network.
+    if (container.endpoints[0] !== carrier) container.apply().catch(this.#options.completed);
+    return container;
+  }
+
+  #complete(container: RedirectedContainer): void {
+    const { completed } = this.#options;
+    container.complete().then(() => completed(undefined), completed);
+  }
+
+  #update(): void {
+    this.#index();
+    try {
+      this.#saved.write(this.all.map(({ endpoints, sandbox }) => ({ endpoints, sandbox })));
+    } catch (error) {
+      this.#options.completed(error);
+    }
+    this.#options.changed();
+  }
+
+  #index(): void {
+    this.#byAddress = new Map(
+      this.all.flatMap((container) =>
+        container.endpoints.map(({ address }) => [address, container] as const),
+      ),
+    );
+  }
+}

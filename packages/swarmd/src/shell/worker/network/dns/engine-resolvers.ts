@@ -1,0 +1,156 @@
+// Forwards queries to the engine's resolver in the container that asked. Only the engine knows that container's upstream
+// servers, and the names on the node's own networks.
+import { execFile } from "node:child_process";
+import { randomInt } from "node:crypto";
+import type { RemoteInfo, Socket } from "node:dgram";
+import type { Millis } from "../../../../core/lib/time.ts";
+import { engineResolverPort } from "../../../../core/network/dns-redirect-rules.ts";
+import type { Clock } from "../../../base/clock.ts";
+import { namespacesFolder } from "../kernel-tools.ts";
+import { isFailure, isTruncated, type Transport, withId, withLength } from "./dns-message.ts";
+import type { RedirectedContainer } from "./redirected-container.ts";
+
+/** An engine tries three servers for 4 seconds each. */
+const timeoutMs: Millis = 13_000;
+/** After this long without a response, the engine may have restarted and listen on other ports. */
+const suspectAfterMs: Millis = 500;
+const refreshIntervalMs: Millis = 10_000;
+/** So that one container cannot use up the node's limit. */
+const queriesPerContainerMax = 512;
+const tcpExchangesMax = 4;
+
+/** Exchanges one framed message over TCP, between its standard streams and an address. */
+const tcpProgram = `
+setTimeout(() => process.exit(1), ${timeoutMs});
+const socket = require("node:net").connect(${engineResolverPort}, process.argv[1]);
+socket.write(require("node:fs").readFileSync(0));
+let data = Buffer.alloc(0);
+socket.on("close", () => process.exit(1)).on("data", (chunk) => {
+  data = Buffer.concat([data, chunk]);
+  if (data.length < 2 || data.length < 2 + data.readUInt16BE(0)) return;
+  socket.pause();
+  process.stdout.write(data.subarray(2), () => process.exit(0));
+});
+`;
+
+/** How swarmd reaches a container. */
+export interface EngineRoute {
+  readonly container: RedirectedContainer;
+  /** The container's, in the network of the socket. */
+  readonly address: string;
+  readonly namespace: string;
+  readonly socket: Socket;
+}
+
+interface Pending {
+  readonly query: Buffer;
+  readonly settle: (response: Buffer | undefined) => void;
+}
+
+interface ContainerQueries {
+  /** By the id under which each was forwarded. */
+  readonly pending: Map<number, Pending>;
+  refreshedAt: Millis;
+}
+
+export class EngineResolvers {
+  readonly #clock: Clock;
+  readonly #containers = new WeakMap<RedirectedContainer, ContainerQueries>();
+  readonly #tcpLanes: Promise<unknown>[] = Array(tcpExchangesMax).fill(Promise.resolve());
+  #tcpCount = 0;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Undefined without a response. */
+  async ask(query: Buffer, transport: Transport, route: EngineRoute): Promise<Buffer | undefined> {
+    const { pending } = this.#queriesOf(route.container);
+    if (pending.size >= queriesPerContainerMax) return undefined;
+    let id: number;
+    do id = randomInt(2 ** 16);
+    while (pending.has(id));
+    const { promise, resolve } = Promise.withResolvers<Buffer | undefined>();
+    const forwarded = withId(query, id);
+    pending.set(id, { query: forwarded, settle: resolve });
+    try {
+      await route.container.settled;
+      const cancel = this.#sendByUdp(forwarded, route, () => resolve(undefined));
+      let response = await promise.finally(cancel);
+      // A TCP connection inside a namespace costs a child process, so it is used only where UDP is not enough.
+      if (transport === "tcp" && response && (isTruncated(response) || isFailure(response))) {
+        response = await this.#askByTcp(forwarded, route);
+      }
+      return response && withId(response, query.readUInt16BE(0));
+    } finally {
+      pending.delete(id);
+    }
+  }
+
+  /** Takes a response that has arrived on a server's socket. */
+  hear(response: Buffer, from: RemoteInfo, container: RedirectedContainer): void {
+    if (from.port !== engineResolverPort) return;
+    this.#containers.get(container)?.pending.get(response.readUInt16BE(0))?.settle(response);
+  }
+
+  /** Whether the engine has sent one of these queries back: swarmd is the upstream server of containers from earlier releases. */
+  isEcho(query: Buffer, container: RedirectedContainer): boolean {
+    const pending = this.#containers.get(container)?.pending.get(query.readUInt16BE(0));
+    return pending?.query.equals(query) ?? false;
+  }
+
+  #queriesOf(container: RedirectedContainer): ContainerQueries {
+    const queries = this.#containers.get(container) ?? { pending: new Map(), refreshedAt: 0 };
+    this.#containers.set(container, queries);
+    return queries;
+  }
+
+  /** Returns a function that cancels its timers. */
+  #sendByUdp(query: Buffer, route: EngineRoute, giveUp: () => void): () => void {
+    const send = (): void => {
+      try {
+        route.socket.send(query, engineResolverPort, route.address, () => undefined);
+      } catch {
+        // The node has left the network and closed the socket.
+        giveUp();
+      }
+    };
+    const startedAt = this.#clock.now();
+    let cancel = this.#clock.setTimer(startedAt + suspectAfterMs, () => {
+      cancel = this.#clock.setTimer(startedAt + timeoutMs, giveUp);
+      void this.#refresh(route.container).then(send);
+    });
+    send();
+    return () => cancel();
+  }
+
+  async #refresh(container: RedirectedContainer): Promise<void> {
+    const queries = this.#queriesOf(container);
+    if (this.#clock.now() >= queries.refreshedAt + refreshIntervalMs) {
+      queries.refreshedAt = this.#clock.now();
+      container.apply().catch(() => undefined);
+    }
+    await container.settled;
+  }
+
+  #askByTcp(query: Buffer, route: EngineRoute): Promise<Buffer | undefined> {
+    const lane = this.#tcpCount++ % tcpExchangesMax;
+    const giveUpAt = this.#clock.now() + timeoutMs;
+    const response = Promise.resolve(this.#tcpLanes[lane]).then(() =>
+      this.#clock.now() < giveUpAt ? exchangeByTcp(query, route) : undefined,
+    );
+    this.#tcpLanes[lane] = response;
+    return response;
+  }
+}
+
+function exchangeByTcp(query: Buffer, route: EngineRoute): Promise<Buffer | undefined> {
+  const enter = [`--net=${namespacesFolder}/${route.namespace}`, "--"];
+  const words = [...enter, process.execPath, "-e", tcpProgram, route.address];
+  return new Promise((resolve) => {
+    const child = execFile("nsenter", words, { encoding: "buffer" }, (error, response) =>
+      resolve(error === null && response.length >= 2 ? response : undefined),
+    );
+    child.stdin?.on("error", () => undefined).end(withLength(query));
+  });
+}

@@ -1,0 +1,118 @@
+// One container on overlay networks: keeps the rules in its namespace pointed at swarmd.
+import type { Millis } from "../../../../core/lib/time.ts";
+import type { Clock } from "../../../base/clock.ts";
+import { pause } from "../../../base/pause.ts";
+import { KernelError } from "../kernel-tools.ts";
+import { inspectSandbox, redirectQueries, removeRedirect } from "./sandbox.ts";
+
+/**
+ * Engines before 28 create the namespace after they have called the driver, and tell it nothing more. They then need over
+ * 100 ms to start the container's process, so the namespace is noticed in time.
+ */
+const sandboxPollMs: Millis = 4;
+const resolverPollMs: Millis = 40;
+const startTimeoutMs: Millis = 120_000;
+/** The engine mounts a namespace right after it has created its path. */
+const mountTimeoutMs: Millis = 5000;
+
+export interface ContainerEndpoint {
+  /** The engine's. */
+  readonly endpointId: string;
+  readonly networkId: string;
+  /** IPv4, also in a network that gives containers none. */
+  readonly address: string;
+  /** The node's own address in that network. */
+  readonly serverAddress: string;
+  readonly hasVersion4: boolean;
+}
+
+export class HiddenSandboxError extends KernelError {
+  readonly sandbox: string;
+
+  constructor(sandbox: string) {
+    super(`no network namespace at ${sandbox}`);
+    this.sandbox = sandbox;
+  }
+}
+
+export class RedirectedContainer {
+  /** The path of its network namespace. */
+  readonly sandbox: string;
+  readonly #clock: Clock;
+  readonly #closing = new AbortController();
+  /** The first one carries its queries. */
+  endpoints: readonly ContainerEndpoint[];
+  #last: Promise<unknown> = Promise.resolve();
+
+  constructor(sandbox: string, endpoints: readonly ContainerEndpoint[], clock: Clock) {
+    this.sandbox = sandbox;
+    this.endpoints = endpoints;
+    this.#clock = clock;
+  }
+
+  /** Resolves when no change of its rules is under way. */
+  get settled(): Promise<unknown> {
+    return this.#last;
+  }
+
+  /** Writes the rules once. True when they are complete, or when there is nothing left to do. */
+  apply(): Promise<boolean> {
+    return this.#inTurn(() => this.#write());
+  }
+
+  /** Writes the rules as soon as the namespace exists, and again once the engine's resolver does. */
+  complete(): Promise<void> {
+    return this.#inTurn(async () => {
+      const { signal } = this.#closing;
+      const endAt = this.#clock.now() + startTimeoutMs;
+      await this.#awaitSandbox(endAt);
+      while (!signal.aborted && !(await this.#write()) && this.#clock.now() < endAt) {
+        await pause(this.#clock, resolverPollMs, signal);
+      }
+    });
+  }
+
+  /** Stops waiting for the engine. */
+  close(): void {
+    this.#closing.abort();
+  }
+
+  async #awaitSandbox(endAt: Millis): Promise<void> {
+    const { signal } = this.#closing;
+    let giveUpAt = endAt;
+    while (!signal.aborted) {
+      const state = inspectSandbox(this.sandbox);
+      if (state === "visible") return;
+      const now = this.#clock.now();
+      if (state === "hidden") giveUpAt = Math.min(giveUpAt, now + mountTimeoutMs);
+      if (now > giveUpAt) throw new HiddenSandboxError(this.sandbox);
+      await pause(this.#clock, sandboxPollMs, signal);
+    }
+  }
+
+  async #write(): Promise<boolean> {
+    const isGone = (): boolean => inspectSandbox(this.sandbox) !== "visible";
+    if (isGone()) return true;
+    const [carrier] = this.endpoints;
+    try {
+      if (carrier !== undefined) {
+        const { address: containerAddress, hasVersion4, serverAddress } = carrier;
+        return await redirectQueries(
+          this.sandbox,
+          { containerAddress, serverAddress },
+          hasVersion4,
+        );
+      }
+      await removeRedirect(this.sandbox);
+    } catch (error) {
+      if (!isGone()) throw error;
+    }
+    return true;
+  }
+
+  #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+    const result = this.#last.then(work);
+    this.#last = result.catch(() => undefined);
+    return result;
+  }
+}

@@ -1,0 +1,91 @@
+// Keeps DNS prepared for an exit of swarmd at any moment: the kernel knows which names to hold back, and the next swarmd
+// finds what it needs to answer them before it has reached a manager.
+import {
+  standbyNamesScript,
+  stopServingScript,
+} from "../../../../core/network/dns-standby-rules.ts";
+import type { DnsProfile } from "../../../../core/network/dns-upstream.ts";
+import type { EndpointMap } from "../../../../core/network/endpoint-map.ts";
+import { listKnownNames } from "../../../../core/network/known-names.ts";
+import {
+  type MapSnapshot,
+  restoreMap,
+  takeSnapshot,
+} from "../../../../core/network/map-snapshot.ts";
+import { Names } from "../../../../core/network/names.ts";
+import { bare } from "../../../../core/network/network-plan.ts";
+import { changeRules } from "../kernel-tools.ts";
+import type { ServedNetwork } from "../name-servers.ts";
+import type { RedirectedContainer } from "./redirected-container.ts";
+import { SavedState } from "./saved-state.ts";
+import { releaseQueries, setUpStandby } from "./standby.ts";
+
+export interface DnsState {
+  readonly map: EndpointMap;
+  readonly networks: readonly ServedNetwork[];
+  /** By task id. */
+  readonly profiles: ReadonlyMap<string, DnsProfile>;
+}
+
+interface SavedNames {
+  readonly records: MapSnapshot;
+  readonly networks: readonly ServedNetwork[];
+  readonly profiles: readonly (readonly [string, DnsProfile])[];
+}
+
+export class RestartGuard {
+  readonly #saved = new SavedState<SavedNames>("names");
+  /** By network id: the names that its kernel has. */
+  readonly #scripts = new Map<string, string>();
+
+  /** What the previous swarmd knew last. */
+  restore(): DnsState | undefined {
+    const saved = this.#saved.read();
+    if (saved === undefined) return undefined;
+    const map = restoreMap(saved.records);
+    return { map, networks: saved.networks, profiles: new Map(saved.profiles) };
+  }
+
+  /** For a network whose server listens: sets up its rules, and delivers the queries that have waited. */
+  async serve({ address, id, namespace }: ServedNetwork): Promise<void> {
+    this.#scripts.delete(id);
+    await setUpStandby(namespace, bare(address));
+    await releaseQueries(namespace);
+  }
+
+  forget(networkId: string): void {
+    this.#scripts.delete(networkId);
+  }
+
+  /** Saves the state, and tells the kernel the names that the containers can resolve. */
+  async update(state: DnsState, containers: readonly RedirectedContainer[]): Promise<void> {
+    this.#save(state);
+    const names = new Names(state.map);
+    const byCarrier = Map.groupBy(containers, ({ endpoints }) => endpoints[0]?.networkId);
+    for (const { id, namespace } of state.networks) {
+      const carried = byCarrier.get(id) ?? [];
+      const addresses = carried.flatMap(({ endpoints }) => endpoints.map(({ address }) => address));
+      const script = standbyNamesScript({
+        redirected: carried.flatMap(({ endpoints }) => endpoints[0]?.address ?? []),
+        names: names.scopeOf(addresses).networks.flatMap((own) => listKnownNames(state.map, own)),
+      });
+      if (script === this.#scripts.get(id)) continue;
+      await changeRules(script, { namespace });
+      this.#scripts.set(id, script);
+    }
+  }
+
+  /** From now on the kernel handles new queries. */
+  async handOver({ namespace }: ServedNetwork): Promise<void> {
+    await changeRules(stopServingScript, { namespace });
+  }
+
+  /** For a node without containers on overlay networks. */
+  clear(): void {
+    this.#saved.remove();
+  }
+
+  #save({ map, networks, profiles }: DnsState): void {
+    this.#saved.write({ records: takeSnapshot(map), networks, profiles: [...profiles] });
+  }
+}

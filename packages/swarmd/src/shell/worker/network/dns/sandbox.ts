@@ -1,0 +1,53 @@
+// The network namespace of a container, which the engine calls its sandbox and names by a path.
+import { statfsSync } from "node:fs";
+import {
+  type DnsRedirect,
+  redirectScript,
+  removeRedirectScript,
+} from "../../../../core/network/dns-redirect-rules.ts";
+import { notYetStatus, runInside } from "../kernel-tools.ts";
+
+/** NSFS_MAGIC. */
+const namespaceFileSystem = 0x6e736673;
+
+/** `hidden`: the engine has created the path, but no namespace is mounted on it as far as swarmd can see. */
+export function inspectSandbox(path: string): "absent" | "hidden" | "visible" {
+  try {
+    return statfsSync(path).type === namespaceFileSystem ? "visible" : "hidden";
+  } catch {
+    return "absent";
+  }
+}
+
+/**
+ * Reads the ports of the engine's resolver from the kernel's socket tables, where 127.0.0.11 is in the host's byte order and
+ * states 07 and 0A mean listening. Routing of loopback addresses is turned on only after the rules that guard it.
+ */
+const program = `
+port() {
+  while read -r _ address _ state _; do
+    case $address/$state in 0B00007F:*/$2 | 7F00000B:*/$2) echo $((0x\${address#*:})); return ;; esac
+  done < /proc/self/net/$1
+  echo 0
+}
+udp=$(port udp 07) tcp=$(port tcp 0A)
+{ echo "define udp_port = $udp"; echo "define tcp_port = $tcp"; cat; } | nft -f -
+echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet
+[ $udp != 0 ] && [ $tcp != 0 ] || exit ${notYetStatus}
+`;
+
+/** Sends the container's queries to swarmd. False while the engine has not started its resolver: call again then. */
+export async function redirectQueries(
+  path: string,
+  redirect: DnsRedirect,
+  hasAddress: boolean,
+): Promise<boolean> {
+  // In a network without IPv4 the container must still answer ARP for its address.
+  const addAddress = `ip address replace ${redirect.containerAddress}/32 dev lo scope host`;
+  return await runInside(path, (hasAddress ? "" : addAddress) + program, redirectScript(redirect));
+}
+
+export async function removeRedirect(path: string): Promise<void> {
+  const script = "echo 0 > /proc/sys/net/ipv4/conf/all/route_localnet; nft -f -";
+  await runInside(path, script, removeRedirectScript);
+}

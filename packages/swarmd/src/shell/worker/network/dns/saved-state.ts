@@ -1,0 +1,37 @@
+// What DNS needs at once after a restart of swarmd. Like the namespaces that it describes, it is gone after a reboot.
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+/** Beside the engine's own runtime state. A swarmd in a container shares this directory with its host. */
+const directory = "/run/docker/plugins/swarmkit-dns";
+/** A file of another version is ignored. */
+const version = 1;
+
+export class SavedState<Content> {
+  readonly #path: string;
+
+  constructor(name: string) {
+    this.#path = join(directory, `${name}.state`);
+  }
+
+  /** Undefined when there is nothing usable. */
+  read(): Content | undefined {
+    try {
+      const saved = JSON.parse(readFileSync(this.#path, "utf8"));
+      return saved.version === version ? (saved.content as Content) : undefined;
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** Synchronous, so that writes keep their order; the directory is in memory. */
+  write(content: Content): void {
+    mkdirSync(directory, { recursive: true, mode: 0o700 });
+    writeFileSync(`${this.#path}.new`, JSON.stringify({ version, content }));
+    renameSync(`${this.#path}.new`, this.#path);
+  }
+
+  remove(): void {
+    rmSync(this.#path, { force: true });
+  }
+}

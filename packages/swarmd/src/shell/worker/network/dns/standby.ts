@@ -1,0 +1,56 @@
+// Sets up the kernel of an overlay network to handle DNS queries while swarmd is not running.
+import {
+  addHoldDevices,
+  holdDevice,
+  holdDeviceLines,
+  releaseLines,
+  standbyScript,
+} from "../../../../core/network/dns-standby-rules.ts";
+import { bridgeDevice } from "../../../../core/network/kernel-network.ts";
+import {
+  changeLinks,
+  changeRules,
+  namespacesFolder,
+  readKernel,
+  runInside,
+} from "../kernel-tools.ts";
+import { listOurs } from "../namespaces.ts";
+
+/** Queries go back to their containers with the node's own address as source, which Linux would not forward. */
+const setUpProgram = `
+ip link show ${holdDevice} > /dev/null 2>&1 || ip ${addHoldDevices}
+echo 1 > /proc/sys/net/ipv4/conf/${bridgeDevice}/accept_local
+ip -batch -
+`;
+
+/** Idempotent. `address` is the node's own in the network. */
+export async function setUpStandby(namespace: string, address: string): Promise<void> {
+  const lines = holdDeviceLines.map((line) => `${line}\n`);
+  await runInside(`${namespacesFolder}/${namespace}`, setUpProgram, lines.join(""));
+  await changeRules(standbyScript(address), { namespace });
+}
+
+/** Delivers the queries that have waited for a server. */
+export async function releaseQueries(namespace: string): Promise<void> {
+  await changeLinks(releaseLines, { namespace });
+}
+
+interface ShownAddresses {
+  readonly ifname: string;
+  readonly addr_info: readonly { readonly local?: string; readonly prefixlen?: number }[];
+}
+
+/** Does for a running swarmd of an earlier release what this one does by itself. Returns the number of networks. */
+export async function setUpStandbyEverywhere(): Promise<number> {
+  const namespaces = await listOurs();
+  for (const namespace of namespaces) {
+    const links = await readKernel<ShownAddresses>("ip", ["-4", "addr"], { namespace });
+    const bridge = links.filter(({ ifname }) => ifname === bridgeDevice);
+    // The others are virtual IPs.
+    const own = bridge
+      .flatMap(({ addr_info }) => addr_info)
+      .find(({ prefixlen }) => prefixlen !== 32);
+    if (own?.local !== undefined) await setUpStandby(namespace, own.local);
+  }
+  return namespaces.length;
+}

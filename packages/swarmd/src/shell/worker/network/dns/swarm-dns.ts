@@ -1,0 +1,216 @@
+// DNS for the containers on this node's overlay networks. The design and its reasons: docs/inside/decisions/0006-dns.md.
+import type { Task } from "@swarmkit/proto/types";
+import type { Millis } from "../../../../core/lib/time.ts";
+import { type DnsProfile, dnsProfileOf } from "../../../../core/network/dns-upstream.ts";
+import type { EndpointMap } from "../../../../core/network/endpoint-map.ts";
+import { Names } from "../../../../core/network/names.ts";
+import { bare } from "../../../../core/network/network-plan.ts";
+import type { CancelTimer, Clock } from "../../../base/clock.ts";
+import type { Logger } from "../../../base/log.ts";
+import { pause } from "../../../base/pause.ts";
+import { NameServers, type ServedNetwork } from "../name-servers.ts";
+import type { NetworkedEngine } from "../networked-engine.ts";
+import type { ProblemReports } from "../problem-reports.ts";
+import { ContainerRedirects } from "./container-redirects.ts";
+import { DnsProblems } from "./dns-problems.ts";
+import { EngineResolvers } from "./engine-resolvers.ts";
+import type { ContainerEndpoint } from "./redirected-container.ts";
+import { Responder } from "./responder.ts";
+import { RestartGuard } from "./restart-guard.ts";
+
+/** Changes are saved in batches. */
+const saveDelayMs: Millis = 250;
+/** With thousands of tasks a save is slow: the next one waits this many times as long. */
+const savePauseFactor = 10;
+/** How long an exiting swarmd waits for upstream servers. */
+const finishTimeoutMs: Millis = 300;
+
+export interface SwarmDnsOptions {
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly map: EndpointMap;
+  readonly engine: Pick<NetworkedEngine, "listSandboxes">;
+  readonly problems: ProblemReports;
+}
+
+export class SwarmDns {
+  readonly servers: NameServers;
+  readonly #options: SwarmDnsOptions;
+  readonly #containers: ContainerRedirects;
+  readonly #responder: Responder;
+  readonly #guard = new RestartGuard();
+  readonly #problems: DnsProblems;
+  /** By task id. */
+  readonly #profiles = new Map<string, DnsProfile>();
+  /** What the previous swarmd knew. It answers until the node's own map is complete. */
+  #restored:
+    | { readonly names: Names; readonly profiles: ReadonlyMap<string, DnsProfile> }
+    | undefined;
+  #resuming: Promise<unknown> = Promise.resolve();
+  #isCurrent = false;
+  #isClosed = false;
+  #saving: Promise<void> = Promise.resolve();
+  #cancelSave: CancelTimer | undefined;
+  #saveDelayMs: Millis = saveDelayMs;
+
+  constructor(options: SwarmDnsOptions) {
+    this.#options = options;
+    const { clock, log, map, problems } = options;
+    const names = new Names(map);
+    const engines = new EngineResolvers(clock);
+    this.#problems = new DnsProblems(problems, log, options.engine);
+    this.#containers = new ContainerRedirects({
+      clock,
+      changed: () => this.#saveSoon(),
+      completed: (error) => this.#problems.noteRedirect(error),
+    });
+    this.#responder = new Responder({
+      names: () => this.#restored?.names ?? names,
+      containers: this.#containers,
+      engines,
+      profileOf: (id) => this.#profiles.get(id) ?? this.#restored?.profiles.get(id),
+    });
+    this.servers = new NameServers({
+      clock,
+      respond: (query, client) => this.#responder.respond(query, client),
+      heard: (response, from) => {
+        const container = this.#containers.find(from.address);
+        if (container !== undefined) engines.hear(response, from, container);
+      },
+    });
+  }
+
+  get questions(): number {
+    return this.#responder.questions;
+  }
+
+  /** False where swarmd cannot enter containers' namespaces: tasks must then be created with swarmd as their DNS server. */
+  get canRedirect(): boolean {
+    return !this.#problems.areSandboxesHidden;
+  }
+
+  /** Finds out `canRedirect`. An engine that does not respond leaves that to the first container. */
+  async probe(): Promise<void> {
+    await this.#problems.probe().catch(() => undefined);
+  }
+
+  /** Answers with what the previous swarmd knew, without waiting for a manager or the engine. */
+  async resume(): Promise<void> {
+    this.#containers.restore();
+    const state = this.#guard.restore();
+    if (state !== undefined) {
+      this.#restored = { names: new Names(state.map), profiles: state.profiles };
+      // Where this fails, the network is gone or the regular setup reports why.
+      this.#resuming = Promise.allSettled(state.networks.map((network) => this.#serve(network)));
+      await this.#resuming;
+    }
+    void this.#containers.refreshAll();
+  }
+
+  /** The node's map has changed, and is complete. */
+  changed(): void {
+    this.#isCurrent = true;
+    this.#restored = undefined;
+    this.#saveSoon();
+  }
+
+  /** Idempotent. */
+  async serve(network: ServedNetwork): Promise<void> {
+    await this.#resuming;
+    await this.#serve(network);
+  }
+
+  /** An open socket would keep the namespace of any other network alive. */
+  keepOnly(networkIds: ReadonlySet<string>): void {
+    for (const { id } of this.servers.networks.filter(({ id }) => !networkIds.has(id))) {
+      this.servers.stop(id);
+      this.#guard.forget(id);
+      this.#saveSoon();
+    }
+  }
+
+  /** Restores rules that were removed, and forgets containers that are gone. */
+  async check(): Promise<void> {
+    await this.#guardInTurn(async () => {
+      for (const network of this.servers.networks) await this.#guard.serve(network);
+      await this.#save();
+    });
+    await this.#containers.prune();
+  }
+
+  /** Before the task's container starts. */
+  taskAdded(task: Task): void {
+    if (task.networks.length > 0) this.#profiles.set(task.id, dnsProfileOf(task));
+  }
+
+  taskGone(taskId: string): void {
+    this.#profiles.delete(taskId);
+  }
+
+  async join(sandbox: string, endpoint: ContainerEndpoint): Promise<void> {
+    if (this.canRedirect) await this.#containers.join(sandbox, endpoint);
+  }
+
+  async leave(endpointId: string): Promise<void> {
+    await this.#containers.leave(endpointId);
+  }
+
+  /** Hands new queries over to the kernel, and finishes the others. `isUsed`: containers stay on the networks. */
+  async close({ isUsed }: { readonly isUsed: boolean }): Promise<void> {
+    await this.#resuming;
+    const last = this.#guardInTurn(async () => {
+      await this.#save();
+      await Promise.all(this.servers.networks.map((network) => this.#guard.handOver(network)));
+    });
+    this.#isClosed = true;
+    this.#cancelSave?.();
+    await last;
+    const waiting = new AbortController();
+    const late = pause(this.#options.clock, finishTimeoutMs, waiting.signal);
+    await Promise.race([this.#responder.finish(), late]);
+    waiting.abort();
+    // Datagrams are sent in the next turn of the event loop.
+    await new Promise(setImmediate);
+    this.keepOnly(new Set());
+    if (!this.#isCurrent) return;
+    this.#containers.close();
+    if (!isUsed) this.#guard.clear();
+  }
+
+  async #serve(network: ServedNetwork): Promise<void> {
+    if (this.#isClosed || !(await this.servers.serve(network))) return;
+    this.#containers.moveServer(network.id, bare(network.address));
+    await this.#guard.serve(network).catch((error) => this.#problems.noteGuard(error));
+    this.#saveSoon();
+  }
+
+  #saveSoon(): void {
+    if (this.#cancelSave !== undefined || this.#isClosed) return;
+    const { clock } = this.#options;
+    this.#cancelSave = clock.setTimer(clock.now() + this.#saveDelayMs, () => {
+      void this.#guardInTurn(async () => {
+        const startedAt = clock.now();
+        this.#cancelSave = undefined;
+        await this.#save();
+        this.#saveDelayMs = Math.max(saveDelayMs, (clock.now() - startedAt) * savePauseFactor);
+      });
+    });
+  }
+
+  async #save(): Promise<void> {
+    if (!this.#isCurrent) return;
+    const { map } = this.#options;
+    const state = { map, networks: this.servers.networks, profiles: this.#profiles };
+    await this.#guard.update(state, this.#containers.all);
+  }
+
+  /** DNS works without the guard for as long as swarmd runs, so a failure is only reported. */
+  #guardInTurn(work: () => Promise<void>): Promise<void> {
+    if (this.#isClosed) return this.#saving;
+    this.#saving = this.#saving.then(work).then(
+      () => this.#problems.noteGuard(undefined),
+      (error: unknown) => this.#problems.noteGuard(error),
+    );
+    return this.#saving;
+  }
+}
