@@ -21,7 +21,10 @@ set -e
 systemctl daemon-reload
 systemctl --quiet is-active swarmd.service || exit 0
 case $(systemctl show --property=KillMode --value swarmd.service) in
-  process | none) systemctl try-restart swarmd.service ;;
+  process | none)
+    swarmd prepare-upgrade > /dev/null || true
+    systemctl try-restart swarmd.service
+    ;;
   *)
     echo "swarmd runs on in its old version: its unit lacks KillMode=process, so a restart would end tasks." >&2
     echo "Add that line to the unit, then: systemctl daemon-reload && systemctl restart swarmd" >&2

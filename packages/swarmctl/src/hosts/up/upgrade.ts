@@ -62,6 +62,8 @@ put_back() {
 trap put_back EXIT
 ${unpackScript(release, '"$prefix"')}${tidy}systemctl daemon-reload
 systemctl reenable swarmd.service >&2
+# Older releases do not have this command.
+"$prefix/bin/swarmd" prepare-upgrade >/dev/null 2>&1 || true
 if ! answer=$(systemctl restart swarmd.service 2>&1); then
   why=$(journalctl --unit=swarmd.service --lines=100 --output=cat --no-pager --quiet | grep 'swarmd: error: ' | tail -n 1)
   why=\${why:-$(echo "$answer" | head -n 1)}

@@ -28,6 +28,7 @@ export type SwarmdCommand =
       /** What the user should mend, though it works. */
       readonly warning?: string | undefined;
     }
+  | { readonly kind: "prepare-upgrade" }
   /** Help or version was asked for: print it and end. */
   | { readonly kind: "print"; readonly text: string };
 
@@ -67,6 +68,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Reads the arguments after the program's name, and the file that they name. Throws `flag-invalid`. */
 export function parseFlags(argv: readonly string[], environment: Environment = {}): SwarmdCommand {
+  if (argv.length === 1 && argv[0] === "prepare-upgrade") return { kind: "prepare-upgrade" };
   const printed: string[] = [];
   const command = parseArguments(argv, printed);
   if (command === undefined) return { kind: "print", text: printed.join("") };
@@ -100,7 +102,8 @@ const examples = `
 Examples:
   swarmd -d /tmp/node-1 --hostname node-1                                founds a swarm
   swarmd -d /tmp/node-2 --hostname node-2 --join-addr 127.0.0.1:4242     asks to join it
-  swarmctl node accept ID                                                lets node-2 in`;
+  swarmctl node accept ID                                                lets node-2 in
+  swarmd prepare-upgrade                                                 keeps DNS up while an older swarmd is replaced`;
 
 function defineCommand(): Command {
   const command = new Command("swarmd")

@@ -5,6 +5,7 @@ import { SwarmdError } from "../base/errors.ts";
 import { createLogger, type Logger } from "../base/log.ts";
 import { goFirst } from "../base/priority.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
+import { setUpStandbyEverywhere } from "../worker/network/dns/standby.ts";
 import { exitStatuses, exitStatusOf } from "./exit-status.ts";
 import { unlockKeyVariable } from "./flag-sources.ts";
 import { parseFlags } from "./flags.ts";
@@ -26,6 +27,7 @@ async function main(): Promise<void> {
       process.stdout.write(command.text);
       return;
     }
+    if (command.kind === "prepare-upgrade") return await prepareUpgrade();
     ({ flags, warning } = command);
   } catch (error) {
     fail(error, exitStatuses.misused);
@@ -39,6 +41,12 @@ async function main(): Promise<void> {
   } catch (error) {
     fail(error, exitStatuses.failed);
   }
+}
+
+/** Run by the new release before the old swarmd is stopped. */
+async function prepareUpgrade(): Promise<void> {
+  const count = await setUpStandbyEverywhere().catch((error) => fail(error, exitStatuses.failed));
+  process.stdout.write(`Overlay networks that hold DNS queries while swarmd restarts: ${count}\n`);
 }
 
 /** Runs the node until a signal or a failure ends it, when its tasks keep running, or until it leaves its swarm. */
