@@ -6,7 +6,7 @@ import { LocalNode, type NodePlace } from "../../scripts/lib/local-node.ts";
 import { LocalSwarm } from "../../scripts/lib/local-swarm.ts";
 import { run, runOrThrow, waitUntil } from "../../scripts/lib/run.ts";
 import { ensureTestImage } from "../../scripts/lib/test-image.ts";
-import { GoEngine } from "./go-engine.ts";
+import { GoEngine, type HostFiles } from "./go-engine.ts";
 import { NetworkLab } from "./network-lab.ts";
 import { makeTestFolder, type TestFolder } from "./swarmd-run.ts";
 
@@ -33,6 +33,8 @@ export interface HostsOptions {
   readonly flags?: readonly string[];
   /** The swarmd of another release, which each node runs until its `upgrade`. */
   readonly swarmd?: string | undefined;
+  /** By the name of the host. */
+  readonly files?: Readonly<Record<string, HostFiles>>;
 }
 
 export class ContainerHosts {
@@ -42,9 +44,12 @@ export class ContainerHosts {
   readonly #joined: LocalNode[] = [];
   readonly #lab: NetworkLab;
   readonly #folder: TestFolder;
+  readonly #files: HostsOptions["files"];
   #outside: NodePlace | undefined;
 
-  private constructor(lab: NetworkLab, folder: TestFolder, { flags = [], swarmd }: HostsOptions) {
+  private constructor(lab: NetworkLab, folder: TestFolder, options: HostsOptions) {
+    const { flags = [], swarmd, files } = options;
+    this.#files = files;
     this.#lab = lab;
     this.#folder = folder;
     this.local = new LocalSwarm({
@@ -73,8 +78,12 @@ export class ContainerHosts {
   }
 
   /** A swarm that `docker swarm init` has made on the first of these hosts, with the others as managers. */
-  static async startDocker(tag: string, names: readonly string[]): Promise<ContainerHosts> {
-    const hosts = new ContainerHosts(await NetworkLab.create(tag), makeTestFolder(), {});
+  static async startDocker(
+    tag: string,
+    names: readonly string[],
+    options: Pick<HostsOptions, "files"> = {},
+  ): Promise<ContainerHosts> {
+    const hosts = new ContainerHosts(await NetworkLab.create(tag), makeTestFolder(), options);
     try {
       const [first = "", ...others] = names;
       const founder = await hosts.#startEngine(first);
@@ -239,7 +248,8 @@ export class ContainerHosts {
   }
 
   async #startEngine(name: string): Promise<GoEngine> {
-    const engine = new GoEngine({ name, place: await this.#lab.add(name) });
+    const place = await this.#lab.add(name);
+    const engine = new GoEngine({ name, place, files: this.#files?.[name] });
     this.engines.set(name, engine);
     await this.#boot(name, engine);
     return engine;

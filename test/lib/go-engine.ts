@@ -35,7 +35,11 @@ export interface GoEngineOptions {
   readonly place?: NodePlace;
   /** Where the folder of all it has is made, which decides the disk. */
   readonly parent?: string | undefined;
+  readonly files?: HostFiles | undefined;
 }
+
+/** Configuration files of an engine's host. Without `resolv.conf` the host has this machine's. */
+export type HostFiles = Readonly<Partial<Record<"daemon.json" | "resolv.conf", string>>>;
 
 let engineCount = 0;
 
@@ -48,13 +52,17 @@ export class GoEngine {
   readonly #directory: ReturnType<typeof makeTempDir>;
   #process: ChildProcess | undefined;
 
-  constructor({ name = "go-engine", place, parent }: GoEngineOptions = {}) {
+  constructor({ name = "go-engine", place, parent, files = {} }: GoEngineOptions = {}) {
     engineCount += 1;
     this.#directory = makeTempDir(parent);
     this.name = name;
     this.address = place?.address.replace(/:\d+$/, "") ?? "127.0.0.1";
     this.#launcher = place?.launcher ?? ["unshare", "--net", "--"];
     this.#cgroup = `go-engine-${process.pid}-${engineCount}`;
+    mkdirSync(join(this.path, "etc"));
+    for (const [file, text] of Object.entries(files)) {
+      writeFileSync(join(this.path, "etc", file), text);
+    }
   }
 
   /** Of everything that the engine has. */
@@ -97,7 +105,7 @@ export class GoEngine {
     for (const name of ["exec", "run", "shims"]) {
       rmSync(join(root, name), { recursive: true, force: true });
     }
-    for (const name of ["data", "exec", "etc", "run/plugins", "shims"]) {
+    for (const name of ["data", "exec", "run/plugins", "shims"]) {
       mkdirSync(join(root, name), { recursive: true });
     }
     const log = openSync(this.logFile, "a");
@@ -215,6 +223,7 @@ export class GoEngine {
     const script =
       'hostname "$1"; shift; ip link set lo up; mkdir -p /run/docker /etc/docker /run/containerd; ' +
       `mount --bind ${root}/etc /etc/docker; mount --bind ${root}/run /run/docker; ` +
+      "[ ! -e /etc/docker/resolv.conf ] || mount --bind /etc/docker/resolv.conf /etc/resolv.conf || exit; " +
       `mount --bind ${root}/shims /run/containerd; exec "$@"`;
     return [
       ...["unshare", "--mount", "--propagation", "slave", "--uts"],
