@@ -19,9 +19,11 @@ import {
   type Endpoint,
   isPredefined,
   lacksVersion4,
+  networkIdLabel,
   toEndpointSettings,
   toNetworkOptions,
 } from "./networks.ts";
+import { holdsSubnetOf, isPredecessor } from "./obsolete-networks.ts";
 import { orAborted } from "./or-aborted.ts";
 
 /** The first that makes networks without IPv4. */
@@ -32,7 +34,7 @@ type Overlays = Pick<OverlayNetworks, "engineRangeOf" | "nameServerOf" | "ready"
 
 export class LocalNetworks {
   readonly #engine: Engine;
-  /** By name: who needs the same network meanwhile gets the same. */
+  /** By name and id in the swarm: who needs the same network meanwhile gets the same. */
   readonly #making: Map<string, Promise<string>> = new Map();
 
   readonly #overlays: Overlays | undefined;
@@ -136,23 +138,52 @@ export class LocalNetworks {
 
   async #ensure(network: AttachedNetwork, signal: AbortSignal): Promise<string> {
     const [only, ...others] = await this.#find(network, signal);
-    if (only !== undefined && others.length === 0) return only.Id;
+    if (only !== undefined && others.length === 0 && !isPredecessor(only, network)) {
+      await this.#checkAddressIsFree(only, network);
+      return only.Id;
+    }
     const { name } = network;
+    const key = `${name} ${network.attachment.network?.id}`;
     const making =
-      this.#making.get(name) ??
+      this.#making.get(key) ??
       this.#inTurn(name, undefined, () => this.#makeOne(network)).finally(() =>
-        this.#making.delete(name),
+        this.#making.delete(key),
       );
-    this.#making.set(name, making);
+    this.#making.set(key, making);
     return await orAborted(making, signal);
   }
 
   async #makeOne(network: AttachedNetwork): Promise<string> {
+    await this.#removeObsolete(network);
     const found = await this.#find(network);
     if (found.length === 0) await this.#create(network);
     const one = await this.#keepOne(found.length === 0 ? await this.#find(network) : found);
     if (one !== undefined) return one.Id;
     throw new ExecutorError("unavailable", `network ${network.name} was removed while it was made`);
+  }
+
+  /** Removes networks that have the name or the subnet of this one. The task waits while containers run on them. */
+  async #removeObsolete(network: AttachedNetwork): Promise<void> {
+    const named = await this.#engine.listNetworks(network.name);
+    const overlays = network.isOverlay ? await this.#engine.listNetworksOf(network.driver) : [];
+    const obsolete = [
+      ...named.filter((other) => isPredecessor(other, network)),
+      ...overlays.filter((other) => holdsSubnetOf(other, network)),
+    ];
+    for (const { Id, Name } of obsolete) {
+      if (!(await this.#engine.removeNetwork(Id))) throw stillInUse(Name);
+    }
+  }
+
+  /** A network that an earlier release has created may belong to a removed one with the same name and subnet. */
+  async #checkAddressIsFree(
+    { Id, Labels, Name }: NetworkInspectInfo,
+    { attachment, isOverlay }: AttachedNetwork,
+  ): Promise<void> {
+    if (!isOverlay || Labels?.[networkIdLabel] !== undefined) return;
+    const { Containers = {} } = (await this.#engine.findNetwork(Id)) ?? {};
+    const taken = Object.values(Containers).flatMap((it) => [it.IPv4Address, it.IPv6Address]);
+    if (attachment.addresses.some((address) => taken.includes(address))) throw stillInUse(Name);
   }
 
   /** The engine's own words say nothing of a network. */
@@ -229,6 +260,12 @@ export class LocalNetworks {
     const digest = createHash("sha256").update(place).digest("hex");
     return await inTurn(`network-${digest}`, signal, work);
   }
+}
+
+/** The agent tries again every second. */
+function stillInUse(name: string): ExecutorError {
+  const message = `waiting for the containers on the removed network ${name} to stop`;
+  return new ExecutorError("unavailable", message);
 }
 
 /** All who look agree on the order. */

@@ -16,6 +16,9 @@ export interface AttachedNetwork {
   readonly attachment: NetworkAttachment;
 }
 
+/** On a network of the engine: the id of the swarm's network that it was created for. */
+export const networkIdLabel = "swarmkit.ts.network-id";
+
 const predefinedNames: ReadonlySet<string> = new Set(["bridge", "host", "none"]);
 
 /** A container's place in one network. */
@@ -69,7 +72,7 @@ export function toNetworkOptions(
     EnableIPv6: spec?.ipv6Enabled ?? false,
     // Managers leave those of a node's own network in its spec.
     Options: { ...spec?.driverConfig?.options, ...network?.driverState?.options },
-    Labels: { ...spec?.annotations.labels },
+    Labels: { ...spec?.annotations.labels, [networkIdLabel]: network?.id ?? "" },
     IPAM: {
       Driver: ipam?.driver?.name || "default",
       Options: { ...ipam?.driver?.options },
