@@ -30,6 +30,8 @@ beforeAll(async () => {
   node = hosts.local.manager;
   await docker("run", "--name", "linked", image, "ln", "-s", "/run", "/var/run");
   await docker("commit", "--change", 'CMD ["web"]', "linked", linkedImage);
+  await ctl("network", "create", "--subnet", "10.77.1.0/24", "app");
+  await createSlowService("app");
   return () => hosts.destroy();
 }, 360_000);
 
@@ -74,15 +76,56 @@ describe.runIf(isPossible)("a container that mounts a socket", { timeout: 120_00
     await restart("SIGTERM");
     await untilServed(await containerOf("full"), "/run/docker.sock");
   });
+});
 
-  test("has it again after a reboot", async () => {
-    await hosts.restart("one");
-    await hosts.until("the next task", () => hosts.countContainers("full"), /^1$/);
-    await untilServed(await containerOf("full"), "/run/docker.sock");
-    expect(await ctl("service", "ps", "full")).not.toContain("REJECTED");
-    await ctl("service", "rm", "full");
+describe.runIf(isPossible)("a network that replaces a removed one", { timeout: 120_000 }, () => {
+  // The first network was created by the previous release, which did not label it.
+  test.each([
+    { name: "app", subnet: "10.77.1.0/24" },
+    { name: "app", subnet: "10.77.2.0/24" },
+    { name: "other", subnet: "10.77.2.0/25" },
+  ])("runs a job once the old tasks have stopped: $name $subnet", async ({ name, subnet }) => {
+    await ctl("service", "rm", "slow");
+    await ctl("network", "rm", "app");
+    await ctl("network", "create", "--subnet", subnet, name);
+    const job = ["--mode", "replicated-job", "--restart-condition", "none", "--network", name];
+    await ctl("service", "create", "--name", "job", ...job, image, "true");
+    expect(await statesOf("job")).toEqual(["COMPLETE"]);
+    await ctl("service", "rm", "job");
+    if (name === "app") await createSlowService(name);
   });
 });
+
+describe.runIf(isPossible)("a reboot", { timeout: 120_000 }, () => {
+  test("neither completes nor fails the tasks that the engine stops", async () => {
+    const flags = ["--restart-condition", "on-failure", "--restart-delay", "0s"];
+    await ctl("service", "create", "--name", "web", ...flags, image);
+    await hosts.engine("one").stop();
+    await hosts.restart("one");
+    const states = async () => (await statesOf("web")).join();
+    await hosts.until("the next task", states, /RUNNING,[A-Z]+$/);
+    expect(await states()).toBe("RUNNING,SHUTDOWN");
+  });
+
+  test("creates the socket before the tasks that mount it", async () => {
+    await hosts.until("the next task", () => hosts.countContainers("full"), /^1$/);
+    await untilServed(await containerOf("full"), "/run/docker.sock");
+    expect(await statesOf("full")).not.toContain("REJECTED");
+  });
+});
+
+/** Its task ignores SIGTERM, and so keeps the engine's network for some seconds after its removal. */
+async function createSlowService(network: string): Promise<void> {
+  const flags = ["--name", "slow", "--network", network, "--stop-grace-period", "4s"];
+  await ctl("service", "create", "--detach", ...flags, image, "sleep", "1000");
+  await hosts.until("the slow task", () => hosts.countContainers("slow"), /^1$/);
+}
+
+/** In alphabetical order. */
+async function statesOf(service: string): Promise<readonly string[]> {
+  const tasks = await hosts.local.list<{ status: { state: string } }>("service", "ps", service);
+  return tasks.map(({ status }) => status.state).sort();
+}
 
 async function restart(signal: NodeJS.Signals, flags: readonly string[] = []): Promise<void> {
   await node.stop(signal);

@@ -30,3 +30,6 @@ export function compareTaskStates(left: TaskState, right: TaskState): number {
 export function isTerminal(state: TaskState): boolean {
   return compareTaskStates(state, "RUNNING") > 0;
 }
+
+/** The status message of a task that is SHUTDOWN although it was wanted, because the engine stopped it. */
+export const engineShutdownMessage = "stopped by a shutdown of Docker";

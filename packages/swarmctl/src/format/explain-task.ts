@@ -1,6 +1,6 @@
 // Why a task is not running, in words with what to do: from its own status, its node's and its service's.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
-import { isTerminal, isWanted } from "@swarmkit/spec";
+import { engineShutdownMessage, isTerminal, isWanted } from "@swarmkit/spec";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import { formatDetails } from "./details.ts";
 import { explainAwaited } from "./explain-awaited.ts";
@@ -118,6 +118,10 @@ function explainStop(task: Task, { service, nodes }: TaskFacts): Reason {
   if (service === undefined) return { why: "its service was removed", remedy };
   const node = nodes.find(({ id }) => id === task.nodeId);
   const name = node === undefined ? "" : nodeName(node);
+  const ps = `'swarmctl service ps ${task.serviceAnnotations.name}' shows what runs instead`;
+  if (task.status.message === engineShutdownMessage) {
+    return { why: "Docker or its host was shut down", remedy: ps };
+  }
   if (node?.spec.availability === "DRAIN") {
     const activate = `'swarmctl node activate ${name}' lets tasks run there again`;
     return { why: `node ${name} is drained`, remedy: activate };
@@ -132,7 +136,6 @@ function explainStop(task: Task, { service, nodes }: TaskFacts): Reason {
   if (task.specVersion?.index !== service.specVersion?.index) {
     return { why: "an update of its service has replaced it", remedy };
   }
-  const ps = `'swarmctl service ps ${task.serviceAnnotations.name}' shows what runs instead`;
   return { why: task.status.err || "it is not wanted any more", remedy: ps };
 }
 

@@ -22,7 +22,12 @@ export type CallOutcome =
   | {
       readonly type: "done";
       /** Present when the call was `wait`. */
-      readonly exit?: { readonly exitCode: number; readonly cause?: string | undefined };
+      readonly exit?: {
+        readonly exitCode: number;
+        readonly cause?: string | undefined;
+        /** A shutdown of the engine or the host has stopped the task. */
+        readonly isInterrupted?: boolean;
+      };
       readonly observed?: Observation;
     }
   | {

@@ -126,6 +126,14 @@ describe("a task that fails", () => {
     });
   });
 
+  test.each([0, 143])("is SHUTDOWN when the engine's shutdown ends it with %i", (exitCode) => {
+    const play = new Play({ status: { state: "RUNNING" } });
+    play.resume();
+    const exit = { exitCode, isInterrupted: true };
+    expect(play.finish("wait", { type: "done", exit })).toBe("SHUTDOWN");
+    expect(play.machine.task.status.err).toBe("");
+  });
+
   test("is tried again a second later when the executor is away, and says so once", () => {
     const play = new Play();
     play.resume();

@@ -3,7 +3,7 @@
 // Contract: at most one controller call is out at a time; the state never goes back; the shell answers
 // every `call` effect with exactly one `call-finished` input, also when it was cancelled.
 import type { Task, TaskState, TaskStatus } from "@swarmkit/proto/types";
-import { compareTaskStates, isTerminal } from "@swarmkit/spec";
+import { compareTaskStates, engineShutdownMessage, isTerminal } from "@swarmkit/spec";
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
@@ -222,6 +222,11 @@ export class TaskMachine {
         return;
       case "wait": {
         assert(exit !== undefined, "a wait that is done carries the exit code");
+        if (exit.isInterrupted) {
+          // COMPLETE would keep jobs, and services that restart on failure only, from running again.
+          this.#moveTo("SHUTDOWN", { message: engineShutdownMessage, observed }, now);
+          return;
+        }
         if (exit.exitCode === 0) {
           this.#moveTo("COMPLETE", { message: "finished", observed }, now);
           return;

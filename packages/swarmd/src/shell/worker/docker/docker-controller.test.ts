@@ -36,6 +36,7 @@ let controller: Controller;
 /** State of the one container, as the engine names it. */
 let state: "none" | "created" | "running" | "exited";
 let starts: number;
+let exitCode: number;
 /** The container's, by name. */
 let networks: Record<string, object>;
 let behaviour: Readonly<Record<string, ((response: ServerResponse) => void) | undefined>>;
@@ -44,6 +45,7 @@ beforeEach(async () => {
   directory = mkdtempSync(join(tmpdir(), "engine-"));
   const socketPath = join(directory, "docker.sock");
   [state, starts, behaviour, networks] = ["none", 0, {}, {}];
+  exitCode = 0;
   server = createServer(answer).listen(socketPath);
   await once(server, "listening");
   executor = new DockerExecutor({ socketPath, clock: hastyClock, log: silentLogger });
@@ -88,6 +90,29 @@ test("a task that has ended is not run again because the answer to its start was
   await controller.start(signal);
   expect(starts).toBe(1);
   expect(await controller.wait(signal)).toEqual({ exitCode: 0 });
+});
+
+test.each([
+  { code: 0, engineStart: "2020-01-03", isInterrupted: true },
+  { code: 143, engineStart: "2020-01-03", isInterrupted: true },
+  { code: 1, engineStart: "2020-01-03" },
+  { code: 255, engineStart: "2020-01-03" },
+  { code: 0, engineStart: "2020-01-01" },
+  { code: 0, engineStart: "2999-01-01" },
+  { code: 0, engineStart: "2020-01-03", hasLiveRestore: true },
+])("whether the engine's shutdown has stopped a task: %j", async (given) => {
+  [state, exitCode] = ["exited", given.code];
+  behaviour = {
+    bridge: (response) => response.end(JSON.stringify({ Created: given.engineStart })),
+    info: (response) => response.end(JSON.stringify({ LiveRestoreEnabled: given.hasLiveRestore })),
+  };
+  expect(await controller.wait(signal)).toEqual({ exitCode, isInterrupted: given.isInterrupted });
+});
+
+test("an exit is not reported while the engine shuts down", async () => {
+  state = "exited";
+  behaviour = { bridge: (response) => response.destroy() };
+  await expect(controller.wait(signal)).rejects.toMatchObject({ retryable: true });
 });
 
 test("a task does not start without its second network because connecting it failed at first", async () => {
@@ -196,6 +221,7 @@ const usual: Readonly<Record<string, (response: ServerResponse) => void>> = {
   version: (response) => response.end('{"ApiVersion":"1.41"}'),
   info: (response) => response.end('{"DockerRootDir":"/var/lib/docker"}'),
   image: (response) => response.end('{"Config":{"Volumes":null}}'),
+  bridge: (response) => response.end('{"Created":"2020-01-01T00:00:00Z"}'),
   volumes: (response) => response.end('{"Volumes":null}'),
   create: (response) => {
     state = "created";
@@ -231,6 +257,7 @@ function routeOf({ method, url = "" }: IncomingMessage): string {
   if (url.includes("/images/")) return "image";
   if (url.includes("/volumes?")) return "volumes";
   if (url.includes("/networks?")) return "networks";
+  if (url.endsWith("/networks/bridge")) return "bridge";
   if (url.endsWith("/connect")) return "connect";
   if (url.includes("/containers/create")) return "create";
   if (url.includes("/containers/json")) return "list";
@@ -250,7 +277,14 @@ function container(): object {
     Id: "c1",
     Name: `/${taskName(task)}`,
     Config: { Labels: { [taskLabels.taskId]: task.id } },
-    State: { Status: state, Running: state === "running", ExitCode: 0, Error: "", Pid: 1 },
+    State: {
+      Status: state,
+      Running: state === "running",
+      ExitCode: exitCode,
+      FinishedAt: "2020-01-02T00:00:00Z",
+      Error: "",
+      Pid: 1,
+    },
     NetworkSettings: { Ports: {}, Networks: networks },
   };
 }

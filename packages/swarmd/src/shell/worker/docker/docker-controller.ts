@@ -10,6 +10,7 @@ import { taskLabels, toContainerConfig } from "./container-config.ts";
 import type { Engine } from "./engine.ts";
 import { reasonOf, refused, statusCodeOf } from "./engine-error.ts";
 import type { ContainerWatch, EngineEvents } from "./engine-events.ts";
+import { wasStoppedByShutdown } from "./engine-shutdown.ts";
 import { type FileRules, readFileRules } from "./file-rules.ts";
 import type { ImagePuller } from "./image-puller.ts";
 import type { LocalNetworks } from "./local-networks.ts";
@@ -175,7 +176,14 @@ export class DockerController implements Controller {
     let startedAt: string | undefined;
     return await this.#watch(signal, async (info) => {
       const exit = toExit(info);
-      if (exit !== undefined) return exit;
+      if (exit !== undefined) {
+        const isInterrupted = await wasStoppedByShutdown(
+          this.#options.engine.socketPath,
+          info,
+          signal,
+        );
+        return isInterrupted ? { ...exit, isInterrupted } : exit;
+      }
       // An engine may start a container anew before anybody can see that it had ended.
       startedAt ??= info.State.StartedAt;
       if (startedAt !== info.State.StartedAt) throw new ExecutorError("failed", restartedByHand);

@@ -152,6 +152,8 @@ export interface TaskExit {
   readonly exitCode: number;
   /** The executor's own words, when it has any beyond the code. */
   readonly cause?: string | undefined;
+  /** The engine stopped the task when it shut down: the task has neither completed nor failed. */
+  readonly isInterrupted?: boolean;
 }
 
 /**
