@@ -36,10 +36,12 @@ esac
 const beforeRemoval = `#!/bin/sh
 set -e
 [ "$1" = remove ] && [ -d /run/systemd/system ] || exit 0
-systemctl --quiet is-active swarmd.service || exit 0
-case $(systemctl show --property=KillMode --value swarmd.service) in
-  process | none) systemctl stop swarmd.service ;;
-esac
+if systemctl --quiet is-active swarmd.service; then
+  case $(systemctl show --property=KillMode --value swarmd.service) in
+    process | none) systemctl stop swarmd.service ;;
+  esac
+fi
+systemctl stop swarmd-standby.socket || true
 `;
 
 const afterRemoval = `#!/bin/sh

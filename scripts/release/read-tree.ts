@@ -1,5 +1,5 @@
 // Gathers what is installed on a host from where it is made.
-import { existsSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { completionScripts } from "../../packages/swarmctl/src/completion/scripts.ts";
 import { parseFlags } from "../../packages/swarmd/src/shell/node/flags.ts";
@@ -18,7 +18,7 @@ import { readManifest } from "./manifest.ts";
 import { loadCommands, makeSwarmctlManual, makeSwarmdManual } from "./manual-pages.ts";
 import { findNode } from "./pinned-node.ts";
 
-const unit = "packages/swarmd/systemd/swarmd.service";
+const unitsDirectory = "packages/swarmd/systemd";
 
 /** Where shells look for the completion of a program. Debian's zsh has a folder of its own for packages. */
 const completionPaths = [
@@ -49,9 +49,11 @@ export async function readTree(
   const completions = completionPaths.map(([shell, path]) =>
     textFile(path, completionScripts[shell] ?? ""),
   );
-  const units = existsSync(unit)
-    ? [textFile("lib/systemd/system/swarmd.service", readFileSync(unit, "utf8"))]
-    : [];
+  const units = readdirSync(unitsDirectory)
+    .sort()
+    .map((name) =>
+      textFile(`lib/systemd/system/${name}`, readFileSync(`${unitsDirectory}/${name}`, "utf8")),
+    );
   return makeInstallTree([
     programFile("node", node.program),
     ...readPrograms(bundled, node.license),

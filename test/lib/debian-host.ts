@@ -39,6 +39,11 @@ export class DebianHost {
     return (await runOrThrow("nsenter", [...this.#entrance, ...words])).stdout;
   }
 
+  /** A path of the running host, as this machine reaches it. */
+  pathOf(path: string): string {
+    return join(`/proc/${this.#pid}/root`, path);
+  }
+
   /** Shuts it down in order and starts it again. */
   async restart(): Promise<void> {
     const ended = this.#process && once(this.#process, "exit");

@@ -3,8 +3,13 @@
 
 import { once } from "node:events";
 import { mkdir, rm } from "node:fs/promises";
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import { connect } from "node:net";
+import {
+  createServer,
+  type IncomingMessage,
+  type Server,
+  type ServerResponse,
+  request as sendRequest,
+} from "node:http";
 import { dirname } from "node:path";
 
 /** What the driver is called in the engine; its socket has the same name. */
@@ -13,6 +18,7 @@ export const driverName = "swarmkit";
 export const pluginFolder = "/run/docker/plugins";
 
 const bodyBytesMax = 1024 * 1024;
+const probeTimeoutMs = 5000;
 /** A route without a next hop. */
 const connectedRoute = 1;
 
@@ -60,7 +66,7 @@ export class EnginePlugin {
 
   /** Undefined when another swarmd of this host carries its networks. */
   static async open(path: string, ports: NetworkPorts): Promise<EnginePlugin | undefined> {
-    if (await isAnswered(path)) return undefined;
+    if (await isServedBySwarmd(path)) return undefined;
     await mkdir(dirname(path), { recursive: true });
     await rm(path, { force: true });
     const plugin = new EnginePlugin(path, ports);
@@ -143,14 +149,17 @@ async function readBody(request: IncomingMessage): Promise<string> {
   return Buffer.concat(chunks).toString("utf8");
 }
 
-async function isAnswered(path: string): Promise<boolean> {
-  const socket = connect(path);
+/** A swarmd that is started by hand finds the socket of swarmd-standby.socket, and takes it over. */
+async function isServedBySwarmd(socketPath: string): Promise<boolean> {
+  const signal = AbortSignal.timeout(probeTimeoutMs);
+  const probe = sendRequest({ socketPath, method: "POST", path: "/Plugin.Activate", signal });
   try {
-    await once(socket, "connect");
-    return true;
+    const [{ headers }] = await once(probe.end(), "response");
+    return headers.server !== "swarmd-standby";
   } catch {
-    return false;
+    // A swarmd that is too busy to respond still owns the socket.
+    return signal.aborted;
   } finally {
-    socket.destroy();
+    probe.on("error", () => undefined).destroy();
   }
 }

@@ -1,0 +1,93 @@
+// swarmd's units and a Docker engine under a real systemd: the engine never waits for a network driver that is stopped.
+import { beforeAll, describe, expect, test } from "vitest";
+import { waitUntil } from "../../scripts/lib/run.ts";
+import { installSwarm } from "../lib/debian-engine-host.ts";
+import type { DebianHost } from "../lib/debian-host.ts";
+import { DebianHosts, hasDebianHostsFor } from "../lib/debian-hosts.ts";
+import { hasGoEngine } from "../lib/go-engine.ts";
+
+const title = "a host with systemd and a task on an overlay network";
+const isPossible = hasGoEngine("host-shutdown.test.ts") && (await hasDebianHostsFor(title));
+
+let host: DebianHost;
+
+const sh = async (script: string) => (await host.run("sh", "-ec", script)).trim();
+
+describe.runIf(isPossible)(title, { timeout: 180_000 }, () => {
+  beforeAll(async () => {
+    const hosts = await DebianHosts.start(["one"]);
+    try {
+      host = hosts.host("one");
+      await installSwarm(host);
+      await sh(`swarmctl network create app
+        swarmctl service create --name web --network app --publish 8080:80 --no-resolve-image \\
+          --restart-condition on-failure --restart-delay 0s swarmkit-test:latest`);
+    } catch (error) {
+      await hosts.destroy();
+      throw error;
+    }
+    return () => hosts.destroy();
+  }, 300_000);
+
+  test("shuts down without a stall, and runs the task again after the boot", async () => {
+    await host.restart();
+    expect(await untilReplaced(1)).toEqual(["RUNNING", "SHUTDOWN"]);
+    await expectNoStall();
+  });
+
+  test("runs the task again after a restart of the engine", async () => {
+    await sh("systemctl restart docker");
+    expect(await untilReplaced(2)).toEqual(["RUNNING", "SHUTDOWN", "SHUTDOWN"]);
+  });
+
+  test("stops a container without a stall while swarmd is stopped", async () => {
+    await sh("systemctl stop swarmd; docker stop $(docker ps --quiet)");
+    await expectNoStall();
+    await expect(sh("docker start $(docker ps --latest --quiet)")).rejects.toThrow(
+      "swarmd is stopped on this host",
+    );
+  });
+
+  test("hands the driver back to swarmd, also in a restart", async () => {
+    await sh("systemctl start swarmd; systemctl restart swarmd");
+    expect(await sh("systemctl show --value -p ActiveState swarmd-standby.socket")).toBe(
+      "inactive",
+    );
+    await sh("swarmctl service update --force web");
+  });
+
+  test("restarts swarmd at once after a crash, but not after the next one", async () => {
+    expect(await measureRestartMs()).toBeLessThan(2000);
+    expect(await measureRestartMs()).toBeGreaterThan(2000);
+  });
+});
+
+/** The states of the service's tasks in alphabetical order, once a task runs in place of so many earlier ones. */
+async function untilReplaced(count: number): Promise<readonly string[]> {
+  const check = async (): Promise<readonly string[] | undefined> => {
+    const lines = (await sh("swarmctl service ps --format json web")).split("\n");
+    const states = lines.map((line): string => JSON.parse(line).status.state).sort();
+    return states.length > count && states.includes("RUNNING") ? states : undefined;
+  };
+  return await waitUntil(check, { what: "the next task", timeoutMs: 90_000 });
+}
+
+async function expectNoStall(): Promise<void> {
+  const log = await sh("journalctl --unit docker --output cat");
+  // The first retry is harmless: the engine may call before systemd has opened the standby socket.
+  expect(log).not.toMatch(/plugin.*retrying in [248]s|Force shutdown/);
+}
+
+/** From a kill of swarmd to the start of the next process, by systemd's clock. */
+async function measureRestartMs(): Promise<number> {
+  const show = (property: string) => sh(`systemctl show --value -p ${property} swarmd`);
+  const startOf = async () => Number(await show("ExecMainStartTimestampMonotonic"));
+  const before = await startOf();
+  const pid = await show("MainPID");
+  // The host shares this machine's monotonic clock.
+  const killedAtMs = Number(process.hrtime.bigint() / 1_000_000n);
+  await sh(`kill -KILL ${pid}`);
+  const check = async () => ((await startOf()) > before ? true : undefined);
+  await waitUntil(check, { what: "swarmd to start", timeoutMs: 30_000 });
+  return (await startOf()) / 1000 - killedAtMs;
+}
