@@ -38,6 +38,7 @@ interface LonePlace extends Place {
   readonly size: ScaleSize;
   readonly dockerRounds: number;
   readonly minutes: number;
+  readonly baseline: string | undefined;
 }
 
 type Measure<Where> = (where: Where, rounds: number) => Promise<readonly Figure[]>;
@@ -79,6 +80,8 @@ const usage = `usage: pnpm bench [--only NAME ...] [--rounds N] [--nodes N] [--t
   --docker-rounds N rounds of the part scale with Docker's manager, from 0 to --rounds (default: all)
   --minutes N       how long the part churn measures, after ten minutes of warming up (default ${minutesDefault});
                     it runs only when it is named
+  --baseline COMMIT the part networks only compares the working tree with this commit
+                    (default: all its figures, and a comparison with the previous release)
   --directory PATH  folder for state directories, which decides the disk (default ${tmpdir()})
   --install         install Docker with apt-get if there is none (needs root)
 `;
@@ -89,13 +92,23 @@ interface Options {
   readonly size: ScaleSize;
   readonly dockerRounds: number;
   readonly minutes: number;
+  readonly baseline: string | undefined;
   readonly directory: string;
   readonly install: boolean;
 }
 
 async function bench(options: Options, signal: AbortSignal): Promise<void> {
   await buildPrograms();
-  const { names, rounds, size, dockerRounds, minutes, directory: parent, install } = options;
+  const {
+    names,
+    rounds,
+    size,
+    dockerRounds,
+    minutes,
+    baseline,
+    directory: parent,
+    install,
+  } = options;
   const figures: Figure[] = [];
   let conditions = await describeConditions(undefined, parent);
   const describeStolen = watchStolenTime();
@@ -117,7 +130,7 @@ async function bench(options: Options, signal: AbortSignal): Promise<void> {
       await measure(shared, world);
     });
   }
-  await measure(alone, { parent, signal, size, dockerRounds, minutes });
+  await measure(alone, { parent, signal, size, dockerRounds, minutes, baseline });
   process.stdout.write(`Conditions: ${conditions}; ${describeStolen()}; ${rounds} rounds.\n\n`);
   if (figures.length > 0) process.stdout.write(formatTable(figures));
 }
@@ -133,6 +146,7 @@ function parseOptions(words: readonly string[]): Options | undefined {
       tasks: { type: "string" },
       "docker-rounds": { type: "string" },
       minutes: { type: "string" },
+      baseline: { type: "string" },
       directory: { type: "string" },
       install: { type: "boolean" },
       help: { type: "boolean", short: "h" },
@@ -169,6 +183,7 @@ function parseOptions(words: readonly string[]): Options | undefined {
     size,
     dockerRounds,
     minutes,
+    baseline: values.baseline,
     directory,
     install: values.install ?? false,
   };

@@ -73,7 +73,8 @@ function readPss(child: ChildProcess | undefined): number | undefined {
   }
 }
 
-function readMib(text: string, field: string): number | undefined {
+/** A field of a file in /proc that counts kB. */
+export function readMib(text: string, field: string): number | undefined {
   const kib = new RegExp(`^${field}:\\s+(\\d+) kB`, "m").exec(text)?.[1];
   return kib === undefined ? undefined : Number(kib) / 1024;
 }

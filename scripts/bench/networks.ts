@@ -1,11 +1,13 @@
 // Overlay networks on real kernels: what a way through them carries beside a bare VXLAN, how soon a new task is reached, and
-// what thousands of tasks cost a node.
+// what thousands of tasks cost a node, and how all that compares with an earlier release.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import { whyNoNetworkLab } from "../../test/lib/network-lab.ts";
+import { previousCommit } from "../lib/previous-release.ts";
 import { describeError, say } from "../lib/run.ts";
 import type { Place } from "./managers.ts";
+import { compareWithRelease } from "./networks/before-after.ts";
 import { TwoHosts, type Way } from "./networks/two-hosts.ts";
 import type { Figure } from "./report.ts";
 import { ratios, summarize } from "./statistics.ts";
@@ -22,8 +24,9 @@ const connectShareMin = 0.9;
 const firstAnswerMsMax = 200;
 const changeMsMax = 50;
 
+/** With `baseline`, a commit, only the comparison with it is measured. */
 export async function measureNetworks(
-  { signal }: Place,
+  { signal, baseline }: Place & { readonly baseline: string | undefined },
   rounds: number,
 ): Promise<readonly Figure[]> {
   const why = whyNoNetworkLab();
@@ -31,16 +34,14 @@ export async function measureNetworks(
     say(`SKIPPED: networks, as ${why}.`);
     return [];
   }
+  if (baseline !== undefined) return await compareWithRelease(baseline, rounds, signal);
   const endpoints = await measureEndpoints(rounds, signal);
   const hosts = await TwoHosts.start().catch((error: unknown) => {
     say(`SKIPPED: ways between hosts, which need Docker's engine (${describeError(error)}).`);
   });
   if (hosts === undefined) return endpoints;
-  try {
-    return [...(await measureWays(hosts, rounds, signal)), ...endpoints];
-  } finally {
-    await hosts.destroy();
-  }
+  const ways = await measureWays(hosts, rounds, signal).finally(() => hosts.destroy());
+  return [...ways, ...endpoints, ...(await compareWithRelease(previousCommit, rounds, signal))];
 }
 
 type Series = Map<string, number[]>;
@@ -50,7 +51,8 @@ async function measureWays(
   rounds: number,
   signal: AbortSignal,
 ): Promise<readonly Figure[]> {
-  const { across, within } = await hosts.listWays();
+  const { across: ours, within } = await hosts.listWays();
+  const across = [...(await hosts.addReferenceWays()), ...ours];
   const [streams, connects, firstAnswers]: [Series, Series, number[]] = [new Map(), new Map(), []];
   const measure = async (
     series: Series,

@@ -15,7 +15,14 @@ const answersAt = 6;
 
 let count = 0;
 const socket = createSocket("udp4");
-const ask = (): void => socket.send(question, 53, server);
+let id = 0;
+const ask = (): void => {
+  // A forwarder may take queries with equal ids for retransmissions.
+  const query = Buffer.from(question);
+  id = (id + 1) & 0xffff;
+  query.writeUInt16BE(id);
+  socket.send(query, 53, server);
+};
 socket.on("message", (answer) => {
   if (answer.readUInt16BE(answersAt) === 0) throw new Error(`${server} does not know ${name}`);
   count += 1;

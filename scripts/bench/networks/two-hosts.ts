@@ -1,13 +1,16 @@
-// Two hosts with a service between them, and a bare VXLAN beside it to compare with.
+// Two hosts, a manager and a worker, with a service between them.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import type { Timestamp } from "../../../packages/proto/gen/types.ts";
 import { ContainerHosts } from "../../../test/lib/container-hosts.ts";
+import { startUpstream } from "../../../test/lib/dns/upstream.ts";
 import { run, runOrThrow, say } from "../../lib/run.ts";
 import { dockerCaller, dockerServer, startDockerOverlay } from "./docker-overlay.ts";
+import { type Memory, readSwarmdMemory } from "./swarmd-memory.ts";
 
 const program = join(import.meta.dirname, "peer-program.ts");
+const questionsProgram = join(import.meta.dirname, "questions-program.ts");
 const image = "swarmkit-test:latest";
 const [near, far] = ["one", "two"] as const;
 const port = 5001;
@@ -16,6 +19,11 @@ const publishedPort = 8001;
 /** Nobody else's: the range is for benchmarks (RFC 2544). */
 const bareAddresses = { [near]: "198.18.0.1", [far]: "198.18.0.2" } as const;
 const firstAnswerMsMax = 50_000;
+/** A mock DNS server on a third machine. */
+const upstream = "192.0.2.53";
+const files = { "resolv.conf": `nameserver ${upstream}\n` };
+/** The server and one caller. */
+const workerTasksCount = 2;
 
 /** From where connections come, and where they go. */
 export interface Way {
@@ -33,8 +41,11 @@ export class TwoHosts {
     this.#hosts = hosts;
   }
 
-  static async start(): Promise<TwoHosts> {
-    const hosts = new TwoHosts(await ContainerHosts.start("b", [near, far]));
+  /** `swarmd` is the program of another release. */
+  static async start(swarmd?: string): Promise<TwoHosts> {
+    const options = { swarmd, files: { [near]: files, [far]: files } };
+    const tag = swarmd === undefined ? "b" : "bb";
+    const hosts = new TwoHosts(await ContainerHosts.start(tag, [near, far], options));
     try {
       await hosts.#prepare();
       return hosts;
@@ -60,21 +71,56 @@ export class TwoHosts {
         { name: "service address", launcher, address: service, port },
       ];
     };
-    const fromHost = (name: string, way: string, address: string, to = port): Way => ({
-      ...{ name: way, launcher: this.#hosts.engine(name).launcher, address, port: to },
-    });
     const mesh = (name: string): Way =>
-      fromHost(name, "mesh", this.#hosts.engine(name).address, publishedPort);
+      this.#fromHost(name, "mesh", this.#hosts.engine(name).address, publishedPort);
     return {
-      across: [
-        fromHost(near, "host to host", this.#hosts.engine(far).address),
-        fromHost(near, "VXLAN alone", bareAddresses[far]),
-        await this.#findDockerWay(),
-        ...(await fromTask(near)),
-        mesh(near),
-      ],
+      across: [...(await fromTask(near)), mesh(near)],
       within: [...(await fromTask(far)), mesh(far)],
     };
+  }
+
+  /** Connects the hosts without swarmd too: directly, by a bare VXLAN and by Docker's overlay. */
+  async addReferenceWays(): Promise<readonly Way[]> {
+    for (const name of [near, far]) await this.#addBareVxlan(name);
+    await this.#serve(this.#hosts.engine(far).launcher);
+    await startDockerOverlay(this.#hosts, { worker: near, manager: far, image });
+    await this.#serve(await this.#hosts.launcherOf(dockerServer));
+    return [
+      this.#fromHost(near, "host to host", this.#hosts.engine(far).address),
+      this.#fromHost(near, "VXLAN alone", bareAddresses[far]),
+      await this.#findDockerWay(),
+    ];
+  }
+
+  /** Adds tasks until the worker has `count`. Each looks up a name, as an application does when it starts. */
+  async fillWorker(count: number): Promise<void> {
+    const flags = ["--network", "back", "--replicas", String(count - workerTasksCount)];
+    await this.#create(
+      "filler",
+      far,
+      ...flags,
+      image,
+      "sh",
+      "-c",
+      "nslookup server; exec sleep 100000",
+    );
+  }
+
+  readWorkerMemory(): Memory {
+    return readSwarmdMemory(this.#hosts.local.nodes.find(({ name }) => name === far)?.process?.pid);
+  }
+
+  /** Answers per second that a task of the worker gets from its resolver. */
+  async measureDns(name: string, durationMs: number): Promise<number> {
+    const [first = "", ...words] = await this.#hosts.launcherOf(`caller-${far}`);
+    const question = ["0.0.0.0", "127.0.0.11", String(durationMs), name];
+    const { stdout } = await runOrThrow(first, [
+      ...words,
+      process.execPath,
+      questionsProgram,
+      ...question,
+    ]);
+    return Number(stdout);
   }
 
   /** `stream`: bytes a second; `connect`: connections a second. */
@@ -110,12 +156,14 @@ export class TwoHosts {
     await this.#create("server", far, "--network", "back", ...published, image, "sleep", "100000");
     for (const name of [near, far]) {
       await this.#create(`caller-${name}`, name, "--network", "back", image, "sleep", "100000");
-      await this.#addBareVxlan(name);
     }
-    await this.#serve(this.#hosts.engine(far).launcher);
     await this.#serve(await this.#hosts.launcherOf("server"));
-    await startDockerOverlay(this.#hosts, { worker: near, manager: far, image });
-    await this.#serve(await this.#hosts.launcherOf(dockerServer));
+    await this.#hosts.runOutside("ip", "address", "add", `${upstream}/24`, "dev", "eth0");
+    this.#servers.push(await startUpstream(await this.#hosts.launcherOutside(), [upstream]));
+  }
+
+  #fromHost(host: string, name: string, address: string, to = port): Way {
+    return { name, launcher: this.#hosts.engine(host).launcher, address, port: to };
   }
 
   async #findDockerWay(): Promise<Way> {

@@ -1,0 +1,138 @@
+// Compares the working tree with an earlier commit. Each has two hosts of its own, and they are measured in turns.
+import { setTimeout as pause } from "node:timers/promises";
+import { buildRelease, hasReleaseFor } from "../../lib/previous-release.ts";
+import { runOrThrow } from "../../lib/run.ts";
+import type { Figure } from "../report.ts";
+import { ratios, summarize } from "../statistics.ts";
+import type { Memory } from "./swarmd-memory.ts";
+import { TwoHosts } from "./two-hosts.ts";
+
+const tasksCount = 50;
+/** V8 has collected the garbage of starting the tasks by then. */
+const settleMs = 20_000;
+const memoryIntervalMs = 2000;
+const dnsMs = 2000;
+const streamMs = 2000;
+const rateShareMin = 0.9;
+const memoryGrowthMibMax = 10;
+const bytesPerMib = 1024 ** 2;
+
+type Pair<Value> = readonly [before: Value, after: Value];
+
+interface Rate {
+  readonly name: string;
+  readonly unit: string;
+  measure(hosts: TwoHosts): Promise<number>;
+}
+
+const rates: readonly Rate[] = [
+  dnsRate("service name", "server"),
+  dnsRate("external name", "server.example.test"),
+  streamRate("service address"),
+  streamRate("mesh"),
+];
+
+export async function compareWithRelease(
+  commit: string,
+  rounds: number,
+  signal: AbortSignal,
+): Promise<readonly Figure[]> {
+  if (!(await hasReleaseFor("networks before and after", commit))) return [];
+  // Builds are cached by name, and a branch moves.
+  const { stdout } = await runOrThrow("git", ["rev-parse", "--short=12", `${commit}^{commit}`]);
+  const { swarmd } = await buildRelease(stdout.trim());
+  const started: TwoHosts[] = [];
+  const start = async (program?: string): Promise<TwoHosts> => {
+    const hosts = await TwoHosts.start(program);
+    started.push(hosts);
+    return hosts;
+  };
+  try {
+    const both: Pair<TwoHosts> = [await start(swarmd), await start()];
+    await Promise.all(both.map((hosts) => hosts.fillWorker(tasksCount)));
+    await pause(settleMs, undefined, { signal });
+    // First, because the load makes heaps grow.
+    const figures = [...(await compareMemory(both, rounds, signal))];
+    for (const rate of rates) figures.push(...(await compareRate(rate, both, rounds, signal)));
+    return figures;
+  } finally {
+    for (const hosts of started) await hosts.destroy();
+  }
+}
+
+async function compareMemory(
+  both: Pair<TwoHosts>,
+  rounds: number,
+  signal: AbortSignal,
+): Promise<readonly Figure[]> {
+  const [before, after]: Pair<Memory[]> = [[], []];
+  for (let round = 1; round <= rounds; round += 1) {
+    await pause(memoryIntervalMs, undefined, { signal });
+    before.push(both[0].readWorkerMemory());
+    after.push(both[1].readWorkerMemory());
+  }
+  return (["RSS", "PSS"] as const).flatMap((kind) => {
+    const name = `worker with ${tasksCount} tasks, ${kind}`;
+    const series: Pair<number[]> = [before.map((one) => one[kind]), after.map((one) => one[kind])];
+    const growth = series[1].map((value, round) => value - (series[0][round] ?? Number.NaN));
+    return [
+      ...toFigures(name, "MiB", series),
+      {
+        name: `${name}, after - before`,
+        unit: "MiB",
+        summary: summarize(growth),
+        medianMax: memoryGrowthMibMax,
+      },
+    ];
+  });
+}
+
+async function compareRate(
+  { name, unit, measure }: Rate,
+  both: Pair<TwoHosts>,
+  rounds: number,
+  signal: AbortSignal,
+): Promise<readonly Figure[]> {
+  const series: Pair<number[]> = [[], []];
+  // Round 0 lets the JIT compiler warm up and does not count.
+  for (let round = 0; round <= rounds; round += 1) {
+    for (const side of round % 2 === 0 ? ([0, 1] as const) : ([1, 0] as const)) {
+      signal.throwIfAborted();
+      const value = await measure(both[side]);
+      if (round > 0) series[side].push(value);
+    }
+  }
+  const summary = summarize(ratios(series[1], series[0]));
+  return [
+    ...toFigures(name, unit, series),
+    { name: `${name}, after / before`, unit: "×", summary, medianMin: rateShareMin },
+  ];
+}
+
+function toFigures(
+  name: string,
+  unit: string,
+  [before, after]: Pair<readonly number[]>,
+): readonly Figure[] {
+  return [
+    { name: `${name}, before`, unit, summary: summarize(before) },
+    { name: `${name}, after`, unit, summary: summarize(after) },
+  ];
+}
+
+function dnsRate(kind: string, name: string): Rate {
+  return {
+    name: `DNS answers, ${kind}`,
+    unit: "1/s",
+    measure: (hosts) => hosts.measureDns(name, dnsMs),
+  };
+}
+
+function streamRate(name: string): Rate {
+  const measure = async (hosts: TwoHosts): Promise<number> => {
+    const way = (await hosts.listWays()).across.find((other) => other.name === name);
+    if (way === undefined) throw new Error(`the hosts have no path called ${name}`);
+    return (await hosts.measure("stream", way, streamMs)) / bytesPerMib;
+  };
+  return { name: `throughput, ${name}`, unit: "MiB/s", measure };
+}

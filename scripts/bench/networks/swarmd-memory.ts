@@ -1,0 +1,25 @@
+// The memory of a swarmd together with all of its child processes.
+import { globSync } from "node:fs";
+import { readIfThere } from "../../lib/engine-slot.ts";
+import { readMib } from "../idle-memory.ts";
+
+/** In MiB. RSS counts a shared page in every process that maps it; PSS divides it among them. */
+export type Memory = Readonly<Record<"RSS" | "PSS", number>>;
+
+/** `launcher` is the process that was started to enter the host; swarmd is the first Node process below it. */
+export function readSwarmdMemory(launcher: number | undefined): Memory {
+  const swarmd = listProcessTree(String(launcher)).find((pid) =>
+    readIfThere(`/proc/${pid}/cmdline`).startsWith(`${process.execPath}\0`),
+  );
+  if (swarmd === undefined) throw new Error("swarmd exited while its memory was measured");
+  const rollups = listProcessTree(swarmd).map((pid) => readIfThere(`/proc/${pid}/smaps_rollup`));
+  const sum = (field: string): number =>
+    rollups.reduce((total, text) => total + (readMib(text, field) ?? 0), 0);
+  return { RSS: sum("Rss"), PSS: sum("Pss") };
+}
+
+function listProcessTree(pid: string): readonly string[] {
+  const lists = globSync(`/proc/${pid}/task/*/children`).map((path) => readIfThere(path));
+  const children = lists.join(" ").match(/\d+/g) ?? [];
+  return [pid, ...children.flatMap(listProcessTree)];
+}
