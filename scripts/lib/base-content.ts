@@ -7,7 +7,7 @@ import type { TarEntry } from "./tar.ts";
 /** By which swarmd makes networks between hosts. Those that this machine lacks are left out. */
 const networkTools: readonly string[] = [
   ...["bridge", "cat", "conntrack", "ip", "iptables", "mount", "nft", "nsenter", "seq", "sleep"],
-  ...["sysctl", "umount", "wg", "wireguard-go"],
+  ...["cksum", "iptables-restore", "sysctl", "umount", "wg", "wireguard-go"],
 ];
 
 /** The smallest thing that the programs start in: Node, `env`, `sh`, the tools for networks, and the libraries of all. */

@@ -6,9 +6,7 @@ import { toMappedBytes } from "../gossip/wire/host.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
 
 /** Marks packets that are to be encrypted, and what encrypts them. */
-const mark = 0xd0_c4_e3;
-/** A rule for `ip`. Bits of the mark mean something else to the routing mesh, which would lead such packets astray. */
-export const ipsecWay: string = `pref 997 fwmark ${mark} lookup main`;
+export const ipsecMark = 0xd0_c4_e3;
 /** Whose keys these are, in the swarm's list. */
 const subsystem = "networking:ipsec";
 const table = "inet swarmkit-ipsec";
@@ -54,7 +52,7 @@ export function ipsecLines(
   if (primary === undefined) return lines;
   const addState = (from: string, to: string, key: EncryptionKey): string => {
     const spi = spiOf(from, to, key);
-    const how = `mode transport reqid ${mark} aead rfc4106(gcm(aes)) 0x${toHex(key.key)}${spi} 64`;
+    const how = `mode transport reqid ${ipsecMark} aead rfc4106(gcm(aes)) 0x${toHex(key.key)}${spi} 64`;
     lines.set(stateOf({ from, to, spi }), how);
     return spi;
   };
@@ -62,8 +60,8 @@ export function ipsecLines(
     for (const key of own) addState(other, host, key);
     const way = `src ${host} dst ${other} proto esp spi 0x${addState(host, other, primary)}`;
     lines.set(
-      `policy src ${host}/32 dst ${other}/32 proto udp dport ${port} dir out mark ${mark}`,
-      `tmpl ${way} reqid ${mark} mode transport`,
+      `policy src ${host}/32 dst ${other}/32 proto udp dport ${port} dir out mark ${ipsecMark}`,
+      `tmpl ${way} reqid ${ipsecMark} mode transport`,
     );
   }
   return lines;
@@ -79,7 +77,7 @@ export function readStates(shown: string): readonly string[] {
     /^src (\S+) dst (\S+)\n\s+proto esp spi 0x([0-9a-f]{8}) reqid (\d+)/gm,
   );
   return [...states].flatMap(([, from = "", to = "", spi = "", reqid]) =>
-    Number(reqid) === mark ? [stateOf({ from, to, spi })] : [],
+    Number(reqid) === ipsecMark ? [stateOf({ from, to, spi })] : [],
   );
 }
 
@@ -91,7 +89,7 @@ delete table ${table}
 table ${table} {
   chain marking {
     type route hook output priority mangle; policy accept;
-    ${packets} meta mark set ${mark}
+    ${packets} meta mark set ${ipsecMark}
   }
   chain leaving {
     type filter hook output priority filter; policy accept;

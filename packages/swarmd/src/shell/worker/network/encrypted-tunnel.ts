@@ -2,7 +2,6 @@
 // else. The device stays when swarmd ends, and has the node's key, which is on no disk.
 import { createPrivateKey, createPublicKey, generateKeyPairSync, hkdfSync } from "node:crypto";
 import type { EncryptionKey } from "@swarmkit/proto/types";
-import { encryptedPort } from "@swarmkit/spec/overlay";
 import {
   chooseSwarmKey,
   type EncryptionPlan,
@@ -11,6 +10,7 @@ import {
   tunnelDevice,
   tunnelSettings,
 } from "../../../core/network/encryption.ts";
+import { routeTables } from "../../../core/network/routing-rules.ts";
 import {
   changeLinks,
   changeRules,
@@ -22,9 +22,6 @@ import {
 } from "./kernel-tools.ts";
 import { findMissingPrograms } from "./needed-programs.ts";
 
-/** Of routes, in the host. */
-const routeTable = 29_550;
-const way = `pref 998 ipproto udp dport ${encryptedPort} lookup ${routeTable}`;
 /** Linux answers nobody by a device without an address. No packet has this one. */
 const ownAddress = "169.254.253.5/32";
 /** What the shared key is for: the swarm's own has other uses. */
@@ -87,10 +84,8 @@ export class EncryptedTunnel {
     await changeLinks([
       `addr replace ${ownAddress} dev ${tunnelDevice}`,
       `link set ${tunnelDevice} mtu ${plan.mtu} up`,
-      `route replace default dev ${tunnelDevice} src ${plan.host} table ${routeTable}`,
+      `route replace default dev ${tunnelDevice} src ${plan.host} table ${routeTables.tunnel}`,
     ]);
-    // One that is there already is refused.
-    await changeLinks([`rule add ${way}`], { isForced: true });
     // The others' addresses belong to another device.
     await changeSettings([`net.ipv4.conf.${tunnelDevice}.rp_filter=2`]);
     this.#last = next;
@@ -98,7 +93,7 @@ export class EncryptedTunnel {
 
   async #remove(): Promise<void> {
     if (this.#last === "") return;
-    await changeLinks([`link del ${tunnelDevice}`, `rule del ${way}`], { isForced: true });
+    await changeLinks([`link del ${tunnelDevice}`], { isForced: true });
     await changeRules(removeOnlyByTunnelScript);
     this.#last = "";
   }

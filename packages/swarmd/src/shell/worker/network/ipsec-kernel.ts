@@ -3,7 +3,6 @@ import {
   type IpsecPlan,
   ipsecLines,
   ipsecRules,
-  ipsecWay,
   readStates,
   removeIpsecRules,
 } from "../../../core/network/ipsec.ts";
@@ -35,12 +34,8 @@ export class IpsecKernel {
     const rules = plan === undefined ? removeIpsecRules : ipsecRules(plan);
     if (last !== undefined && rules === this.#lastRules && isSame(last, lines)) return;
     this.#last = undefined;
-    if (last === undefined || rules !== this.#lastRules) {
-      // Nothing leaves in clear meanwhile.
-      await changeRules(rules);
-      // One that is there already is refused.
-      if (plan !== undefined) await changeLinks([`rule add ${ipsecWay}`], { isForced: true });
-    }
+    // Nothing leaves in clear meanwhile.
+    if (last === undefined || rules !== this.#lastRules) await changeRules(rules);
     const known = last === undefined ? readStates(await readStatesOfIpsec()) : [...last.keys()];
     const isKnown = new Set(known);
     // A state cannot be replaced, and has all that is in it in its name.
@@ -48,7 +43,6 @@ export class IpsecKernel {
     await changeLinks(added.map(([what, how]) => toCommand(what, how)));
     const gone = known.filter((what) => !lines.has(what));
     const removed = gone.map((what) => `xfrm ${what.replace(" ", " delete ")}`);
-    if (plan === undefined && gone.length > 0) removed.push(`rule del ${ipsecWay}`);
     await changeLinks(removed, { isForced: true });
     this.#last = lines;
     this.#lastRules = rules;

@@ -7,6 +7,7 @@ import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
 import type { SwarmDns } from "./dns/swarm-dns.ts";
 import type { EncryptionPlans, HostEncryption } from "./host-encryption.ts";
+import { HostRules } from "./host-rules.ts";
 import { changeLinks } from "./kernel-tools.ts";
 import { MeshKernel, removeMesh } from "./mesh-kernel.ts";
 import { listUnderWay, listUnused, removeNamespace } from "./namespaces.ts";
@@ -47,6 +48,7 @@ export class KernelNetworks {
   readonly #options: KernelNetworksOptions;
   readonly #namespaces = new Map<string, NetworkNamespace>();
   readonly #mesh: MeshKernel;
+  readonly #hostRules: HostRules;
   readonly #closing = new AbortController();
   /** Why networks are not as they should be, by their names: of the last round, and of the one under way. */
   #failures: ReadonlyMap<string, string> = new Map();
@@ -65,6 +67,7 @@ export class KernelNetworks {
   constructor(options: KernelNetworksOptions) {
     this.#options = options;
     this.#mesh = new MeshKernel(options.ports);
+    this.#hostRules = new HostRules(options);
   }
 
   stop(): void {
@@ -77,6 +80,7 @@ export class KernelNetworks {
   /** Takes all of it out of this host; nobody needs it any more. */
   async removeAll(): Promise<void> {
     await removeMesh();
+    await this.#hostRules.apply({ forwardsMesh: false, hasMesh: false, hasTunnel: false });
     await this.#options.encryption.apply({ encryption: undefined, ipsec: undefined });
     for (const namespace of await listUnused(new Set())) await removeNamespace(namespace);
   }
@@ -88,6 +92,7 @@ export class KernelNetworks {
     if (!this.#isStarted) {
       this.#isStarted = true;
       void this.#checkAtTimes();
+      void this.#hostRules.watch(() => this.#recheckHost(), this.#closing.signal);
     }
     if (!this.#isAtWork) void this.#work();
   }
@@ -147,7 +152,14 @@ export class KernelNetworks {
   }
 
   async #bringAbout(wanted: WantedNetworks): Promise<boolean> {
-    const { mesh, plans } = wanted;
+    const { encryption, mesh, plans } = wanted;
+    const hasHostRules = await this.#try("of the host", () =>
+      this.#hostRules.apply({
+        forwardsMesh: mesh !== undefined,
+        hasMesh: mesh?.callers !== undefined,
+        hasTunnel: encryption !== undefined,
+      }),
+    );
     const problem = await this.#options.encryption.apply(wanted).then(
       () => undefined,
       (error: unknown) => error,
@@ -167,7 +179,7 @@ export class KernelNetworks {
     this.#failures = this.#newFailures;
     this.#newFailures = new Map();
     this.#options.problems.noteKernelFailures(this.#failures);
-    return done.every((isDone) => isDone);
+    return hasHostRules && done.every((isDone) => isDone);
   }
 
   async #try(network: string, work: () => Promise<void>): Promise<boolean> {
@@ -219,12 +231,20 @@ export class KernelNetworks {
     );
   }
 
+  /** Whatever has changed the host's rules may have flushed the mesh's table too. */
+  #recheckHost(): void {
+    this.#hostRules.doubt();
+    this.#mesh.doubt();
+    this.changed();
+  }
+
   async #checkAtTimes(): Promise<void> {
     const { checked, clock } = this.#options;
     const { signal } = this.#closing;
     while (!signal.aborted) {
       for (const namespace of this.#namespaces.values()) namespace.doubt();
       this.#mesh.doubt();
+      this.#hostRules.doubt();
       this.#options.encryption.doubt();
       await this.#try("of former containers", () => this.#removeLeftDevices());
       // A round that is under way may have looked long ago.

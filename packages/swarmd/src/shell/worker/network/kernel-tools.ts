@@ -89,9 +89,26 @@ export async function readKernel<Shown>(
 
 /** Forgets connections to an address that is nobody's any more; none is as good. */
 export async function forgetConnections(address: string, place: Place): Promise<void> {
-  const family = isVersion6(address) ? "ipv6" : "ipv4";
-  const words = ["-D", "-f", family, "--reply-src", address];
+  const words = ["-D", "-f", familyOf(address), "--reply-src", address];
   await change(...within(place, "conntrack", words), [], true);
+}
+
+/** The lines of `iptables -S`; empty when the chain or the program does not exist. */
+export async function readFirewallChain(chain: string): Promise<readonly string[]> {
+  const listing = await run("iptables", ["-w", "-S", chain], [], true);
+  return listing.split("\n").filter((line) => line.startsWith("-"));
+}
+
+/** One transaction of iptables. */
+export async function changeFirewall(lines: readonly string[]): Promise<void> {
+  if (lines.length > 0) await change("iptables-restore", ["-w", "--noflush"], lines);
+}
+
+/** Changes whenever the host's FORWARD chain or its routing rules do. Cheap enough to poll. */
+export async function readHostRulesChecksum(): Promise<string> {
+  // The shell reports only the first line of standard error.
+  const script = "{ iptables -w -S FORWARD; ip rule show; } 2> /dev/null | cksum >&2";
+  return (await shell.run("sh", ["-c", script], "")).complaint;
 }
 
 /** Settings of a WireGuard device. They hold secrets: so they are on no command line and no disk. */
@@ -118,6 +135,10 @@ export async function startTunnelProgram(device: string): Promise<void> {
 /** As `ip xfrm` shows them. */
 export async function readStatesOfIpsec(): Promise<string> {
   return await run("ip", ["xfrm", "state", "list", "nokeys"], []);
+}
+
+function familyOf(address: string): string {
+  return isVersion6(address) ? "ipv6" : "ipv4";
 }
 
 function inNamespace(namespace: string | undefined): readonly string[] {
@@ -159,7 +180,8 @@ function run(
   return new Promise((resolve, reject) => {
     const options = { timeout: toolTimeoutMs, maxBuffer: outputBytesMax };
     const child = execFile(program, words, options, (error, output, complaint) => {
-      if (error === null || (mayFail && typeof error.code === "number")) return resolve(output);
+      const isTolerated = mayFail && (typeof error?.code === "number" || error?.code === "ENOENT");
+      if (error === null || isTolerated) return resolve(output);
       const reason = complaint.trim().split("\n")[0] || error.message;
       reject(new KernelError(`${program}: ${reason}`, { cause: error }));
     });

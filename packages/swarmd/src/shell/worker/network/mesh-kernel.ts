@@ -1,6 +1,4 @@
 // The routing mesh in this host's kernel: from the host's own network into the namespace of the mesh's.
-import { execFile } from "node:child_process";
-import { promisify } from "node:util";
 import { changeChains } from "../../../core/network/changed-chains.ts";
 import { bridgeDevice } from "../../../core/network/kernel-network.ts";
 import type { MeshPlan } from "../../../core/network/mesh.ts";
@@ -13,33 +11,18 @@ import {
   meshMarks,
   strangerAddress,
 } from "../../../core/network/mesh-rules.ts";
-import {
-  changeBridge,
-  changeLinks,
-  changeRules,
-  changeSettings,
-  readKernel,
-} from "./kernel-tools.ts";
+import { routeTables } from "../../../core/network/routing-rules.ts";
+import { changeBridge, changeLinks, changeRules, changeSettings } from "./kernel-tools.ts";
 import { listDevices } from "./namespaces.ts";
 import type { PublishedPorts } from "./published-ports.ts";
 
-const runFile = promisify(execFile);
-
-/** Docker's place for rules that come before its own; it lets nothing else through. */
-const userChain = "DOCKER-USER";
-/** Of routes, in the host and in the mesh's namespace. */
-const [hostTable, nodeTable, taskTable] = [29547, 29548, 29549];
-const { throughHost, toHost, toNode } = meshMarks;
-/** What comes out of the mesh goes on as anything else, although it has the mark of what is to go into it. */
-const hostWays = [
-  `pref 999 iif ${meshLink.host.device} lookup main`,
-  `pref 1000 fwmark ${throughHost}/${throughHost} lookup ${hostTable}`,
-];
+/** Routing tables in the mesh's namespace. */
+const [nodeTable, taskTable] = [29548, 29549];
+const { toHost, toNode } = meshMarks;
 const insideWays = [
   `pref 999 fwmark ${toHost}/${toHost} lookup ${taskTable}`,
   `pref 1000 fwmark ${toNode}/${toNode} lookup ${nodeTable}`,
 ];
-const mayPass = ["-i", "-o"].map((direction) => [direction, meshLink.host.device, "-j", "ACCEPT"]);
 
 export class MeshKernel {
   readonly #ports: PublishedPorts;
@@ -96,20 +79,10 @@ export class MeshKernel {
   }
 }
 
-/** Whether an earlier swarmd has let tasks see their callers: there may be calls that go on like that. */
-export async function hasKeptCallers(): Promise<boolean> {
-  const rules = await readKernel<{ readonly table?: string }>("ip", ["rule", "show"]);
-  return rules.some(({ table }) => table === String(hostTable));
-}
-
 /** Takes the mesh out of the host's own network. */
 export async function removeMesh(): Promise<void> {
   await changeRules("table ip swarmkit-mesh\ndelete table ip swarmkit-mesh\n");
-  const rules = hostWays.map((way) => `rule del ${way}`);
-  await changeLinks([...rules, `link del ${meshLink.host.device}`], { isForced: true });
-  for (const match of mayPass) {
-    await runFile("iptables", ["-w", "-D", userChain, ...match]).catch(() => undefined);
-  }
+  await changeLinks([`link del ${meshLink.host.device}`], { isForced: true });
 }
 
 async function link(namespace: string): Promise<void> {
@@ -137,7 +110,6 @@ async function link(namespace: string): Promise<void> {
     `net.ipv4.conf.${host.device}.route_localnet=1`,
     `net.ipv4.conf.${host.device}.rp_filter=2`,
   ]);
-  await letThrough();
 }
 
 /** Routes that marks of packets lead to. */
@@ -145,10 +117,9 @@ async function layWays({ tunnel }: CallersPlan, namespace: string): Promise<void
   const { host, inside } = meshLink;
   // Those that are there already are refused.
   const add = (way: string): string => `rule add ${way}`;
-  await changeLinks(hostWays.map(add), { isForced: true });
   await changeLinks(insideWays.map(add), { namespace, isForced: true });
   await changeLinks([
-    `route replace default via ${inside.address} dev ${host.device} table ${hostTable}`,
+    `route replace default via ${inside.address} dev ${host.device} table ${routeTables.mesh}`,
   ]);
   await changeLinks(
     [
@@ -164,19 +135,4 @@ async function layWays({ tunnel }: CallersPlan, namespace: string): Promise<void
   await changeSettings([`net.ipv4.conf.${host.device}.src_valid_mark=1`]);
   // The host tells its MAC to nobody whom it does not know, as to the stranger.
   await changeSettings([`net.ipv4.conf.${inside.device}.arp_announce=2`], { namespace });
-}
-
-/** The chain stays when the engine starts; it may be away now, or the firewall loaded anew without it. */
-async function letThrough(): Promise<void> {
-  await runFile("iptables", ["-w", "-N", userChain]).catch(() => undefined);
-  for (const match of mayPass) await insert([userChain, ...match]);
-  await insert(["FORWARD", "-j", userChain]);
-}
-
-async function insert(rule: readonly string[]): Promise<void> {
-  const isThere = await runFile("iptables", ["-w", "-C", ...rule]).then(
-    () => true,
-    () => false,
-  );
-  if (!isThere) await runFile("iptables", ["-w", "-I", ...rule]).catch(() => undefined);
 }

@@ -1,0 +1,118 @@
+// The rules that swarmd adds to lists it shares with other programs: the host's FORWARD chain and its policy routing.
+import { isEqual } from "../../../core/lib/equal.ts";
+import type { Millis } from "../../../core/lib/time.ts";
+import {
+  installForwardRules,
+  meshChain,
+  removeForwardRules,
+  userChain,
+} from "../../../core/network/forward-rules.ts";
+import {
+  changeRoutingRules,
+  routeTables,
+  type ShownRule,
+  type WantedRouting,
+} from "../../../core/network/routing-rules.ts";
+import type { Clock } from "../../base/clock.ts";
+import type { Logger } from "../../base/log.ts";
+import { pause } from "../../base/pause.ts";
+import {
+  changeFirewall,
+  changeLinks,
+  readFirewallChain,
+  readHostRulesChecksum,
+  readKernel,
+} from "./kernel-tools.ts";
+import type { ProblemReports } from "./problem-reports.ts";
+
+/** An engine restart, a firewall reload or a VPN that starts can cut off published ports until the next poll. */
+const pollIntervalMs: Millis = 2000;
+const problemKey = "iptables";
+
+export interface WantedHostRules extends WantedRouting {
+  /** The FORWARD chain lets the routing mesh through. */
+  readonly forwardsMesh: boolean;
+}
+
+export interface HostRulesOptions {
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly problems: ProblemReports;
+}
+
+export class HostRules {
+  readonly #options: HostRulesOptions;
+  /** Undefined when the host may have other rules. */
+  #last: WantedHostRules | undefined;
+
+  constructor(options: HostRulesOptions) {
+    this.#options = options;
+  }
+
+  doubt(): void {
+    this.#last = undefined;
+  }
+
+  async apply(wanted: WantedHostRules): Promise<void> {
+    if (isEqual(wanted, this.#last)) return;
+    // Set first, so that a doubt that comes up meanwhile is not lost.
+    this.#last = wanted;
+    await this.#applyForwarding(wanted);
+    try {
+      await changeLinks(changeRoutingRules(await readRouting(), wanted), { isForced: true });
+    } catch (error) {
+      this.doubt();
+      throw error;
+    }
+  }
+
+  /** Calls `changed` when a program has changed the FORWARD chain or the routing rules. */
+  async watch(changed: () => void, signal: AbortSignal): Promise<void> {
+    // Two polls back: a second reload can undo a repair before a poll has seen the repaired rules.
+    let [older, last] = ["", ""];
+    while (!signal.aborted) {
+      const checksum = await readHostRulesChecksum().catch(() => last);
+      if (checksum !== last || checksum !== older) changed();
+      [older, last] = [last, checksum];
+      await pause(this.#options.clock, pollIntervalMs, signal);
+    }
+  }
+
+  /** A failure does not hold up the networks: a host that forwards by default does not need the rules. */
+  async #applyForwarding({ forwardsMesh }: WantedHostRules): Promise<void> {
+    const { log, problems } = this.#options;
+    try {
+      await changeForwarding(forwardsMesh);
+      problems.clear(problemKey);
+    } catch (error) {
+      const reason = error instanceof Error ? error.message : String(error);
+      log.warn("cannot update the iptables rules for published ports", { reason });
+      problems.set(problemKey, {
+        why: `cannot update the iptables rules for published ports: ${reason}`,
+        remedy: "make sure that iptables and iptables-restore work on the host",
+        affectsPaths: false,
+      });
+    }
+  }
+}
+
+/** Whether an earlier swarmd preserved client addresses: such connections may still be open. */
+export async function hasKeptCallers(): Promise<boolean> {
+  return (await readRouting()).some(({ table }) => table === String(routeTables.mesh));
+}
+
+/** Does nothing on a host without iptables. */
+async function changeForwarding(isWanted: boolean): Promise<void> {
+  const [forward, user, mesh] = await Promise.all([
+    readFirewallChain("FORWARD"),
+    readFirewallChain(userChain),
+    readFirewallChain(meshChain),
+  ]);
+  if (forward.length === 0) return;
+  const toLines = isWanted ? installForwardRules : removeForwardRules;
+  await changeFirewall(toLines({ forward, user, mesh }));
+}
+
+async function readRouting(): Promise<readonly ShownRule[]> {
+  return await readKernel<ShownRule>("ip", ["rule", "show"]);
+}
