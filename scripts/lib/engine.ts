@@ -41,6 +41,7 @@ const packageOfTool: Readonly<Record<string, string>> = {
   busybox: "busybox-static",
   "docker-registry": "docker-registry",
   nft: "nftables",
+  conntrack: "conntrack",
   wg: "wireguard-tools",
   // Where the kernel has no WireGuard.
   "wireguard-go": "wireguard-go",

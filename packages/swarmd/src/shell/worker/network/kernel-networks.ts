@@ -171,7 +171,9 @@ export class KernelNetworks {
           await this.#apply(plan);
         });
         // The mesh leads there, and nowhere else.
-        return plan.id === mesh?.networkId ? (await this.#applyMesh(mesh, plan)) && isDone : isDone;
+        const isMeshDone = plan.id !== mesh?.networkId || (await this.#applyMesh(mesh, plan));
+        if (!isDone || !isMeshDone) return false;
+        return await this.#try(plan.name, async () => await this.find(plan.id)?.moveUdpFlows(mesh));
       }),
     );
     if (mesh === undefined) done.push(await this.#try("ingress", () => this.#mesh.remove()));

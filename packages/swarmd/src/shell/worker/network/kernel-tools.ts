@@ -2,6 +2,7 @@
 import { execFile } from "node:child_process";
 import { isVersion6 } from "@swarmkit/spec/addresses";
 import type { Millis } from "../../../core/lib/time.ts";
+import type { StaleFlows } from "../../../core/network/udp-flows.ts";
 import { ToolShell } from "./tool-shell.ts";
 
 const toolTimeoutMs: Millis = 30_000;
@@ -90,6 +91,26 @@ export async function readKernel<Shown>(
 /** Forgets connections to an address that is nobody's any more; none is as good. */
 export async function forgetConnections(address: string, place: Place): Promise<void> {
   const words = ["-D", "-f", familyOf(address), "--reply-src", address];
+  await change(...within(place, "conntrack", words), [], true);
+}
+
+/** The output of `conntrack -L` for UDP; empty on a host without that program. */
+export async function readUdpFlows(
+  { hasVersion6 }: { readonly hasVersion6: boolean },
+  place: Place,
+): Promise<string> {
+  const listings = (hasVersion6 ? ["ipv4", "ipv6"] : ["ipv4"]).map((family) =>
+    run(...within(place, "conntrack", ["-L", "-f", family, "-p", "udp"]), [], true),
+  );
+  return (await Promise.all(listings)).join("");
+}
+
+export async function forgetUdpFlows(
+  { address, backend, port }: StaleFlows,
+  place: Place,
+): Promise<void> {
+  const flows = ["-p", "udp", "--orig-dst", address, "--orig-port-dst", String(port)];
+  const words = ["-D", "-f", familyOf(address), ...flows, "--reply-src", backend];
   await change(...within(place, "conntrack", words), [], true);
 }
 

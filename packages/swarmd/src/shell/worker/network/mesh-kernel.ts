@@ -12,9 +12,11 @@ import {
   strangerAddress,
 } from "../../../core/network/mesh-rules.ts";
 import { routeTables } from "../../../core/network/routing-rules.ts";
+import { hostTranslations } from "../../../core/network/udp-flows.ts";
 import { changeBridge, changeLinks, changeRules, changeSettings } from "./kernel-tools.ts";
 import { listDevices } from "./namespaces.ts";
 import type { PublishedPorts } from "./published-ports.ts";
+import { UdpFlows } from "./udp-flows.ts";
 
 /** Routing tables in the mesh's namespace. */
 const [nodeTable, taskTable] = [29548, 29549];
@@ -26,6 +28,7 @@ const insideWays = [
 
 export class MeshKernel {
   readonly #ports: PublishedPorts;
+  readonly #flows = new UdpFlows({});
   #namespace = "";
   #isLinked = false;
   /** For packets with marks. */
@@ -58,6 +61,7 @@ export class MeshKernel {
     await changeRules(changeChains(last[1], host));
     this.#last = [inside, host];
     this.#ports.keepOnly(plan.ports);
+    await this.#flows.follow(hostTranslations(ports));
   }
 
   /** The swarm has no mesh any more, or this node no part in it. */
@@ -66,6 +70,7 @@ export class MeshKernel {
     await removeMesh();
     await this.#ports.claim([]);
     this.#ports.keepOnly([]);
+    await this.#flows.follow(hostTranslations([]));
     this.doubt();
     this.#isRemoved = true;
   }
@@ -76,6 +81,7 @@ export class MeshKernel {
     this.#hasWays = false;
     this.#last = [];
     this.#ports.doubt();
+    this.#flows.doubt();
   }
 }
 

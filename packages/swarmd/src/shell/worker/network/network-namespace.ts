@@ -8,12 +8,15 @@ import {
   type KernelNetwork,
   toKernelNetwork,
 } from "../../../core/network/kernel-network.ts";
+import type { MeshPlan } from "../../../core/network/mesh.ts";
 import { macOf, type NetworkPlan } from "../../../core/network/network-plan.ts";
+import { networkTranslations } from "../../../core/network/udp-flows.ts";
 import { HeldNamespace } from "./held-namespace.ts";
 import { changeBridge, changeLinks, changeRules, forgetConnections } from "./kernel-tools.ts";
 import { isPort, listLinks, type ShownLink } from "./namespaces.ts";
 import { attachPorts, setUpDevices } from "./network-devices.ts";
 import { readBack } from "./read-back.ts";
+import { UdpFlows } from "./udp-flows.ts";
 
 /** A task's place, as the engine asks for it. */
 export interface Port {
@@ -26,6 +29,7 @@ export interface Port {
 
 export class NetworkNamespace {
   readonly #held: HeldNamespace;
+  readonly #flows: UdpFlows;
   /** The last that the kernel was brought to. */
   #plan: NetworkPlan | undefined;
   /** What of it changes with endpoints. */
@@ -37,6 +41,7 @@ export class NetworkNamespace {
   /** By its name, as the plan has it. */
   constructor(name: string) {
     this.#held = new HeldNamespace(name);
+    this.#flows = new UdpFlows({ namespace: name });
   }
 
   /** Undefined until tasks can join. */
@@ -47,6 +52,7 @@ export class NetworkNamespace {
   /** The next call looks at what there is. */
   doubt(): void {
     this.#isInDoubt = true;
+    this.#flows.doubt();
   }
 
   /** Brings the kernel to what the plan says. */
@@ -65,6 +71,11 @@ export class NetworkNamespace {
       this.#isInDoubt = true;
       throw error;
     }
+  }
+
+  /** Moves UDP flows to current tasks. Call it after the network's rules and the mesh's are in place. */
+  async moveUdpFlows(mesh: MeshPlan | undefined): Promise<void> {
+    if (this.#plan !== undefined) await this.#flows.follow(networkTranslations(this.#plan, mesh));
   }
 
   /** Of the plan's tasks that had no device here at the last look: they have not started, or lost it. */

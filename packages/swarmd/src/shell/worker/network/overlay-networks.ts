@@ -43,6 +43,7 @@ import { PathProbes } from "./path-probes.ts";
 import { probeKernel } from "./probe-kernel.ts";
 import { ProblemReports } from "./problem-reports.ts";
 import { PublishedPorts } from "./published-ports.ts";
+import { noConntrack } from "./udp-flows.ts";
 
 /** A task does not wait longer for its network: its manager may know a better node. */
 const readyMsMax: Millis = 60_000;
@@ -402,7 +403,8 @@ export class OverlayNetworks implements HostNetworks {
     void this.#paths.start();
     const reason = await findMissingPrograms(["conntrack"]);
     if (reason !== undefined) {
-      log.warn("callers by UDP may go on to call tasks that are gone", { reason });
+      log.warn(noConntrack.why, { reason });
+      this.problems.set("conntrack", noConntrack);
     }
   }
 

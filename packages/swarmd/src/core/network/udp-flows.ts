@@ -1,0 +1,103 @@
+// Finds UDP flows whose conntrack entry leads to the wrong place. NAT is decided on a flow's first datagram and each later one
+// renews the entry, so a client that keeps its socket would never reach a new task unless the entry is deleted.
+import type { MeshPlan, MeshPort } from "./mesh.ts";
+import { meshLink } from "./mesh-rules.ts";
+import type { NetworkPlan } from "./network-plan.ts";
+
+/** An address that is translated, on one port or on all of them. */
+export interface Frontend {
+  readonly address: string;
+  readonly port?: number;
+  readonly backends: readonly string[];
+}
+
+/** The translations of one network namespace. */
+export interface Translations {
+  readonly frontends: readonly Frontend[];
+  /** In the host, other programs translate too: only flows to this backend are known to be swarmd's. */
+  readonly ownBackend?: string;
+}
+
+/** The flows from any client to `address` that `backend` answers. */
+export interface StaleFlows {
+  readonly address: string;
+  readonly port: number;
+  readonly backend: string;
+}
+
+/** Stands for every address of the host. */
+const anyLocal = "local";
+
+/** Virtual IPs, and published ports if this is the mesh's network. */
+export function networkTranslations(
+  { balancers, id }: Pick<NetworkPlan, "balancers" | "id">,
+  mesh: Pick<MeshPlan, "networkId" | "ports"> | undefined,
+): Translations {
+  const { address } = meshLink.inside;
+  const ports = mesh?.networkId === id ? mesh.ports.filter(isUdp) : [];
+  return {
+    frontends: [
+      ...balancers.map((balancer) => ({ address: balancer.address, backends: balancer.targets })),
+      ...ports.map(({ published, tasks }) => ({ address, port: published, backends: tasks })),
+    ],
+  };
+}
+
+/** Published ports lead from the host into the mesh's namespace. */
+export function hostTranslations(ports: readonly MeshPort[]): Translations {
+  const ownBackend = meshLink.inside.address;
+  const frontends = ports
+    .filter(isUdp)
+    .map(({ published }) => ({ address: anyLocal, port: published, backends: [ownBackend] }));
+  return { frontends, ownBackend };
+}
+
+/** False when the change cannot have made a flow stale, as when a service only gains another task. */
+export function canStrandFlows(before: Translations, after: Translations): boolean {
+  const [old, wanted] = [toBackends(before), toBackends(after)];
+  if ([...old.keys()].some((key) => !wanted.has(key))) return true;
+  return [...wanted].some(([key, backends]) => {
+    if (backends.size === 0) return false;
+    const previous = [...(old.get(key) ?? [])];
+    return previous.length === 0 || previous.some((backend) => !backends.has(backend));
+  });
+}
+
+/** The original destination and the source of replies, in a line of `conntrack -L`. */
+const entryPattern = / dst=(\S+) sport=\d+ dport=(\d+) .*?src=(\S+) /g;
+
+/** Flows stay with a draining task while their service has no other. */
+export function findStaleFlows(
+  listing: string,
+  translations: Translations,
+  localAddresses: ReadonlySet<string>,
+): readonly StaleFlows[] {
+  const { ownBackend } = translations;
+  const byFrontend = toBackends(translations);
+  const stale = new Map<string, StaleFlows>();
+  for (const [, address = "", port = "", backend = ""] of listing.matchAll(entryPattern)) {
+    const isLocal = localAddresses.has(address) || address.startsWith("127.");
+    const backends =
+      byFrontend.get(address) ?? byFrontend.get(`${isLocal ? anyLocal : address} ${port}`);
+    const isStale =
+      backends === undefined
+        ? backend !== address && backend === (ownBackend ?? backend)
+        : backends.size > 0 && !backends.has(backend);
+    if (isStale)
+      stale.set(`${address} ${port} ${backend}`, { address, port: Number(port), backend });
+  }
+  return [...stale.values()];
+}
+
+function toBackends({ frontends }: Translations): ReadonlyMap<string, ReadonlySet<string>> {
+  return new Map(
+    frontends.map(({ address, backends, port }) => [
+      port === undefined ? address : `${address} ${port}`,
+      new Set(backends),
+    ]),
+  );
+}
+
+function isUdp({ protocol }: MeshPort): boolean {
+  return protocol === "udp";
+}

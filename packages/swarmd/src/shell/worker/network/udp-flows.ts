@@ -1,0 +1,56 @@
+// Moves the UDP flows of one network namespace when its NAT rules change.
+import { networkInterfaces } from "node:os";
+import { isVersion6 } from "@swarmkit/spec/addresses";
+import type { NetworkProblem } from "@swarmkit/spec/overlay";
+import {
+  canStrandFlows,
+  findStaleFlows,
+  type Translations,
+} from "../../../core/network/udp-flows.ts";
+import { forgetUdpFlows, type Place, readUdpFlows } from "./kernel-tools.ts";
+
+/** Only conntrack's netlink interface can delete an entry: nftables cannot, and Node has no netlink sockets. */
+export const noConntrack: NetworkProblem = {
+  why: "conntrack is not installed: UDP clients that keep their socket do not reach a service after its tasks change",
+  remedy: "install the package conntrack (conntrack-tools on Fedora and RHEL), then restart swarmd",
+  affectsPaths: false,
+};
+
+export class UdpFlows {
+  readonly #place: Place;
+  /** Undefined until the first call: flows may be left from an earlier swarmd. */
+  #last: Translations | undefined;
+  #isInDoubt = false;
+
+  constructor(place: Place) {
+    this.#place = place;
+  }
+
+  /** The rules may have been missing for a while, and flows that began then are not translated. */
+  doubt(): void {
+    this.#isInDoubt = true;
+  }
+
+  /** Call it after the rules are in place, or the next datagram recreates the stale entry. */
+  async follow(translations: Translations): Promise<void> {
+    const last = this.#last;
+    const isDoubted = this.#isInDoubt && translations.frontends.length > 0;
+    this.#isInDoubt = false;
+    this.#last = undefined;
+    if (last === undefined || isDoubted || canStrandFlows(last, translations)) {
+      const frontends = [...(last?.frontends ?? []), ...translations.frontends];
+      const hasVersion6 = frontends.some(({ address }) => isVersion6(address));
+      const listing = await readUdpFlows({ hasVersion6 }, this.#place);
+      const local = this.#place.namespace === undefined ? readHostAddresses() : [];
+      for (const flows of findStaleFlows(listing, translations, new Set(local))) {
+        await forgetUdpFlows(flows, this.#place);
+      }
+    }
+    this.#last = translations;
+  }
+}
+
+function readHostAddresses(): readonly string[] {
+  const interfaces = Object.values(networkInterfaces());
+  return interfaces.flatMap((addresses = []) => addresses.map(({ address }) => address));
+}
