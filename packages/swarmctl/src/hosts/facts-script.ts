@@ -120,10 +120,16 @@ tell_networks() {
   tell missing-programs "$missing"
   modules=/lib/modules/$(uname -r 2>/dev/null)
   missing=
+  blocked=
   for module in ${neededModules.join(" ")}; do
     [ -d "/sys/module/$module" ] && continue
-    grep -qs "/$module\\.ko" "$modules/modules.dep" "$modules/modules.builtin" || missing="$missing $module"
+    grep -qs "/$module\\.ko" "$modules/modules.builtin" && continue
+    if ! grep -qs "/$module\\.ko" "$modules/modules.dep"; then missing="$missing $module"
+    elif grep -qs 1 /proc/sys/kernel/modules_disabled; then blocked="$blocked $module"
+    elif modprobe -n -v "$module" 2>/dev/null | grep -Eq '^install (\\S*/)?(false|true) *$'; then blocked="$blocked $module"
+    fi
   done
+  [ -z "$blocked" ] || tell blocked-modules "$blocked"
   if [ -z "$missing" ] || [ -r "$modules/modules.dep" ]; then tell missing-modules "$missing"; fi
   if has ip; then ip -o addr show scope global 2>/dev/null | tell_lines address
   elif has hostname; then tell addresses "$(hostname -I 2>/dev/null)"

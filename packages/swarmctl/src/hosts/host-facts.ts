@@ -65,6 +65,8 @@ export interface HostFacts {
   readonly missingPrograms?: readonly string[] | undefined;
   /** Modules of the kernel that they need, and that cannot be loaded. */
   readonly missingModules?: readonly string[] | undefined;
+  /** Needed modules that are installed, but that the host's configuration forbids to load. */
+  readonly blockedModules?: readonly string[] | undefined;
   /** Of 4242, 4789, 7946 and 51821. */
   readonly takenPorts?: readonly TakenPort[] | undefined;
   /** Of a firewall that is on. */
@@ -95,6 +97,7 @@ export function readHostFacts(output: string): HostFacts {
     memoryBytes: toNumber(all("memory")[0], kibibyte),
     missingPrograms: toWords(all("missing-programs")[0]),
     missingModules: toWords(all("missing-modules")[0]),
+    blockedModules: toWords(all("blocked-modules")[0]),
     takenPorts: all("ports-seen").length === 0 ? undefined : readTakenPorts(all),
     firewall: readFirewall(all),
     addresses: readAddresses(all),

@@ -121,6 +121,11 @@ const cases: readonly (readonly [Partial<HostFacts>, string, string])[] = [
     "kernel limits: programs are missing: nft",
     "install nftables",
   ],
+  [
+    { blockedModules: ["br_netfilter"] },
+    "kernel limits: kernel modules are blocked from loading: br_netfilter",
+    "remove their",
+  ],
   [{ missingModules: ["vxlan"] }, "kernel limits: the kernel lacks modules: vxlan", "start this"],
   [
     { missingModules: ["vxlan"], systemName: "Ubuntu 24.04.1 LTS" },

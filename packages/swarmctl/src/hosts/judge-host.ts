@@ -196,7 +196,7 @@ function judgeFirewall(facts: HostFacts): readonly Finding[] {
 }
 
 function judgeKernel(facts: HostFacts): readonly Finding[] {
-  const { missingModules = [], missingPrograms = [] } = facts;
+  const { blockedModules = [], missingModules = [], missingPrograms = [] } = facts;
   const findings: Finding[] = [];
   const why = "without them this node carries no networks between hosts";
   if (missingPrograms.length > 0) {
@@ -213,6 +213,16 @@ function judgeKernel(facts: HostFacts): readonly Finding[] {
       remedy: facts.systemName?.startsWith("Ubuntu")
         ? asRoot(facts, "apt-get install --yes linux-modules-extra-$(uname -r)")
         : "start this host with the full kernel of its distribution",
+    });
+  }
+  if (blockedModules.length > 0) {
+    findings.push({
+      subject: "kernel",
+      weight: "limits",
+      what: `kernel modules are blocked from loading: ${blockedModules.join(", ")}`,
+      why,
+      remedy:
+        "remove their `install` lines from /etc/modprobe.d; with kernel.modules_disabled, list them in /etc/modules-load.d and reboot",
     });
   }
   return findings;

@@ -132,6 +132,14 @@ export async function readHostRulesChecksum(): Promise<string> {
   return (await shell.run("sh", ["-c", script], "")).complaint;
 }
 
+/** Tries to load the module; the caller checks the result. Leaves a rule in the namespace, which must be a temporary one. */
+export async function loadBridgeNetfilter(place: Required<Place>): Promise<void> {
+  await change("modprobe", ["br_netfilter"], [], true);
+  // A container has no modprobe. For this match the kernel loads the module itself, with the host's modprobe.
+  const rule = ["-w", "-A", "FORWARD", "-m", "physdev", "--physdev-is-bridged"];
+  await change(...within(place, "iptables", rule), [], true);
+}
+
 /** Settings of a WireGuard device. They hold secrets: so they are on no command line and no disk. */
 export async function changeTunnel(device: string, settings: string): Promise<void> {
   // The tool opens a file, and cannot open what Node gives it for its input. Not every /dev has a stdin.

@@ -1,9 +1,10 @@
+import { existsSync } from "node:fs";
 import { neededPrograms } from "@swarmkit/spec/overlay";
 import { balancerScript } from "../../../core/network/balancer-rules.ts";
 import { bridgeDevice } from "../../../core/network/kernel-network.ts";
 import type { CallersPlan } from "../../../core/network/mesh-callers.ts";
 import { hostMeshScript, insideMeshScript } from "../../../core/network/mesh-rules.ts";
-import { changeLinks, changeRules, KernelError } from "./kernel-tools.ts";
+import { changeLinks, changeRules, KernelError, loadBridgeNetfilter } from "./kernel-tools.ts";
 import { tryInNamespace } from "./namespaces.ts";
 import { findMissingPrograms } from "./needed-programs.ts";
 
@@ -12,6 +13,12 @@ export interface KernelAbilities {
   /** Why it cannot tell tasks who calls them through the mesh; undefined when it can. */
   readonly whyNoCallers: string | undefined;
 }
+
+/** Exists only while br_netfilter is loaded. Without it the kernel accepts a bridge's `nf_call_iptables` and ignores it. */
+const bridgeSettings = "/proc/sys/net/bridge";
+const noBridgeNetfilter =
+  "the kernel module br_netfilter is not loaded and swarmd cannot load it, so connections to a service's virtual IP " +
+  "would hang: run `modprobe br_netfilter` on the host, then restart swarmd";
 
 const someCallers: CallersPlan = {
   subnet: "10.0.0.0/24",
@@ -27,18 +34,19 @@ export async function probeKernel(): Promise<KernelAbilities> {
   if (process.getuid?.() !== 0) throw new KernelError("it needs root: run swarmd as root");
   const missing = await findMissingPrograms(neededPrograms);
   if (missing !== undefined) throw new KernelError(missing);
-  try {
-    return await tryInNamespace("overlay", tryOverlay);
-  } catch (error) {
+  const abilities = await tryInNamespace("overlay", tryOverlay).catch((error: unknown) => {
     if (!(error instanceof KernelError)) throw error;
     const why = `the kernel refuses a network with VXLAN, a bridge and nftables (${error.message})`;
     const remedy =
       "load the modules vxlan, br_netfilter and nf_tables, and let swarmd change networks";
     throw new KernelError(`${why}: ${remedy}`, { cause: error });
-  }
+  });
+  if (!existsSync(bridgeSettings)) throw new KernelError(noBridgeNetfilter);
+  return abilities;
 }
 
 async function tryOverlay(namespace: string): Promise<KernelAbilities> {
+  if (!existsSync(bridgeSettings)) await loadBridgeNetfilter({ namespace });
   // On a host no two have the same id and port, be they a network's or another process's.
   await changeLinks([
     `link add probe netns ${namespace} type vxlan id ${process.pid} dstport 1 nolearning proxy`,
