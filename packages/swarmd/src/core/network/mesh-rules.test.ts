@@ -50,3 +50,7 @@ test("whoever took callers before and does so no more leaves no rule for it", ()
   expect(script).toContain("delete table bridge swarmkit-mesh");
   expect(script).not.toContain("table bridge swarmkit-mesh {");
 });
+
+test("TCP flags are matched in the syntax that nftables 0.9.8 accepts", () => {
+  expect(insideMeshScript({ ports, callers })).toContain("tcp flags & (syn|rst) == syn");
+});

@@ -149,7 +149,7 @@ ${elements([meshLink.subnet, ...ambiguous])}  }
   }
   chain fitting {
     type filter hook forward priority mangle; policy accept;
-    iifname "${device}" oifname "br0" tcp flags syn / syn,rst tcp option maxseg size set rt mtu
+    iifname "${device}" oifname "br0" tcp flags & (syn|rst) == syn tcp option maxseg size set rt mtu
   }
   chain leaving {
     type nat hook postrouting priority srcnat; policy accept;

@@ -62,6 +62,11 @@ export async function runInside(path: string, script: string, input: string): Pr
   throw new KernelError(complaint || `exit status ${status}`);
 }
 
+/** Whether the host has an nftables table, such as `ip filter`. */
+export async function hasTable(table: string): Promise<boolean> {
+  return (await run("nft", ["list", "tables"], [])).split("\n").includes(`table ${table}`);
+}
+
 /** Settings as `sysctl` takes them. */
 export async function changeSettings(
   settings: readonly string[],

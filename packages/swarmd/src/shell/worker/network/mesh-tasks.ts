@@ -2,23 +2,38 @@
 // containers, and whether they answer strangers that come that way.
 import { execFile } from "node:child_process";
 import { formatSubnet, parseSubnet } from "@swarmkit/spec";
+import type { NetworkProblem } from "@swarmkit/spec/overlay";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { MeshPlan } from "../../../core/network/mesh.ts";
 import type { OwnTasks } from "../../../core/network/mesh-callers.ts";
-import { strangerAddress } from "../../../core/network/mesh-rules.ts";
+import { meshLink, meshMarks, strangerAddress } from "../../../core/network/mesh-rules.ts";
 import { namespaceOf } from "../../../core/network/network-plan.ts";
 import type { Logger } from "../../base/log.ts";
-import { namespacesFolder, readKernel } from "./kernel-tools.ts";
+import { hasTable, namespacesFolder, readKernel } from "./kernel-tools.ts";
+import type { ProblemReports } from "./problem-reports.ts";
 
 /** Where the engine connects containers to the world. */
 const engineBridge = /^(docker0|docker_gwbridge|br-[0-9a-f]{12})$/;
 const answerMsMax: Millis = 2000;
-const silence =
-  "a task sees this node's address in place of its callers': it does not answer strangers";
+const problemKey = "source-ip";
+const sourceIpLost = "tasks see a node's address instead of the client's on published ports";
+const acceptedMark = `${meshMarks.throughHost}/${meshMarks.throughHost}`;
+/** No rule in another table can override a drop in Docker's, so only the engine's own setting helps. */
+const droppedByEngine: NetworkProblem = {
+  why: `${sourceIpLost}: Docker's nftables firewall backend drops traffic from the routing mesh to containers`,
+  remedy: `add "bridge-accept-fwmark": "${acceptedMark}" to /etc/docker/daemon.json, then restart Docker`,
+  affectsPaths: false,
+};
+const droppedByFirewall: NetworkProblem = {
+  why: `${sourceIpLost}: a firewall on the host or in a container drops swarmd's probe`,
+  remedy: `allow forwarding from ${meshLink.host.device} to docker_gwbridge, and TCP from ${strangerAddress} to port 9 of the tasks named in swarmd's log`,
+  affectsPaths: false,
+};
 
 export interface MeshTasksOptions {
   readonly log: Logger;
+  readonly problems: ProblemReports;
   /** Where the host reaches the containers of tasks, by the tasks' ids. */
   readonly readHostAddresses: () => Promise<ReadonlyMap<string, string>>;
   /** As it is with what is known. */
@@ -99,12 +114,23 @@ export class MeshTasks {
       here.map(({ address }) => address),
     );
     const silent = here.filter(({ address }) => !answered.has(address));
-    for (const { taskId: task } of silent) {
-      if (!this.#silent.has(task)) this.#options.log.warn(silence, { task });
-    }
-    this.#silent = new Set(silent.map(({ taskId }) => taskId));
     const answering = here.filter(({ address }) => answered.has(address));
     await this.#set({ ...this.#own, answering: new Set(answering.map(({ taskId }) => taskId)) });
+    await this.#report(silent.map(({ taskId }) => taskId));
+  }
+
+  /** A task that stops during a probe is silent too, so the doctor hears only of those that are silent twice. */
+  async #report(silentIds: readonly string[]): Promise<void> {
+    const { log, problems } = this.#options;
+    const before = this.#silent;
+    this.#silent = new Set(silentIds);
+    if (!silentIds.some((id) => before.has(id))) problems.clear(problemKey);
+    if (silentIds.length === 0) return;
+    const problem = (await hasTable("ip docker-bridges")) ? droppedByEngine : droppedByFirewall;
+    for (const task of silentIds) {
+      if (before.has(task)) problems.set(problemKey, problem);
+      else log.warn(problem.why, { task, remedy: problem.remedy });
+    }
   }
 
   async #set(own: OwnTasks): Promise<void> {

@@ -156,6 +156,7 @@ export class OverlayNetworks implements HostNetworks {
     });
     this.#meshTasks = new MeshTasks({
       log,
+      problems: this.problems,
       readHostAddresses: () => options.engine.readHostAddresses(),
       plan: () => this.#planMesh(),
       changed: async () => {
