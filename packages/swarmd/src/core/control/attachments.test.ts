@@ -89,3 +89,18 @@ test("a node cannot fill the store with attachments", () => {
     invalidArgument,
   ]);
 });
+
+test("a node names its own container by repeating the request with aliases", () => {
+  const harness = aStore();
+  attach(harness, "open");
+  const name = (nodeId, aliases) => {
+    const config = { target: "open", aliases };
+    const request = getCodec("AttachNetworkRequest").create({ config, containerId: "container" });
+    const context = { now: testEpoch, ids: () => "another", nodeId };
+    return write(harness, (tx) => attachNetwork(request, tx, context));
+  };
+  expect(name("node-1", ["tool"])).toEqual({ ok: true, value: { attachmentId: "attachment" } });
+  expect(name("node-2", ["thief"])).toEqual({ ok: true, value: { attachmentId: "another" } });
+  expect(name("node-1", Array(65).fill("many"))).toEqual(invalidArgument);
+  expect(harness.get("task", "attachment")?.spec.networks[0]?.aliases).toEqual(["tool"]);
+});

@@ -6,12 +6,13 @@ import { EndpointMap } from "./endpoint-map.ts";
 /** Partial, because another release may have written it. */
 export type MapSnapshot = DeepPartial<EndpointsMessage>;
 
-export function takeSnapshot(map: EndpointMap): MapSnapshot {
-  return {
-    networks: [...map.networks.values()],
-    endpoints: [...map.endpoints.values()].filter(({ taskId }) => taskId !== ""),
-    services: [...map.services.values()],
-  };
+export function takeSnapshot(map: EndpointMap, ownNodeId: string): MapSnapshot {
+  // `ingress` may have most tasks of the swarm, and matters only for recognizing local clients.
+  const endpoints = [...map.endpoints.values()].filter(
+    ({ networkId, nodeId, taskId }) =>
+      taskId !== "" && (nodeId === ownNodeId || map.networks.get(networkId)?.ingress !== true),
+  );
+  return { networks: [...map.networks.values()], endpoints, services: [...map.services.values()] };
 }
 
 export function restoreMap(snapshot: MapSnapshot): EndpointMap {

@@ -447,7 +447,7 @@ export class OverlayNetworks implements HostNetworks {
   #changed(): void {
     this.#gossip.update(this.#nodeId);
     if (!this.#isAble || !this.#isTold || (this.#own.isOn && !this.#gossip.isSettled)) return;
-    this.#dns.changed();
+    this.#dns.changed(this.#nodeId);
     this.#kernel.changed();
     if (this.#canKeepCallers) this.#meshTasks.note(calledTasks(this.#map, this.#nodeId));
   }

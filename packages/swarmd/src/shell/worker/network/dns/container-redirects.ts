@@ -96,7 +96,11 @@ export class ContainerRedirects {
 
   close(): void {
     for (const container of this.all) container.close();
-    if (this.#bySandbox.size === 0) this.#saved.remove();
+  }
+
+  /** For a node without containers on overlay networks. */
+  clear(): void {
+    this.#saved.remove();
   }
 
   #add(sandbox: string, endpoints: readonly ContainerEndpoint[]): RedirectedContainer {

@@ -22,6 +22,7 @@ import { releaseQueries, setUpStandby } from "./standby.ts";
 
 export interface DnsState {
   readonly map: EndpointMap;
+  readonly nodeId: string;
   readonly networks: readonly ServedNetwork[];
   /** By task id. */
   readonly profiles: ReadonlyMap<string, DnsProfile>;
@@ -39,7 +40,7 @@ export class RestartGuard {
   readonly #scripts = new Map<string, string>();
 
   /** What the previous swarmd knew last. */
-  restore(): DnsState | undefined {
+  restore(): Omit<DnsState, "nodeId"> | undefined {
     const saved = this.#saved.read();
     if (saved === undefined) return undefined;
     const map = restoreMap(saved.records);
@@ -59,7 +60,8 @@ export class RestartGuard {
 
   /** Saves the state, and tells the kernel the names that the containers can resolve. */
   async update(state: DnsState, containers: readonly RedirectedContainer[]): Promise<void> {
-    this.#save(state);
+    if (containers.length === 0 && state.profiles.size === 0) this.clear();
+    else this.#save(state);
     const names = new Names(state.map);
     const byCarrier = Map.groupBy(containers, ({ endpoints }) => endpoints[0]?.networkId);
     for (const { id, namespace } of state.networks) {
@@ -85,7 +87,7 @@ export class RestartGuard {
     this.#saved.remove();
   }
 
-  #save({ map, networks, profiles }: DnsState): void {
-    this.#saved.write({ records: takeSnapshot(map), networks, profiles: [...profiles] });
+  #save({ map, networks, nodeId, profiles }: DnsState): void {
+    this.#saved.write({ records: takeSnapshot(map, nodeId), networks, profiles: [...profiles] });
   }
 }

@@ -1,5 +1,5 @@
 // What DNS needs at once after a restart of swarmd. Like the namespaces that it describes, it is gone after a reboot.
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 /** Beside the engine's own runtime state. A swarmd in a container shares this directory with its host. */
@@ -32,6 +32,8 @@ export class SavedState<Content> {
   }
 
   remove(): void {
-    rmSync(this.#path, { force: true });
+    if (!existsSync(this.#path)) return;
+    rmSync(this.#path);
+    if (readdirSync(directory).length === 0) rmdirSync(directory);
   }
 }

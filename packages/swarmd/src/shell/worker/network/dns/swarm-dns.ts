@@ -47,7 +47,8 @@ export class SwarmDns {
     | { readonly names: Names; readonly profiles: ReadonlyMap<string, DnsProfile> }
     | undefined;
   #resuming: Promise<unknown> = Promise.resolve();
-  #isCurrent = false;
+  /** Undefined until the node's own map is complete. */
+  #nodeId: string | undefined;
   #isClosed = false;
   #saving: Promise<void> = Promise.resolve();
   #cancelSave: CancelTimer | undefined;
@@ -108,8 +109,8 @@ export class SwarmDns {
   }
 
   /** The node's map has changed, and is complete. */
-  changed(): void {
-    this.#isCurrent = true;
+  changed(nodeId: string): void {
+    this.#nodeId = nodeId;
     this.#restored = undefined;
     this.#saveSoon();
   }
@@ -172,9 +173,10 @@ export class SwarmDns {
     // Datagrams are sent in the next turn of the event loop.
     await new Promise(setImmediate);
     this.keepOnly(new Set());
-    if (!this.#isCurrent) return;
     this.#containers.close();
-    if (!isUsed) this.#guard.clear();
+    if (isUsed || this.#nodeId === undefined) return;
+    this.#containers.clear();
+    this.#guard.clear();
   }
 
   async #serve(network: ServedNetwork): Promise<void> {
@@ -198,9 +200,10 @@ export class SwarmDns {
   }
 
   async #save(): Promise<void> {
-    if (!this.#isCurrent) return;
+    const nodeId = this.#nodeId;
+    if (nodeId === undefined) return;
     const { map } = this.#options;
-    const state = { map, networks: this.servers.networks, profiles: this.#profiles };
+    const state = { map, nodeId, networks: this.servers.networks, profiles: this.#profiles };
     await this.#guard.update(state, this.#containers.all);
   }
 

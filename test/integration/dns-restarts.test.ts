@@ -1,0 +1,161 @@
+// DNS while swarmd is stopped, killed and started again, on real kernels and engines.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { beforeAll, describe, expect, test } from "vitest";
+import type { LocalNode } from "../../scripts/lib/local-node.ts";
+import { ensurePrograms } from "../../scripts/lib/debian-packages.ts";
+import { run } from "../../scripts/lib/run.ts";
+import { ContainerHosts } from "../lib/container-hosts.ts";
+import { OneSocketClient } from "../lib/dns/one-socket-client.ts";
+import { startUpstream } from "../lib/dns/upstream.ts";
+import { hasGoEngine } from "../lib/go-engine.ts";
+import { hasNetworkLabFor } from "../lib/network-lab.ts";
+
+const isPossible = hasGoEngine("dns-restarts.test.ts") && hasNetworkLabFor("DNS across restarts");
+const image = "swarmkit-test:latest";
+const upstream = "192.0.2.3";
+const external = "server.example.test";
+const longAlias = "a-long-alias-that-looks-external.example.test";
+const swarmNames = ["db", "DB.back", "tasks.db", "db.1", "db-1", longAlias];
+
+  let hosts: ContainerHosts;
+  let manager: LocalNode;
+  let worker: LocalNode;
+  let client: OneSocketClient;
+  /** Of `ingress`, which carries the queries of `app`. */
+  let namespace: string;
+  let expected: readonly string[];
+  const resolveAll = () => Promise.all(swarmNames.map((name) => client.resolve(name)));
+  const inTask = async (task: string, ...command: readonly string[]) => {
+    const [first = "", ...words] = [...(await hosts.launcherOf(task)), ...command];
+    return await run(first, words);
+  };
+  const digByTcp = async (name: string) =>
+    (await inTask("app", "dig", "@127.0.0.11", "+tcp", "+short", name)).stdout.trim();
+  const create = (name: string, host: string, ...words: readonly string[]) =>
+    hosts.local.mustCtl(
+      ...["service", "create", "--no-resolve-image", "--name", name, "--constraint", `node.hostname==${host}`, ...words],
+    );
+
+  beforeAll(async () => {
+ if (!isPossible) return;
+    await ensurePrograms({ dig: "bind9-dnsutils" });
+    hosts = await ContainerHosts.start("d", ["one", "two"]);
+    [manager, worker] = hosts.local.nodes as [LocalNode, LocalNode];
+    const servers = await startUpstream(await hosts.launcherOutside(), [upstream]);
+    await hosts.local.mustCtl("network", "create", "--attachable", "back");
+    const network = ["--network", `name=back,alias=${longAlias}`];
+    await Promise.all([
+      create("db", "one", ...network, "--hostname", "db-{{.Task.Slot}}", image),
+      create("app", "two", "--network", "back", "--dns", upstream, "--publish", "8080:80", image),
+    ]);
+    client = new OneSocketClient(await hosts.launcherOf("app"));
+    await hosts.until("db to be known", () => client.resolve("tasks.db"), /^10\./);
+    expected = await resolveAll();
+    const id = await hosts.local.mustCtl("network", "ls", "--quiet", "--filter", "name=ingress");
+    namespace = `sk-${id.slice(0, 12)}`;
+    return async () => {
+      client.close();
+      servers.kill();
+      await hosts.destroy();
+    };
+  }, 180_000);
+
+describe.runIf(isPossible)("across restarts of swarmd, a task", () => {
+  test("resolves the swarm's names and external ones", async () => {
+    const [virtual] = expected;
+    const task = await hosts.addressOf("db");
+    expect(expected).toEqual([virtual, virtual, task, task, task, virtual]);
+    expect(virtual).toMatch(/^10\./);
+    expect(await client.resolve(external)).toBe(upstream);
+    expect((await digByTcp("large.example.test")).split("\n")).toHaveLength(40);
+  });
+
+  test.each(["SIGTERM", "SIGKILL"] as const)(
+    "after %s keeps resolving external names, and gets the others from the next swarmd",
+    async (signal) => {
+      await worker.stop(signal);
+      // A kill reaches swarmd through its launcher. No child process may keep the port either.
+      await hosts.until("port 53 to close", () => hosts.runOn("two", "ss", "-N", namespace, "-Hlntu"), /^$/);
+      const waiting = resolveAll();
+      expect(await client.resolve(external)).toBe(upstream);
+      expect(await client.resolve("db.example.test")).toBe("rcode 3");
+      expect(await digByTcp(external)).toBe(upstream);
+      const byTcp = digByTcp("db");
+      worker.start();
+      expect(await waiting).toEqual(expected);
+      expect((await byTcp).split("\n").at(-1)).toBe(expected[0]);
+      await worker.waitUntilReady();
+      expect(await client.resolve(external)).toBe(upstream);
+    },
+  );
+
+  test("loses no query while swarmd restarts", async () => {
+    const results: Promise<string>[] = [];
+    const asking = setInterval(
+      () => results.push(client.resolve("db"), client.resolve(external)),
+      50,
+    );
+    await worker.stop();
+    worker.start();
+    await worker.waitUntilReady();
+    clearInterval(asking);
+    expect(new Set(await Promise.all(results))).toEqual(new Set([expected[0], upstream]));
+  });
+
+  test("resolves names after a restart of swarmd without a manager", async () => {
+    await manager.stop();
+    await worker.stop();
+    worker.start();
+    expect(await resolveAll()).toEqual(expected);
+    manager.start();
+    await hosts.local.waitUntilServing();
+  });
+
+  test("gets DNS back from a process that an earlier release has left on the port", async () => {
+    await worker.stop();
+    const rules = (await inTask("app", "nft", "list", "table", "ip", "swarmkit-dns")).stdout;
+    const [, address] = /dnat to ([\d.]+)/.exec(rules) ?? [];
+    const program = `require("node:net").createServer().listen(53, "${address}", () => console.log());
+      // process.send("udp", udp, ...)`;
+    const host = ["--target", String(hosts.engine("two").pid), "--mount", "--pid", "--"];
+    const inside = ["nsenter", `--net=/run/netns/${namespace}`, "--"];
+    const orphan = spawn("nsenter", [...host, ...inside, process.execPath, "-e", program]);
+    await once(orphan.stdout, "data");
+    const killed = once(orphan, "exit");
+    worker.start();
+    await killed;
+    expect(await resolveAll()).toEqual(expected);
+    await worker.waitUntilReady();
+  });
+
+});
+
+describe.runIf(isPossible)("a task whose queries are redirected", () => {
+  test("does not let neighbours reach its loopback addresses", async () => {
+    const address = await hosts.addressOf("app", "back");
+    await hosts.exec("app", "httpd", "-p", "127.0.0.5:81", "-h", "/www");
+    const setUp = `sysctl -qw net.ipv4.conf.all.route_localnet=1
+      ip rule add pref 1 lookup local; ip rule add pref 0 to 127.0.0.5 lookup 7; ip rule del pref 0 lookup local
+      ip route add 127.0.0.5 via ${address} table 7; nft delete table ip swarmkit-dns`;
+    expect((await inTask("db", "sh", "-ec", setUp)).stderr).toBe("");
+    const connect = async () =>
+      (await inTask("db", "busybox", "nc", "-w", "1", "127.0.0.5", "81", "-e", "/bin/true")).status;
+    expect(await connect()).not.toBe(0);
+    // The attempt is real: without the rule it succeeds.
+    await inTask("app", "nft", "flush", "chain", "ip", "swarmkit-dns", "arriving");
+    expect(await connect()).toBe(0);
+  });
+
+  test("reaches the engine's resolver again after its rules have become stale", async () => {
+    await inTask("app", "nft", "flush", "chain", "ip", "swarmkit-dns", "arriving");
+    expect(await client.resolve(external)).toBe(upstream);
+  });
+
+  test("resolves a standalone container of another node by its name and alias", async () => {
+    const words = ["--name", "tool", "--network", "back", "--network-alias", "helper", image];
+    await hosts.engine("one").docker("run", "--detach", ...words);
+    const address = await hosts.until("its name", () => client.resolve("tool"), /^10\./);
+    expect(await client.resolve("helper.back")).toBe(address);
+  }, 120_000);
+});
