@@ -112,13 +112,26 @@ describe.runIf(isPossible)("containers beside those of tasks", () => {
     const [late = ""] = await resolve("late");
     expect(await call(late)).toMatch(answer);
     expect(await call(task)).toMatch(answer);
+    // It cannot enter containers' namespaces, so it is their engine's upstream DNS server.
+    expect(await resolve("tasks.web", "late")).toContain(task);
+    expect(await ctl("network", "doctor").catch(String)).toMatch(/add\s+'-v\s+\S+netns:\S+:rslave'/);
     await hosts.engine("two").docker("rm", "--force", "node");
     expect(await call(late)).toMatch(answer);
+  }, 120_000);
+
+  test("a swarmd in a container that sees the engine's namespaces answers queries first", async () => {
+    const sandboxes = `${hosts.engine("two").path}/exec/netns`;
+    await hosts.runOn("two", "mount", "--rbind", "--make-rshared", sandboxes, sandboxes);
+    await startInContainer("two", [`${sandboxes}:${sandboxes}:rslave`]);
+    const flags = ["--constraint", "node.hostname==two", "--network", "dual"];
+    await ctl("service", "create", "--name", "dots", ...flags, "--dns-option", "ndots:2", image);
+    expect(await resolve("web", "dots")).toEqual(await resolve("web"));
+    await hosts.engine("two").docker("rm", "--force", "node");
   }, 120_000);
 });
 
 /** Starts the node's swarmd as a container of its own engine, on the same state. */
-async function startInContainer(name: string): Promise<void> {
+async function startInContainer(name: string, moreMounts: readonly string[] = []): Promise<void> {
   const node = hosts.local.nodes.find((other) => other.name === name);
   const { address, socketPath } = hosts.engine(name);
   await buildImage({ socketPath, tag: "swarmkit:test" });
@@ -129,6 +142,7 @@ async function startInContainer(name: string): Promise<void> {
     "/dev/shm:/dev/shm",
     "/run/docker/plugins:/run/docker/plugins",
     "/run/netns:/run/netns:rshared",
+    ...moreMounts,
   ].flatMap((mount) => ["--volume", mount]);
   const rights = [
     "--device",

@@ -84,7 +84,7 @@ function keyOf({ protocol, publishedPort, publishMode }: PortConfig): string {
   return `${publishMode} ${publishedPort}/${protocol}`;
 }
 
-/** On a network that stacks share half of the calls for a name go to the other stack's service. */
+/** On a network that stacks share, a client outside both stacks resolves a common name to both services. */
 export function checkAliases(
   { name: stack, services }: Stack,
   present: Present,
