@@ -446,8 +446,9 @@ export class OverlayNetworks implements HostNetworks {
   /** What an earlier swarmd has left stays until a manager has said what there shall be. */
   #changed(): void {
     this.#gossip.update(this.#nodeId);
-    if (!this.#isAble || !this.#isTold || (this.#own.isOn && !this.#gossip.isSettled)) return;
-    this.#dns.changed(this.#nodeId);
+    if (!this.#isTold || (this.#own.isOn && !this.#gossip.isSettled)) return;
+    if (this.#isAble || this.#dns.isResumed) this.#dns.changed(this.#nodeId, () => this.#plans());
+    if (!this.#isAble) return;
     this.#kernel.changed();
     if (this.#canKeepCallers) this.#meshTasks.note(calledTasks(this.#map, this.#nodeId));
   }

@@ -1,7 +1,14 @@
 import { decode, encode } from "dns-packet";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { isFailure, isResponse, isTruncated, readQuery, writeAnswer, writeError } from "./dns-message.ts";
+import {
+  isFailure,
+  isResponse,
+  isTruncated,
+  readQuery,
+  writeAnswer,
+  writeError,
+} from "./dns-message.ts";
 
 const name = "tasks.Web";
 const query = { type: "query", id: 7, questions: [{ type: "A", name }] };
@@ -31,7 +38,12 @@ test.each([
 });
 
 test("SERVFAIL and REFUSED are failures, and NXDOMAIN is an answer", () => {
-  expect([2, 5, 3, 0].map((code) => isFailure(writeError(query, code)))).toEqual([true, true, false, false]);
+  expect([2, 5, 3, 0].map((code) => isFailure(writeError(query, code)))).toEqual([
+    true,
+    true,
+    false,
+    false,
+  ]);
 });
 
 test("a damaged query is ignored or gets a response", () => {

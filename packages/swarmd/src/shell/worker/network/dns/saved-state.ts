@@ -1,5 +1,14 @@
 // What DNS needs at once after a restart of swarmd. Like the namespaces that it describes, it is gone after a reboot.
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 
 /** Beside the engine's own runtime state. A swarmd in a container shares this directory with its host. */

@@ -49,6 +49,7 @@ export class SwarmDns {
   #resuming: Promise<unknown> = Promise.resolve();
   /** Undefined until the node's own map is complete. */
   #nodeId: string | undefined;
+  #isResumed = false;
   #isClosed = false;
   #saving: Promise<void> = Promise.resolve();
   #cancelSave: CancelTimer | undefined;
@@ -81,6 +82,10 @@ export class SwarmDns {
     });
   }
 
+  get isResumed(): boolean {
+    return this.#isResumed;
+  }
+
   get questions(): number {
     return this.#responder.questions;
   }
@@ -97,6 +102,7 @@ export class SwarmDns {
 
   /** Answers with what the previous swarmd knew, without waiting for a manager or the engine. */
   async resume(): Promise<void> {
+    this.#isResumed = true;
     this.#containers.restore();
     const state = this.#guard.restore();
     if (state !== undefined) {
@@ -109,7 +115,13 @@ export class SwarmDns {
   }
 
   /** The node's map has changed, and is complete. */
-  changed(nodeId: string): void {
+  changed(nodeId: string, networks: () => readonly ServedNetwork[]): void {
+    if (this.#nodeId === undefined && this.#isResumed) {
+      // An earlier release has saved nothing. Its containers' queries must not wait for the first round of kernel changes too.
+      const serveAll = (): Promise<unknown> =>
+        Promise.allSettled(networks().map((network) => this.#serve(network)));
+      this.#resuming = this.#resuming.then(serveAll);
+    }
     this.#nodeId = nodeId;
     this.#restored = undefined;
     this.#saveSoon();
