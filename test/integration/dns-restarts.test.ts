@@ -2,8 +2,8 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { beforeAll, describe, expect, test } from "vitest";
-import type { LocalNode } from "../../scripts/lib/local-node.ts";
 import { ensurePrograms } from "../../scripts/lib/debian-packages.ts";
+import type { LocalNode } from "../../scripts/lib/local-node.ts";
 import { run } from "../../scripts/lib/run.ts";
 import { ContainerHosts } from "../lib/container-hosts.ts";
 import { OneSocketClient } from "../lib/dns/one-socket-client.ts";
@@ -18,48 +18,57 @@ const external = "server.example.test";
 const longAlias = "a-long-alias-that-looks-external.example.test";
 const swarmNames = ["db", "DB.back", "tasks.db", "db.1", "db-1", longAlias];
 
-  let hosts: ContainerHosts;
-  let manager: LocalNode;
-  let worker: LocalNode;
-  let client: OneSocketClient;
-  /** Of `ingress`, which carries the queries of `app`. */
-  let namespace: string;
-  let expected: readonly string[];
-  const resolveAll = () => Promise.all(swarmNames.map((name) => client.resolve(name)));
-  const inTask = async (task: string, ...command: readonly string[]) => {
-    const [first = "", ...words] = [...(await hosts.launcherOf(task)), ...command];
-    return await run(first, words);
-  };
-  const digByTcp = async (name: string) =>
-    (await inTask("app", "dig", "@127.0.0.11", "+tcp", "+short", name)).stdout.trim();
-  const create = (name: string, host: string, ...words: readonly string[]) =>
-    hosts.local.mustCtl(
-      ...["service", "create", "--no-resolve-image", "--name", name, "--constraint", `node.hostname==${host}`, ...words],
-    );
+let hosts: ContainerHosts;
+let manager: LocalNode;
+let worker: LocalNode;
+let client: OneSocketClient;
+/** Of `ingress`, which carries the queries of `app`. */
+let namespace: string;
+let expected: readonly string[];
+const resolveAll = () => Promise.all(swarmNames.map((name) => client.resolve(name)));
+const inTask = async (task: string, ...command: readonly string[]) => {
+  const [first = "", ...words] = [...(await hosts.launcherOf(task)), ...command];
+  return await run(first, words);
+};
+const digByTcp = async (name: string) =>
+  (await inTask("app", "dig", "@127.0.0.11", "+tcp", "+short", name)).stdout.trim();
+const create = (name: string, host: string, ...words: readonly string[]) =>
+  hosts.local.mustCtl(
+    ...[
+      "service",
+      "create",
+      "--no-resolve-image",
+      "--name",
+      name,
+      "--constraint",
+      `node.hostname==${host}`,
+      ...words,
+    ],
+  );
 
-  beforeAll(async () => {
- if (!isPossible) return;
-    await ensurePrograms({ dig: "bind9-dnsutils" });
-    hosts = await ContainerHosts.start("d", ["one", "two"]);
-    [manager, worker] = hosts.local.nodes as [LocalNode, LocalNode];
-    const servers = await startUpstream(await hosts.launcherOutside(), [upstream]);
-    await hosts.local.mustCtl("network", "create", "--attachable", "back");
-    const network = ["--network", `name=back,alias=${longAlias}`];
-    await Promise.all([
-      create("db", "one", ...network, "--hostname", "db-{{.Task.Slot}}", image),
-      create("app", "two", "--network", "back", "--dns", upstream, "--publish", "8080:80", image),
-    ]);
-    client = new OneSocketClient(await hosts.launcherOf("app"));
-    await hosts.until("db to be known", () => client.resolve("tasks.db"), /^10\./);
-    expected = await resolveAll();
-    const id = await hosts.local.mustCtl("network", "ls", "--quiet", "--filter", "name=ingress");
-    namespace = `sk-${id.slice(0, 12)}`;
-    return async () => {
-      client.close();
-      servers.kill();
-      await hosts.destroy();
-    };
-  }, 180_000);
+beforeAll(async () => {
+  if (!isPossible) return;
+  await ensurePrograms({ dig: "bind9-dnsutils" });
+  hosts = await ContainerHosts.start("d", ["one", "two"]);
+  [manager, worker] = hosts.local.nodes as [LocalNode, LocalNode];
+  const servers = await startUpstream(await hosts.launcherOutside(), [upstream]);
+  await hosts.local.mustCtl("network", "create", "--attachable", "back");
+  const network = ["--network", `name=back,alias=${longAlias}`];
+  await Promise.all([
+    create("db", "one", ...network, "--hostname", "db-{{.Task.Slot}}", image),
+    create("app", "two", "--network", "back", "--dns", upstream, "--publish", "8080:80", image),
+  ]);
+  client = new OneSocketClient(await hosts.launcherOf("app"));
+  await hosts.until("db to be known", () => client.resolve("tasks.db"), /^10\./);
+  expected = await resolveAll();
+  const id = await hosts.local.mustCtl("network", "ls", "--quiet", "--filter", "name=ingress");
+  namespace = `sk-${id.slice(0, 12)}`;
+  return async () => {
+    client.close();
+    servers.kill();
+    await hosts.destroy();
+  };
+}, 180_000);
 
 describe.runIf(isPossible)("across restarts of swarmd, a task", () => {
   test("resolves the swarm's names and external ones", async () => {
@@ -76,7 +85,11 @@ describe.runIf(isPossible)("across restarts of swarmd, a task", () => {
     async (signal) => {
       await worker.stop(signal);
       // A kill reaches swarmd through its launcher. No child process may keep the port either.
-      await hosts.until("port 53 to close", () => hosts.runOn("two", "ss", "-N", namespace, "-Hlntu"), /^$/);
+      await hosts.until(
+        "port 53 to close",
+        () => hosts.runOn("two", "ss", "-N", namespace, "-Hlntu"),
+        /^$/,
+      );
       const waiting = resolveAll();
       expect(await client.resolve(external)).toBe(upstream);
       expect(await client.resolve("db.example.test")).toBe("rcode 3");
@@ -128,7 +141,6 @@ describe.runIf(isPossible)("across restarts of swarmd, a task", () => {
     expect(await resolveAll()).toEqual(expected);
     await worker.waitUntilReady();
   });
-
 });
 
 describe.runIf(isPossible)("a task whose queries are redirected", () => {

@@ -114,7 +114,9 @@ describe.runIf(isPossible)("containers beside those of tasks", () => {
     expect(await call(task)).toMatch(answer);
     // It cannot enter containers' namespaces, so it is their engine's upstream DNS server.
     expect(await resolve("tasks.web", "late")).toContain(task);
-    expect(await ctl("network", "doctor").catch(String)).toMatch(/add\s+'-v\s+\S+netns:\S+:rslave'/);
+    expect(await ctl("network", "doctor").catch(String)).toMatch(
+      /add\s+'-v\s+\S+netns:\S+:rslave'/,
+    );
     await hosts.engine("two").docker("rm", "--force", "node");
     expect(await call(late)).toMatch(answer);
   }, 120_000);

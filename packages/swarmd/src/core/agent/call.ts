@@ -35,6 +35,8 @@ export type CallOutcome =
       readonly message: string;
       /** True when repeating the call may help. */
       readonly isRetryable: boolean;
+      /** Only for `wait`: the task has failed its health check, and is still running. */
+      readonly isUnhealthy?: boolean;
       readonly observed?: Observation;
     }
   | { readonly type: "cancelled" };

@@ -126,6 +126,20 @@ describe("a task that fails", () => {
     });
   });
 
+  test("says that it is unhealthy before it is stopped, and fails afterwards", () => {
+    const play = new Play({ status: { state: "RUNNING" } });
+    play.resume();
+    const unhealthy = { ...refused("unhealthy container: sick"), isUnhealthy: true };
+    expect(play.finish("wait", unhealthy)).toBe("RUNNING shutdown");
+    // As after a restart of swarmd.
+    const next = new Play(play.machine.task);
+    expect(next.resume()).toBe("shutdown");
+    expect(next.finish("shutdown", unavailable)).toBe("");
+    expect(next.pass(callRetryDelayMs)).toBe("shutdown");
+    expect(next.finish("shutdown")).toBe("FAILED");
+    expect(next.machine.task.status.err).toBe("unhealthy container: sick");
+  });
+
   test.each([0, 143])("is SHUTDOWN when the engine's shutdown ends it with %i", (exitCode) => {
     const play = new Play({ status: { state: "RUNNING" } });
     play.resume();

@@ -8,6 +8,7 @@ import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { carriedNetworkIds } from "../model/carried-networks.ts";
+import { isUnhealthy, unhealthyMessage } from "../model/unhealthy.ts";
 import type { CallOutcome, ControllerCall, Observation } from "./call.ts";
 import type { DependencyState } from "./dependencies.ts";
 import { withoutCredentials } from "./registry-credentials.ts";
@@ -218,6 +219,7 @@ export class TaskMachine {
       case "shutdown":
       case "terminate":
         if (this.#hasEnded) this.#strayEnded();
+        else if (isUnhealthy(this.#task.status)) this.#fail(this.#task.status.err, observed, now);
         else this.#moveTo("SHUTDOWN", { message: "shutdown", observed }, now);
         return;
       case "wait": {
@@ -251,12 +253,17 @@ export class TaskMachine {
     } else if (failure.isRetryable) {
       this.#pause(now);
       if (call === "update") this.#hasUpdate = true;
-      // What a task has ended with stays its last word.
-      if (!this.#hasEnded) this.#setStatus({ ...this.#task.status, err: failure.message }, now);
+      // The reason why a task has ended, or is being stopped, is not overwritten.
+      const { status } = this.#task;
+      if (this.#hasEnded || isUnhealthy(status)) return;
+      this.#setStatus({ ...status, err: failure.message }, now);
     } else if (call === "shutdown") {
       this.#stopCall = "terminate";
     } else if (this.#hasEnded) {
       this.#strayEnded();
+    } else if (failure.isUnhealthy) {
+      const status = { ...this.#task.status, message: unhealthyMessage, err: failure.message };
+      this.#setStatus(status, now);
     } else {
       this.#fail(failure.message, failure.observed, now);
     }
@@ -287,7 +294,7 @@ export class TaskMachine {
         this.#effects.push({ type: "drain" });
         return;
       }
-      if (isStray || this.#mustEnd()) {
+      if (isStray || this.#mustEnd() || isUnhealthy(status)) {
         this.#ask(this.#stopCall);
         return;
       }

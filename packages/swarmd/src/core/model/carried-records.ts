@@ -26,6 +26,7 @@ import { stackLabel } from "@swarmkit/spec/stack";
 import { carriesByGossip } from "@swarmkit/spec/swarmd-version";
 import { dnsNamesOf } from "./task-dns-names.ts";
 import type { TemplateNode } from "./task-scope.ts";
+import { isUnhealthy } from "./unhealthy.ts";
 
 /** What a task's places say of its node. */
 export interface NodeFacts {
@@ -140,7 +141,7 @@ function toPlace(
 
 function stateOf({ desiredState, status }: Task, { isDown }: NodeFacts): EndpointState {
   const isToStop = compareTaskStates(desiredState, "SHUTDOWN") >= 0;
-  if (isToStop || isDown) return "DRAINING";
+  if (isToStop || isDown || isUnhealthy(status)) return "DRAINING";
   return status.state === "RUNNING" ? "ACTIVE" : "REACHABLE";
 }
 

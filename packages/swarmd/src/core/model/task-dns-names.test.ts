@@ -4,7 +4,12 @@ import { dnsNamesOf } from "./task-dns-names.ts";
 
 const namesOf = (hostname, status = {}) =>
   dnsNamesOf(
-    aTask({ slot: 2, serviceAnnotations: { name: "mq" }, spec: { container: { hostname } }, status }),
+    aTask({
+      slot: 2,
+      serviceAnnotations: { name: "mq" },
+      spec: { container: { hostname } },
+      status,
+    }),
     { hostname: "alpha" },
   );
 

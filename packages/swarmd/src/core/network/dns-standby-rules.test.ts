@@ -22,5 +22,7 @@ test("a long name is compared in pieces of 16 bytes", () => {
 });
 
 test("text that is not a valid name is left out", () => {
-  expect(udpRules("a b.", "a..b.", "", "é.", `${"a".repeat(64)}.`, "a\nflush ruleset.")).toEqual([]);
+  expect(udpRules("a b.", "a..b.", "", "é.", `${"a".repeat(64)}.`, "a\nflush ruleset.")).toEqual(
+    [],
+  );
 });

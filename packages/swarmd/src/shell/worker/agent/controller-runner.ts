@@ -4,7 +4,13 @@ import type { CallOutcome, ControllerCall, Observation } from "../../../core/age
 import type { TaskDependencies } from "../../../core/agent/dependencies.ts";
 import { abortReason } from "../../base/abort-reason.ts";
 import type { Logger } from "../../base/log.ts";
-import { type Controller, type Executor, ExecutorError, type TaskExit } from "../executor/port.ts";
+import {
+  type Controller,
+  type Executor,
+  ExecutorError,
+  type TaskExit,
+  UnhealthyError,
+} from "../executor/port.ts";
 import { type DescribeNode, expandTask, makeFiles, mountVolumes } from "./task-inputs.ts";
 
 export interface ControllerRunnerOptions {
@@ -131,7 +137,8 @@ export class ControllerRunner {
     if (error instanceof ExecutorError) this.#options.log.info("a task's call failed", fields);
     else this.#options.log.error("a task's call failed unexpectedly", { ...fields, cause: error });
     const observed = controller && (await this.#observe(controller, call, undefined));
-    return { type: "failed", message, isRetryable, ...(observed && { observed }) };
+    const health = error instanceof UnhealthyError && { isUnhealthy: true };
+    return { type: "failed", message, isRetryable, ...health, ...(observed && { observed }) };
   }
 
   /** Best effort: a status without these details is better than none. */

@@ -4,7 +4,13 @@ import type { ContainerStatus, PortStatus, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import type { ContainerCreateOptions, ContainerInspectInfo } from "dockerode";
 import { endingFiles, memoryDirectory, removeFiles, writeFiles } from "../executor/memory-files.ts";
-import { type Controller, ExecutorError, type TaskExit, type TaskFile } from "../executor/port.ts";
+import {
+  type Controller,
+  ExecutorError,
+  type TaskExit,
+  type TaskFile,
+  UnhealthyError,
+} from "../executor/port.ts";
 import { stopGraceMs } from "../executor/stop-grace.ts";
 import { taskLabels, toContainerConfig } from "./container-config.ts";
 import type { Engine } from "./engine.ts";
@@ -187,7 +193,8 @@ export class DockerController implements Controller {
       // An engine may start a container anew before anybody can see that it had ended.
       startedAt ??= info.State.StartedAt;
       if (startedAt !== info.State.StartedAt) throw new ExecutorError("failed", restartedByHand);
-      await this.#stopIfUnhealthy(info, signal);
+      const reason = describeUnhealthy(info);
+      if (reason !== undefined) throw new UnhealthyError(reason);
       return undefined;
     });
   }
@@ -270,10 +277,10 @@ export class DockerController implements Controller {
   }
 
   async #stopIfUnhealthy(info: ContainerInspectInfo, signal: AbortSignal): Promise<void> {
-    if (info.State.Health?.Status !== "unhealthy") return;
-    const output = info.State.Health.Log?.at(-1)?.Output?.trim() ?? "";
+    const reason = describeUnhealthy(info);
+    if (reason === undefined) return;
     await this.shutdown(signal);
-    throw new ExecutorError("failed", `unhealthy container${output === "" ? "" : `: ${output}`}`);
+    throw new ExecutorError("failed", reason);
   }
 
   /** Looks at the container now and whenever something may have happened, until there is a result. */
@@ -342,6 +349,12 @@ export class DockerController implements Controller {
     );
     return labelled && (await engine.findContainer(labelled.Id, signal));
   }
+}
+
+function describeUnhealthy({ State: { Health } }: ContainerInspectInfo): string | undefined {
+  if (Health?.Status !== "unhealthy") return undefined;
+  const output = Health.Log?.at(-1)?.Output?.trim() ?? "";
+  return `unhealthy container${output === "" ? "" : `: ${output}`}`;
 }
 
 /** The files as the container's users own them. */

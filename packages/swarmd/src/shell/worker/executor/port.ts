@@ -208,3 +208,10 @@ export class ExecutorError extends Error {
     return this.code === "unavailable";
   }
 }
+
+/** From `wait`: the task is still running. The agent takes it out of load balancing, and then calls `shutdown`. */
+export class UnhealthyError extends ExecutorError {
+  constructor(message: string) {
+    super("failed", message);
+  }
+}
