@@ -2,6 +2,7 @@
 import type { Node } from "@swarmkit/proto/types";
 import type { Finding } from "../finding.ts";
 import { judgeHost } from "../judge-host.ts";
+import { isLinkLocal } from "./choose-address.ts";
 import type { SurveyedHost } from "./survey.ts";
 
 export interface Obstacle {
@@ -29,6 +30,7 @@ export function judgeSurvey({ wanted, facts }: SurveyedHost): readonly Finding[]
 export function findObstacles(hosts: readonly SurveyedHost[]): readonly Obstacle[] {
   return [
     ...hosts.flatMap(findOwn),
+    ...hosts.flatMap(findLinkLocal),
     ...findDoubles(hosts),
     ...findWrongClocks(hosts),
     ...findForeigners(hosts),
@@ -51,6 +53,15 @@ function findOwn(host: SurveyedHost): readonly Obstacle[] {
   const why = "it is what starts swarmd with the host";
   const remedy = "take a host with systemd, or start swarmd there yourself";
   return [...obstacles, { host: name, what, why, remedy }];
+}
+
+function findLinkLocal({ address, wanted }: SurveyedHost): readonly Obstacle[] {
+  // An IPv4 link-local address works on one link, for a user who asks for it.
+  if (!isLinkLocal(address) || (wanted.address !== undefined && !address.includes(":"))) return [];
+  const what = `its address ${address} is link-local`;
+  const why = "other nodes cannot route to it";
+  const remedy = "give the host a routable address, or name one in the inventory";
+  return [{ host: wanted.name, what, why, remedy }];
 }
 
 /** Hosts that others would take for each other. */

@@ -1,6 +1,7 @@
 // What `up` has to know of a host before it changes anything: the facts of any host, and how far an earlier run came.
 import { readFactLines } from "../fact-lines.ts";
 import { type HostFacts, hostFactsScript, readHostFacts } from "../host-facts.ts";
+import { chooseAddress } from "./choose-address.ts";
 import type { WantedHost } from "./wanted-host.ts";
 
 /** There while a package is being unpacked: what is left of one is no installation. */
@@ -46,10 +47,15 @@ export interface SurveyedHost {
 export function readSurvey(wanted: WantedHost, output: string, nowMs: number): SurveyedHost {
   const all = readFactLines(output);
   const facts = readHostFacts(output);
+  const chosen = chooseAddress({
+    addresses: facts.addresses ?? [],
+    connection: all("up-connection")[0] ?? "",
+    settings: all("up-setting"),
+  });
   return {
     wanted,
     facts,
-    address: wanted.address ?? findAddress(facts, all("up-connection")[0]) ?? wanted.target.host,
+    address: wanted.address ?? chosen ?? wanted.target.host,
     settings: all("up-settings").length === 0 ? undefined : all("up-setting"),
     hasJoinSettings: all("up-joining").length > 0,
     isUnfinished: all("up-unfinished").length > 0,
@@ -57,11 +63,4 @@ export function readSurvey(wanted: WantedHost, output: string, nowMs: number): S
     release: all("up-release")[0],
     clockAheadMs: facts.clockMs === undefined ? undefined : facts.clockMs - nowMs,
   };
-}
-
-/** The host's own address of the connection by which it was asked; on this machine itself its first one. */
-function findAddress({ addresses = [] }: HostFacts, connection = ""): string | undefined {
-  const [, , reached = ""] = connection.split(" ");
-  const isLocal = reached === "" || reached === "::1" || reached.startsWith("127.");
-  return isLocal ? addresses[0]?.address : reached.replace(/^::ffff:|%.*$/g, "");
 }
