@@ -13,10 +13,14 @@ const mtu: NumberOption = { name: "com.docker.network.driver.mtu", min: 68, max:
 const port: NumberOption = { name: "data-path-port", min: 1024, max: 65_535 };
 const olderPort: NumberOption = { ...port, name: "swarmkit.vxlan-port" };
 
-/** What VXLAN leaves of an Ethernet packet. */
-const defaultMtu = 1450;
-/** What WireGuard leaves of that. */
-const defaultEncryptedMtu = 1390;
+/** The IP version of the nodes' data-path addresses. */
+export interface Underlay {
+  readonly isVersion6: boolean;
+}
+
+const ethernetMtu = 1500;
+/** UDP port by which nodes reach each other's WireGuard. */
+export const tunnelPort = 51_821;
 /** UDP port of VXLAN, Docker's and IANA's. */
 export const defaultPort = 4789;
 /** The same for encrypted networks, within the tunnel. No network can ask for one so low. */
@@ -35,8 +39,23 @@ export function hasVersion4(options: Options): boolean {
 }
 
 /** Of the tasks' packets. */
-export function overlayMtu(options: Options): number {
-  return read(options, mtu) ?? (isEncrypted(options) ? defaultEncryptedMtu : defaultMtu);
+export function overlayMtu(options: Options, underlay: Underlay = { isVersion6: false }): number {
+  return read(options, mtu) ?? mtuOnPath(ethernetMtu, options, underlay);
+}
+
+/** The largest packet of a task that fits through a path between hosts with this MTU. */
+export function mtuOnPath(pathMtu: number, options: Options, underlay: Underlay): number {
+  const wireGuardBytes = isEncrypted(options) ? ipHeaderBytes(underlay) + 40 : 0;
+  return pathMtu - vxlanBytes(underlay) - wireGuardBytes;
+}
+
+/** The headers that VXLAN adds: IP, UDP, its own, and Ethernet. */
+export function vxlanBytes(underlay: Underlay): number {
+  return ipHeaderBytes(underlay) + 30;
+}
+
+function ipHeaderBytes({ isVersion6 }: Underlay): number {
+  return isVersion6 ? 40 : 20;
 }
 
 /** The UDP port by which nodes send each other what tasks send. `swarmPort`: that of networks without one of their own. */

@@ -1,20 +1,26 @@
-// Nodes that another one does not reach in the swarm's networks: the node's engine has a label for each.
+// Nodes that another one does not reach in the swarm's networks: the node's engine has labels for each.
 import type { EngineDescription } from "@swarmkit/proto/types";
 
-/**
- * `silent`: it does not answer at all. `large`: it answers small packets only.
- */
-export type PathFault = "silent" | "large";
+export interface PathFault {
+  /** `silent`: the node does not answer at all. `large`: it answers small packets only. */
+  readonly kind: "silent" | "large";
+  /** The network in which the probe failed. Empty if the node does not say. */
+  readonly networkId: string;
+}
 
-/** Before the id of the other node. */
-const labelPrefix = "swarmkit.ts.path.";
+/** Both come before the id of the other node. */
+const kindPrefix = "swarmkit.ts.path.";
+const networkPrefix = "swarmkit.ts.path-network.";
 
 export function withPathFaults(
   engine: EngineDescription,
   faults: ReadonlyMap<string, PathFault>,
 ): EngineDescription {
   if (faults.size === 0) return engine;
-  const labels = [...faults].map(([nodeId, fault]) => [`${labelPrefix}${nodeId}`, fault]);
+  const labels = [...faults].flatMap(([nodeId, { kind, networkId }]) => [
+    [`${kindPrefix}${nodeId}`, kind],
+    [`${networkPrefix}${nodeId}`, networkId],
+  ]);
   return { ...engine, labels: { ...engine.labels, ...Object.fromEntries(labels) } };
 }
 
@@ -22,10 +28,15 @@ export function withPathFaults(
 export function pathFaultsOf(
   engine: EngineDescription | undefined,
 ): ReadonlyMap<string, PathFault> {
-  const entries = Object.entries(engine?.labels ?? {}).flatMap(([label, value]) => {
-    if (!label.startsWith(labelPrefix)) return [];
-    const fault: PathFault = value === "large" ? "large" : "silent";
-    return [[label.slice(labelPrefix.length), fault] as const];
+  const labels = engine?.labels ?? {};
+  const entries = Object.entries(labels).flatMap(([label, value]) => {
+    if (!label.startsWith(kindPrefix)) return [];
+    const nodeId = label.slice(kindPrefix.length);
+    const fault: PathFault = {
+      kind: value === "large" ? "large" : "silent",
+      networkId: labels[`${networkPrefix}${nodeId}`] ?? "",
+    };
+    return [[nodeId, fault] as const];
   });
   return new Map(entries);
 }

@@ -1,13 +1,9 @@
 // What keeps the networks between hosts from working, and what to do: from what nodes say of themselves and of each other.
 import type { Node, Service } from "@swarmkit/proto/types";
 import { compareText, overlayDriver } from "@swarmkit/spec";
-import {
-  networkHindranceOf,
-  networkProblemsOf,
-  type PathFault,
-  pathFaultsOf,
-} from "@swarmkit/spec/overlay";
+import { networkHindranceOf, networkProblemsOf } from "@swarmkit/spec/overlay";
 import { formatDetails } from "./details.ts";
+import { explainPaths } from "./explain-paths.ts";
 import type { Reason } from "./explain-placement.ts";
 import { nameSome, nodeName } from "./names.ts";
 import { findTakenPorts } from "./taken-ports.ts";
@@ -39,7 +35,10 @@ export function findNetworkHealth(
     findings: [
       ...shown.flatMap((node) => explainNode(node)),
       ...shown.filter(isUp).flatMap((node) => explainProblems(node)),
-      ...explainPaths(nodes, wanted),
+      ...explainPaths(
+        nodes.filter((node) => isUp(node) && carries(node)),
+        wanted,
+      ),
       ...services.flatMap((service) => [...findTakenPorts(service, shown).values()]),
     ],
   };
@@ -94,48 +93,4 @@ function explainProblems(node: Node): readonly Reason[] {
     why: `${nodeName(node)}: ${why}`,
     remedy,
   }));
-}
-
-/** Each pair once: no answer may mean that the question was lost, or the answer. */
-function explainPaths(nodes: readonly Node[], wanted: Node | undefined): readonly Reason[] {
-  const byId = new Map(nodes.filter(isUp).map((node) => [node.id, node]));
-  const reasons = new Map<string, Reason>();
-  for (const node of byId.values()) {
-    for (const [otherId, fault] of pathFaultsOf(node.description?.engine)) {
-      const other = byId.get(otherId);
-      if (other === undefined) continue;
-      if (wanted !== undefined && wanted.id !== node.id && wanted.id !== otherId) continue;
-      const pair = [node, other].sort((left, right) =>
-        compareText(nodeName(left), nodeName(right)),
-      );
-      const key = `${pair.map(({ id }) => id).join(" ")} ${fault}`;
-      reasons.set(key, explainPath(pair, fault));
-    }
-  }
-  return [...reasons.values()];
-}
-
-function explainPath(pair: readonly Node[], fault: PathFault): Reason {
-  const names = pair.map(nodeName).join(" and ");
-  const hosts = pair.map(({ managerStatus, status }) => {
-    return managerStatus?.addr.replace(/:\d+$/, "") || status.addr;
-  });
-  if (fault === "large") {
-    return {
-      why: `of what ${names} send each other, only small packets arrive`,
-      remedy:
-        "something between them takes smaller packets than their own network devices: make the networks anew with " +
-        "'--opt com.docker.network.driver.mtu=1300', or let it pass on parts of packets",
-    };
-  }
-  const why = `${names} do not reach each other in the swarm's networks`;
-  for (const node of pair) {
-    const cause = networkProblemsOf(node.description?.engine).find((each) => each.affectsPaths);
-    if (cause === undefined) continue;
-    return { why, remedy: `first fix what ${nodeName(node)} reports: ${cause.why}` };
-  }
-  return {
-    why,
-    remedy: `let UDP port 4789 through between ${hosts.join(" and ")}, both ways: firewalls of the hosts, and of their provider`,
-  };
 }

@@ -27,23 +27,30 @@ export function passedOn(placeholder: string, summary: string): ValueFlag<string
 export interface NodeFlags {
   readonly advertiseAddr: string;
   readonly availability: string;
+  readonly dataPathAddr: string;
   readonly listenAddr: string;
 }
 
 export const nodeFlags: FlagRecords<NodeFlags> = {
   advertiseAddr: passedOn("address", "what other nodes are told to dial"),
   availability: passedOn("choice", "whether the node gets tasks: active, pause, drain"),
+  dataPathAddr: passedOn("address", "IP address or interface for overlay traffic"),
   listenAddr: passedOn("address", "where it listens for other nodes"),
 };
 
 /** The flags of swarmd for them. */
-export function toSwarmdFlags({ advertiseAddr, listenAddr }: FlagValues<NodeFlags>): Line {
+export function toSwarmdFlags({
+  advertiseAddr,
+  dataPathAddr,
+  listenAddr,
+}: FlagValues<NodeFlags>): Line {
   const port = portOf(listenAddr ?? "") ?? defaultPort;
   return [
     ...(listenAddr === undefined ? [] : ["--listen-remote-api", withPort(listenAddr, port)]),
     ...(advertiseAddr === undefined
       ? []
       : ["--advertise-remote-api", withPort(advertiseAddr, port)]),
+    ...(dataPathAddr === undefined ? [] : ["--data-path-addr", dataPathAddr]),
   ];
 }
 

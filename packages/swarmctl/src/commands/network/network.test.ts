@@ -146,6 +146,35 @@ test("doctor names the problem that a node reports instead of a closed port", as
   expect(await ask("null")).toContain("4789");
 });
 
+test("doctor names the port, addresses and IP versions that nodes really use", async () => {
+  const plugins = [{ type: "Network", name: "overlay" }];
+  const ask = (addresses: readonly string[], kind: string, options = {}): Promise<string> => {
+    const network = {
+      id: "backid",
+      spec: { annotations: { name: "back" }, driverConfig: { options } },
+    };
+    const nodes = addresses.map((address, at) => {
+      const labels = {
+        "swarmkit.ts.data-path-addr": address,
+        [`swarmkit.ts.path.node${1 - at}id`]: kind,
+        [`swarmkit.ts.path-network.node${1 - at}id`]: "backid",
+      };
+      const description = { hostname: `${at}`, engine: { plugins, labels } };
+      return aNode(`${at}`, { description, attachments: [{ network }], VXLANUDPPort: 7789 });
+    });
+    return transcribe(["network doctor"], { handlers: fakeCluster({ nodes }) });
+  };
+  const version4 = ["10.88.0.1", "10.88.0.2"];
+  expect(await ask(version4, "silent")).toContain("7789 through between 10.88.0.1 and 10.88.0.2");
+  expect(await ask(version4, "silent", { "data-path-port": "4790" })).toContain("port 4790");
+  expect(await ask(version4, "silent", { encrypted: "" })).toContain("ports 51821 and 789");
+  expect(await ask(version4, "large")).toContain("mtu=1230' (1170 if encrypted)");
+  expect(await ask(["fd77::1", "fd77::2"], "large")).toContain("mtu=1210' (1130 if encrypted)");
+  const mixed = await ask(["10.88.0.1", "fd77::2"], "silent");
+  expect(mixed).toContain("IPv4 on 0 (10.88.0.1); IPv6 on 1 (fd77::2)");
+  expect(mixed).not.toContain("UDP");
+});
+
 test("create gives ranges and gateways to the subnets that hold them", async () => {
   const subnets = "--subnet 10.1.0.0/24,10.2.0.0/24";
   const lines = [

@@ -21,7 +21,7 @@ import {
   wantedNetworks,
 } from "@swarmkit/spec";
 import { isVersion6, version6SubnetOf } from "@swarmkit/spec/addresses";
-import { isSticky, tunnelKeyOf } from "@swarmkit/spec/overlay";
+import { dataPathAddressOf, isSticky, tunnelKeyOf } from "@swarmkit/spec/overlay";
 import { stackLabel } from "@swarmkit/spec/stack";
 import { carriesByGossip } from "@swarmkit/spec/swarmd-version";
 import { dnsNamesOf } from "./task-dns-names.ts";
@@ -30,7 +30,7 @@ import { isUnhealthy } from "./unhealthy.ts";
 
 /** What a task's places say of its node. */
 export interface NodeFacts {
-  /** Where other nodes reach it. */
+  /** Where other nodes send the packets of overlay networks. */
   readonly address: string;
   /** It does not answer its manager: no connection may begin there. */
   readonly isDown: boolean;
@@ -44,14 +44,7 @@ export function factsOf(node: Node): NodeFacts {
   const isDown = node.status.state === "DOWN";
   const { hostname = "", platform } = node.description ?? {};
   const description = { hostname, platform };
-  return { address: hostOf(node), isDown, byGossip: carriesByGossip(node), description };
-}
-
-/** Where other nodes reach a node. */
-export function hostOf({ managerStatus, status }: Node): string {
-  // A manager's own agent is seen at whatever address it called from.
-  const advertised = managerStatus?.addr.replace(/:\d+$/, "").replace(/^\[|\]$/g, "") ?? "";
-  return advertised === "" ? status.addr : advertised;
+  return { address: dataPathAddressOf(node), isDown, byGossip: carriesByGossip(node), description };
 }
 
 /** Undefined until managers have given the network its numbers. */

@@ -33,3 +33,15 @@ test("the key in use is the middle one, so that all have had it for a while", ()
   expect(chooseSwarmKey(keys as Parameters<typeof chooseSwarmKey>[0])).toEqual(Uint8Array.of(9));
   expect(chooseSwarmKey([])).toBeUndefined();
 });
+
+test("between IPv6 hosts the tunnel has IPv6 peers only, and fits an Ethernet packet", () => {
+  const endpoints = [
+    { ...own, nodeAddress: "fd77::1" },
+    other,
+    { ...without, nodeAddress: "fd77::3", tunnelKey: "key3" },
+  ];
+  const plan = planEncryption(aMapOf({ networks: [encrypted], endpoints }), "n1");
+  expect(plan).toMatchObject({ mtu: 1420, peers: [{ host: "fd77::3" }] });
+  const text = plan && tunnelSettings(plan, { privateKey: "own", sharedKey: "swarm" });
+  expect(text).toContain("AllowedIPs = fd77::3/128\nEndpoint = [fd77::3]:51821\n");
+});

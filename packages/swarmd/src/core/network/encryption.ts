@@ -1,18 +1,19 @@
 // What nodes send each other for encrypted networks goes through WireGuard. Each node has a key pair of its own, and hears
 // the public keys of the others from its managers; a secret of the swarm's, which managers renew, belongs to each connection.
 import type { EncryptionKey } from "@swarmkit/proto/types";
-import { encryptedPort, isEncrypted, overlayMtu } from "@swarmkit/spec/overlay";
+import { isVersion6 } from "@swarmkit/spec/addresses";
+import {
+  encryptedPort,
+  isEncrypted,
+  overlayMtu,
+  tunnelPort,
+  vxlanBytes,
+} from "@swarmkit/spec/overlay";
 import type { EndpointMap } from "./endpoint-map.ts";
 
 export const tunnelDevice = "sk-wg";
-/** UDP port by which nodes reach each other's WireGuard. */
-export const tunnelPort = 51_821;
 /** Whose keys these are, in the swarm's list. */
 const subsystem = "networking:ipsec";
-/** Headers of VXLAN, with those of the packet that it goes in. */
-const vxlanBytes = 50;
-/** What an Ethernet packet leaves of WireGuard's. */
-const mtuMin = 1440;
 const table = "inet swarmkit-encrypted";
 
 export interface TunnelPeer {
@@ -39,16 +40,19 @@ export function planEncryption(map: EndpointMap, nodeId: string): EncryptionPlan
   );
   const own = nodes.find((node) => node.nodeId === nodeId);
   if (own === undefined) return undefined;
+  const underlay = { isVersion6: isVersion6(own.nodeAddress) };
   // A node is in several networks, and one that has no key cannot be told anything.
   const peers = new Map(
     nodes
+      .filter((node) => isVersion6(node.nodeAddress) === underlay.isVersion6)
       .filter((node) => node.nodeId !== nodeId && node.tunnelKey !== "" && node.nodeAddress !== "")
       .map((node) => [node.nodeId, { publicKey: node.tunnelKey, host: node.nodeAddress }]),
   );
-  const mtus = networks.map(({ options }) => overlayMtu(options) + vxlanBytes);
+  const all = [{ encrypted: "" }, ...networks.map(({ options }) => options)];
+  const mtus = all.map((options) => overlayMtu(options, underlay) + vxlanBytes(underlay));
   return {
     host: own.nodeAddress,
-    mtu: Math.max(mtuMin, ...mtus),
+    mtu: Math.max(...mtus),
     peers: [...peers.keys()].sort().flatMap((id) => peers.get(id) ?? []),
   };
 }
@@ -71,8 +75,8 @@ export function tunnelSettings(
     "[Peer]",
     `PublicKey = ${publicKey}`,
     `PresharedKey = ${sharedKey}`,
-    `AllowedIPs = ${host}/32`,
-    `Endpoint = ${host}:${tunnelPort}`,
+    `AllowedIPs = ${host}/${isVersion6(host) ? 128 : 32}`,
+    `Endpoint = ${isVersion6(host) ? `[${host}]` : host}:${tunnelPort}`,
   ]);
   return [...own, ...others, ""].join("\n");
 }

@@ -46,6 +46,8 @@ export class EndpointMap {
   #changeCount = 0;
   /** UDP port by which nodes send each other what tasks send, on networks that have none of their own. */
   dataPathPort: number = defaultPort;
+  /** This node's `--data-path-addr`. */
+  chosenDataPath: string | undefined;
   #index = 0;
   /** They count with the one that is still to come. */
   #parts: EndpointsMessage[] = [];

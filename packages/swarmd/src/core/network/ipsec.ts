@@ -1,6 +1,7 @@
 // Docker's nodes encrypt what they send each other for encrypted networks by IPsec, ESP in transport mode. What a node of ours
 // and one of Docker's send each other goes the same way: keys, numbers and marks are Docker's.
 import type { EncryptionKey } from "@swarmkit/proto/types";
+import { isVersion6 } from "@swarmkit/spec/addresses";
 import { isEncrypted } from "@swarmkit/spec/overlay";
 import { toMappedBytes } from "../gossip/wire/host.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
@@ -30,7 +31,8 @@ export function planIpsec(map: EndpointMap, nodeId: string): IpsecPlan | undefin
   const host = endpoints.find((endpoint) => endpoint.nodeId === nodeId)?.nodeAddress ?? "";
   const others = endpoints
     .filter(({ byGossip, nodeAddress }) => byGossip && nodeAddress !== "" && nodeAddress !== host)
-    .map(({ nodeAddress }) => nodeAddress);
+    .map(({ nodeAddress }) => nodeAddress)
+    .filter((other) => isVersion6(other) === isVersion6(host));
   if (host === "" || others.length === 0) return undefined;
   const vxlanIds = networks.flatMap(({ subnets }) => subnets.map(({ vxlanId }) => vxlanId));
   return {
@@ -56,11 +58,12 @@ export function ipsecLines(
     lines.set(stateOf({ from, to, spi }), how);
     return spi;
   };
+  const bits = isVersion6(host) ? 128 : 32;
   for (const other of others) {
     for (const key of own) addState(other, host, key);
     const way = `src ${host} dst ${other} proto esp spi 0x${addState(host, other, primary)}`;
     lines.set(
-      `policy src ${host}/32 dst ${other}/32 proto udp dport ${port} dir out mark ${ipsecMark}`,
+      `policy src ${host}/${bits} dst ${other}/${bits} proto udp dport ${port} dir out mark ${ipsecMark}`,
       `tmpl ${way} reqid ${ipsecMark} mode transport`,
     );
   }

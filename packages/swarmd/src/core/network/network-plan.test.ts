@@ -32,7 +32,7 @@ test("a network has a namespace, a tunnel, and ways to all who are elsewhere", (
     isInternal: false,
     isEncrypted: false,
     isAttachable: false,
-    tunnels: [{ device: "vx4097", vxlanId: 4097, port: 4789 }],
+    tunnels: [{ device: "vx4097", vxlanId: 4097, port: 4789, source: "0.0.0.0" }],
     neighbours: [
       { address: "10.0.1.3", mac: "02:42:0a:00:01:03", host: "192.0.2.2", device: "vx4097" },
       { address: "10.0.1.6", mac: "02:42:0a:00:01:06", host: "192.0.2.2", device: "vx4097" },
@@ -125,4 +125,27 @@ test("on an encrypted network Docker's nodes have a tunnel of their own, which a
     ["vx4097", "192.0.2.3"],
   ]);
   expect(ways(plan && withoutForeign(plan))).toEqual([["vx4097", "192.0.2.3"]]);
+});
+
+test("between IPv6 hosts the tunnel is IPv6, packets are smaller, and IPv4 hosts are left out", () => {
+  const endpoints = [
+    { ...own, nodeAddress: "fd77::1" },
+    other,
+    aNodePlace("n3", "10.0.1.4/24", "fd77::3"),
+  ];
+  const [plan] = planNetworks(aMapOf({ networks: [aCarriedNetwork()], endpoints }), "n1");
+  expect(plan).toMatchObject({
+    mtu: 1430,
+    tunnels: [{ source: "::" }],
+    neighbours: [{ host: "fd77::3" }],
+  });
+});
+
+test("the data-path address is the source only if the other nodes are told that address", () => {
+  const sourceWith = (nodeAddress: string): string | undefined => {
+    const map = aMapOf({ networks: [aCarriedNetwork()], endpoints: [{ ...own, nodeAddress }] });
+    map.chosenDataPath = "198.51.100.1";
+    return planNetworks(map, "n1")[0]?.tunnels[0]?.source;
+  };
+  expect(["198.51.100.1", "192.0.2.1"].map(sourceWith)).toEqual(["198.51.100.1", "0.0.0.0"]);
 });

@@ -1,7 +1,7 @@
 // What the kernel of a node has to have for each overlay network: a pure function of the endpoint map.
 import type { CarriedEndpoint, CarriedNetwork } from "@swarmkit/proto/types";
 import { formatSubnet, isInSubnet, parseIpv4, parseSubnet, subnetAt } from "@swarmkit/spec";
-import { toVersion6 } from "@swarmkit/spec/addresses";
+import { isVersion6, toVersion6 } from "@swarmkit/spec/addresses";
 import { hasVersion4, isEncrypted, overlayMtu, overlayPort } from "@swarmkit/spec/overlay";
 import type { EndpointMap } from "./endpoint-map.ts";
 
@@ -15,6 +15,13 @@ export interface Tunnel {
   readonly device: string;
   readonly vxlanId: number;
   readonly port: number;
+  /** The source of its packets, or `anySource`. A VXLAN device carries the IP version of this address only. */
+  readonly source: string;
+}
+
+/** Leaves the source address to the routing table. */
+export function anySource(host: string): string {
+  return isVersion6(host) ? "::" : "0.0.0.0";
 }
 
 /** An address on another node. */
@@ -96,6 +103,13 @@ export function planNetwork(
   const hasVersion6 = network.version6Subnet !== "";
   const tasks = endpoints.filter(({ taskId }) => taskId !== "");
   const local = tasks.filter((task) => task.nodeId === nodeId).map(toPlace);
+  const host = own.nodeAddress;
+  const underlay = { isVersion6: isVersion6(host) };
+  // Older managers ignore the flag, and tell the other nodes another address.
+  const source = host === map.chosenDataPath ? host : anySource(host);
+  const remote = endpoints.filter(
+    (other) => other.nodeId !== nodeId && isVersion6(other.nodeAddress) === underlay.isVersion6,
+  );
   return {
     id,
     name,
@@ -104,15 +118,13 @@ export function planNetwork(
     hasVersion4: hasVersion4(options),
     version6Address: hasVersion6 ? toVersion6(own.address, network.version6Subnet) : undefined,
     mac: macOf(own.address),
-    mtu: overlayMtu(options),
+    mtu: overlayMtu(options, underlay),
     isIngress: ingress,
     isInternal: internal,
     isEncrypted: isEncrypted(options),
     isAttachable: attachable,
-    tunnels: tunnelsOf(network, map.dataPathPort, endpoints.some(isForeign)),
-    neighbours: endpoints.flatMap((endpoint) =>
-      endpoint.nodeId === nodeId ? [] : toPlace(endpoint).neighbours,
-    ),
+    tunnels: tunnelsOf(network, { port: map.dataPathPort, source }, endpoints.some(isForeign)),
+    neighbours: remote.flatMap((endpoint) => toPlace(endpoint).neighbours),
     balancers: balancersOf(map, network, tasks, toPlace),
     localAddresses: [
       ...local.map(({ address }) => address),
@@ -175,14 +187,22 @@ export function bare(address: string): string {
 /** Of an encrypted network, those to Docker's nodes are others. These know no port but the swarm's. */
 function tunnelsOf(
   { options, subnets }: CarriedNetwork,
-  swarmPort: number,
+  { port: swarmPort, source }: Pick<Tunnel, "port" | "source">,
   hasForeign: boolean,
 ): readonly Tunnel[] {
   const port = overlayPort(options, swarmPort);
-  const tunnels = subnets.map(({ vxlanId }) => ({ device: deviceOf(vxlanId), vxlanId, port }));
+  const tunnels = subnets.map(({ vxlanId }) => ({
+    device: deviceOf(vxlanId),
+    vxlanId,
+    port,
+    source,
+  }));
   if (!isEncrypted(options) || !hasForeign) return tunnels;
   const foreign = subnets.map(({ vxlanId }) => ({
-    ...{ device: foreignDeviceOf(vxlanId), vxlanId, port: swarmPort },
+    device: foreignDeviceOf(vxlanId),
+    vxlanId,
+    port: swarmPort,
+    source,
   }));
   return [...tunnels, ...foreign];
 }

@@ -11,7 +11,8 @@ import {
 
 interface Known extends PlannedNetwork {
   readonly revision: number;
-  readonly port: number;
+  /** The port and the address of the data path. */
+  readonly dataPath: string;
   readonly plan: NetworkPlan | undefined;
 }
 
@@ -30,12 +31,13 @@ export class NetworkPlanner {
   #look(map: EndpointMap, network: CarriedNetwork, nodeId: string): Known {
     const revision = map.revisionOf(network.id);
     const last = this.#known.get(network.id);
-    const port = map.dataPathPort;
-    const isSame = last?.network === network && last.nodeId === nodeId && last.port === port;
+    const dataPath = `${map.dataPathPort} ${map.chosenDataPath}`;
+    const isSame =
+      last?.network === network && last.nodeId === nodeId && last.dataPath === dataPath;
     if (isSame && last.revision === revision) return last;
     const toPlace = isSame ? last.toPlace : rememberPlaces(network);
     const planned = { network, nodeId, toPlace };
-    return { ...planned, revision, port, plan: planNetwork(map, planned) };
+    return { ...planned, revision, dataPath, plan: planNetwork(map, planned) };
   }
 }
 

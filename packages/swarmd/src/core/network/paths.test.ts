@@ -36,11 +36,27 @@ test("in a large swarm each node tries some, and each is tried by as many", () =
 
 test("a way counts as broken when it fails twice, and as mended at once", () => {
   const book = new PathBook();
-  expect(book.note(new Map([["n1", "silent"]]))).toBe(false);
+  const silent = { kind: "silent", networkId: "a" } as const;
+  expect(book.note(new Map([["n1", silent]]))).toBe(false);
   expect(book.faults.size).toBe(0);
-  expect(book.note(new Map([["n1", "silent"]]))).toBe(true);
-  expect([...book.faults]).toEqual([["n1", "silent"]]);
-  expect(book.note(new Map([["n1", "large"]]))).toBe(true);
+  expect(book.note(new Map([["n1", silent]]))).toBe(true);
+  expect([...book.faults]).toEqual([["n1", silent]]);
+  expect(book.note(new Map([["n1", { ...silent, kind: "large" }]]))).toBe(true);
   expect(book.note(new Map([["n1", undefined]]))).toBe(true);
   expect(book.faults.size).toBe(0);
+});
+
+test("networks with their own port and encrypted ones are tried too, one for each port", () => {
+  const networks = [
+    aCarriedNetwork({ id: "a", options: { "data-path-port": "4790" } }),
+    aCarriedNetwork({ id: "b", options: { encrypted: "" } }),
+    aCarriedNetwork({ id: "c" }),
+    aCarriedNetwork({ id: "mesh", ingress: true }),
+  ];
+  const endpoints = networks.flatMap(({ id }) => [
+    place("n1", id, "10.0.1.1/24"),
+    place("n2", id, "10.0.1.2/24"),
+  ]);
+  const paths = choosePaths(aMapOf({ networks, endpoints }), "n1");
+  expect(paths.map(({ networkId }) => networkId)).toEqual(["mesh", "a", "b"]);
 });

@@ -1,10 +1,12 @@
 // The ways to other nodes in the swarm's networks: which ones this node tries, and what it makes of the answers.
-import type { PathFault } from "@swarmkit/spec/overlay";
+import { hasVersion4, overlayPort, type PathFault } from "@swarmkit/spec/overlay";
 import type { EndpointMap } from "./endpoint-map.ts";
 import { bare } from "./network-plan.ts";
 
 /** Nodes that one tries: what keeps a host from others concerns most of them, and each is tried by as many. */
 const pathsMax = 20;
+/** UDP ports that are tried for each node: networks may have their own, and encrypted ones do. */
+const portsMax = 4;
 /** Rounds in which a way fails until it counts: a packet may be lost, and a node start anew. */
 const failedRoundsMin = 2;
 
@@ -16,7 +18,7 @@ export interface Path {
   readonly address: string;
 }
 
-/** The next nodes by their ids, beginning anew at the end, so that all are tried by somebody. */
+/** To the next nodes by their ids, wrapping around so that every node is tried: one network for each UDP port, ingress first. */
 export function choosePaths(map: EndpointMap, ownId: string): readonly Path[] {
   // Engines do not answer.
   const places = [...map.endpoints.values()].filter(
@@ -27,18 +29,28 @@ export function choosePaths(map: EndpointMap, ownId: string): readonly Path[] {
   );
   const rank = (networkId: string): string =>
     `${map.networks.get(networkId)?.ingress === true ? 0 : 1}${networkId}`;
-  const paths = new Map<string, Path>();
-  for (const { address, networkId, nodeId, state } of places) {
-    // Of one that is down everybody knows.
-    if (nodeId === ownId || state === "DRAINING" || !own.has(networkId)) continue;
-    const known = paths.get(nodeId);
-    if (known !== undefined && rank(known.networkId) <= rank(networkId)) continue;
-    paths.set(nodeId, { nodeId, networkId, address: bare(address) });
+  // Of one that is down everybody knows.
+  const others = places
+    .filter(
+      ({ networkId, nodeId, state }) =>
+        nodeId !== ownId && state !== "DRAINING" && own.has(networkId),
+    )
+    .sort((left, right) => (rank(left.networkId) < rank(right.networkId) ? -1 : 1));
+  const byNode = new Map<string, Map<number, Path>>();
+  for (const { address, networkId, nodeId } of others) {
+    const { options = {} } = map.networks.get(networkId) ?? {};
+    const port = overlayPort(options, map.dataPathPort);
+    const byPort = byNode.get(nodeId) ?? new Map<number, Path>();
+    if (!hasVersion4(options) || byPort.has(port) || byPort.size >= portsMax) continue;
+    byNode.set(nodeId, byPort.set(port, { nodeId, networkId, address: bare(address) }));
   }
-  const sorted = [...paths.values()].sort((left, right) => (left.nodeId < right.nodeId ? -1 : 1));
-  const next = sorted.findIndex(({ nodeId }) => nodeId > ownId);
-  const start = next === -1 ? 0 : next;
-  return [...sorted.slice(start), ...sorted.slice(0, start)].slice(0, pathsMax);
+  const sorted = [...byNode.keys()].sort();
+  const start = Math.max(
+    0,
+    sorted.findIndex((nodeId) => nodeId > ownId),
+  );
+  const chosen = [...sorted.slice(start), ...sorted.slice(0, start)].slice(0, pathsMax);
+  return chosen.flatMap((nodeId) => [...(byNode.get(nodeId)?.values() ?? [])]);
 }
 
 export class PathBook {
@@ -52,7 +64,8 @@ export class PathBook {
     }
     for (const [nodeId, fault] of found) {
       if (fault === undefined) continue;
-      const rounds = (this.#failed.get(nodeId)?.rounds ?? 0) + 1;
+      const last = this.#failed.get(nodeId);
+      const rounds = last?.fault.networkId === fault.networkId ? last.rounds + 1 : 1;
       this.#failed.set(nodeId, { fault, rounds });
     }
     return this.#describe() !== before;

@@ -46,6 +46,8 @@ export interface SwarmdFlags {
   /** Port 0 lets the kernel choose. */
   readonly listenRemoteApi: HostPort;
   readonly advertiseRemoteApi: string | undefined;
+  /** The IP address for overlay traffic; without it, the advertised one. */
+  readonly dataPathAddress?: string | undefined;
   readonly listenControlApi: string;
   /** The number of the group that may use the control socket; undefined for that of this process. */
   readonly controlSocketGroup?: number | undefined;

@@ -3,12 +3,12 @@
 import { createHash, randomInt } from "node:crypto";
 import { DecodeError } from "@swarmkit/proto";
 import type { EncryptionKey, SessionMessage } from "@swarmkit/proto/types";
+import { advertisedAddressOf } from "@swarmkit/spec/overlay";
 import { type GossipEffect, GossipMember } from "../../core/gossip/gossip-member.ts";
 import { parseHost } from "../../core/gossip/wire/host.ts";
 import { isEqual } from "../../core/lib/equal.ts";
 import { createPrng } from "../../core/lib/prng.ts";
 import type { Millis } from "../../core/lib/time.ts";
-import { hostOf } from "../../core/model/carried-records.ts";
 import type { Clock } from "../base/clock.ts";
 import type { Logger } from "../base/log.ts";
 import { pause } from "../base/pause.ts";
@@ -75,7 +75,7 @@ export class SwarmGossip {
     }
     if (node !== undefined) {
       this.#nodeId = node.id;
-      this.#address = hostOf(node);
+      this.#address = advertisedAddressOf(node);
     }
     this.#open();
   }

@@ -50,7 +50,8 @@ function readTogether<T>(
     return read([...settings.flatMap(toArguments), ...argv]);
   } catch (error) {
     const refuses = (words: readonly string[]): boolean => refusesAlike(error, () => read(words));
-    if (refuses(argv)) throw error;
+    if (refuses(argv) || (error instanceof SwarmdError && error.code !== "flag-invalid"))
+      throw error;
     const culprit = settings.find((setting) => refuses(toArguments(setting)));
     // Flags that contradict each other are no single line's fault.
     const place = culprit === undefined ? path : `${path}:${culprit.line}`;

@@ -1,11 +1,14 @@
 import { hostname } from "node:os";
 import type { NodeDescription } from "@swarmkit/proto/types";
+import { withNodeAddresses } from "@swarmkit/spec/overlay";
 import { withSwarmdVersion } from "@swarmkit/spec/swarmd-version";
+import { readHostSubnets } from "../base/host-subnets.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
 import { version } from "../base/version.ts";
 import { type NodeIdentity, readIssuerOf } from "../identity/node-identity.ts";
 import type { NodePlugins } from "../plugins/csi/node-plugins.ts";
 import type { Executor } from "../worker/executor/port.ts";
+import { resolveAdvertised } from "./node-addresses.ts";
 
 /** A node is described three times a minute, and to find its issuer costs more than all the rest. */
 const issuers = new WeakMap<NodeIdentity, ReturnType<typeof readIssuerOf>>();
@@ -25,9 +28,16 @@ export async function describeNode(
   const issuer = issuers.get(identity) ?? readIssuerOf(identity);
   issuers.set(identity, issuer);
   const { resources } = description;
+  const engine =
+    description.engine &&
+    withNodeAddresses(description.engine, {
+      advertised: await resolveAdvertised(flags.advertiseRemoteApi),
+      dataPath: flags.dataPathAddress,
+      hostSubnets: executor.networks === undefined ? [] : readHostSubnets(),
+    });
   const { genericResources: given } = flags;
   return {
-    ...withSwarmdVersion(description, version),
+    ...withSwarmdVersion({ ...description, engine }, version),
     hostname: flags.hostname ?? (description.hostname || hostname()),
     resources: resources && { ...resources, ...(given.length > 0 && { generic: given }) },
     tlsInfo: {

@@ -19,6 +19,7 @@ import {
   readDockerApiFlags,
 } from "./docker-api-flags.ts";
 import { findGroupId, readTextFile, unlockKeyVariable } from "./flag-sources.ts";
+import { resolveDataPath } from "./node-addresses.ts";
 
 /** What the command line asks for. */
 export type SwarmdCommand =
@@ -45,6 +46,7 @@ interface RawFlags extends RawDockerApiFlags {
   readonly hostname: string;
   readonly listenRemoteApi: string;
   readonly advertiseRemoteApi: string;
+  readonly dataPathAddr: string;
   readonly listenControlApi: string;
   readonly listenMetrics: string;
   readonly listenDebug: string;
@@ -138,6 +140,7 @@ function defineCommand(): Command {
     .option("--hostname <name>", "name that this node reports, instead of the host's", "")
     .option("--listen-remote-api <address>", "host:port for other nodes", "0.0.0.0:4242")
     .option("--advertise-remote-api <address>", "host:port that other nodes should dial", "")
+    .option("--data-path-addr <address>", "IP address or interface for overlay traffic", "")
     .option("--listen-control-api <path>", "socket for swarmctl", "/var/run/swarmd.sock")
     .option("--control-socket-group <group>", "group that may use the control socket, too", "")
     .option("--listen-metrics <address>", "host:port for Prometheus, which reads /metrics", "")
@@ -194,6 +197,7 @@ function check(command: Command, environment: Environment): SwarmdFlags {
     hostname: orUndefined(raw.hostname),
     listenRemoteApi: parseTcpAddress("--listen-remote-api", raw.listenRemoteApi),
     advertiseRemoteApi: checkAdvertised(raw.advertiseRemoteApi),
+    dataPathAddress: raw.dataPathAddr === "" ? undefined : resolveDataPath(raw.dataPathAddr),
     listenControlApi: checkSocketPath(
       "--listen-control-api",
       raw.listenControlApi.replace(/^unix:\/\//, ""),

@@ -30,7 +30,8 @@ async function main(): Promise<void> {
     if (command.kind === "prepare-upgrade") return await prepareUpgrade();
     ({ flags, warning } = command);
   } catch (error) {
-    fail(error, exitStatuses.misused);
+    const mayPass = error instanceof SwarmdError && error.code === "listen-failed";
+    fail(error, mayPass ? exitStatuses.failed : exitStatuses.misused);
   }
   const log = createLogger({ level: flags.logLevel });
   endOnDefects(log);

@@ -1,7 +1,8 @@
 // Docker's engines find each other by way of the managers. So these take part in the engines' gossip once there are some.
+
+import { advertisedAddressOf } from "@swarmkit/spec/overlay";
 import { carriesByGossip } from "@swarmkit/spec/swarmd-version";
 import { isEqual } from "../../../core/lib/equal.ts";
-import { hostOf } from "../../../core/model/carried-records.ts";
 import type { Commit, ReadView } from "../../../core/store/types.ts";
 import type { SwarmGossip } from "../../gossip/swarm-gossip.ts";
 
@@ -25,7 +26,7 @@ export class EngineHosts {
     );
     if (!isOfEngine) return;
     const nodes = view().find("node", { by: "all" }).filter(carriesByGossip);
-    const hosts = nodes.map(hostOf).filter((host) => host !== "");
+    const hosts = nodes.map(advertisedAddressOf).filter((host) => host !== "");
     if (hosts.length === 0 || isEqual(hosts, this.#hosts)) return;
     this.#hosts = hosts;
     gossip.join(hosts);

@@ -19,6 +19,7 @@ import { pause } from "../../base/pause.ts";
 import {
   changeFirewall,
   changeLinks,
+  changeVersion6Rules,
   readFirewallChain,
   readHostRulesChecksum,
   readKernel,
@@ -32,6 +33,8 @@ const problemKey = "iptables";
 export interface WantedHostRules extends WantedRouting {
   /** The FORWARD chain lets the routing mesh through. */
   readonly forwardsMesh: boolean;
+  /** As `hasTunnel`, on a node with an IPv6 data-path address. */
+  readonly hasVersion6Tunnel?: boolean;
 }
 
 export interface HostRulesOptions {
@@ -60,6 +63,7 @@ export class HostRules {
     await this.#applyForwarding(wanted);
     try {
       await changeLinks(changeRoutingRules(await readRouting(), wanted), { isForced: true });
+      await routeVersion6(wanted);
     } catch (error) {
       this.doubt();
       throw error;
@@ -111,6 +115,13 @@ async function changeForwarding(isWanted: boolean): Promise<void> {
   if (forward.length === 0) return;
   const toLines = isWanted ? installForwardRules : removeForwardRules;
   await changeFirewall(toLines({ forward, user, mesh }));
+}
+
+async function routeVersion6({ hasVersion6Tunnel = false }: WantedHostRules): Promise<void> {
+  // A kernel without IPv6 has no such rules.
+  const shown = await readKernel<ShownRule>("ip", ["-6", "rule", "show"]).catch(() => []);
+  const lines = changeRoutingRules(shown, { hasMesh: false, hasTunnel: hasVersion6Tunnel });
+  if (lines.length > 0) await changeVersion6Rules(lines);
 }
 
 async function readRouting(): Promise<readonly ShownRule[]> {

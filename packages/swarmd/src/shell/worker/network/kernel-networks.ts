@@ -1,4 +1,5 @@
 // Keeps the kernel to what the endpoint map wants: one change at a time, and what changes meanwhile comes with the next.
+import { isVersion6 } from "@swarmkit/spec/addresses";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { MeshPlan } from "../../../core/network/mesh.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
@@ -158,6 +159,7 @@ export class KernelNetworks {
         forwardsMesh: mesh !== undefined,
         hasMesh: mesh?.callers !== undefined,
         hasTunnel: encryption !== undefined,
+        hasVersion6Tunnel: isVersion6(encryption?.host ?? ""),
       }),
     );
     const problem = await this.#options.encryption.apply(wanted).then(

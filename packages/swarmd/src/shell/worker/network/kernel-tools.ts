@@ -38,6 +38,11 @@ export async function changeLinks(
   await change("ip", [...inNamespace(namespace), ...force, "-batch", "-"], lines, isForced);
 }
 
+/** Forced lines for `ip -6 -batch`: the text of a routing rule does not select its IP version. */
+export async function changeVersion6Rules(lines: readonly string[]): Promise<void> {
+  await change("ip", ["-6", "-force", "-batch", "-"], lines, true);
+}
+
 /** Lines for `bridge -batch`. */
 export async function changeBridge(
   lines: readonly string[],
@@ -133,7 +138,8 @@ export async function changeFirewall(lines: readonly string[]): Promise<void> {
 /** Changes whenever the host's FORWARD chain or its routing rules do. Cheap enough to poll. */
 export async function readHostRulesChecksum(): Promise<string> {
   // The shell reports only the first line of standard error.
-  const script = "{ iptables -w -S FORWARD; ip rule show; } 2> /dev/null | cksum >&2";
+  const script =
+    "{ iptables -w -S FORWARD; ip rule show; ip -6 rule show; } 2> /dev/null | cksum >&2";
   return (await shell.run("sh", ["-c", script], "")).complaint;
 }
 

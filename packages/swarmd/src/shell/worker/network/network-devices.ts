@@ -1,7 +1,8 @@
 // Devices and settings of a network's namespace. What is there already stays as it is, and what somebody has removed comes
 // back with all that belongs to it.
+import { networkInterfaces } from "node:os";
 import { addAddress, bridgeDevice } from "../../../core/network/kernel-network.ts";
-import type { NetworkPlan } from "../../../core/network/network-plan.ts";
+import { anySource, type NetworkPlan } from "../../../core/network/network-plan.ts";
 import { changeBridge, changeKnownSettings, changeLinks, changeSettings } from "./kernel-tools.ts";
 import { isPort, type ShownLink } from "./namespaces.ts";
 
@@ -22,14 +23,7 @@ export async function setUpDevices(
   present: readonly ShownLink[],
 ): Promise<void> {
   const names = new Set(present.map(({ ifname }) => ifname));
-  // Made from here, its packets leave by the host's own network.
-  const missing = tunnels.filter(({ device }) => !names.has(device));
-  await changeLinks(
-    missing.map(
-      ({ device, port, vxlanId }) =>
-        `link add ${device} netns ${namespace} type vxlan id ${vxlanId} dstport ${port} nolearning proxy`,
-    ),
-  );
+  await setUpTunnels({ namespace, tunnels }, present);
   const bridge = names.has(bridgeDevice) ? [] : [`link add ${bridgeDevice} type bridge`];
   // With its MAC a device forgets whom it reaches, even if the MAC is the same.
   const hasMac = present.some((link) => link.ifname === bridgeDevice && link.address === mac);
@@ -62,6 +56,32 @@ export async function setUpDevices(
     );
   }
   await attachPorts(present.filter(isLoose).map(toAttachedPort), { mtu, namespace });
+}
+
+/** Creates missing VXLAN devices, and replaces those with another source address or IP version. */
+async function setUpTunnels(
+  { namespace, tunnels }: Pick<NetworkPlan, "namespace" | "tunnels">,
+  present: readonly ShownLink[],
+): Promise<void> {
+  for (const { device, port, source: wanted, vxlanId } of tunnels) {
+    // Behind NAT, the address that other nodes send to is not on this host.
+    const source = isOnHost(wanted) ? wanted : anySource(wanted);
+    const known = present.find(({ ifname }) => ifname === device);
+    // The kernel does not show the IP version of a device without a source address, so the alias records it.
+    if (known !== undefined && (known.ifalias ?? "0.0.0.0") === source) continue;
+    if (known !== undefined) await changeLinks([`link del ${device}`], { namespace });
+    // Created from here, its packets leave by the host's own network.
+    await changeLinks([
+      `link add ${device} netns ${namespace} type vxlan id ${vxlanId} local ${source} dstport ${port} nolearning proxy`,
+    ]);
+    await changeLinks([`link set ${device} alias ${source}`], { namespace });
+  }
+}
+
+function isOnHost(address: string): boolean {
+  return Object.values(networkInterfaces()).some((all) =>
+    all?.some((own) => own.address === address),
+  );
 }
 
 /** Joins tasks' devices to the network. */

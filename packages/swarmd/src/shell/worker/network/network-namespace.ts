@@ -2,6 +2,7 @@
 // addresses of its services. What is there stays when swarmd ends, and is found again.
 
 import { isVersion6 } from "@swarmkit/spec/addresses";
+import { isEqual } from "../../../core/lib/equal.ts";
 import { type BalancedNetwork, balancerScript } from "../../../core/network/balancer-rules.ts";
 import {
   changeKernelNetwork,
@@ -135,5 +136,5 @@ function absentOf({ localAddresses }: NetworkPlan, links: readonly ShownLink[]):
 
 function hasSameDevices(last: NetworkPlan | undefined, next: NetworkPlan): boolean {
   const { address, mtu, tunnels } = next;
-  return last?.address === address && last.mtu === mtu && last.tunnels.length === tunnels.length;
+  return last?.address === address && last.mtu === mtu && isEqual(last.tunnels, tunnels);
 }

@@ -2,7 +2,13 @@
 // containers get their places.
 import { join } from "node:path";
 import type { EncryptionKey, Node, Task } from "@swarmkit/proto/types";
-import { defaultPort, isEncrypted, type PathFault, type TakenPorts } from "@swarmkit/spec/overlay";
+import {
+  chosenDataPathOf,
+  defaultPort,
+  isEncrypted,
+  type PathFault,
+  type TakenPorts,
+} from "@swarmkit/spec/overlay";
 import type { Millis } from "../../../core/lib/time.ts";
 import { planEncryption } from "../../../core/network/encryption.ts";
 import { EndpointMap } from "../../../core/network/endpoint-map.ts";
@@ -228,6 +234,7 @@ export class OverlayNetworks implements HostNetworks {
   configure(node: Node): void {
     this.#nodeId = node.id;
     this.#map.dataPathPort = node.VXLANUDPPort || defaultPort;
+    this.#map.chosenDataPath = chosenDataPathOf(node);
     this.#own.configure(node);
     this.#changed();
   }

@@ -38,7 +38,8 @@ export class PathProbes {
     while (!signal.aborted) {
       await pause(this.#options.clock, intervalMs, signal);
       const tried = this.#options.paths().map((path) => this.#try(path));
-      const found = new Map((await Promise.all(tried)).flat());
+      // Of several faults of one node, the first counts.
+      const found = new Map((await Promise.all(tried)).flat().reverse());
       if (!signal.aborted && this.#book.note(found)) this.#options.changed();
     }
   }
@@ -47,17 +48,17 @@ export class PathProbes {
     this.#closing.abort();
   }
 
-  /** Nothing where this node is not in the network yet. */
+  /** Nothing where the path works, or this node is not in the network yet. */
   async #try({
     address,
     networkId,
     nodeId,
-  }: Path): Promise<readonly (readonly [string, PathFault | undefined])[]> {
+  }: Path): Promise<readonly (readonly [string, PathFault])[]> {
     const { mtuOf, names } = this.#options;
     const socket = names.socketOf(networkId);
     if (socket === undefined || this.#closing.signal.aborted) return [];
-    if (!(await names.paths.ask(socket, address))) return [[nodeId, "silent"]];
+    if (!(await names.paths.ask(socket, address))) return [[nodeId, { kind: "silent", networkId }]];
     const isWhole = await names.paths.ask(socket, address, mtuOf(networkId));
-    return [[nodeId, isWhole ? undefined : "large"]];
+    return isWhole ? [] : [[nodeId, { kind: "large", networkId }]];
   }
 }

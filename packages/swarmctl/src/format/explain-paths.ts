@@ -1,0 +1,107 @@
+// Why nodes do not reach each other in overlay networks: from their data-path addresses, and the probes that they report.
+import type { Network, Node } from "@swarmkit/proto/types";
+import { compareText, isIngress } from "@swarmkit/spec";
+import { isVersion6 } from "@swarmkit/spec/addresses";
+import {
+  dataPathAddressOf,
+  defaultPort,
+  isEncrypted,
+  mtuOnPath,
+  networkProblemsOf,
+  overlayMtu,
+  overlayPort,
+  type PathFault,
+  pathFaultsOf,
+  tunnelPort,
+} from "@swarmkit/spec/overlay";
+import type { Reason } from "./explain-placement.ts";
+import { nameSome, nodeName } from "./names.ts";
+
+/** The smallest MTU that IPv6 allows, and that of common VPNs. */
+const smallPathMtu = 1280;
+
+type Pair = readonly [Node, Node];
+
+/** `nodes` are up and carry overlay networks. */
+export function explainPaths(nodes: readonly Node[], wanted: Node | undefined): readonly Reason[] {
+  const byId = new Map(nodes.map((node) => [node.id, node]));
+  // Each pair once: no answer may mean that the request was lost, or the response.
+  const reasons = new Map<string, Reason>();
+  for (const node of nodes) {
+    for (const [otherId, fault] of pathFaultsOf(node.description?.engine)) {
+      const other = byId.get(otherId);
+      if (other === undefined || usesVersion6(node) !== usesVersion6(other)) continue;
+      if (wanted !== undefined && wanted.id !== node.id && wanted.id !== otherId) continue;
+      const isFirst = compareText(nodeName(node) + node.id, nodeName(other) + otherId) < 0;
+      const pair: Pair = isFirst ? [node, other] : [other, node];
+      reasons.set(`${pair[0].id} ${pair[1].id} ${fault.kind}`, explainPath(pair, fault));
+    }
+  }
+  const isConcerned = wanted === undefined || byId.has(wanted.id);
+  return [...(isConcerned ? explainMixedVersions(nodes) : []), ...reasons.values()];
+}
+
+function usesVersion6(node: Node): boolean {
+  return isVersion6(dataPathAddressOf(node));
+}
+
+function explainMixedVersions(nodes: readonly Node[]): readonly Reason[] {
+  const groups = Map.groupBy(nodes, usesVersion6);
+  if (groups.size < 2) return [];
+  const [version4, version6] = [false, true].map((key) =>
+    nameSome(
+      (groups.get(key) ?? []).map((node) => `${nodeName(node)} (${dataPathAddressOf(node)})`),
+    ),
+  );
+  return [
+    {
+      why: `overlay networks cannot connect IPv4 and IPv6 nodes: IPv4 on ${version4}; IPv6 on ${version6}`,
+      remedy: "restart swarmd with --data-path-addr, so that all nodes use the same IP version",
+    },
+  ];
+}
+
+function explainPath(pair: Pair, { kind, networkId }: PathFault): Reason {
+  const names = pair.map(nodeName).join(" and ");
+  const networks = pair[0].attachments.flatMap(({ network }) => network ?? []);
+  const network = networks.find(({ id }) => id === networkId) ?? networks.find(isIngress);
+  if (kind === "large") {
+    const why = `of what ${names} send each other, only small packets arrive`;
+    return { why, remedy: adviseOnMtu(pair, network) };
+  }
+  const isOfOne = network !== undefined && !isIngress(network);
+  const where = isOfOne ? `network ${network.spec.annotations.name}` : "the swarm's networks";
+  return {
+    why: `${names} do not reach each other in ${where}`,
+    remedy: adviseOnSilence(pair, network),
+  };
+}
+
+function adviseOnSilence(pair: Pair, network: Network | undefined): string {
+  for (const node of pair) {
+    const cause = networkProblemsOf(node.description?.engine).find((each) => each.affectsPaths);
+    if (cause !== undefined) return `first fix what ${nodeName(node)} reports: ${cause.why}`;
+  }
+  const options = network?.spec.driverConfig?.options ?? {};
+  const port = overlayPort(options, pair[0].VXLANUDPPort || defaultPort);
+  const ports = isEncrypted(options) ? `ports ${tunnelPort} and ${port}` : `port ${port}`;
+  return (
+    `let UDP ${ports} through between ${pair.map(dataPathAddressOf).join(" and ")}, both ways: firewalls of the hosts, and of their provider. ` +
+    "If one of these addresses is wrong, restart swarmd on that node with --data-path-addr"
+  );
+}
+
+function adviseOnMtu([node]: Pair, network: Network | undefined): string {
+  const underlay = { isVersion6: usesVersion6(node) };
+  const options = network?.spec.driverConfig?.options ?? {};
+  const cause =
+    "the path between them has a smaller MTU than their interfaces: let it pass IP fragments, or recreate the networks, including ingress, with";
+  const option = "--opt com.docker.network.driver.mtu";
+  const [plain, encrypted] = [{}, { encrypted: "" }].map((kind) =>
+    mtuOnPath(smallPathMtu, kind, underlay),
+  );
+  if (overlayMtu(options, underlay) <= mtuOnPath(smallPathMtu, options, underlay)) {
+    return `${cause} a smaller ${option} than ${overlayMtu(options, underlay)}`;
+  }
+  return `${cause} '${option}=${plain}' (${encrypted} if encrypted), which fits a path MTU of ${smallPathMtu}`;
+}
