@@ -1,6 +1,6 @@
 // Whether a task that waits for a node or an address is told why, as `swarmctl task why` shows it, and whether that
 // is true. What stands in the way of each node is found out anew from the objects.
-import type { Node, Task } from "../../../packages/proto/gen/types.ts";
+import type { Network, Node, Task } from "../../../packages/proto/gen/types.ts";
 import { compareTaskStates, isTerminal } from "../../../packages/spec/src/index.ts";
 import { awaitedServicesOf } from "../../../packages/spec/src/stack/index.ts";
 import { explainTask } from "../../../packages/swarmctl/src/format/explain-task.ts";
@@ -55,6 +55,16 @@ const hindrances: readonly Hindrance[] = [
   {
     words: "cannot fulfill requested CSI volume mounts",
     isThere: (task, node, _, view) => lacksVolume(task, node, view),
+  },
+  {
+    words: "no free address for",
+    isThere: ({ networks }, { attachments }, _, view) =>
+      networks.some(
+        ({ network }) =>
+          network !== undefined &&
+          !attachments.some((own) => own.network?.id === network.id) &&
+          countFree(view, network) === 0,
+      ),
   },
 ];
 
@@ -121,15 +131,24 @@ function lacksVolume({ spec }: Task, node: Node, view: ReadView): boolean {
   return isElsewhere || users.some(({ volumes }) => volumes.some(({ id }) => id === volume.id));
 }
 
-/** All addresses but those of the subnet itself and of all who are in it have an owner. */
+/** No address is free, but for one that is kept for the node of a pending task. */
 function isNetworkFull(view: ReadView, reason: string): boolean {
   const name = /^network (\S+) has no free address/.exec(reason)?.[1] ?? "";
   const [network] = view.find("network", { by: "name", name });
-  const [config] = network?.ipam?.configs ?? [];
-  if (network === undefined || config === undefined) return false;
+  if (network === undefined) return false;
+  const hasPending = view
+    .find("task", { by: "task-state", state: "PENDING" })
+    .some(({ networks }) => networks.some((own) => own.network?.id === network.id));
+  return countFree(view, network) <= (hasPending ? 1 : 0);
+}
+
+/** Of all addresses but the subnet's own and its broadcast address. */
+function countFree(view: ReadView, { id, ipam }: Network): number {
+  const [config] = ipam?.configs ?? [];
+  if (config === undefined) return Number.POSITIVE_INFINITY;
   const size = 2 ** (32 - Number(config.subnet.split("/")[1]));
   const used = (["network", "service", "task", "node"] as const).flatMap((table) =>
     view.find(table, { by: "all" }).flatMap((object) => numbersOf({ table, object } as never)),
   );
-  return used.filter((number) => number.endsWith(` of network ${network.id}`)).length >= size - 2;
+  return size - 2 - used.filter((number) => number.endsWith(` of network ${id}`)).length;
 }

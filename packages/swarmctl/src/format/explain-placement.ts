@@ -1,6 +1,7 @@
 // What the scheduler's reasons mean for a task, and what to do about each.
 import type { Node, PortConfig, Task } from "@swarmkit/proto/types";
 import { describeHindrances } from "./explain-networks.ts";
+import { adviseOnFull, fullNetworksIn } from "./explain-subnets.ts";
 import { nameSome, nodeName } from "./names.ts";
 import { findPredecessor, type Predecessor, placementParts } from "./predecessor.ts";
 import { formatBytes, formatCpus, formatGenericResource } from "./quantity.ts";
@@ -70,6 +71,11 @@ const hindrances: readonly Hindrance[] = [
     pattern: /max replicas per node/,
     detail: ({ spec }) => `no node may have more than ${spec.placement?.maxReplicas ?? 0}`,
     remedy: (update) => `allow more ('${update} --replicas-max-per-node'), or add a node`,
+  },
+  {
+    pattern: /no free address/,
+    detail: () => "a node needs an address of its own on each network of its tasks",
+    remedy: (_update, _task, part) => adviseOnFull(fullNetworksIn(part)[0] ?? "NETWORK"),
   },
   {
     pattern: /CSI volume mounts/,

@@ -6,6 +6,7 @@ import { formatDetails } from "./details.ts";
 import { explainAwaited } from "./explain-awaited.ts";
 import { explainFailure, explainPast } from "./explain-failure.ts";
 import { explainPlacement, type Reason } from "./explain-placement.ts";
+import { explainUnattached, fullNetworksIn } from "./explain-subnets.ts";
 import { nodeName } from "./names.ts";
 import { placeOf } from "./predecessor.ts";
 import { findTakenPorts } from "./taken-ports.ts";
@@ -55,11 +56,14 @@ export function explainTask(task: Task, facts: TaskFacts): TaskExplanation {
   }
   if (node === undefined || status.state === "NEW" || status.state === "PENDING") {
     const summary = status.err === "" ? "waits for the leader" : "cannot be placed yet";
-    return explain(summary, [explainWaiting(task), ...past]);
+    return explain(summary, [explainWaiting(task, facts), ...past]);
   }
   const place = `on ${nodeName(node)}`;
   const known = [...explainNode(node), ...past];
   if (status.state === "RUNNING") return explain(`runs ${place}`, known);
+  const unattached = explainUnattached(task, node);
+  if (unattached.length > 0)
+    return explain(`is ${status.state} ${place}`, [...known, ...unattached]);
   // That it is about to start is no comfort where it always fails.
   const start = past.length > 0 && status.err === "" ? [] : [explainStart(task)];
   return explain(`is ${status.state} ${place}`, [...known, ...start]);
@@ -139,10 +143,16 @@ function explainStop(task: Task, { service, nodes }: TaskFacts): Reason {
   return { why: task.status.err || "it is not wanted any more", remedy: ps };
 }
 
-function explainWaiting({ status, networks }: Task): Reason {
-  const [, full] = /^network (\S+) has no free address/.exec(status.err) ?? [];
+function explainWaiting(task: Task, { service, siblings }: TaskFacts): Reason {
+  const { networks, serviceAnnotations, status } = task;
+  const [full] = fullNetworksIn(status.err);
   if (full !== undefined) {
-    const remedy = `'swarmctl network inspect ${full}' shows who has them`;
+    const isStartFirst =
+      service?.spec.update?.order === "START_FIRST" &&
+      siblings.some((other) => isWanted(other) && other.status.state === "RUNNING");
+    const remedy = isStartFirst
+      ? `have the old task stop first: 'swarmctl service update ${serviceAnnotations.name} --update-order stop-first'`
+      : `'swarmctl network inspect ${full}' shows who has them`;
     return { why: status.err, remedy };
   }
   const isNetwork = status.state === "NEW" && (status.err !== "" || networks.length > 0);

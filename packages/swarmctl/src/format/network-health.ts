@@ -1,10 +1,11 @@
 // What keeps the networks between hosts from working, and what to do: from what nodes say of themselves and of each other.
-import type { Node, Service } from "@swarmkit/proto/types";
+import type { Network, Node, Service, Task } from "@swarmkit/proto/types";
 import { compareText, overlayDriver } from "@swarmkit/spec";
 import { networkHindranceOf, networkProblemsOf } from "@swarmkit/spec/overlay";
 import { formatDetails } from "./details.ts";
 import { explainPaths } from "./explain-paths.ts";
 import type { Reason } from "./explain-placement.ts";
+import { explainFull, explainOverlaps } from "./explain-subnets.ts";
 import { nameSome, nodeName } from "./names.ts";
 import { findTakenPorts } from "./taken-ports.ts";
 
@@ -17,21 +18,23 @@ export interface NetworkHealth {
 export interface NetworkFacts {
   readonly nodes: readonly Node[];
   readonly services: readonly Service[];
+  /** Default: those that the nodes are attached to. */
+  readonly networks?: readonly Network[];
+  /** Without them, full networks are not found. */
+  readonly tasks?: readonly Task[];
 }
 
 /** Of one node, or of all. */
 export function findNetworkHealth(
-  { nodes, services }: NetworkFacts,
+  { nodes, services, networks = attachedNetworks(nodes), tasks = [] }: NetworkFacts,
   wanted: Node | undefined,
 ): NetworkHealth {
   const shown = (wanted === undefined ? nodes : [wanted]).filter(
     ({ spec }) => spec.membership === "ACCEPTED",
   );
+  const carriers = shown.filter((node) => isUp(node) && carries(node));
   return {
-    carriers: shown
-      .filter((node) => isUp(node) && carries(node))
-      .map(nodeName)
-      .sort(compareText),
+    carriers: carriers.map(nodeName).sort(compareText),
     findings: [
       ...shown.flatMap((node) => explainNode(node)),
       ...shown.filter(isUp).flatMap((node) => explainProblems(node)),
@@ -39,6 +42,10 @@ export function findNetworkHealth(
         nodes.filter((node) => isUp(node) && carries(node)),
         wanted,
       ),
+      ...networks.flatMap((network) => [
+        ...explainOverlaps(network, shown),
+        ...explainFull(network, { nodes, services, tasks }, carriers),
+      ]),
       ...services.flatMap((service) => [...findTakenPorts(service, shown).values()]),
     ],
   };
@@ -56,6 +63,13 @@ export function formatNetworkHealth(
     { depth: 0, label: "What to do", value: remedy },
   ]);
   return summary + formatDetails(lines, widthMax);
+}
+
+function attachedNetworks(nodes: readonly Node[]): readonly Network[] {
+  const all = nodes.flatMap(({ attachments }) =>
+    attachments.flatMap(({ network }) => network ?? []),
+  );
+  return [...new Map(all.map((network) => [network.id, network])).values()];
 }
 
 function isUp({ status }: Node): boolean {

@@ -9,11 +9,13 @@ export const networkDoctor: AnyCommand = defineCommand<ReportFlags>({
   flags: reportFlags,
   async run(context, { more: [name], flags }) {
     const wanted = name === undefined ? undefined : await findNode(context, name);
-    const [{ nodes }, { services }] = await Promise.all([
+    const [{ nodes }, { services }, { networks }, { tasks }] = await Promise.all([
       context.client.call("ListNodes", {}),
       context.client.call("ListServices", {}),
+      context.client.call("ListNetworks", {}),
+      context.client.call("ListTasks", {}),
     ]);
-    const health = findNetworkHealth({ nodes, services }, wanted);
+    const health = findNetworkHealth({ nodes, services, networks, tasks }, wanted);
     await writeReport(context, flags, health, () => formatNetworkHealth(health, context.widthMax));
   },
 });

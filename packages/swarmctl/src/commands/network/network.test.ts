@@ -175,6 +175,29 @@ test("doctor names the port, addresses and IP versions that nodes really use", a
   expect(mixed).not.toContain("UDP");
 });
 
+test("doctor names subnets that overlap a host's network, and nodes that a full one has no room for", async () => {
+  const ipam = { configs: [{ subnet: "10.0.1.0/30", gateway: "10.0.1.1" }] };
+  const network = { id: "tinyid", spec: { annotations: { name: "tiny" } }, ipam };
+  const plugins = [{ type: "Network", name: "overlay" }];
+  const labels = { "swarmkit.ts.host-subnets": "192.0.2.0/24,10.0.0.0/16" };
+  const task = aTask("web", 1, {
+    nodeId: "nodeaid",
+    networks: [{ network, addresses: ["10.0.1.2/30"] }],
+    status: { state: "PREPARING" },
+  });
+  const handlers = fakeCluster({
+    networks: [network],
+    nodes: [aNode("a", { description: { hostname: "a", engine: { plugins, labels } } })],
+    services: [aService("web")],
+    tasks: [task],
+  });
+  const report = await transcribe(["network doctor"], { handlers });
+  expect(report).toContain("of network tiny overlaps a host network (10.0.0.0/16 on a)");
+  const full = "network tiny has no free address for node a";
+  expect(report).toContain(full);
+  expect(await transcribe(["task why web"], { handlers })).toContain(full);
+});
+
 test("create gives ranges and gateways to the subnets that hold them", async () => {
   const subnets = "--subnet 10.1.0.0/24,10.2.0.0/24";
   const lines = [

@@ -14,18 +14,26 @@ import { addressSpace } from "./claims.ts";
 import type { HeldNumbers } from "./held-numbers.ts";
 import { addressKey, numberKey } from "./keys.ts";
 
-/** Picks an address, in the form `10.0.1.2/24`: the first free one of those wished for, if any are. */
+interface AddressRequest {
+  /** The first free one of these is taken, if there are any. */
+  readonly wishes?: readonly string[];
+  /** How many addresses must stay free. */
+  readonly reserve?: number;
+}
+
+/** Picks an address, in the form `10.0.1.2/24`. */
 export function pickAddress(
   held: HeldNumbers,
   owner: string,
   network: Network,
-  wishes: readonly string[] = [],
+  { wishes = [], reserve = 0 }: AddressRequest = {},
 ): Allocation<string> {
   const { name } = network.spec.annotations;
   const space = addressSpace(network.id);
   const configs = network.ipam?.configs ?? [];
   if (wishes.length > 0) return pickWished(held, owner, network, wishes);
-  for (const { subnet: text, range } of configs) {
+  const isReserved = reserve > 0 && !hasMoreAddresses(held, network, reserve);
+  for (const { subnet: text, range } of isReserved ? [] : configs) {
     const subnet = parseSubnet(text);
     if (subnet === undefined) continue;
     const address = held.pickNext(space, usableRange(subnet, range));
@@ -33,6 +41,15 @@ export function pickAddress(
   }
   const why = `network ${name} has no free address: stop tasks on it, or use one with a larger subnet`;
   return waitFor(why, addressKey(network.id));
+}
+
+/** Whether more than `count` addresses of the network are free. */
+export function hasMoreAddresses(held: HeldNumbers, { id, ipam }: Network, count: number): boolean {
+  const ranges = (ipam?.configs ?? []).flatMap(({ range, subnet: text }) => {
+    const subnet = parseSubnet(text);
+    return subnet === undefined ? [] : [usableRange(subnet, range)];
+  });
+  return held.hasMoreFree(addressSpace(id), ranges, count);
 }
 
 /** All that whoever has this address has on the network. */

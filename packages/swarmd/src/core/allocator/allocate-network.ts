@@ -34,6 +34,8 @@ export interface NetworkFacts {
   readonly held: HeldNumbers;
   readonly subnets: SubnetsInUse;
   readonly defaults: DefaultPools;
+  /** Networks that the nodes' hosts are on or have routes to. */
+  readonly hostSubnets: readonly Subnet[];
 }
 
 type NetworkState = Required<Pick<Network, "driverState" | "ipam">>;
@@ -64,7 +66,7 @@ function chooseVersion6({ id, spec }: Network): readonly IPAMConfig[] {
 
 function allocateSubnets(
   network: Network,
-  { held, subnets, defaults }: NetworkFacts,
+  { held, subnets, defaults, hostSubnets }: NetworkFacts,
 ): Allocation<readonly IPAMConfig[]> {
   const all = network.spec.ipam?.configs ?? [];
   const wanted = all.filter(({ subnet }) => !isVersion6(subnet));
@@ -73,7 +75,7 @@ function allocateSubnets(
   for (const config of wanted.length === 0 ? [anySubnet] : wanted) {
     const chosen =
       config.subnet === ""
-        ? chooseSubnet(taken, defaults)
+        ? chooseSubnet(taken, defaults, hostSubnets)
         : checkSubnet(network, config.subnet, taken);
     if (!chosen.ok) return chosen;
     const subnet = chosen.value;
@@ -124,9 +126,23 @@ function checkSubnet(network: Network, text: string, taken: SubnetsInUse): Alloc
   return allocated(subnet);
 }
 
-/** The lowest subnet of the default pools that overlaps with none in use. */
-function chooseSubnet(taken: SubnetsInUse, defaults: DefaultPools): Allocation<Subnet> {
-  const used = [...taken.values()].flat().sort((left, right) => left.first - right.first);
+/** A subnet that overlaps a host's network is better than none: the doctor reports it. */
+function chooseSubnet(
+  taken: SubnetsInUse,
+  defaults: DefaultPools,
+  hostSubnets: readonly Subnet[],
+): Allocation<Subnet> {
+  const used = [...taken.values()].flat();
+  const subnet =
+    findFreeSubnet([...used, ...hostSubnets], defaults) ?? findFreeSubnet(used, defaults);
+  if (subnet !== undefined) return allocated(subnet);
+  const why = "the default address pools have no free subnet: remove networks, or name a subnet";
+  return waitFor(why, subnetKey);
+}
+
+/** The lowest subnet of the default pools that overlaps none of these. */
+function findFreeSubnet(taken: readonly Subnet[], defaults: DefaultPools): Subnet | undefined {
+  const used = [...taken].sort((left, right) => left.first - right.first);
   for (const pool of defaults.pools) {
     let candidate = subnetAt(pool.first, Math.max(defaults.prefixBits, pool.prefixBits));
     for (const other of used) {
@@ -134,10 +150,9 @@ function chooseSubnet(taken: SubnetsInUse, defaults: DefaultPools): Allocation<S
       if (other.last < candidate.first) continue;
       candidate = subnetAt(Math.max(other.last, candidate.last) + 1, candidate.prefixBits);
     }
-    if (candidate.last <= pool.last) return allocated(candidate);
+    if (candidate.last <= pool.last) return candidate;
   }
-  const why = "the default address pools have no free subnet: remove networks, or name a subnet";
-  return waitFor(why, subnetKey);
+  return undefined;
 }
 
 /** The ids that the network asks for, then the next free ones: one for each subnet. */

@@ -21,6 +21,8 @@ export interface ServiceFacts {
   readonly view: ReadView;
   /** The ingress network, once it is allocated. */
   readonly ingress: Network | undefined;
+  /** How many addresses of a network must stay free for nodes. */
+  readonly reserveOf: (networkId: string) => number;
   /** Why networks and services have nothing yet, by key. */
   readonly problems: ReadonlyMap<string, string>;
 }
@@ -134,7 +136,9 @@ function allocateVirtualIps(
     // Of a node's own network only the id is told, as SwarmKit does.
     const addr = isLocal(network)
       ? allocated("")
-      : pickAddress(held, serviceKey(service.id), network);
+      : pickAddress(held, serviceKey(service.id), network, {
+          reserve: facts.reserveOf(network.id),
+        });
     if (!addr.ok) return addr;
     added.push({ networkId: network.id, addr: addr.value });
   }

@@ -14,12 +14,12 @@ export function allocateTask(
   service: Service | undefined,
   facts: ServiceFacts,
 ): Allocation<TaskState> {
-  const { held, ingress } = facts;
+  const { held, ingress, reserveOf } = facts;
   const owner = taskKey(task.id);
   const networks: NetworkAttachment[] = [];
   if (needsIngress(task.endpoint?.spec)) {
     if (ingress === undefined) return noIngress;
-    const address = pickAddress(held, owner, ingress);
+    const address = pickAddress(held, owner, ingress, { reserve: reserveOf(ingress.id) });
     if (!address.ok) return address;
     const addresses = placeAt(address.value, ingress);
     networks.push({ network: ingress, addresses, aliases: [], driverAttachmentOpts: {} });
@@ -31,7 +31,10 @@ export function allocateTask(
     const { aliases, driverAttachmentOpts } = wish;
     let { addresses } = wish;
     if (!isLocal(network)) {
-      const address = pickAddress(held, owner, network, wish.addresses);
+      const address = pickAddress(held, owner, network, {
+        wishes: wish.addresses,
+        reserve: reserveOf(network.id),
+      });
       if (!address.ok) return address;
       addresses = placeAt(address.value, network);
     }

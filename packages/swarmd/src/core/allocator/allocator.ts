@@ -5,12 +5,24 @@
 // Reads all of these tables and the cluster's address pools. Writes Network.driverState and ipam,
 // Service.endpoint, Node.attachments, and of tasks networks, endpoint and status (NEW and PENDING only).
 import type { Cluster, Network, Service, Task } from "@swarmkit/proto/types";
-import { defaultAddressPool, defaultSubnetSize, isIngress, parseSubnet } from "@swarmkit/spec";
+import {
+  defaultAddressPool,
+  defaultSubnetSize,
+  isIngress,
+  isTerminal,
+  isWanted,
+  parseSubnet,
+  type Subnet,
+} from "@swarmkit/spec";
+import { hostSubnetsOf } from "@swarmkit/spec/overlay";
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
+import { carriedNetworkIds } from "../model/carried-networks.ts";
+import { isPendingNode } from "../model/pending-node.ts";
 import type { Component } from "../store/component.ts";
 import { findCluster } from "../store/find-cluster.ts";
+import type { NodeAddresses } from "../store/node-addresses.ts";
 import { isMereProgress } from "../store/task-progress.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
 import { allocateNetwork, type DefaultPools } from "./allocate-network.ts";
@@ -18,14 +30,26 @@ import { allocateNode } from "./allocate-node.ts";
 import { allocateService, isAllocated, type ServiceFacts } from "./allocate-service.ts";
 import { allocateTask } from "./allocate-task.ts";
 import { waitFor } from "./allocation.ts";
-import { claimsOfNode, claimsOfTask } from "./claims.ts";
-import { ingressKey, isForAll, networkKey, nodeKey, serviceKey, taskKey } from "./keys.ts";
+import {
+  addressKey,
+  ingressKey,
+  isForAll,
+  networkKey,
+  nodeKey,
+  serviceKey,
+  taskKey,
+} from "./keys.ts";
 import { findChangedNodes } from "./node-changes.ts";
 import { NumbersInUse } from "./numbers-in-use.ts";
 import { WaitingList } from "./waiting-list.ts";
 
 /** Message of a task that waits for the scheduler; it is SwarmKit's text. */
 const pendingMessage = "pending task scheduling";
+
+export interface AllocatorOptions {
+  /** The networks of the leader's own host: a new swarm gets its ingress network before any node has reported its own. */
+  readonly readHostSubnets?: (() => readonly Subnet[]) | undefined;
+}
 
 export class Allocator implements Component {
   readonly name = "allocator";
@@ -39,6 +63,22 @@ export class Allocator implements Component {
   readonly #served = new Map<string, Service>();
   #defaults = toDefaultPools(undefined);
   #ingressId: string | undefined;
+  readonly #options: AllocatorOptions;
+
+  /** For the scheduler. */
+  readonly nodeAddresses: NodeAddresses = {
+    isAttached: (nodeId, networkId) => this.#inUse.reserve.isAttached(nodeId, networkId),
+    isFull: (network) => this.#inUse.isFull(network),
+    takeFreed: () => this.#inUse.takeFreed(),
+    attach: ({ networks, nodeId }, store) => {
+      const isAttached = (id: string): boolean => this.#inUse.reserve.isAttached(nodeId, id);
+      if (!carriedNetworkIds(networks).every(isAttached)) this.#allocateNode(nodeId, store);
+    },
+  };
+
+  constructor(options: AllocatorOptions = {}) {
+    this.#options = options;
+  }
 
   start(store: Batch, now: Millis): void {
     this.#defaults = toDefaultPools(findCluster(store));
@@ -48,9 +88,9 @@ export class Allocator implements Component {
     // All that is in use is known before anything is given out.
     for (const network of networks) this.#learnNetwork(network);
     for (const service of services) this.#inUse.settleService(service, store);
-    for (const node of nodes) this.#inUse.settle(nodeKey(node.id), claimsOfNode(node));
+    for (const node of nodes) this.#inUse.settleNode(node.id, node);
     for (const task of store.find("task", { by: "all" })) {
-      this.#inUse.settle(taskKey(task.id), claimsOfTask(task));
+      this.#inUse.settleTask(task.id, task);
       this.#inUse.findLingering(task, store);
     }
     // The ingress network gets the first subnet, as in SwarmKit.
@@ -76,6 +116,9 @@ export class Allocator implements Component {
       if (event.table === "task" && isNews(event)) this.#allocateTask(event.object.id, store, now);
     }
     for (const id of findChangedNodes(commit)) this.#allocateNode(id, store);
+    for (const event of commit.events) {
+      if (event.table === "task") this.#serveSuccessor(event.object, store, now);
+    }
     this.#serveWaiting(store, now);
   }
 
@@ -97,7 +140,7 @@ export class Allocator implements Component {
     store.update((transaction) => {
       assert(transaction.create("task", first).ok, `there is a task ${task.id} already`);
     });
-    this.#inUse.settle(taskKey(task.id), claimsOfTask(store.get("task", task.id) ?? task));
+    this.#inUse.settleTask(task.id, store.get("task", task.id) ?? task);
   }
 
   /**
@@ -139,6 +182,13 @@ export class Allocator implements Component {
         held: this.#inUse.held,
         subnets: this.#inUse.subnets,
         defaults: this.#defaults,
+        hostSubnets: [
+          ...(this.#options.readHostSubnets?.() ?? []),
+          ...store
+            .find("node", { by: "all" })
+            .filter((node) => !isPendingNode(node))
+            .flatMap(hostSubnetsOf),
+        ],
       };
       const state = allocateNetwork(network, facts);
       if (!state.ok) {
@@ -183,19 +233,37 @@ export class Allocator implements Component {
     this.#solve(key);
   }
 
+  /** A task that waits for the addresses of the one that it replaces goes first, or an update on a full network would stall. */
+  #serveSuccessor(ended: Task, store: Batch, now: Millis): void {
+    const { networks, nodeId, serviceId, slot, status } = ended;
+    if (
+      !isTerminal(status.state) ||
+      !networks.some(({ network }) => this.#waiting.hasWaiters(addressKey(network?.id ?? "")))
+    )
+      return;
+    const successor = store
+      .find("task", { by: "slot", serviceId, slot })
+      .find(
+        (task) =>
+          task.status.state === "NEW" && isWanted(task) && (slot > 0 || task.nodeId === nodeId),
+      );
+    if (successor !== undefined)
+      this.#allocateTask(successor.id, store, now, { isSuccessor: true });
+  }
+
   /** A task that is past NEW has all that it needs; it may have stopped and let go of it. */
-  #allocateTask(id: string, store: Batch, now: Millis): void {
+  #allocateTask(id: string, store: Batch, now: Millis, { isSuccessor = false } = {}): void {
     const key = taskKey(id);
     const task = store.get("task", id);
     if (task?.status.state !== "NEW") {
-      this.#inUse.settle(key, task === undefined ? [] : claimsOfTask(task));
+      this.#inUse.settleTask(id, task);
       this.#waiting.set(key, []);
       return;
     }
     const service = store.get("service", task.serviceId);
     const problem = this.#problems.get(serviceKey(task.serviceId));
-    const state =
-      problem === undefined ? allocateTask(task, service, this.#facts(store)) : waitFor(problem);
+    const facts = { ...this.#facts(store), ...(isSuccessor && { reserveOf: () => 0 }) };
+    const state = problem === undefined ? allocateTask(task, service, facts) : waitFor(problem);
     if (state.ok || state.why !== task.status.err) {
       store.update((transaction) => {
         const current = transaction.get("task", id);
@@ -206,7 +274,7 @@ export class Allocator implements Component {
         transaction.update("task", next);
       });
     }
-    this.#inUse.settle(key, claimsOfTask(store.get("task", id) ?? task));
+    this.#inUse.settleTask(id, store.get("task", id) ?? task);
     // An update of the service may drop what is missing.
     this.#waiting.set(key, state.ok ? [] : [...state.waitsFor, serviceKey(task.serviceId)]);
   }
@@ -215,7 +283,7 @@ export class Allocator implements Component {
     const key = nodeKey(id);
     const node = store.get("node", id);
     if (node === undefined) {
-      this.#inUse.settle(key, []);
+      this.#inUse.settleNode(id, undefined);
       this.#waiting.set(key, []);
       return;
     }
@@ -232,7 +300,7 @@ export class Allocator implements Component {
         if (current !== undefined) transaction.update("node", { ...current, attachments });
       });
     }
-    this.#inUse.settle(key, claimsOfNode(store.get("node", id) ?? node));
+    this.#inUse.settleNode(id, store.get("node", id) ?? node);
     // Every node takes part in the routing mesh, and has to follow when it gets another network.
     this.#waiting.set(key, [...waitsFor, ingressKey]);
   }
@@ -240,7 +308,8 @@ export class Allocator implements Component {
   #facts(view: Batch): ServiceFacts {
     const ingress =
       this.#ingressId === undefined ? undefined : view.get("network", this.#ingressId);
-    return { held: this.#inUse.held, view, ingress, problems: this.#problems };
+    const reserveOf = (id: string): number => this.#inUse.reserve.sizeOf(id, view.count("node"));
+    return { held: this.#inUse.held, view, ingress, reserveOf, problems: this.#problems };
   }
 
   /** A network or service has to wait, and so do those who need it. */
@@ -262,7 +331,11 @@ export class Allocator implements Component {
   #serveWaiting(store: Batch, now: Millis): void {
     for (const key of this.#news) {
       this.#news.delete(key);
-      for (const waiter of this.#waiting.waitersOf(key)) {
+      // Nodes go first: their tasks have addresses already, and cannot start.
+      const { nodes = [], others = [] } = Object.groupBy(this.#waiting.waitersOf(key), (waiter) =>
+        waiter.startsWith(nodeKey("")) ? "nodes" : "others",
+      );
+      for (const waiter of [...nodes, ...others]) {
         this.#tryAgain(waiter, store, now);
         // When the first gets nothing, there is nothing.
         if (!isForAll(key) && this.#waiting.isWaiting(waiter, key)) break;

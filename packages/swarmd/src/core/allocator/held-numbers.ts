@@ -62,6 +62,18 @@ export class HeldNumbers {
     return undefined;
   }
 
+  /** Whether more than `count` numbers of these ranges are free. */
+  hasMoreFree(space: string, ranges: readonly Range[], count: number): boolean {
+    const held = this.#counts.get(space) ?? new Map<number, number>();
+    let free = ranges.reduce((sum, { first, last }) => sum + Math.max(0, last - first + 1), 0);
+    if (free - held.size > count) return true;
+    // Some may lie outside the ranges.
+    for (const number of held.keys()) {
+      if (ranges.some(({ first, last }) => first <= number && number <= last)) free -= 1;
+    }
+    return free > count;
+  }
+
   /** Whether anybody but `owner` has a number of this space. */
   isUsedByOthers(space: string, owner: string): boolean {
     const own = (this.#claims.get(owner) ?? []).filter((claim) => claim.space === space).length;

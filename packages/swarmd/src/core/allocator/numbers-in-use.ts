@@ -1,15 +1,28 @@
-import type { Network, Service, Task } from "@swarmkit/proto/types";
+import type { Network, Node, Service, Task } from "@swarmkit/proto/types";
 import { isTerminal, parseSubnet, type Subnet } from "@swarmkit/spec";
 import type { ReadView } from "../store/types.ts";
+import { hasMoreAddresses } from "./addresses.ts";
 import {
   addressSpace,
   type Claim,
   claimsOfNetwork,
+  claimsOfNode,
   claimsOfService,
+  claimsOfTask,
   networkOfSpace,
 } from "./claims.ts";
 import { HeldNumbers } from "./held-numbers.ts";
-import { networkKey, numberKey, serviceKey, spaceKey, subnetKey } from "./keys.ts";
+import {
+  addressKey,
+  networkKey,
+  nodeKey,
+  numberKey,
+  serviceKey,
+  spaceKey,
+  subnetKey,
+  taskKey,
+} from "./keys.ts";
+import { NodeReserve } from "./node-reserve.ts";
 
 /**
  * The numbers and subnets in use. They are read from the objects: after each write and each commit they are what
@@ -18,6 +31,10 @@ import { networkKey, numberKey, serviceKey, spaceKey, subnetKey } from "./keys.t
 export class NumbersInUse {
   readonly held: HeldNumbers = new HeldNumbers();
   readonly subnets: Map<string, readonly Subnet[]> = new Map();
+  readonly reserve: NodeReserve = new NodeReserve();
+  /** Networks that the scheduler has found full, and whether one of them has had an address freed since. */
+  readonly #foundFull = new Set<string>();
+  #hasFreed = false;
   /** Networks that are gone from the store while tasks on them have not stopped yet. */
   readonly #lingering = new Set<string>();
   readonly #news: Set<string>;
@@ -31,8 +48,35 @@ export class NumbersInUse {
   settle(owner: string, claims: readonly Claim[]): void {
     for (const claim of this.held.settle(owner, claims)) {
       this.#news.add(spaceKey(claim.space)).add(numberKey(claim));
-      this.#forgetNetwork(networkOfSpace(claim.space) ?? "");
+      const networkId = networkOfSpace(claim.space) ?? "";
+      if (this.#foundFull.delete(networkId)) this.#hasFreed = true;
+      this.#forgetNetwork(networkId);
     }
+  }
+
+  settleTask(id: string, task: Task | undefined): void {
+    this.settle(taskKey(id), task === undefined ? [] : claimsOfTask(task));
+    for (const networkId of this.reserve.settleTask(id, task))
+      this.#news.add(addressKey(networkId));
+  }
+
+  settleNode(id: string, node: Node | undefined): void {
+    this.settle(nodeKey(id), node === undefined ? [] : claimsOfNode(node));
+    for (const networkId of this.reserve.settleNode(id, node))
+      this.#news.add(addressKey(networkId));
+  }
+
+  isFull(network: Network): boolean {
+    if (hasMoreAddresses(this.held, network, 0)) return false;
+    this.#foundFull.add(network.id);
+    return true;
+  }
+
+  /** True once after an address has become free on a network that `isFull` found full. */
+  takeFreed(): boolean {
+    const hasFreed = this.#hasFreed;
+    this.#hasFreed = false;
+    return hasFreed;
   }
 
   /** An address on a network that is gone, which a service has while it waits for others, holds nothing. */

@@ -25,6 +25,10 @@ export class WaitingList {
     return this.#keys.keys();
   }
 
+  hasWaiters(key: string): boolean {
+    return this.#waiters.has(key);
+  }
+
   isWaiting(waiter: string, key: string): boolean {
     return this.#waiters.get(key)?.has(waiter) ?? false;
   }

@@ -1,4 +1,4 @@
-import { Allocator } from "../allocator/allocator.ts";
+import { Allocator, type AllocatorOptions } from "../allocator/allocator.ts";
 import { KeyManager } from "../allocator/key-manager.ts";
 import { PendingNodeReaper } from "../ca/pending-node-reaper.ts";
 import { RootRotator, type RootRotatorOptions } from "../ca/root-rotator.ts";
@@ -11,7 +11,7 @@ import { VolumeEnforcer } from "../orchestrator/volume-enforcer/volume-enforcer.
 import { Scheduler } from "../scheduler/scheduler.ts";
 import type { Component } from "../store/component.ts";
 
-export interface ComponentOptions extends RootRotatorOptions {
+export interface ComponentOptions extends AllocatorOptions, RootRotatorOptions {
   readonly ids: IdSource;
 }
 
@@ -21,7 +21,7 @@ export interface ComponentOptions extends RootRotatorOptions {
  * tasks is last.
  */
 export function createComponents(options: ComponentOptions): readonly Component[] {
-  const allocator = new Allocator();
+  const allocator = new Allocator(options);
   return [
     allocator,
     new Orchestrator({
@@ -32,7 +32,7 @@ export function createComponents(options: ComponentOptions): readonly Component[
     new VolumeEnforcer(),
     new TaskReaper(),
     new RunReaper(),
-    new Scheduler(),
+    new Scheduler(allocator.nodeAddresses),
     new KeyManager(options),
     new PendingNodeReaper(),
     new RootRotator(options),

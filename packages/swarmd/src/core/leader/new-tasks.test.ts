@@ -60,7 +60,9 @@ test("a task for which no address is left begins as NEW, and says what it waits 
   const harness = aSwarm("10.1.0.0/29");
   addService(harness, 5, "net");
   const tasks = created(harness);
-  expect(tasks.map(({ status }) => status.state)).toEqual([...Array(4).fill("PENDING"), "NEW"]);
+  // One address is kept for the node.
+  const states = [...Array(3).fill("PENDING"), "NEW", "NEW"];
+  expect(tasks.map(({ status }) => status.state)).toEqual(states);
   expect(harness.get("task", tasks[4]?.id ?? "").status.err).toContain("address");
 });
 

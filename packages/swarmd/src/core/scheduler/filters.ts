@@ -3,13 +3,19 @@
 import type { Platform, Task } from "@swarmkit/proto/types";
 import { nodeMatches, parseConstraints } from "@swarmkit/spec";
 import { hostPorts } from "../model/host-ports.ts";
+import type { NodeAddresses } from "../store/node-addresses.ts";
+import { addressFilter } from "./address-filter.ts";
 import { type Filter, onNodes } from "./filter.ts";
 import { type GenericRequest, toGenericRequest } from "./generic-resources.ts";
 import { pluginFilter } from "./plugin-filter.ts";
 import { clusterMounts, type VolumeSet } from "./volume-set.ts";
 
 /** The filters that matter for a task, in the order in which they are asked. */
-export function filtersFor(task: Task, volumes: VolumeSet): readonly Filter[] {
+export function filtersFor(
+  task: Task,
+  volumes: VolumeSet,
+  addresses: NodeAddresses,
+): readonly Filter[] {
   const filters = [
     readyFilter,
     resourceFilter(task),
@@ -19,6 +25,7 @@ export function filtersFor(task: Task, volumes: VolumeSet): readonly Filter[] {
     hostPortFilter(task),
     maxReplicasFilter(task),
     volumeFilter(task, volumes),
+    addressFilter(task, addresses),
   ];
   return filters.filter((filter) => filter !== undefined);
 }

@@ -63,6 +63,10 @@ export class NodeSet {
     return node;
   }
 
+  markAllChanged(): void {
+    for (const id of this.#nodes.keys()) this.#changed.add(id);
+  }
+
   /** Nodes (also removed ones) that changed or had something freed since the last call. */
   takeChanged(): ReadonlySet<string> {
     const changed = this.#changed;

@@ -8,8 +8,10 @@ import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
 import { earliest, type Millis } from "../lib/time.ts";
 import type { Component } from "../store/component.ts";
+import type { NodeAddresses } from "../store/node-addresses.ts";
 import { isMereProgress } from "../store/task-progress.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
+import { unlimitedAddresses } from "./address-filter.ts";
 import { assignTask, describeFailure, shutDownTask } from "./decisions.ts";
 import { DependencyGate } from "./dependency-gate.ts";
 import { explainFailures, judge } from "./filter.ts";
@@ -47,6 +49,11 @@ export class Scheduler implements Component {
   readonly #unexplained = new Set<string>();
   #passAt: Millis | undefined;
   #explainAt: Millis | undefined;
+  readonly #addresses: NodeAddresses;
+
+  constructor(addresses: NodeAddresses = unlimitedAddresses) {
+    this.#addresses = addresses;
+  }
 
   start(store: Batch, now: Millis): void {
     this.#gate.begin(now);
@@ -60,6 +67,7 @@ export class Scheduler implements Component {
   handle(commit: Commit, store: Batch, now: Millis): void {
     const waitingBefore = this.#groupOf.size;
     for (const event of commit.events) this.#learn(event, store, now);
+    if (this.#addresses.takeFreed()) this.#nodes.markAllChanged();
     this.#letIn(store, now);
     if (!this.#hasWork) return;
     if (this.#groupOf.size - waitingBefore < massTasksMin) this.#pass(store, now);
@@ -156,7 +164,9 @@ export class Scheduler implements Component {
       return;
     }
     const key = groupKey(task);
-    const group = this.#groups.get(key) ?? new TaskGroup(key, task, this.#volumes);
+    const group =
+      this.#groups.get(key) ??
+      new TaskGroup(key, task, filtersFor(task, this.#volumes, this.#addresses));
     this.#groups.set(key, group);
     group.add(task.id);
     this.#groupOf.set(task.id, key);
@@ -227,7 +237,7 @@ export class Scheduler implements Component {
       const node = this.#nodes.get(nodeId);
       // A task whose node is not there (any more) waits for the orchestrator, or for the node.
       if (task === undefined || node === undefined) continue;
-      const filters = filtersFor(task, this.#volumes);
+      const filters = filtersFor(task, this.#volumes, this.#addresses);
       const verdict = judge(filters, node);
       if (verdict === undefined) this.#assign(task, node, store, now);
       else describeFailure(taskId, explainFailures(filters, [verdict]), store, now);
@@ -280,6 +290,7 @@ export class Scheduler implements Component {
     if (!assigned) return false;
     this.#dropWaiting(task.id);
     this.#countTask(assigned);
+    this.#addresses.attach(assigned, store);
     return true;
   }
 

@@ -1,9 +1,8 @@
 import type { Task } from "@swarmkit/proto/types";
 import type { Millis } from "../lib/time.ts";
 import { explainFailures, type Filter, judge, toVerdict, type Verdict } from "./filter.ts";
-import { filtersFor } from "./filters.ts";
 import type { NodeInfo } from "./node-info.ts";
-import { clusterMounts, type VolumeSet } from "./volume-set.ts";
+import { clusterMounts } from "./volume-set.ts";
 
 /** How long an already explained task waits at least for a newer explanation. */
 const explanationIntervalMs: Millis = 1000;
@@ -44,10 +43,10 @@ export class TaskGroup {
   /** True when there are tasks that were never told anything. */
   #hasNewcomers = false;
 
-  constructor(key: string, sample: Task, volumes: VolumeSet) {
+  constructor(key: string, sample: Task, filters: readonly Filter[]) {
     this.key = key;
     this.sample = sample;
-    this.filters = filtersFor(sample, volumes);
+    this.filters = filters;
     this.needsVolumes = clusterMounts(sample).length > 0;
   }
 

@@ -4,6 +4,7 @@ import { ManagerCore, type ManagerObserver } from "../../core/manager/manager-co
 import { findCluster } from "../../core/store/find-cluster.ts";
 import { readPastChanges } from "../../core/watch/past-changes.ts";
 import { DeadlineTimer } from "../base/deadline-timer.ts";
+import { readHostSubnets } from "../base/host-subnets.ts";
 import type { Trust } from "../grpc/client/client.ts";
 import { LeaderConnections } from "../grpc/forward/leader-route.ts";
 import { SecretProvider } from "../plugins/secret-provider.ts";
@@ -130,6 +131,10 @@ function createCore(options: ManagerOptions, links: ManagerLinks): ManagerCore {
     ids,
     randomBytes,
     readRoot,
+    // Other executors have no overlay networks.
+    readHostSubnets: ["auto", "docker"].includes(options.flags.executor)
+      ? readHostSubnets
+      : undefined,
     now: () => clock.now(),
     founding,
     isReachable: (raftId) => links.transport()?.isActive(raftId) ?? false,

@@ -288,7 +288,9 @@ export class OverlayNetworks implements HostNetworks {
 
   #whyMissing(networkId: string): string {
     const network = this.#map.networks.get(networkId);
-    if (network === undefined) return "no manager has told this node of the task's network yet";
+    if (network === undefined) {
+      return "this node has no address on the task's network: the network is full, or no manager has answered yet";
+    }
     const { name } = network;
     const isPlanned = this.#plans().some(({ id }) => id === networkId);
     if (!isPlanned) {

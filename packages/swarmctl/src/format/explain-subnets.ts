@@ -1,0 +1,107 @@
+// Subnets of overlay networks that are full, or that overlap a network of the hosts.
+import type { Network, Node, Task } from "@swarmkit/proto/types";
+import {
+  doSubnetsOverlap,
+  formatSubnet,
+  isIngress,
+  isLocal,
+  isTerminal,
+  isWanted,
+  parseSubnet,
+} from "@swarmkit/spec";
+import { hostSubnetsOf } from "@swarmkit/spec/overlay";
+import type { Reason } from "./explain-placement.ts";
+import { nameSome, nodeName } from "./names.ts";
+import { findNetworkUse, type SwarmObjects } from "./network-members.ts";
+
+export function explainOverlaps(network: Network, nodes: readonly Node[]): readonly Reason[] {
+  if (isLocal(network)) return [];
+  const { name } = network.spec.annotations;
+  const subnets = (network.ipam?.configs ?? []).flatMap(({ subnet }) => parseSubnet(subnet) ?? []);
+  return subnets.flatMap((subnet) => {
+    const overlaps = nodes.flatMap((node) => {
+      const other = hostSubnetsOf(node).find((own) => doSubnetsOverlap(own, subnet));
+      return other === undefined ? [] : [`${formatSubnet(other)} on ${nodeName(node)}`];
+    });
+    if (overlaps.length === 0) return [];
+    return {
+      why: `subnet ${formatSubnet(subnet)} of network ${name} overlaps a host network (${nameSome(overlaps)}): its tasks cannot reach machines with these addresses`,
+      remedy: `remove network ${name}, and create it again with ${isIngress(network) ? "--ingress and " : ""}another --subnet`,
+    };
+  });
+}
+
+/** `carriers`: the nodes in question that are up and carry overlay networks. */
+export function explainFull(
+  network: Network,
+  swarm: SwarmObjects,
+  carriers: readonly Node[],
+): readonly Reason[] {
+  const { name } = network.spec.annotations;
+  const waiting = swarm.tasks.filter((task) => {
+    const isRefused =
+      fullNetworksIn(task.status.err).includes(name) && !isTerminal(task.status.state);
+    return isWanted(task) && isRefused;
+  });
+  const lacking = carriers.filter(
+    (node) =>
+      !isAttached(node, network) &&
+      (isIngress(network) ||
+        swarm.tasks.some((task) => task.nodeId === node.id && isOn(task, network))),
+  );
+  // A node that has just joined gets its address in a moment.
+  const isFull = lacking.length > 0 && findNetworkUse(network, swarm).addresses?.free === 0;
+  const services = [...new Set(waiting.map((task) => task.serviceAnnotations.name))];
+  const needy = [
+    ...(waiting.length > 0
+      ? [`${waiting.length} ${waiting.length === 1 ? "task" : "tasks"} of ${nameSome(services)}`]
+      : []),
+    ...(isFull
+      ? [`${lacking.length === 1 ? "node" : "nodes"} ${nameSome(lacking.map(nodeName))}`]
+      : []),
+  ];
+  if (needy.length === 0) return [];
+  return [
+    {
+      why: `network ${name} has no free address for ${needy.join(" and ")}`,
+      remedy: adviseOnFull(name),
+    },
+  ];
+}
+
+/** For a task that was assigned to a node for which no address was left. */
+export function explainUnattached(task: Task, node: Node): readonly Reason[] {
+  return task.networks.flatMap(({ network }) => {
+    if (network === undefined || !isOn(task, network) || isAttached(node, network)) return [];
+    const { name } = network.spec.annotations;
+    return {
+      why: `network ${name} has no free address for node ${nodeName(node)}`,
+      remedy: adviseOnFull(name),
+    };
+  });
+}
+
+/** The names in a message of the allocator or the scheduler. */
+export function fullNetworksIn(message: string): readonly string[] {
+  return (
+    /networks? (\S+(?: and \S+)*) ha(?:s|ve) no free address/.exec(message)?.[1]?.split(" and ") ??
+    []
+  );
+}
+
+export function adviseOnFull(name: string): string {
+  return `run fewer tasks on it, or move to a network with a larger --subnet; each service, task and node takes one address, as 'swarmctl network inspect ${name}' shows`;
+}
+
+function isOn({ networks, status }: Task, { id }: Network): boolean {
+  const isOverlay = (network: Network): boolean =>
+    !isLocal(network) && (network.ipam?.configs ?? []).length > 0;
+  return (
+    !isTerminal(status.state) &&
+    networks.some(({ network }) => network?.id === id && isOverlay(network))
+  );
+}
+
+function isAttached({ attachments }: Node, { id }: Network): boolean {
+  return attachments.some(({ network }) => network?.id === id);
+}

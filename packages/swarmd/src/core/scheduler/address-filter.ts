@@ -1,0 +1,36 @@
+// A node needs an address of its own on each overlay network of its tasks. On a full network, only nodes that have one qualify.
+import type { Task } from "@swarmkit/proto/types";
+import { isLocal } from "@swarmkit/spec";
+import type { NodeAddresses } from "../store/node-addresses.ts";
+import type { Filter } from "./filter.ts";
+
+/** For a scheduler that runs without an allocator. */
+export const unlimitedAddresses: NodeAddresses = {
+  isAttached: () => true,
+  isFull: () => false,
+  attach: () => undefined,
+  takeFreed: () => false,
+};
+
+export function addressFilter(task: Task, addresses: NodeAddresses): Filter | undefined {
+  const networks = task.networks.flatMap(({ network }) =>
+    (network?.ipam?.configs ?? []).length === 0 || network === undefined || isLocal(network)
+      ? []
+      : [network],
+  );
+  if (networks.length === 0) return undefined;
+  return {
+    isStatic: false,
+    passes: ({ node }) =>
+      networks.every(
+        (network) => addresses.isAttached(node.id, network.id) || !addresses.isFull(network),
+      ),
+    explain: (nodeCount) => {
+      const stillFull = networks.filter((network) => addresses.isFull(network));
+      const full = stillFull.length > 0 ? stillFull : networks;
+      const names = full.map(({ spec }) => spec.annotations.name).join(" and ");
+      const subject = full.length > 1 ? `networks ${names} have` : `network ${names} has`;
+      return `${subject} no free address for ${nodeCount} ${nodeCount === 1 ? "node" : "nodes"}`;
+    },
+  };
+}
