@@ -1,0 +1,127 @@
+// Overlay networks over a second interface of two hosts, by IPv4 and by IPv6, and subnets that are full or taken.
+import { beforeAll, describe, expect, test } from "vitest";
+import { ContainerHosts } from "../lib/container-hosts.ts";
+import { hasGoEngine } from "../lib/go-engine.ts";
+import { hasNetworkLabFor } from "../lib/network-lab.ts";
+
+const isPossible = hasGoEngine("node-addresses.test.ts") && hasNetworkLabFor("node addresses");
+const image = "swarmkit-test:latest";
+const names = ["one", "two"];
+/** What the image's web server answers. */
+const answer = /^swarmkit-test:latest$/m;
+/** VXLAN and WireGuard get through by the second interface only. */
+const firewall = `add table inet test
+add chain inet test input { type filter hook input priority 0; }
+add rule inet test input iifname eth0 udp dport { 4789, 51821 } drop`;
+
+let hosts: ContainerHosts;
+
+const ctl = (...words: readonly string[]) => hosts.local.mustCtl(...words);
+const doctor = () => ctl("network", "doctor");
+
+beforeAll(async () => {
+  if (!isPossible) return;
+  hosts = await ContainerHosts.start("adr", names);
+  const peer = ["peer", "name", "data0", "netns", String(hosts.engine("two").pid)];
+  await hosts.runOn("one", "ip", "link", "add", "data0", "type", "veth", ...peer);
+  for (const [at, name] of names.entries()) {
+    const script = `ip addr add 10.0.1.${at + 1}/24 dev data0
+      ip addr add 10.0.1.${at + 11}/24 dev data0
+      ip addr add fd77::${at + 1}/64 dev data0 nodad
+      ip link set data0 up`;
+    await hosts.runOn(name, "sh", "-ec", script);
+    await hosts.runOn(name, "nft", firewall);
+  }
+  await hosts.until("both nodes", doctor, /carried by one, two/);
+  await restart("one", "--data-path-addr", "data0");
+  await restart("two", "--advertise-remote-api", "10.0.1.2:4242");
+  await ctl("network", "create", "plain");
+  await ctl("network", "create", "--opt", "encrypted", "sealed");
+  await Promise.all([
+    run("web", "two", "--network", "plain", "--publish", "8080:80", image),
+    run("vault", "two", "--network", "sealed", image),
+    run("caller", "one", "--network", "plain", "--network", "sealed", image, "sleep", "1000"),
+  ]);
+  return () => hosts.destroy();
+}, 240_000);
+
+describe.runIf(isPossible)("two hosts with a second interface", { timeout: 120_000 }, () => {
+  test("overlays use the data-path address of one node and the advertised one of the other", async () => {
+    await expectTraffic();
+  });
+
+  test("new subnets avoid the hosts' networks, and the doctor names a requested overlap", async () => {
+    expect(await ctl("network", "inspect", "plain")).toContain("10.0.2.0/24");
+    await ctl("network", "create", "--subnet", "10.0.1.128/25", "clash");
+    await hosts.until("the overlap", doctor, /network clash overlaps.*10\.0\.1\.0\/24 on one/);
+    await ctl("network", "rm", "clash");
+  });
+
+  test("a full subnet runs the tasks that fit, and the others say why they wait", async () => {
+    await ctl("network", "create", "--subnet", "10.9.0.0/29", "tiny");
+    const flags = ["--name", "many", "--replicas", "4", "--network", "tiny"];
+    await ctl("service", "create", "--detach", ...flags, image);
+    await hosts.until("two tasks", () => ctl("service", "ls"), /many .* 2\/4/);
+    const full = "network tiny has no free address";
+    expect(await ctl("service", "ps", "--no-trunc", "many")).toContain(full);
+    expect(await ctl("task", "why", "many")).toContain(full);
+    expect(await doctor()).toContain(`${full} for 2 tasks of many`);
+    await ctl("service", "rm", "many");
+  });
+
+  test("the data-path address is the source, also where routing would choose another", async () => {
+    await restart("two", "--data-path-addr", "10.0.1.12");
+    await hosts.runOn(
+      "one",
+      "nft",
+      "add rule inet test input ip saddr 10.0.1.2 udp dport 4789 drop",
+    );
+    await expectTraffic();
+  });
+
+  test("the doctor reports mixed IP versions, and overlays work once both nodes use IPv6", async () => {
+    await restart("two", "--data-path-addr", "fd77::2");
+    await hosts.until("the mix", doctor, /IPv4 on one \(10\.0\.1\.1\); IPv6 on two \(fd77::2\)/);
+    await restart("one", "--data-path-addr", "fd77::1");
+    await hosts.runOn(
+      "one",
+      "nft",
+      "add rule inet test input ip saddr 10.0.1.0/24 iifname data0 drop",
+    );
+    await expectTraffic();
+    await run("late", "one", "--network", "plain", image);
+    expect(await hosts.exec("late", "ip", "link", "show", "eth0")).toContain("mtu 1430");
+  });
+});
+
+async function restart(name: string, ...flags: readonly string[]): Promise<void> {
+  const node = hosts.local.nodes.find((other) => other.name === name);
+  await node?.stop();
+  node?.start(flags);
+  await hosts.local.waitUntilServing();
+  const address = flags[1] === "data0" ? "10.0.1.1" : (flags[1] ?? "").replace(":4242", "");
+  const labels = () => ctl("node", "inspect", "--format", "json", name);
+  await hosts.until(`the address of ${name}`, labels, new RegExp(`-addr": "${address}"`));
+}
+
+function run(service: string, node: string, ...rest: readonly string[]): Promise<string> {
+  return ctl(
+    "service",
+    "create",
+    "--name",
+    service,
+    "--constraint",
+    `node.hostname==${node}`,
+    ...rest,
+  );
+}
+
+/** Through a virtual IP, an encrypted network and the routing mesh, each from one host to the other. */
+async function expectTraffic(): Promise<void> {
+  const get = ["timeout", "2", "wget", "-qO-"];
+  for (const service of ["web", "vault"]) {
+    await hosts.until(service, () => hosts.exec("caller", ...get, `http://${service}/`), answer);
+  }
+  const url = `http://${hosts.engine("one").address}:8080/`;
+  await hosts.until("the mesh", () => hosts.runOutside("curl", "-sm", "2", url), answer);
+}
