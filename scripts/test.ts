@@ -11,6 +11,7 @@ const isCi = process.env["CI"] === "true";
 const onNewestEngine = [
   "test/integration/application.test.ts",
   "test/integration/engine-overlays.test.ts",
+  "test/integration/name-resolution.test.ts",
   "test/integration/container-fields.test.ts",
   "test/integration/docker-executor.test.ts",
   "test/integration/dockerd-joins.test.ts",

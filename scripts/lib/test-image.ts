@@ -48,12 +48,19 @@ export async function ensureTestImage(
   name: string = defaultImageName,
   changes: readonly string[] = [],
 ): Promise<string> {
+  const entries = await listTestImageFiles(name);
+  const usual = ['CMD ["web"]', "EXPOSE 80"];
+  return await importImage(socketPath, { name, entries, changes: [...usual, ...changes] });
+}
+
+/** The files of the test image of that name, for images that add their own. */
+export async function listTestImageFiles(name: string): Promise<readonly TarEntry[]> {
   const { data, applets } = await readBusybox();
   const text = (content: string): Uint8Array => Buffer.from(content);
   const links = applets.map(
     (applet): TarEntry => ({ type: "link", path: `bin/${applet}`, target: "busybox" }),
   );
-  const entries: TarEntry[] = [
+  return [
     ...["bin", "dev", "etc", "proc", "root", "run", "sys", "var", "www", "www/cgi-bin"].map(
       (path): TarEntry => ({ type: "directory", path }),
     ),
@@ -72,8 +79,6 @@ export async function ensureTestImage(
     },
     { type: "file", path: "etc/group", data: text("root:x:0:\nguest:x:1000:\n") },
   ];
-  const usual = ['CMD ["web"]', "EXPOSE 80"];
-  return await importImage(socketPath, { name, entries, changes: [...usual, ...changes] });
 }
 
 /** Imports an image unless the engine has the very same under this name; returns its id. */

@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { commandReasons } from "../lib/command-reasons.ts";
 import { reasons } from "../lib/container-reasons.ts";
+import { differences } from "../lib/dns/differences.ts";
 import { apiReasons } from "../lib/docker-api-reasons.ts";
 import { firstCode, readTable } from "./markdown.ts";
 import { readText } from "./repository.ts";
@@ -57,6 +58,11 @@ test("docs/docker-api.md says why our Docker API differs from an engine's", () =
   const rows = readTable(readText("docs/docker-api.md"), "What differs");
   const reasons = new Map(apiReasons.map(({ what, why }) => [what, why]));
   expect(rows).toEqual([...reasons]);
+});
+
+test("docs/dns.md says why our DNS differs from Docker's", () => {
+  const rows = readTable(readText("docs/dns.md"), "DNS differences from Docker");
+  expect(rows).toEqual(differences.map(({ what, why }) => [what, why]));
 });
 
 test("fields are read from a type, and tests found by name or key", () => {

@@ -1,0 +1,108 @@
+// The DNS clients of the name resolution test: the image that has them, and how their output is read.
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { isOnPath } from "../../../scripts/lib/debian-packages.ts";
+import { runOrThrow, say } from "../../../scripts/lib/run.ts";
+import type { TarEntry } from "../../../scripts/lib/tar.ts";
+import { makeTestFolder } from "../swarmd-run.ts";
+
+/** The clients that read resolv.conf, search domains and retry. */
+export const resolvers = ["glibc", "musl", "busybox-nslookup"] as const;
+
+/** lookup.c describes all but busybox's. */
+export type Client = "udp" | "edns" | "tcp" | "ttl" | (typeof resolvers)[number];
+
+export interface Lookup {
+  readonly client: Client;
+  /** `host` asks a resolver for addresses of both families. */
+  readonly type: "host" | "A" | "AAAA" | "PTR" | "SRV" | "MX" | "TXT";
+  /** An address for PTR. */
+  readonly name: string;
+}
+
+export interface Response {
+  readonly status: string;
+  readonly records: readonly string[];
+}
+
+/** Lookups that time out overlap, and a socket's default buffer still holds all queries. */
+const parallelMax = 64;
+
+const busyboxClient = `#!/bin/sh
+set -f
+echo "busybox-nslookup $1 $2:" $(nslookup "$2" 2>&1)
+`;
+const lookupAll = `#!/bin/sh
+echo "$@" | PATH=/clients:$PATH xargs -n 3 -P ${parallelMax} env
+`;
+
+/** Whether the clients can be built; says so when they cannot. CI must have the compiler. */
+export function hasClientsFor(what: string): boolean {
+  if (isOnPath("musl-gcc")) return true;
+  const reason = `${what}: needs Debian's packages musl-tools, gcc and libc6-dev`;
+  if (process.env["CI"] === "true") throw new Error(reason);
+  say(`SKIPPED: ${reason}`);
+  return false;
+}
+
+/** The files that the clients add to the test image. */
+export async function buildClients(): Promise<readonly TarEntry[]> {
+  const folder = makeTestFolder();
+  const compile = async (compiler: string, ...libraries: readonly string[]): Promise<Buffer> => {
+    const [source, output] = [join(import.meta.dirname, "lookup.c"), join(folder.path, compiler)];
+    await runOrThrow(compiler, ["-static", "-o", output, source, ...libraries]);
+    return readFileSync(output);
+  };
+  const program = (path: string, data: Buffer): TarEntry => ({
+    type: "file",
+    path,
+    data,
+    mode: 0o755,
+  });
+  try {
+    return [
+      { type: "directory", path: "clients" },
+      program("clients/glibc", await compile("gcc", "-lresolv")),
+      program("clients/musl", await compile("musl-gcc")),
+      program("clients/busybox-nslookup", Buffer.from(busyboxClient)),
+      program("bin/lookup-all", Buffer.from(lookupAll)),
+      ...["udp", "edns", "tcp", "ttl"].map(
+        (name): TarEntry => ({ type: "link", path: `clients/${name}`, target: "musl" }),
+      ),
+      { type: "file", path: "etc/nsswitch.conf", data: Buffer.from("hosts: files dns\n") },
+    ];
+  } finally {
+    folder.remove();
+  }
+}
+
+/** The command that makes all these lookups in a container. */
+export function toCommand(lookups: readonly Lookup[]): readonly string[] {
+  return ["lookup-all", ...new Set(lookups.map(toKey))];
+}
+
+/** Finds each lookup's response in the output of that command. */
+export function readResponses(output: string): (lookup: Lookup) => Response {
+  const lines = [...output.matchAll(/^(\S+ \S+ \S+):(.*)$/gm)];
+  const texts = new Map(lines.map(([, key, text = ""]) => [key, text.trim()]));
+  return (lookup) => {
+    const text = texts.get(toKey(lookup));
+    if (text === undefined) throw new Error(`there is no output for "${toKey(lookup)}"`);
+    if (lookup.client === "busybox-nslookup") return readNslookup(text);
+    const [status = "", ...records] = text.split(" ");
+    return { status, records };
+  };
+}
+
+function toKey({ client, type, name }: Lookup): string {
+  return `${client} ${type} ${name}`;
+}
+
+/** It sends several queries at once and prints an error for each that fails, also beside addresses. */
+function readNslookup(text: string): Response {
+  const records = [...text.matchAll(/(?:Name: \S+ Address:|name =) (\S+)/g)].map(
+    ([, record = ""]) => record,
+  );
+  if (records.length > 0) return { status: "ok", records };
+  return { status: /SERVFAIL|REFUSED|timed out/.test(text) ? "failure" : "not-found", records };
+}

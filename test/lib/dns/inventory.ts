@@ -1,0 +1,106 @@
+// What a swarm has made of the workloads, and symbols for it that are equal in both swarms. Ids, addresses and the slot
+// that a host gets are not.
+import type { ContainerHosts } from "../container-hosts.ts";
+import type { ControlCaller } from "../control-caller.ts";
+import type { Response } from "./clients.ts";
+import { type Host, hostNames, upstreams } from "./workloads.ts";
+
+export interface Container {
+  /** `WORKLOAD@HOST` */
+  readonly symbol: string;
+  readonly workload: string;
+  readonly host: Host;
+  readonly id: string;
+  readonly name: string;
+  readonly hostname: string;
+  readonly health: string | undefined;
+  /** By network. */
+  readonly addresses: ReadonlyMap<string, string>;
+}
+
+export interface Inventory {
+  /** The running ones. */
+  readonly containers: readonly Container[];
+  /** By service, then by network. */
+  readonly virtualIps: ReadonlyMap<string, ReadonlyMap<string, string>>;
+}
+
+/** The part of `docker inspect` that is read. */
+interface Inspected {
+  readonly Id: string;
+  readonly Name: string;
+  readonly Config: { readonly Hostname: string };
+  readonly State: { readonly Health?: { readonly Status: string } };
+  readonly NetworkSettings: {
+    readonly Networks: Readonly<Record<string, { readonly IPAddress: string }>>;
+  };
+}
+
+export async function listContainers(hosts: ContainerHosts): Promise<readonly Container[]> {
+  const list = async (host: Host): Promise<readonly Container[]> => {
+    const engine = hosts.engine(host);
+    const ids = (await engine.docker("ps", "--quiet")).split("\n").filter((id) => id !== "");
+    if (ids.length === 0) return [];
+    const inspected: readonly Inspected[] = JSON.parse(await engine.docker("inspect", ...ids));
+    return inspected.map((container) => toContainer(container, host));
+  };
+  return (await Promise.all(hostNames.map(list))).flat();
+}
+
+function toContainer(
+  { Id, Name, Config, State, NetworkSettings }: Inspected,
+  host: Host,
+): Container {
+  const name = Name.slice(1);
+  const [workload = ""] = name.split(".");
+  const networks = Object.entries(NetworkSettings.Networks);
+  return {
+    symbol: `${workload}@${host}`,
+    workload,
+    host,
+    id: Id.slice(0, 12),
+    name,
+    hostname: Config.Hostname,
+    health: State.Health?.Status,
+    addresses: new Map(networks.map(([network, { IPAddress }]) => [network, IPAddress])),
+  };
+}
+
+export async function listVirtualIps(caller: ControlCaller): Promise<Inventory["virtualIps"]> {
+  const { networks } = await caller.must("ListNetworks", {});
+  const { services } = await caller.must("ListServices", {});
+  const names = new Map(networks.map(({ id, spec }) => [id, spec?.annotations?.name ?? ""]));
+  return new Map(
+    services.map(({ spec, endpoint }) => {
+      const addresses = (endpoint?.virtualIps ?? []).map(
+        ({ networkId, addr }) => [names.get(networkId) ?? "", addr.replace(/\/\d+$/, "")] as const,
+      );
+      return [spec?.annotations?.name ?? "", new Map(addresses)];
+    }),
+  );
+}
+
+/** A function that puts symbols in a response: `vip:web/front`, `web@one/front`, `<web@one>.front` for a container's name. */
+export function makeNormalizer({
+  containers,
+  virtualIps,
+}: Inventory): (response: Response) => Response {
+  const symbols = new Map<string, string>();
+  for (const [name, address] of Object.entries(upstreams)) symbols.set(address, `upstream:${name}`);
+  for (const [service, addresses] of virtualIps) {
+    for (const [network, address] of addresses) symbols.set(address, `vip:${service}/${network}`);
+  }
+  for (const { symbol, addresses } of containers) {
+    for (const [network, address] of addresses) symbols.set(address, `${symbol}/${network}`);
+  }
+  const toSymbol = (record: string): string => {
+    const named = containers.find(({ name }) => record.startsWith(name));
+    if (named !== undefined) return record.replace(named.name, `<${named.symbol}>`);
+    // From /etc/hosts, for a container's own address.
+    const own = containers.find(
+      ({ hostname, workload }) => record === hostname && record !== workload,
+    );
+    return symbols.get(record) ?? (own === undefined ? record : `<hostname of ${own.symbol}>`);
+  };
+  return ({ status, records }) => ({ status, records: records.map(toSymbol).sort() });
+}
