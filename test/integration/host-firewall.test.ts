@@ -63,7 +63,9 @@ describe.runIf(isPossible)("the routing mesh", () => {
       isUpgraded = true;
       await calling;
     }
-    expect([...seen]).toEqual([client]);
+    // A swarmd that starts masquerades clients until it has probed its tasks.
+    expect([...seen].filter((answer) => !/^10\.0\.0\.\d+$/.test(answer))).toEqual([client]);
+    for (const name of names) await untilSeen(name);
   }, 120_000);
 
   test("obeys DOCKER-USER after a firewall reload", async () => {
@@ -73,7 +75,7 @@ describe.runIf(isPossible)("the routing mesh", () => {
     await untilInOrder("one");
     await expect(call("one")).rejects.toThrow(/connect/);
     await shell("one", `iptables -D ${rule}`);
-    expect(await call("one")).toBe(client);
+    await untilSeen("one");
   }, 90_000);
 
   test("moves ahead of the rules that a restarted engine inserts", async () => {
