@@ -20,6 +20,8 @@ let hosts: ContainerHosts;
 let node: LocalNode;
 
 const ctl = (...words: readonly string[]) => hosts.local.mustCtl(...words);
+const create = (...words: readonly string[]) =>
+  ctl("service", "create", "--no-resolve-image", ...words);
 const docker = (...words: readonly string[]) => hosts.engine("one").docker(...words);
 
 beforeAll(async () => {
@@ -43,7 +45,7 @@ describe.runIf(isPossible)("a container that mounts a socket", { timeout: 120_00
       ...bind(fullSocket, "/var/run/docker.sock"),
       ...bind(node.controlSocket, "/control.sock"),
     ];
-    await ctl("service", "create", "--name", "full", "--read-only", ...mounts, linkedImage);
+    await create("--name", "full", "--read-only", ...mounts, linkedImage);
     const container = await containerOf("full");
     await node.upgrade();
     await untilServed(container, "/run/docker.sock");
@@ -89,8 +91,9 @@ describe.runIf(isPossible)("a network that replaces a removed one", { timeout: 1
     await ctl("network", "rm", "app");
     await ctl("network", "create", "--subnet", subnet, name);
     const job = ["--mode", "replicated-job", "--restart-condition", "none", "--network", name];
-    await ctl("service", "create", "--name", "job", ...job, image, "true");
+    await create("--name", "job", ...job, image, "true");
     expect(await statesOf("job")).toEqual(["COMPLETE"]);
+    expect(await hosts.countContainers("slow")).toBe("0");
     await ctl("service", "rm", "job");
     if (name === "app") await createSlowService(name);
   });
@@ -99,7 +102,7 @@ describe.runIf(isPossible)("a network that replaces a removed one", { timeout: 1
 describe.runIf(isPossible)("a reboot", { timeout: 120_000 }, () => {
   test("neither completes nor fails the tasks that the engine stops", async () => {
     const flags = ["--restart-condition", "on-failure", "--restart-delay", "0s"];
-    await ctl("service", "create", "--name", "web", ...flags, image);
+    await create("--name", "web", ...flags, image);
     await hosts.engine("one").stop();
     await hosts.restart("one");
     const states = async () => (await statesOf("web")).join();
@@ -117,7 +120,7 @@ describe.runIf(isPossible)("a reboot", { timeout: 120_000 }, () => {
 /** Its task ignores SIGTERM, and so keeps the engine's network for some seconds after its removal. */
 async function createSlowService(network: string): Promise<void> {
   const flags = ["--name", "slow", "--network", network, "--stop-grace-period", "4s"];
-  await ctl("service", "create", "--detach", ...flags, image, "sleep", "1000");
+  await create("--detach", ...flags, image, "sleep", "1000");
   await hosts.until("the slow task", () => hosts.countContainers("slow"), /^1$/);
 }
 
