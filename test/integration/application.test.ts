@@ -1,10 +1,10 @@
 // An application on three hosts, called without a pause while its swarm is worked on.
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { ContainerHosts } from "../lib/container-hosts.ts";
+import { counterPort, startCounterApp } from "../lib/counter-app.ts";
 import { hasGoEngine } from "../lib/go-engine.ts";
 import { hasTimeFor } from "../lib/long-tests.ts";
 import { hasNetworkLabFor } from "../lib/network-lab.ts";
-import { shopPort, startShop } from "../lib/shop.ts";
 import { type CallCounts, SteadyCaller } from "../lib/steady-caller.ts";
 
 const isPossible = hasGoEngine("application.test.ts") && hasNetworkLabFor("an application");
@@ -18,7 +18,7 @@ describe.runIf(isPossible)(
 
     beforeAll(async () => {
       hosts = await ContainerHosts.start("a", names, { managers: 3 });
-      await startShop(hosts, "one");
+      await startCounterApp(hosts, "one");
     }, 360_000);
 
     afterAll(() => hosts?.destroy());
@@ -60,16 +60,16 @@ describe.runIf(isPossible)(
       });
 
       test("in a rolling update", async () => {
-        await ctl("service", "update", "shop", "--env-add", "VERSION=2");
+        await ctl("service", "update", "counter", "--env-add", "VERSION=2");
       });
 
       test("while it grows and shrinks, and while a node is drained", async () => {
-        await ctl("service", "scale", "shop=10");
+        await ctl("service", "scale", "counter=10");
         await ctl("node", "update", "two", "--availability", "drain");
-        await ctl("service", "scale", "shop=3");
+        await ctl("service", "scale", "counter=3");
         await ctl("node", "update", "two", "--availability", "active");
         // The last of them are stopped after the command has ended.
-        await hosts.until("tasks to stop", () => hosts.countContainers("shop"), /^3$/);
+        await hosts.until("tasks to stop", () => hosts.countContainers("counter"), /^3$/);
         // A node whose swarmd is away does not hear of a task that starts elsewhere, and could not answer it.
         await hosts.until("the node's own web", () => hosts.countContainers("web"), /^3$/);
       });
@@ -92,7 +92,7 @@ describe.runIf(isPossible)(
         await hosts.until("three to be down", () => ctl(...list), /^three down$/im);
         const downAt = Date.now();
         // The nodes hear of it at once; a task that replaces a lost one has to start.
-        await hosts.until("tasks elsewhere", () => hosts.countContainers("shop"), /^3$/);
+        await hosts.until("tasks elsewhere", () => hosts.countContainers("counter"), /^3$/);
         const counts = await stopCallers(callers);
         const late = counts
           .flatMap(({ failures }) => failures)
@@ -102,7 +102,7 @@ describe.runIf(isPossible)(
     );
 
     function urlOf(name: string): string {
-      return `http://${hosts.engine(name).address}:${shopPort}/`;
+      return `http://${hosts.engine(name).address}:${counterPort}/`;
     }
 
     /** One opens a connection for each request, the other keeps them. */

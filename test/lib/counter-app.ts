@@ -5,15 +5,15 @@ import { join } from "node:path";
 import { importPrograms } from "../../scripts/lib/program-image.ts";
 import type { ContainerHosts } from "./container-hosts.ts";
 
-export const shopPort = 8080;
+export const counterPort = 8080;
 
 /** A task gets its first request after so long at least. */
 const healthInterval = ["--health-interval", "2s"];
 
 const images = [
-  { name: "shop-web:1", programs: { "/usr/sbin/nginx": "/usr/sbin/nginx" } },
-  { name: "shop-server:1", programs: { "/usr/local/bin/node": process.execPath } },
-  { name: "shop-store:1", programs: { "/usr/bin/redis-server": "/usr/bin/redis-server" } },
+  { name: "counter-web:1", programs: { "/usr/sbin/nginx": "/usr/sbin/nginx" } },
+  { name: "counter-server:1", programs: { "/usr/local/bin/node": process.execPath } },
+  { name: "counter-store:1", programs: { "/usr/bin/redis-server": "/usr/bin/redis-server" } },
 ];
 
 const webSettings = `daemon off;
@@ -28,14 +28,14 @@ http {
   fastcgi_temp_path /tmp/fastcgi;
   uwsgi_temp_path /tmp/uwsgi;
   scgi_temp_path /tmp/scgi;
-  upstream shop {
-    server shop:8080;
+  upstream counter {
+    server counter:8080;
     keepalive 8;
   }
   server {
     listen 80;
     location / {
-      proxy_pass http://shop;
+      proxy_pass http://counter;
       proxy_http_version 1.1;
       proxy_set_header Connection "";
       proxy_set_header X-Forwarded-For $remote_addr;
@@ -54,11 +54,11 @@ const files = {
   "store-password": "correct-horse-battery",
   "store-settings": storeSettings,
   "web-settings": webSettings,
-  "shop-program": readFileSync("test/lib/shop-server.ts", "utf8"),
+  "counter-program": readFileSync("test/lib/counter-server.ts", "utf8"),
 };
 
 /** Starts it; `storeHost` has the store, whose data is in memory. */
-export async function startShop(hosts: ContainerHosts, storeHost: string): Promise<void> {
+export async function startCounterApp(hosts: ContainerHosts, storeHost: string): Promise<void> {
   const ctl = (...words: readonly string[]) => hosts.local.mustCtl(...words);
   // The images are on the hosts, and no registry is to be asked for them.
   const create = (...words: readonly string[]) =>
@@ -79,24 +79,39 @@ export async function startShop(hosts: ContainerHosts, storeHost: string): Promi
     "store-settings",
     pathOf("store-settings"),
   );
-  for (const name of ["web-settings", "shop-program"])
+  for (const name of ["web-settings", "counter-program"])
     await ctl("config", "create", name, pathOf(name));
   await create(
     ...["store", "--network", "back", "--constraint", `node.hostname==${storeHost}`],
     ...["--secret", "store-password", "--config", "source=store-settings,target=/etc/redis.conf"],
-    ...["shop-store:1", "redis-server", "/etc/redis.conf"],
+    ...["counter-store:1", "redis-server", "/etc/redis.conf"],
   );
   await create(
-    ...["shop", "--network", "front", "--network", "back", "--replicas", "3", "--env", "VERSION=1"],
-    ...["--secret", "store-password", "--config", "source=shop-program,target=/shop/server.mts"],
+    ...[
+      "counter",
+      "--network",
+      "front",
+      "--network",
+      "back",
+      "--replicas",
+      "3",
+      "--env",
+      "VERSION=1",
+    ],
+    ...[
+      "--secret",
+      "store-password",
+      "--config",
+      "source=counter-program,target=/counter/server.mts",
+    ],
     ...["--health-cmd", "test -e /run/ready", ...healthInterval],
-    ...["--update-monitor", "1s", "shop-server:1", "node", "/shop/server.mts"],
+    ...["--update-monitor", "1s", "counter-server:1", "node", "/counter/server.mts"],
   );
   await create(
-    ...["web", "--mode", "global", "--network", "front", "--publish", `${shopPort}:80`],
+    ...["web", "--mode", "global", "--network", "front", "--publish", `${counterPort}:80`],
     ...["--config", "source=web-settings,target=/etc/nginx/nginx.conf"],
     ...["--health-cmd", "test -s /run/nginx.pid", ...healthInterval],
     // nginx ends the requests that it has begun after this signal, and not after the usual one.
-    ...["--stop-signal", "SIGQUIT", "shop-web:1", "nginx"],
+    ...["--stop-signal", "SIGQUIT", "counter-web:1", "nginx"],
   );
 }
