@@ -1,0 +1,98 @@
+name: shop
+
+x-app: &app
+  image: ${REGISTRY:-registry.example.com}/shop-web:${TAG:-1}
+  secrets: [db-password]
+
+services:
+  traefik:
+    image: traefik:v3.7
+    command:
+      - --entrypoints.http.address=:80
+      - --providers.swarm.endpoint=unix:///run/swarmd-api/docker.sock
+      - --providers.swarm.exposedbydefault=false
+      - --providers.swarm.network=shop_frontend
+      - --global.checknewversion=false
+      - --global.sendanonymoususage=false
+      - --ping
+    ports: ["80:80"]
+    networks: [frontend]
+    volumes:
+      - ${DOCKER_API_DIR:-/run/swarmd-api}:/run/swarmd-api:ro
+    healthcheck:
+      test: [CMD, traefik, healthcheck, --ping]
+      interval: 5s
+    deploy:
+      mode: global
+      placement:
+        constraints: [node.role == manager]
+
+  web:
+    <<: *app
+    build: web
+    environment:
+      RELEASE: ${TAG:-1}
+    ports: ["8000:8000"]
+    networks: [frontend, backend]
+    depends_on:
+      migrate: { condition: service_completed_successfully }
+      redis: { condition: service_healthy }
+    healthcheck:
+      test: [CMD, curl, -fsS, "http://localhost:8000/health"]
+      interval: 3s
+      start_period: 30s
+    deploy:
+      replicas: 3
+      update_config:
+        order: start-first
+        failure_action: rollback
+      labels:
+        traefik.enable: "true"
+        traefik.http.routers.web.rule: PathPrefix(`/`)
+        traefik.http.services.web.loadbalancer.server.port: "8000"
+        # Use the service's virtual IP. Traefik's own list of tasks is up to 15 seconds old.
+        traefik.swarm.lbswarm: "true"
+
+  migrate:
+    <<: *app
+    command: [python3, migrate.py]
+    networks: [backend]
+    depends_on:
+      db: { condition: service_healthy }
+
+  db:
+    image: postgres:17
+    environment:
+      POSTGRES_USER: shop
+      POSTGRES_PASSWORD_FILE: /run/secrets/db-password
+    secrets: [db-password]
+    networks: [backend]
+    volumes:
+      - db-data:/var/lib/postgresql/data
+    healthcheck:
+      test: [CMD, pg_isready, --host, localhost, --username, shop]
+      interval: 3s
+      start_period: 60s
+    deploy:
+      placement:
+        # The volume exists on one node only.
+        constraints: [node.labels.shop-db == true]
+
+  redis:
+    image: redis:7
+    networks: [backend]
+    healthcheck:
+      test: [CMD, redis-cli, ping]
+      interval: 3s
+
+networks:
+  frontend:
+  backend:
+    internal: true
+
+volumes:
+  db-data:
+
+secrets:
+  db-password:
+    file: db-password.txt

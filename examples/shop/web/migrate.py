@@ -1,0 +1,14 @@
+"""Brings the schema up to date. It runs at every deployment, so each statement is idempotent."""
+
+from database import transaction
+
+with transaction() as cursor:
+    cursor.execute(
+        """
+        CREATE TABLE IF NOT EXISTS orders (
+            id serial PRIMARY KEY,
+            created_at timestamptz NOT NULL DEFAULT now()
+        )
+        """
+    )
+print("the schema is up to date")
