@@ -89,13 +89,17 @@ export function readMirror(): string {
 
 /**
  * Unpacks packages of a suite into a folder; the machine's own package lists stay as they are. A package that only names
- * others, as `linux-image-amd64` does, stands for the first of them with `follow`.
+ * others, as `linux-image-amd64` does, stands for the first of them with `follow`. `withDependencies` adds all that the
+ * packages depend on, except the essential packages, which Debian takes for granted.
  */
 export async function unpackPackages(
   suite: string,
   packages: readonly string[],
   folder: string,
-  { follow = false }: { readonly follow?: boolean } = {},
+  {
+    follow = false,
+    withDependencies = false,
+  }: { readonly follow?: boolean; readonly withDependencies?: boolean } = {},
 ): Promise<void> {
   const work = mkdtempSync(join(tmpdir(), "swarmkit-suite-"));
   const options = { cwd: work, timeoutMs: unpackTimeoutMs };
@@ -103,7 +107,16 @@ export async function unpackPackages(
     const apt = aptFor(suite, work);
     await runOrThrow("apt-get", [...apt, "-qq", "update"], options);
     const named = follow ? await readDependencies(apt, packages) : packages;
-    await runOrThrow("apt-get", [...apt, "-qq", "download", ...named], options);
+    const emptySystem = [
+      "-o",
+      "Dir::State::status=/dev/null",
+      "-o",
+      `Dir::Cache::archives=${work}`,
+    ];
+    const download = withDependencies
+      ? [...emptySystem, "install", "--download-only", "--no-install-recommends"]
+      : ["download"];
+    await runOrThrow("apt-get", [...apt, "-qq", ...download, ...named], options);
     const archives = readdirSync(work).filter((name) => name.endsWith(".deb"));
     for (const archive of archives) {
       await runOrThrow("dpkg-deb", ["--extract", archive, folder], options);

@@ -11,7 +11,7 @@ import {
 } from "node:fs";
 import { join, resolve } from "node:path";
 import { swarmdOptions } from "./node-options.ts";
-import { describeError, lastLines, waitUntil } from "./run.ts";
+import { describeError, lastLines, runOrThrow, waitUntil } from "./run.ts";
 
 /** The built program of the tree that the script or test runs in. */
 const currentSwarmd: string = resolve("packages/swarmd/dist/swarmd.cjs");
@@ -84,7 +84,7 @@ export class LocalNode {
       // A Ctrl-C in the terminal is for the script: it removes the services first.
       detached: true,
       stdio: ["ignore", log, log],
-      env: { NODE_COMPILE_CACHE: compiledFolder, ...process.env },
+      env: swarmdEnvironment(),
     });
     // That it could not be started shows as its end, and what waits for it says so.
     this.process.on("error", () => {});
@@ -111,8 +111,10 @@ export class LocalNode {
     clearTimeout(timer);
   }
 
-  /** Replaces the running swarmd with the current one, on the same state. Does not wait until it is ready. */
+  /** Replaces the running swarmd with the current one, as the packages do. Does not wait until it is ready. */
   async upgrade(): Promise<void> {
+    const [program = "", ...words] = [...this.#launcher, currentSwarmd, "prepare-upgrade"];
+    await runOrThrow(program, words, { environment: swarmdEnvironment() });
     await this.stop();
     this.#swarmd = currentSwarmd;
     this.start();
@@ -172,6 +174,10 @@ export class LocalNode {
       throw new Error(`${describeError(error)}; ${log}`, { cause: error });
     }
   }
+}
+
+function swarmdEnvironment(): NodeJS.ProcessEnv {
+  return { NODE_COMPILE_CACHE: compiledFolder, ...process.env };
 }
 
 function readFrom(path: string, offset: number): string {

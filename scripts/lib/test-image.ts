@@ -10,6 +10,8 @@ export interface ImportOptions {
   /** With its tag, as `name:tag`. */
   readonly name: string;
   readonly entries: readonly TarEntry[];
+  /** A tar archive with more files of the image. */
+  readonly archive?: Uint8Array;
   /** Dockerfile instructions, as far as `docker import --change` takes them. */
   readonly changes?: readonly string[];
 }
@@ -83,8 +85,10 @@ export async function listTestImageFiles(name: string): Promise<readonly TarEntr
 
 /** Imports an image unless the engine has the very same under this name; returns its id. */
 export async function importImage(socketPath: string, options: ImportOptions): Promise<string> {
-  const { name, entries, changes = [] } = options;
-  const tar = packTar(entries);
+  const { name, entries, archive, changes = [] } = options;
+  const packed = packTar(entries);
+  // The last chunk marks the end of an archive.
+  const tar = archive === undefined ? packed : [...packed.slice(0, -1), archive];
   const hash = createHash("sha256").update(JSON.stringify(changes));
   for (const chunk of tar) hash.update(chunk);
   const digest = hash.digest("hex");

@@ -1,14 +1,17 @@
 // Sends requests at a constant rate, whatever becomes of the others, until its standard input ends; then it prints what
-// came of them. `steady-caller-program.ts [--keep] URL...`: each has a new connection, or one that is kept.
+// came of them. `steady-caller-program.ts --every-ms=N [--keep] URL...`: each has a new connection, or one that is kept.
 import { Agent, get } from "node:http";
+import { parseArgs } from "node:util";
 import type { CallCounts } from "./steady-caller.ts";
 
-const everyMs = 25;
 const patienceMs = 5000;
 
-const words = process.argv.slice(2);
-const urls = words.filter((word) => word !== "--keep");
-const agent = words.includes("--keep") ? new Agent({ keepAlive: true }) : false;
+const { values, positionals: urls } = parseArgs({
+  options: { keep: { type: "boolean" }, "every-ms": { type: "string" } },
+  allowPositionals: true,
+});
+const everyMs = Number(values["every-ms"]);
+const agent = values.keep === true ? new Agent({ keepAlive: true }) : false;
 const failures: string[] = [];
 let done = 0;
 let ended = 0;

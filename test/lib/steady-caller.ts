@@ -16,9 +16,11 @@ export interface CallCounts {
 export interface SteadyCallerOptions {
   /** Whether connections are kept for the next call, as browsers do; by default each call has a new one. */
   readonly keeps?: boolean;
+  /** The time between requests; 25 ms by default. */
+  readonly everyMs?: number;
 }
 
-/** Calls URLs one after the other, forty times a second. */
+/** Calls URLs one after the other, at a constant rate. */
 export class SteadyCaller {
   readonly #child: ChildProcess;
   readonly #output: Promise<string>;
@@ -29,7 +31,8 @@ export class SteadyCaller {
     urls: readonly string[],
     options: SteadyCallerOptions = {},
   ) {
-    const flags = options.keeps === true ? ["--keep"] : [];
+    const { keeps = false, everyMs = 25 } = options;
+    const flags = [`--every-ms=${everyMs}`, ...(keeps ? ["--keep"] : [])];
     const [first = "", ...words] = [...launcher, process.execPath, program, ...flags, ...urls];
     this.#child = spawn(first, words, { stdio: ["pipe", "pipe", "inherit"] });
     this.#output = this.#child.stdout === null ? Promise.resolve("") : text(this.#child.stdout);

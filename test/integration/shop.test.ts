@@ -1,0 +1,177 @@
+// The reference application of examples/shop on three hosts, from the previous release on. The tests run in order, and
+// each leaves the application running for the next.
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import type { LocalNode } from "../../scripts/lib/local-node.ts";
+import { buildRelease, hasReleaseFor } from "../../scripts/lib/previous-release.ts";
+import { say } from "../../scripts/lib/run.ts";
+import { buildDebianImage } from "../lib/debian-image.ts";
+import { hasGoEngine } from "../lib/go-engine.ts";
+import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { hasTraefikFor } from "../lib/shop-images.ts";
+import { databaseHost, external, ports, ShopLab } from "../lib/shop-lab.ts";
+import { type Lookup, listSeries, readLookups } from "../lib/shop-probes.ts";
+
+const what = "the reference application";
+const isPossible = hasGoEngine("shop.test.ts") && hasNetworkLabFor(what) && hasTraefikFor(what);
+const canUpgrade = isPossible && (await hasReleaseFor(`the upgrade of ${what}`));
+
+let lab: ShopLab;
+
+describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
+  beforeAll(async () => {
+    lab = await ShopLab.start({ swarmd: canUpgrade ? (await buildRelease()).swarmd : undefined });
+    await lab.deploy();
+    await lab.untilServing();
+    await lab.request(`${lab.urlsOf(ports.traefik)[0]}orders`, "POST");
+  }, 900_000);
+
+  afterAll(() => lab?.destroy());
+
+  test.runIf(canUpgrade)("fails no request or lookup in an upgrade, host by host", async () => {
+    // The previous release gives no external names to a task that is also on an internal network.
+    const broken = listSeries((await readLookups(lab.hosts, Date.now())).filter(hasFailed));
+    const known = `shop_probe-both on \\w+: ${external.name}`;
+    expect(broken.filter((series) => !new RegExp(known).test(series))).toEqual([]);
+    const containers = await listContainers();
+    await expectNoFailure("upgrade", () => forEachNode((node) => node.upgrade()), broken);
+    expect(await listContainers()).toEqual(containers);
+  });
+
+  test.runIf(canUpgrade)("resolves every name in tasks that start after the upgrade", async () => {
+    await lab.deploy({ PROBE_GENERATION: "2" });
+    expect((await readLookups(lab.hosts, 0)).filter(hasFailed)).toEqual([]);
+  });
+
+  test("fails no request or lookup in a rolling update", async () => {
+    await expectNoFailure("rolling update", () => release("2"));
+  });
+
+  test("fails no request or lookup while swarmd restarts on every host", async () => {
+    const containers = await listContainers();
+    const restart = async (node: LocalNode): Promise<void> => {
+      await node.stop();
+      node.start();
+    };
+    await expectNoFailure("restart of swarmd", () => forEachNode(restart));
+    expect(await listContainers()).toEqual(containers);
+  });
+
+  test("has a Traefik that still follows updates after these restarts", async () => {
+    // With the virtual IP, Traefik would serve new tasks even without the Docker API. It cannot know a new route without.
+    const rule = "traefik.http.routers.web.rule=!Path(`/health`)";
+    const url = `${lab.urlsOf(ports.traefik)[0]}health`;
+    expect(await lab.request(url)).toMatch(/healthy/);
+    await expectNoFailure("update after the restart", async () => {
+      await ctl("service", "update", "shop_web", "--label-add", rule, "--env-add", "RELEASE=3");
+      await lab.hosts.until("Traefik to apply the new rule", () => lab.request(url), /error: 404/);
+      await expectRelease("3");
+    });
+  });
+
+  test("recovers with its data when tasks crash", async () => {
+    const before = await listContainers();
+    const crashed = ["shop_db", "shop_redis", "shop_web.1", "shop_traefik", "shop_probe-both"];
+    for (const engine of lab.hosts.engines.values()) {
+      const filters = crashed.flatMap((name) => ["--filter", `name=^${name}\\.`]);
+      const ids = (await engine.docker("ps", "--quiet", ...filters)).match(/\S+/g) ?? [];
+      if (ids.length > 0) await engine.docker("kill", ...ids);
+    }
+    await expectRecovery("crash", before.length);
+  });
+
+  test("recovers with its data when the database's host and the manager reboot", async () => {
+    const before = await listContainers();
+    await lab.request(`${lab.urlsOf(ports.web)[0]}orders`, "POST");
+    orders += 1;
+    for (const name of [databaseHost, lab.hosts.local.manager.name]) {
+      await lab.hosts.restart(name);
+      await expectRecovery(`reboot of ${name}`, before.length);
+    }
+  });
+
+  test("shares its hosts with an etcd cluster whose members find each other by hostname", async () => {
+    const packages = ["etcd-server", "etcd-client"];
+    await lab.importImage(
+      await buildDebianImage({ name: "etcd:3", packages, changes: ['CMD ["etcd"]'] }),
+    );
+    await lab.deployStack("etcd", ["test/stacks/etcd/compose.yaml"]);
+    const etcdctl = (slot: number, ...words: readonly string[]): Promise<string> =>
+      lab.hosts.exec(`etcd_member.${slot}`, "etcdctl", ...words);
+    await etcdctl(1, "put", "greeting", "hello");
+    for (const slot of [1, 2, 3]) {
+      const member = `--endpoints=http://etcd-${(slot % 3) + 1}:2379`;
+      expect(await etcdctl(slot, member, "get", "greeting")).toBe("greeting\nhello\n");
+    }
+  });
+});
+
+let orders = 1;
+
+function ctl(...words: readonly string[]): Promise<string> {
+  return lab.hosts.local.mustCtl(...words);
+}
+
+/** The upstream server also knows `web`, with an address that is not the swarm's. */
+function hasFailed({ name, address = "" }: Lookup): boolean {
+  return name === external.name ? address !== external.address : !address.startsWith("10.");
+}
+
+/** Restarts one swarmd after the other. */
+async function forEachNode(restart: (node: LocalNode) => Promise<void>): Promise<void> {
+  for (const node of lab.hosts.local.nodes) {
+    await restart(node);
+    await node.waitUntilReady();
+    await lab.untilServing();
+  }
+}
+
+async function release(tag: string): Promise<void> {
+  await lab.release(tag);
+  await expectRelease(tag);
+}
+
+async function expectRelease(tag: string): Promise<void> {
+  // The last of the old tasks stops after the command has returned.
+  await lab.hosts.until("old tasks to stop", () => lab.hosts.countContainers("shop_web"), /^3$/);
+  for (const status of await lab.untilServing()) expect(status.release).toBe(tag);
+}
+
+/** `excused` are the series of lookups that failed before the action already. */
+async function expectNoFailure(
+  phase: string,
+  action: () => Promise<void>,
+  excused: readonly string[] = [],
+): Promise<void> {
+  const beganAtMs = Date.now();
+  const { traefik, web } = await lab.underLoad(action);
+  const all = await readLookups(lab.hosts, beganAtMs);
+  const lookups = all.filter(({ series }) => !excused.includes(series));
+  const slowest = lookups.reduce((left, right) => (right.tookMs > left.tookMs ? right : left));
+  const counts = `${traefik.done + web.done} requests, ${lookups.length} lookups`;
+  say(`${phase}: ${counts}, the slowest ${slowest.tookMs} ms (${slowest.series})`);
+  expect.soft([...traefik.failures, ...web.failures]).toEqual([]);
+  expect.soft(lookups.filter(hasFailed)).toEqual([]);
+  expect(Math.min(traefik.done, web.done)).toBeGreaterThan(10);
+}
+
+/** Waits for the swarm to repair the application, which must then be free of failures again. */
+async function expectRecovery(phase: string, containerCount: number): Promise<void> {
+  const count = async (): Promise<string> => String((await listContainers()).length);
+  await lab.hosts.until("all tasks to be healthy", count, new RegExp(`^${containerCount}$`));
+  for (const status of await lab.untilServing()) expect(status.orders).toBe(orders);
+  await expectNoFailure(`after the ${phase}`, async () => {
+    const url = lab.urlsOf(ports.web)[0] ?? "";
+    const visits = async (): Promise<number> => JSON.parse(await lab.request(url)).visits;
+    const goal = (await visits()) + 50;
+    await lab.hosts.until("more visits", async () => String((await visits()) > goal), /true/);
+  });
+}
+
+/** The containers that run and have passed their health check, if they have one. */
+async function listContainers(): Promise<readonly string[]> {
+  const filters = ["--filter", "health=healthy", "--filter", "health=none"];
+  const lists = [...lab.hosts.engines.values()].map((engine) =>
+    engine.docker("ps", ...filters, "--format", "{{.Names}}"),
+  );
+  return (await Promise.all(lists)).flatMap((list) => list.match(/\S+/g) ?? []).sort();
+}

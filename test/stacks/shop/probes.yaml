@@ -1,0 +1,28 @@
+# Added to examples/shop/compose.yaml: tasks on every node that resolve names all the time.
+x-probe: &probe
+  image: registry.example.com/shop-web:1
+  configs:
+    - { source: probe, target: /probe.py }
+  environment:
+    # A lost query fails the lookup. By default glibc would hide it with a retry.
+    RES_OPTIONS: attempts:1
+    GENERATION: ${PROBE_GENERATION:-1}
+  stop_signal: SIGKILL
+  deploy:
+    mode: global
+    update_config: { parallelism: 0, monitor: 1s }
+
+services:
+  probe-both:
+    <<: *probe
+    command: [python3, /probe.py, db, redis, web, wiki.corp.test]
+    networks: [frontend, backend]
+
+  probe-frontend:
+    <<: *probe
+    command: [python3, /probe.py, web, wiki.corp.test]
+    networks: [frontend]
+
+configs:
+  probe:
+    file: probe.py
