@@ -100,6 +100,12 @@ table ${table} {
 `;
 }
 
+/**
+ * For a swarmd of an earlier release, which exits without answering the queries that it has received: a copy of each query
+ * waits for the next swarmd. Clients ignore a second response.
+ */
+export const keepCopiesScript: string = `insert rule ${table} serving meta l4proto udp iifname != ${releaseDevice} dup to ${holdAddress} device ${holdDevice}\n`;
+
 /** Treats new UDP queries as if swarmd had exited, so that it can finish those it has. */
 export const stopServingScript: string = `flush chain ${table} serving\n`;
 

@@ -1,5 +1,5 @@
 // The network namespace of a container, which the engine calls its sandbox and names by a path.
-import { statfsSync } from "node:fs";
+import { existsSync, statfsSync } from "node:fs";
 import {
   type DnsRedirect,
   redirectScript,
@@ -12,6 +12,8 @@ const namespaceFileSystem = 0x6e736673;
 
 /** `hidden`: the engine has created the path, but no namespace is mounted on it as far as swarmd can see. */
 export function inspectSandbox(path: string): "absent" | "hidden" | "visible" {
+  // It is polled, and an exception costs a stack trace.
+  if (!existsSync(path)) return "absent";
   try {
     return statfsSync(path).type === namespaceFileSystem ? "visible" : "hidden";
   } catch {

@@ -3,6 +3,7 @@ import {
   addHoldDevices,
   holdDevice,
   holdDeviceLines,
+  keepCopiesScript,
   releaseLines,
   standbyScript,
 } from "../../../../core/network/dns-standby-rules.ts";
@@ -50,7 +51,9 @@ export async function setUpStandbyEverywhere(): Promise<number> {
     const own = bridge
       .flatMap(({ addr_info }) => addr_info)
       .find(({ prefixlen }) => prefixlen !== 32);
-    if (own?.local !== undefined) await setUpStandby(namespace, own.local);
+    if (own?.local === undefined) continue;
+    await setUpStandby(namespace, own.local);
+    await changeRules(keepCopiesScript, { namespace });
   }
   return namespaces.length;
 }
