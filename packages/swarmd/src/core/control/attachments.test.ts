@@ -93,7 +93,7 @@ test("a node cannot fill the store with attachments", () => {
 test("a node names its own container by repeating the request with aliases", () => {
   const harness = aStore();
   attach(harness, "open");
-  const name = (nodeId, aliases) => {
+  const name = (nodeId: string, aliases: string[]) => {
     const config = { target: "open", aliases };
     const request = getCodec("AttachNetworkRequest").create({ config, containerId: "container" });
     const context = { now: testEpoch, ids: () => "another", nodeId };

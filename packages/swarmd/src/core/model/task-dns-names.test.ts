@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { aTask } from "../../testing/builders.ts";
 import { dnsNamesOf } from "./task-dns-names.ts";
 
-const namesOf = (hostname, status = {}) =>
+const namesOf = (hostname: string, status = {}) =>
   dnsNamesOf(
     aTask({
       slot: 2,

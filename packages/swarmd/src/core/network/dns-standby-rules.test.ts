@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { standbyNamesScript } from "./dns-standby-rules.ts";
 
-const udpRules = (...names) =>
+const udpRules = (...names: string[]) =>
   standbyNamesScript({ names, redirected: [] })
     .split("\n")
     .flatMap((line) => /l4proto udp (.*) goto hold/.exec(line)?.[1] ?? []);
@@ -18,7 +18,7 @@ test("a name without the final dot matches as a prefix", () => {
 
 test("a long name is compared in pieces of 16 bytes", () => {
   const [rule] = udpRules("shop.example.com.");
-  expect(rule.match(/@th,\d+,\d+/g)).toEqual(["@th,160,128", "@th,288,16"]);
+  expect(rule?.match(/@th,\d+,\d+/g)).toEqual(["@th,160,128", "@th,288,16"]);
 });
 
 test("text that is not a valid name is left out", () => {

@@ -110,8 +110,10 @@ test("tasks that have IPv6 only ask from there, and get no addresses of IPv4", (
   expect(ask("A")).toEqual([]);
 });
 
-/** The client is on all networks; each service is `[name, network, stack, isHealthy]` and has the alias `db`. */
-function resolveShared(name, clientStack, members) {
+type Member = [name: string, network: string, stack: string, isHealthy: boolean];
+
+/** The client is on all networks, and each service has the alias `db`. */
+function resolveShared(name: string, clientStack: string, members: readonly Member[]) {
   const networks = [
     aCarriedNetwork({ id: "i", name: "ingress", ingress: true }),
     aCarriedNetwork({ id: "a", name: "a", internal: true }),
@@ -154,7 +156,7 @@ function resolveShared(name, clientStack, members) {
   return { found: all.find(name, scope), isOnIngress: all.isOnIngress(name, scope) };
 }
 
-test.each([
+test.each<[string, Member[], string[] | undefined]>([
   [
     "a shared alias resolves to all services",
     [
@@ -202,7 +204,7 @@ test.each([
 });
 
 test("a local task's name on ingress is not resolved, and is kept from the engine", () => {
-  const members = [["web", "i", "", true]];
+  const members: Member[] = [["web", "i", "", true]];
   expect(resolveShared("web.1.web", "", members)).toEqual({ found: undefined, isOnIngress: true });
   expect(resolveShared("10.1.0.0", "", members).isOnIngress).toBe(true);
   expect(resolveShared("example.org", "", members).isOnIngress).toBe(false);

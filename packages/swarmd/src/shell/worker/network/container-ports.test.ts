@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
-import { AttachedContainers } from "./attached-containers.ts";
 import { ContainerPorts } from "./container-ports.ts";
 
 const plan: NetworkPlan = {
@@ -37,7 +36,8 @@ function open(first: readonly NetworkPlan[]) {
     ports: new ContainerPorts({
       left: () => undefined,
       isMet: () => true,
-      attached: new AttachedContainers(),
+      attached: { ask: async () => "", giveUp: async () => undefined, joined: () => undefined },
+      dns: { join: async () => undefined, leave: async () => undefined },
       clock,
       networks,
       plans: () => plans,

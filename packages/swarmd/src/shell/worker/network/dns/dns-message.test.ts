@@ -1,4 +1,4 @@
-import { decode, encode } from "dns-packet";
+import { decode, encode, type OptAnswer, type Packet } from "dns-packet";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import {
@@ -11,9 +11,9 @@ import {
 } from "./dns-message.ts";
 
 const name = "tasks.Web";
-const query = { type: "query", id: 7, questions: [{ type: "A", name }] };
+const query: Packet = { type: "query", id: 7, questions: [{ type: "A", name }] };
 const records = Array.from({ length: 60 }, (_, index) => ({
-  type: "A",
+  type: "A" as const,
   name,
   ttl: 1,
   data: `10.0.1.${index}`,
@@ -26,14 +26,19 @@ test("a large UDP response has the 30 records that fit, and is marked as truncat
   expect(decode(response).answers).toHaveLength(30);
 });
 
-test.each([
+test.each<[string, Packet, "udp" | "tcp"]>([
   ["TCP", query, "tcp"],
-  ["EDNS", { ...query, additionals: [{ type: "OPT", name: ".", udpPayloadSize: 1232 }] }, "udp"],
+  [
+    "EDNS",
+    { ...query, additionals: [{ type: "OPT", name: ".", udpPayloadSize: 1232 } as OptAnswer] },
+    "udp",
+  ],
 ])("with %s it is complete", (_, asked, transport) => {
   const response = decode(writeAnswer(asked, records, transport));
   expect(response).toMatchObject({ id: 7, flag_tc: false });
-  expect(response.answers.map((record) => `${record.name} ${record.data}`).sort()).toEqual(
-    records.map(({ data }) => `${name} ${data}`).sort(),
+  expect(response.answers).toHaveLength(records.length);
+  expect(response.answers).toEqual(
+    expect.arrayContaining(records.map((own) => expect.objectContaining(own))),
   );
 });
 
