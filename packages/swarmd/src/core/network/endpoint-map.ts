@@ -27,7 +27,7 @@ export class EndpointMap {
     ofTask(({ aliases, networkId, taskName }) =>
       [taskName, ...aliases]
         .filter((name) => name !== "")
-        .map((name) => keyOf(networkId, name.toLowerCase())),
+        .map((name) => keyOf(networkId, normalizeName(name))),
     ),
   );
   readonly #byService = new RecordIndex<CarriedEndpoint>(
@@ -35,7 +35,7 @@ export class EndpointMap {
   );
   readonly #byName = new RecordIndex<CarriedService>(({ name, places }) =>
     places.flatMap(({ aliases, networkId }) =>
-      [name, ...aliases].map((own) => keyOf(networkId, own.toLowerCase())),
+      [name, ...aliases].map((own) => keyOf(networkId, normalizeName(own))),
     ),
   );
   readonly #byVirtualAddress = new RecordIndex<CarriedService>(({ places }) =>
@@ -171,6 +171,11 @@ export class EndpointMap {
     this.#changeCount += 1;
     this.#revisions.set(networkId, this.#changeCount);
   }
+}
+
+/** DNS names are equal regardless of case and of a final dot. */
+export function normalizeName(name: string): string {
+  return name.toLowerCase().replace(/\.$/, "");
 }
 
 /** Gives what was there. */

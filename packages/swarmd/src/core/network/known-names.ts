@@ -1,6 +1,6 @@
 // Lists the names that `Names` resolves on a network, so that the kernel can recognize them while swarmd is not running.
 import type { CarriedNetwork, CarriedService } from "@swarmkit/proto/types";
-import type { EndpointMap } from "./endpoint-map.ts";
+import { type EndpointMap, normalizeName } from "./endpoint-map.ts";
 import { tasksPrefix } from "./names.ts";
 import { bare } from "./network-plan.ts";
 
@@ -9,8 +9,8 @@ export type NamePattern = string;
 
 export function listKnownNames(map: EndpointMap, network: CarriedNetwork): readonly NamePattern[] {
   const qualify = (name: string): readonly NamePattern[] => [
-    `${name}.`,
-    `${name}.${network.name}.`,
+    `${normalizeName(name)}.`,
+    `${normalizeName(name)}.${network.name}.`,
   ];
   const tasks = map
     .endpointsOf(network.id)

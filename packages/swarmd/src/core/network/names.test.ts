@@ -27,7 +27,7 @@ const places = [
 ];
 const services = [
   aCarriedService({
-    places: [{ networkId: "x1", virtualAddress: "10.0.1.9/24", aliases: ["www"] }],
+    places: [{ networkId: "x1", virtualAddress: "10.0.1.9/24", aliases: ["www", "shop.example."] }],
   }),
   aCarriedService({ id: "s0", name: "caller", places: [{ networkId: "x1" }] }),
 ];
@@ -36,6 +36,7 @@ const names = new Names(aMapOf({ networks: [aCarriedNetwork()], endpoints: place
 test.each([
   ["a service is its address", "web", ["10.0.1.9"]],
   ["cases and a dot at the end do not matter", "WEB.", ["10.0.1.9"]],
+  ["an alias may end with a dot", "shop.example", ["10.0.1.9"]],
   ["an alias is the same", "www", ["10.0.1.9"]],
   ["its tasks are those that take connections", "tasks.web", ["10.0.1.5"]],
   ["a task is found by its place, also while it ends", "web.2", ["10.0.1.6"]],

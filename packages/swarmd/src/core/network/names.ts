@@ -9,7 +9,7 @@ import type {
 import { compareText } from "@swarmkit/spec";
 import { isVersion6, toVersion4, toVersion6 } from "@swarmkit/spec/addresses";
 import { hasVersion4 } from "@swarmkit/spec/overlay";
-import type { EndpointMap } from "./endpoint-map.ts";
+import { type EndpointMap, normalizeName } from "./endpoint-map.ts";
 import { bare } from "./network-plan.ts";
 
 /** `tasks.web` resolves to the tasks of `web` instead of its virtual IP. */
@@ -201,7 +201,7 @@ function containerNameOf({ serviceId, taskId, taskName }: CarriedEndpoint): stri
 
 /** Names and networks may both contain dots: a name is tried whole, then as `NAME.NETWORK` for each network that fits. */
 function readings(name: string, scope: NameScope): readonly (readonly [string, NameScope])[] {
-  const whole = name.toLowerCase().replace(/\.$/, "");
+  const whole = normalizeName(name);
   const qualified = scope.networks
     .filter((network) => whole.endsWith(`.${network.name.toLowerCase()}`))
     .map((network) => {

@@ -1,13 +1,9 @@
 // Containers that somebody has started by hand on an attachable network. Managers know each as a task without a service,
 // which keeps its address. The engine has chosen that among its own: somebody else in the swarm may have it.
-import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
-import { pause } from "../../base/pause.ts";
 import type { EndpointSource } from "../executor/port.ts";
+import { AttachedNames } from "./attached-names.ts";
 import type { NetworkedEngine } from "./networked-engine.ts";
-
-const namingDelayMs: Millis = 200;
-const namingAttemptsMax = 300;
 
 export interface Attachment {
   readonly networkId: string;
@@ -24,8 +20,9 @@ export interface AttachedContainersOptions {
 
 export class AttachedContainers {
   readonly #options: AttachedContainersOptions;
-  /** By endpoint id, until the managers have their DNS names. */
-  readonly #unnamed = new Map<string, Attachment & { readonly attachmentId: string }>();
+  /** By endpoint id, until their containers have joined. */
+  readonly #joining = new Map<string, Attachment & { readonly attachmentId: string }>();
+  readonly #names: AttachedNames;
   #source: EndpointSource | undefined;
   /** By address: who waits until the container has left. */
   readonly #waiting = new Map<string, Set<() => void>>();
@@ -33,6 +30,7 @@ export class AttachedContainers {
 
   constructor(options: AttachedContainersOptions) {
     this.#options = options;
+    this.#names = new AttachedNames(options.clock);
   }
 
   follow(source: EndpointSource | undefined): void {
@@ -42,33 +40,24 @@ export class AttachedContainers {
   /** Asks managers for the address, and gives the attachment's id. The node hears of the place as of any task's. */
   async ask(attachment: Attachment): Promise<string> {
     const attachmentId = await this.#request(attachment, []);
-    this.#unnamed.set(attachment.endpointId, { ...attachment, attachmentId });
+    this.#joining.set(attachment.endpointId, { ...attachment, attachmentId });
     return attachmentId;
   }
 
-  /** Publishes the container's DNS names to the other nodes. The engine tells them only after its driver has responded. */
+  /** The container's DNS names follow in the background. */
   joined(endpointId: string, networkName: string): void {
-    if (this.#unnamed.has(endpointId)) void this.#publishNames(endpointId, networkName);
-  }
-
-  async #publishNames(endpointId: string, networkName: string): Promise<void> {
-    const { clock, engine, signal } = this.#options;
-    for (let attempt = 0; attempt < namingAttemptsMax && !signal.aborted; attempt += 1) {
-      await pause(clock, namingDelayMs, signal);
-      try {
-        const names = await engine.readContainerNames(networkName, endpointId);
-        const attachment = this.#unnamed.get(endpointId);
-        if (attachment === undefined) return;
-        if (names === undefined) continue;
-        const attachmentId = await this.#request(attachment, names);
-        // Docker's managers and those of earlier releases create a second attachment instead.
-        if (attachmentId !== attachment.attachmentId) await this.giveUp(attachmentId);
-        break;
-      } catch {
-        // The engine or the manager is unavailable.
-      }
-    }
-    this.#unnamed.delete(endpointId);
+    const { engine, signal } = this.#options;
+    const attachment = this.#joining.get(endpointId);
+    if (attachment === undefined) return;
+    this.#joining.delete(endpointId);
+    const readNames = (): Promise<readonly string[] | undefined> =>
+      engine.readContainerNames(networkName, endpointId);
+    const publish = async (names: readonly string[]): Promise<void> => {
+      const attachmentId = await this.#request(attachment, names);
+      // Docker's managers and those of earlier releases create a second attachment instead.
+      if (attachmentId !== attachment.attachmentId) await this.giveUp(attachmentId);
+    };
+    void this.#names.add(attachment.address, { readNames, publish }, signal);
   }
 
   async #request(attachment: Attachment, aliases: readonly string[]): Promise<string> {
@@ -80,8 +69,8 @@ export class AttachedContainers {
   }
 
   #forget(isIt: (attachment: Attachment & { readonly attachmentId: string }) => boolean): void {
-    for (const [endpointId, attachment] of this.#unnamed) {
-      if (isIt(attachment)) this.#unnamed.delete(endpointId);
+    for (const [endpointId, attachment] of this.#joining) {
+      if (isIt(attachment)) this.#joining.delete(endpointId);
     }
   }
 
@@ -93,6 +82,7 @@ export class AttachedContainers {
 
   /** The container with this address has gone. */
   left(address: string): void {
+    this.#names.remove(address);
     this.#forget((attachment) => attachment.address === address);
     for (const settle of this.#waiting.get(address) ?? []) settle();
   }
@@ -103,6 +93,7 @@ export class AttachedContainers {
       if (this.#absent.has(address)) this.left(address);
     }
     this.#absent = new Set(absentAddresses);
+    void this.#names.refreshAll();
   }
 
   async untilLeft(address: string, signal: AbortSignal): Promise<void> {
