@@ -20,6 +20,12 @@ const holdQueueLength = 160;
 const probeIntervalMs = 3_600_000;
 const probesMax = 10_000;
 
+/**
+ * A TCP connection is opened before its query shows the name. So at the start of an outage, which is usually a restart, all
+ * connections wait. Later ones go to the engine, and fail if they ask for one of the swarm's names.
+ */
+const tcpHoldMs = 2500;
+
 /** Where a query's name begins, in bytes from the transport header. TCP has timestamps, and a length before the message. */
 const nameOffsets = { udp: 8 + 12, tcp: 32 + 2 + 12 } as const;
 /** Of one nftables comparison. */
@@ -56,6 +62,12 @@ export function standbyScript(address: string): string {
   set redirected {
     type ipv4_addr
   }
+  set outage {
+    type ipv4_addr; flags dynamic; size 1;
+  }
+  set outage-start {
+    type ipv4_addr; flags dynamic, timeout; timeout ${tcpHoldMs}ms; size 1;
+  }
   chain names {
   }
   chain arriving {
@@ -64,13 +76,14 @@ export function standbyScript(address: string): string {
 }
 ${reset.join("\n")}
 flush chain ${table} arriving
+flush set ${table} outage
+flush set ${table} outage-start
 table ${table} {
   chain turn-back {
     ip daddr set ip saddr ip saddr set ${address} accept
   }
   chain hold {
-    meta l4proto udp ip daddr set ${holdAddress} accept
-    drop
+    ip daddr set ${holdAddress} accept
   }
   chain serving {
     socket transparent 0 accept
@@ -79,6 +92,8 @@ table ${table} {
     jump serving
     meta l4proto tcp socket transparent 0 accept
     ip saddr != @redirected goto hold
+    meta l4proto tcp ip daddr != @outage add @outage-start { ip daddr } add @outage { ip daddr }
+    meta l4proto tcp ip daddr @outage-start goto hold
     jump names
     udp dport set ${engineResolverPort} goto turn-back
     tcp dport set ${engineResolverPort} goto turn-back
