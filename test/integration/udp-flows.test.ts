@@ -20,10 +20,12 @@ for (let number = 0; number < ${socketCount}; number += 1) {
   setInterval(() => socket.send(name + " " + number, Number(port), address, () => {}), 40);
 }`;
 
-/** Prints each different datagram once. */
+/** Prints each different datagram once, and once more after its source address. */
 const receiver = `const seen = new Set();
-require("node:dgram").createSocket("udp4").on("message", (message) => {
-  if (seen.size < seen.add(String(message)).size) console.log(String(message));
+require("node:dgram").createSocket("udp4").on("message", (message, { address }) => {
+  for (const line of [String(message), address + " " + message]) {
+    if (seen.size < seen.add(line).size) console.log(line);
+  }
 }).bind(Number(process.argv[1]));`;
 
 let hosts: ContainerHosts;
@@ -63,9 +65,11 @@ describe.runIf(isPossible)("UDP flows", () => {
     await expectAllAtTask();
   }, 90_000);
 
-  test("follow an update", async () => {
+  test("follow an update, and keep their source address", async () => {
     await ctl("service", "update", "--force", "log");
     await expectAllAtTask();
+    const outside = names.map((name) => `192.0.2.3 port-of-${name}`);
+    await expectAll(outside, await hosts.launcherOf("log"), 514);
   }, 90_000);
 
   test("follow a crash", async () => {

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import {
   canStrandFlows,
+  findMaskedBackends,
   findStaleFlows,
   hostTranslations,
   networkTranslations,
@@ -25,6 +26,16 @@ function staleOf(translations: Translations, flows: readonly string[]): readonly
   const stale = findStaleFlows(lines.join(""), translations, new Set(["192.0.2.1"]));
   return stale.map((flow) => `${flow.address} ${flow.port} ${flow.backend}`);
 }
+
+test("a backend is masked when it sees the node instead of a client that it could answer", () => {
+  const line = (client: string, backend: string, replyTo: string) =>
+    `udp      17 29 src=${client} dst=169.254.254.2 sport=4 dport=5514 [UNREPLIED] src=${backend} dst=${replyTo} sport=514 dport=4 mark=0\n`;
+  const listing =
+    line("192.0.2.9", "10.0.0.5", "10.0.0.3") +
+    line("192.0.2.9", "10.0.0.6", "192.0.2.9") +
+    line("172.18.0.2", "10.0.0.7", "10.0.0.3");
+  expect([...findMaskedBackends(listing, ["172.18.0.0/16"])]).toEqual(["10.0.0.5"]);
+});
 
 test("a flow to a virtual IP is stale unless a current task answers it", () => {
   const stale = ["10.0.1.2 514 10.0.1.4", "10.0.1.2 514 10.0.1.2", "10.0.1.9 514 10.0.1.5"];

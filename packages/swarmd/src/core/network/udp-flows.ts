@@ -1,5 +1,6 @@
 // Finds UDP flows whose conntrack entry leads to the wrong place. NAT is decided on a flow's first datagram and each later one
 // renews the entry, so a client that keeps its socket would never reach a new task unless the entry is deleted.
+import { isInSubnet, parseIpv4, parseSubnet } from "@swarmkit/spec";
 import type { MeshPlan, MeshPort } from "./mesh.ts";
 import { meshLink } from "./mesh-rules.ts";
 import type { NetworkPlan } from "./network-plan.ts";
@@ -87,6 +88,24 @@ export function findStaleFlows(
       stale.set(`${address} ${port} ${backend}`, { address, port: Number(port), backend });
   }
   return [...stale.values()];
+}
+
+/** The client, and the source and destination of replies. */
+const clientPattern = / src=(\S+) dst=\S+ sport=.*?src=(\S+) dst=(\S+) /g;
+
+/** The backends of flows that are masqueraded although their client is in none of the `ambiguous` subnets. */
+export function findMaskedBackends(
+  listing: string,
+  ambiguous: readonly string[],
+): ReadonlySet<string> {
+  const subnets = [meshLink.subnet, ...ambiguous].flatMap((subnet) => parseSubnet(subnet) ?? []);
+  const backends = new Set<string>();
+  for (const [, client = "", backend = "", replyTo] of listing.matchAll(clientPattern)) {
+    const number = parseIpv4(client);
+    if (replyTo === client || number === undefined) continue;
+    if (!subnets.some((subnet) => isInSubnet(subnet, number))) backends.add(backend);
+  }
+  return backends;
 }
 
 function toBackends({ frontends }: Translations): ReadonlyMap<string, ReadonlySet<string>> {

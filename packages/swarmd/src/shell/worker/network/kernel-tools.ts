@@ -124,6 +124,12 @@ export async function forgetUdpFlows(
   await change(...within(place, "conntrack", words), [], true);
 }
 
+/** In the mesh's namespace, the flows that keep their client's address have a mark. */
+export async function forgetMasqueradedUdpFlows(backend: string, place: Place): Promise<void> {
+  const words = ["-D", "-p", "udp", "--reply-src", backend, "--mark", "0"];
+  await change(...within(place, "conntrack", words), [], true);
+}
+
 /** The lines of `iptables -S`; empty when the chain or the program does not exist. */
 export async function readFirewallChain(chain: string): Promise<readonly string[]> {
   const listing = await run("iptables", ["-w", "-S", chain], [], true);

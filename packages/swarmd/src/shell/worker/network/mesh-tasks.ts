@@ -12,6 +12,7 @@ import { namespaceOf } from "../../../core/network/network-plan.ts";
 import type { Logger } from "../../base/log.ts";
 import { hasTable, namespacesFolder, readKernel } from "./kernel-tools.ts";
 import type { ProblemReports } from "./problem-reports.ts";
+import { restoreClientAddresses } from "./udp-flows.ts";
 
 /** Where the engine connects containers to the world. */
 const engineBridge = /^(docker0|docker_gwbridge|br-[0-9a-f]{12})$/;
@@ -109,17 +110,26 @@ export class MeshTasks {
   async #ask(): Promise<void> {
     const plan = this.#options.plan();
     const here = plan?.callers?.here ?? [];
+    const namespace = namespaceOf(plan?.networkId ?? "");
     const answered = await askTasks(
-      namespaceOf(plan?.networkId ?? ""),
+      namespace,
       here.map(({ address }) => address),
     );
     const silent = here.filter(({ address }) => !answered.has(address));
     const answering = here.filter(({ address }) => answered.has(address));
     await this.#set({ ...this.#own, answering: new Set(answering.map(({ taskId }) => taskId)) });
     await this.#report(silent.map(({ taskId }) => taskId));
+    const served = new Set(
+      plan?.ports.flatMap((port) => (port.protocol === "udp" ? port.tasks : [])),
+    );
+    const fresh = answering.filter(
+      ({ address, isAnswering }) => !isAnswering && served.has(address),
+    );
+    const addresses = fresh.map(({ address }) => address);
+    await restoreClientAddresses(addresses, plan?.callers?.ambiguous ?? [], { namespace });
   }
 
-  /** A task that stops during a probe is silent too, so the doctor hears only of those that are silent twice. */
+  /** A task that stops during a probe is silent too, so only those that are silent twice are reported. */
   async #report(silentIds: readonly string[]): Promise<void> {
     const { log, problems } = this.#options;
     const before = this.#silent;
@@ -128,8 +138,9 @@ export class MeshTasks {
     if (silentIds.length === 0) return;
     const problem = (await hasTable("ip docker-bridges")) ? droppedByEngine : droppedByFirewall;
     for (const task of silentIds) {
-      if (before.has(task)) problems.set(problemKey, problem);
-      else log.warn(problem.why, { task, remedy: problem.remedy });
+      if (!before.has(task)) continue;
+      problems.set(problemKey, problem);
+      log.warn(problem.why, { task, remedy: problem.remedy });
     }
   }
 

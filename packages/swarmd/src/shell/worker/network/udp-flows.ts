@@ -4,10 +4,16 @@ import { isVersion6 } from "@swarmkit/spec/addresses";
 import type { NetworkProblem } from "@swarmkit/spec/overlay";
 import {
   canStrandFlows,
+  findMaskedBackends,
   findStaleFlows,
   type Translations,
 } from "../../../core/network/udp-flows.ts";
-import { forgetUdpFlows, type Place, readUdpFlows } from "./kernel-tools.ts";
+import {
+  forgetMasqueradedUdpFlows,
+  forgetUdpFlows,
+  type Place,
+  readUdpFlows,
+} from "./kernel-tools.ts";
 
 /** Only conntrack's netlink interface can delete an entry: nftables cannot, and Node has no netlink sockets. */
 export const noConntrack: NetworkProblem = {
@@ -48,6 +54,17 @@ export class UdpFlows {
     }
     this.#last = translations;
   }
+}
+
+/** A flow that began before its task had answered the mesh's probe would show the node's address for as long as it lasts. */
+export async function restoreClientAddresses(
+  tasks: readonly string[],
+  ambiguous: readonly string[],
+  place: Place,
+): Promise<void> {
+  if (tasks.length === 0) return;
+  const masked = findMaskedBackends(await readUdpFlows({ hasVersion6: false }, place), ambiguous);
+  for (const task of tasks) if (masked.has(task)) await forgetMasqueradedUdpFlows(task, place);
 }
 
 function readHostAddresses(): readonly string[] {
