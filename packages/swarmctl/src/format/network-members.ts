@@ -106,7 +106,7 @@ function listTasks(networkId: string, { nodes, services, tasks }: SwarmObjects):
       // One without a service is a container that somebody has started by hand.
       const name =
         serviceId === ""
-          ? task.annotations.name || id
+          ? task.annotations.name || task.spec.networks[0]?.aliases[0] || id
           : placeName(task, task.slot === 0 && spec !== undefined && isGlobal(spec));
       const node = nodeNames.get(nodeId) ?? nodeId;
       const address = place.addresses[0] ?? "";
