@@ -171,3 +171,23 @@ describe.runIf(isPossible)("a task whose queries are redirected", () => {
     expect(await client.resolve("helper.back")).toBe(address);
   }, 120_000);
 });
+
+describe.runIf(isPossible)("a standalone container", () => {
+  test("loses its names when it stops after a restart of swarmd", async () => {
+    await manager.stop();
+    manager.start();
+    await hosts.local.waitUntilServing();
+    await hosts.engine("one").docker("stop", "tool");
+    // The periodic check would take at least 30 seconds.
+    await expect.poll(() => client.resolve("tool"), { timeout: 25_000 }).toBe("rcode 3");
+  });
+
+  test("starts again after its node has left the network and come back", async () => {
+    await hosts.local.mustCtl("service", "rm", "db");
+    const containers = () => hosts.engine("one").docker("ps", "--all", "--format", "{{.Names}}");
+    await hosts.until("the task's container to be removed", containers, /^tool\n$/);
+    await create("db", "one", "--network", "back", image);
+    await hosts.engine("one").docker("start", "tool");
+    await hosts.until("its name", () => client.resolve("tool"), /^10\./);
+  });
+});

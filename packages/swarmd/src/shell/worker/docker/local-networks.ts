@@ -9,6 +9,7 @@ import type { Task } from "@swarmkit/proto/types";
 import type { ContainerInfo, ContainerInspectInfo, NetworkInspectInfo } from "dockerode";
 import { inTurn } from "../../base/host-turn.ts";
 import { ExecutorError } from "../executor/port.ts";
+import { driverName } from "../network/engine-plugin.ts";
 import type { OverlayNetworks } from "../network/overlay-networks.ts";
 import { taskLabels } from "./container-config.ts";
 import type { Engine } from "./engine.ts";
@@ -235,9 +236,22 @@ export class LocalNetworks {
     await this.#inTurn(name, signal, async () => {
       if (await this.#isNeeded(name, signal)) return;
       for (const network of await this.#engine.listNetworks(name, signal)) {
-        if (isIt(network)) await this.#engine.removeNetwork(network.Id, signal);
+        if (!isIt(network) || (await this.#hasStandalone(network, signal))) continue;
+        await this.#engine.removeNetwork(network.Id, signal);
       }
     });
+  }
+
+  /** A stopped container refers to its overlay network by id, and could not start on one that was created again. */
+  async #hasStandalone(
+    { Driver, Id, Name }: NetworkInspectInfo,
+    signal?: AbortSignal,
+  ): Promise<boolean> {
+    if (Driver !== driverName) return false;
+    const containers = await this.#engine.listContainers([], signal, Name);
+    return containers.some(
+      ({ NetworkSettings }) => NetworkSettings.Networks[Name]?.NetworkID === Id,
+    );
   }
 
   /** The engine itself counts running containers only. */

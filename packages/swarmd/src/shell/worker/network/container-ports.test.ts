@@ -37,7 +37,11 @@ function open(first: readonly NetworkPlan[]) {
       left: () => undefined,
       isMet: () => true,
       attached: { ask: async () => "", giveUp: async () => undefined, joined: () => undefined },
-      dns: { join: async () => undefined, leave: async () => undefined },
+      dns: {
+        addressOf: () => undefined,
+        join: async () => undefined,
+        leave: async () => undefined,
+      },
       clock,
       networks,
       plans: () => plans,

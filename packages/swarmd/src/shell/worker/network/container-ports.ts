@@ -20,7 +20,7 @@ export interface ContainerPortsOptions {
   readonly networks: Pick<KernelNetworks, "find" | "nextRound">;
   readonly plans: () => readonly NetworkPlan[];
   readonly attached: Pick<AttachedContainers, "ask" | "giveUp" | "joined">;
-  readonly dns: Pick<SwarmDns, "join" | "leave">;
+  readonly dns: Pick<SwarmDns, "addressOf" | "join" | "leave">;
   /** Whether a task of this node is to have the address. */
   readonly isMet: (address: string) => boolean;
   /** The container with this address has gone. Nobody waits for what is done then. */
@@ -112,8 +112,8 @@ export class ContainerPorts implements NetworkPorts {
   }
 
   async leave(endpointId: string): Promise<void> {
-    const port = this.#ports.get(endpointId);
-    if (port !== undefined) this.#options.left(port.address);
+    const address = this.#ports.get(endpointId)?.address ?? this.#options.dns.addressOf(endpointId);
+    if (address !== undefined) this.#options.left(address);
     await this.#options.dns.leave(endpointId);
     await removeDevice(deviceOf(endpointId));
   }

@@ -6,8 +6,8 @@ import { KernelError } from "../kernel-tools.ts";
 import { inspectSandbox, redirectQueries, removeRedirect } from "./sandbox.ts";
 
 /**
- * Engines before 28 create the namespace after they have called the driver, and tell it nothing more. They then need over
- * 100 ms to start the container's process, so the namespace is noticed in time.
+ * Engines before 28 create the namespace after they have called the driver, and tell it nothing more. They still have to start
+ * their resolver and move the interfaces before the container's process runs, which takes many times this interval.
  */
 const sandboxPollMs: Millis = 4;
 const resolverPollMs: Millis = 40;

@@ -164,6 +164,12 @@ export class SwarmDns {
     if (this.canRedirect) await this.#containers.join(sandbox, endpoint);
   }
 
+  /** Also knows the endpoints that joined under the previous swarmd. */
+  addressOf(endpointId: string): string | undefined {
+    const endpoints = this.#containers.all.flatMap((container) => container.endpoints);
+    return endpoints.find((endpoint) => endpoint.endpointId === endpointId)?.address;
+  }
+
   async leave(endpointId: string): Promise<void> {
     await this.#containers.leave(endpointId);
   }
