@@ -25,7 +25,7 @@ describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
     await lab.request(`${lab.urlsOf(ports.traefik)[0]}orders`, "POST");
   }, 900_000);
 
-  afterAll(() => lab?.destroy());
+  afterAll(() => lab?.destroy(), 120_000);
 
   test.runIf(canUpgrade)("fails no request or lookup in an upgrade, host by host", async () => {
     // The previous release gives no external names to a task that is also on an internal network.
