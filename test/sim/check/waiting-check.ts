@@ -77,11 +77,21 @@ export function isWaitingForReason(view: ReadView, task: Task): boolean {
   if (state !== "PENDING") return false;
   if (awaitedServicesOf(task).length > 0) return isHeldRightly(view, task);
   const found = findHindrances(view, task);
+  // A task that waits for its own node keeps its reason, which is still true, when the node fills up afterwards.
+  if (found.length === 1 && told.length === 1 && isStillWithoutAddress(view, task, told[0] ?? ""))
+    return true;
   return (
     found.length > 0 &&
     found.length === told.length &&
     found.every(({ words, count }) => told.some((text) => isSaid(text, words, count)))
   );
+}
+
+function isStillWithoutAddress(view: ReadView, task: Task, reason: string): boolean {
+  const node = view.get("node", task.nodeId);
+  const lack = hindrances.find(({ words }) => words === "no free address for");
+  if (node === undefined || lack === undefined) return false;
+  return isSaid(reason, lack.words, 1) && lack.isThere(task, node, [], view);
 }
 
 /** Of how many nodes each is the first thing that stands in the way; none when a node would do. */
