@@ -60,3 +60,8 @@ text: |
 power: "off"
 `);
 });
+
+test("escapes the characters that Compose rejects or reads as line breaks", () => {
+  const written = writeYaml({ "a\u0085": "\u007f\u0085\u2028\u2029\ufeff\uffff\n" });
+  expect(written).toBe('"a\\u0085": "\\u007f\\u0085\\u2028\\u2029\\ufeff\\uffff\\n"\n');
+});

@@ -72,7 +72,14 @@ const reserved = /^(?:true|false|yes|no|on|off|y|n|null|nan|inf|e[0-9_]+)$/i;
 function writeText(text: string): string {
   const isPlain =
     plain.test(text) && !reserved.test(text) && !/: |:$| #| $/.test(text) && text.length < 1000;
-  return isPlain ? text : JSON.stringify(text);
+  return isPlain ? text : JSON.stringify(text).replace(unprintable, escapeCharacter);
+}
+
+/** JSON leaves these as they are, but Compose rejects them or reads them as line breaks. */
+const unprintable = /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g;
+
+function escapeCharacter(character: string): string {
+  return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }
 
 /** Lines as they are, where nothing in them has to be escaped. */

@@ -11,3 +11,19 @@ export function decodeText(bytes: Uint8Array): string | undefined {
     return undefined;
   }
 }
+
+/**
+ * Like `decodeText`, but a lone surrogate stands for each invalid byte, such as a Latin-1 letter. The reader of the text
+ * can then ignore it in a comment, and refuse it with its line in a value (`String.isWellFormed`).
+ */
+export function decodeLeniently(bytes: Uint8Array): string | undefined {
+  const text = decodeText(bytes);
+  if (text !== undefined || bytes.includes(0)) return text;
+  return new TextDecoder().decode(bytes).replaceAll("\ufffd", "\udcff");
+}
+
+/** For a file that `decodeLeniently` cannot decode. */
+export const notText = {
+  why: "it is not UTF-8 text, or UTF-16 text with a byte order mark",
+  remedy: "save it as UTF-8",
+} as const;

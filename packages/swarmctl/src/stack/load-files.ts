@@ -1,6 +1,6 @@
 // Loads the Compose files that the command line names.
 import type { FileAnswer, LoadedProject, Loading } from "@swarmkit/spec/compose";
-import { decodeText } from "../args/decode-text.ts";
+import { decodeLeniently, notText } from "../args/decode-text.ts";
 import type { CommandContext } from "../context.ts";
 import type { FlagValues } from "../define-command.ts";
 import { type FileFlags, filesOf } from "./file-flags.ts";
@@ -23,7 +23,10 @@ export async function loadStackFiles(
   const compose = await loadCompose();
   const problems = new compose.Problems();
   const options = {
-    ...{ name, files: filesOf(flags), folder: context.folder, keepsVariables },
+    name,
+    files: filesOf(flags),
+    folder: context.folder,
+    keepsVariables,
     projectFolder: flags.projectDirectory,
     envFiles: flags.envFile ?? [],
     profiles: flags.profile ?? [],
@@ -53,7 +56,7 @@ async function readText(context: CommandContext, path: string): Promise<FileAnsw
       ? { ok: true as const, bytes: await context.readInput("-") }
       : await context.findFile(path);
   if (!found.ok) return found;
-  const text = decodeText(found.bytes);
+  const text = decodeLeniently(found.bytes);
   if (text !== undefined) return { ok: true, text };
-  return { ok: false, isMissing: false, why: "it is no text in UTF-8 or UTF-16" };
+  return { ok: false, isMissing: false, ...notText };
 }

@@ -3,6 +3,7 @@ import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
 import type { Place } from "../source/place.ts";
 import type { Problems } from "../source/problems.ts";
+import { formatCycle } from "./format-cycle.ts";
 import type { ComposeProject } from "./project.ts";
 
 export function checkProject(project: ComposeProject, problems: Problems): void {
@@ -160,23 +161,31 @@ class ServiceChecker {
   }
 }
 
+/** A depth-first search with its own stack: a chain may be as long as there are services. */
 function checkCycles({ services }: ComposeProject, problems: Problems): void {
-  const done = new Set<string>();
-  const visit = (name: string, chain: readonly string[]): void => {
-    if (done.has(name)) return;
-    const start = chain.indexOf(name);
-    if (start !== -1) {
-      const cycle = [...chain.slice(start), name].join(" → ");
-      problems.refuse(placeOf(services.get(name)?.depends_on, chain[start + 1] ?? name), {
-        what: `services.${name}.depends_on cannot be used`,
-        why: `the services wait for each other: ${cycle}`,
-        remedy: "take one of these out",
-      });
-      return;
+  const chain: string[] = [];
+  /** For each service of the chain, the dependencies that are left. The first iterator has all services. */
+  const left: Iterator<string>[] = [services.keys()];
+  /** The index in the chain, or "done". */
+  const states = new Map<string, number | "done">();
+  while (left.length > 0) {
+    const name: string | undefined = left.at(-1)?.next().value;
+    if (name === undefined) {
+      left.pop();
+      states.set(chain.pop() ?? "", "done");
+      continue;
     }
-    for (const other of services.get(name)?.depends_on?.keys() ?? [])
-      visit(other, [...chain, name]);
-    done.add(name);
-  };
-  for (const name of services.keys()) visit(name, []);
+    const state = states.get(name);
+    if (state === undefined) {
+      states.set(name, chain.length);
+      chain.push(name);
+      left.push((services.get(name)?.depends_on ?? new Map()).keys());
+    } else if (state !== "done") {
+      problems.refuse(placeOf(services.get(name)?.depends_on, chain[state + 1] ?? name), {
+        what: `services.${name}.depends_on cannot be used`,
+        why: `the services wait for each other: ${formatCycle(chain, state)}`,
+        remedy: "remove one of these dependencies",
+      });
+    }
+  }
 }

@@ -3,10 +3,27 @@ import type { Problems } from "../source/problems.ts";
 
 export type FileAnswer =
   | { readonly ok: true; readonly text: string }
-  | { readonly ok: false; readonly isMissing: boolean; readonly why: string };
+  | {
+      readonly ok: false;
+      readonly isMissing: boolean;
+      readonly why: string;
+      readonly remedy?: string;
+    };
 
 /** Gives the absolute path of each wanted file, `-` for standard input, and takes its text. */
 export type Loading<T> = Generator<string, T, FileAnswer>;
+
+/** Asks for each file only once, however often `loading` wants it. */
+export function* readingOnce<T>(loading: Loading<T>): Loading<T> {
+  const answers = new Map<string, FileAnswer>();
+  let step = loading.next();
+  while (step.done !== true) {
+    const answer: FileAnswer = answers.get(step.value) ?? (yield step.value);
+    answers.set(step.value, answer);
+    step = loading.next(answer);
+  }
+  return step.value;
+}
 
 /** The text of a file that must be there; undefined after a problem has been noted. */
 export function* readNeeded(
@@ -15,7 +32,11 @@ export function* readNeeded(
 ): Loading<string | undefined> {
   const answer = yield path;
   if (answer.ok) return answer.text;
-  problems.refuse(undefined, { what, why: answer.why, remedy: "name a file that you may read" });
+  problems.refuse(undefined, {
+    what,
+    why: answer.why,
+    remedy: answer.remedy ?? "name a file that you may read",
+  });
   return undefined;
 }
 
@@ -25,6 +46,10 @@ export function* readIfThere(path: string, problems: Problems): Loading<string |
   if (answer.ok) return answer.text;
   if (answer.isMissing) return undefined;
   const what = `${path} cannot be read`;
-  problems.refuse(undefined, { what, why: answer.why, remedy: "make it a file that you may read" });
+  problems.refuse(undefined, {
+    what,
+    why: answer.why,
+    remedy: answer.remedy ?? "make it a file that you may read",
+  });
   return undefined;
 }

@@ -1,20 +1,27 @@
 // Files of one project, each with its documents, merged in order: includes first, then what a service extends.
 import type { ComposeFile, ComposeInclude } from "../model/file.ts";
 import { file as fileShape } from "../model/file.ts";
-import { type ComposeService, service as serviceShape } from "../model/service.ts";
 import { keepOrigin, placeOf } from "../shape/origin.ts";
 import { interpolateTree } from "../source/interpolate-tree.ts";
 import { folderOf, resolvePath } from "../source/paths.ts";
 import type { Place } from "../source/place.ts";
 import type { Problems } from "../source/problems.ts";
 import { readYaml } from "../source/read-yaml.ts";
+import { type Budget, checkSize, LimitExceeded, Sizes } from "../source/size.ts";
 import type { Tree } from "../source/tree.ts";
 import { isBundle, toCompose } from "./bundle.ts";
+import { resolveExtends } from "./extends.ts";
 import { type Loading, readNeeded } from "./files.ts";
+import { formatCycle } from "./format-cycle.ts";
+import { LoadCache } from "./load-cache.ts";
 import { readDotEnv, readVariableFiles, type Variables } from "./variables.ts";
 
-/** Files beyond these are an endless chain, or a mistake. */
 const filesMax = 500;
+/** Includes within includes. Loading recurses, and Node's stack holds about 500 levels. */
+const includeDepthMax = 200;
+/** A document counts again when it is read with other variables or from another directory. */
+const documentsMax = 2000;
+const includesMax = 10_000;
 
 export interface FileScope {
   /** Where relative paths begin. */
@@ -24,6 +31,7 @@ export interface FileScope {
 
 export interface LoaderOptions {
   readonly problems: Problems;
+  readonly budget: Budget;
   /** The user's, for `~`. */
   readonly home: string | undefined;
   /** How messages name a file. */
@@ -37,6 +45,12 @@ export class FileLoader {
   readonly #documents = new Map<string, readonly Tree[]>();
   /** The variables that hold within a file, by the name that places have. */
   readonly #scopes = new Map<string, Variables>();
+  readonly #loaded = new LoadCache<ComposeFile>();
+  readonly #sizes = new Sizes();
+  /** The files that are being loaded, each included by the one before. */
+  readonly #open: string[] = [];
+  #documentsRead = 0;
+  #includes = 0;
 
   constructor(options: LoaderOptions) {
     this.#options = options;
@@ -51,12 +65,10 @@ export class FileLoader {
   *readDocuments(path: string): Loading<readonly Tree[]> {
     const known = this.#documents.get(path);
     if (known !== undefined) return known;
-    const { problems, showPath } = this.#options;
-    const name = path === "-" ? "standard input" : showPath(path);
+    const { problems } = this.#options;
+    const name = this.#nameOf(path);
     if (this.#documents.size >= filesMax) {
-      const why = `there are more than ${filesMax} files`;
-      problems.refuse(undefined, { what: `${name} is not read`, why, remedy: "use fewer" });
-      return [];
+      throw new LimitExceeded(undefined, `with ${name} it has more than ${filesMax} files`);
     }
     const text = yield* readNeeded(path, { problems, what: `${name} cannot be read` });
     const read = text === undefined ? [] : readYaml({ name, text }, problems);
@@ -65,146 +77,132 @@ export class FileLoader {
     return documents;
   }
 
-  /** `chain` has the files that led here by their includes. */
-  *load(
-    paths: readonly string[],
-    scope: FileScope,
-    chain: readonly string[] = [],
-  ): Loading<ComposeFile> {
+  /** Throws LimitExceeded. */
+  *load(paths: readonly string[], scope: FileScope): Loading<ComposeFile> {
+    const { problems, budget, showPath } = this.#options;
+    const readBase = (path: string) => this.#readBase(path, scope.variables);
+    const context = { problems, budget, showPath, sizes: this.#sizes, readBase };
     let model: ComposeFile = {};
     for (const path of paths) {
+      this.#open.push(path);
       for (const document of yield* this.readDocuments(path)) {
         const own = this.#read(document, path, scope);
         if (own === undefined) continue;
-        const whole = yield* this.#include(own, scope, [...chain, path]);
-        model = fileShape.merge(model, yield* this.#extend(whole, path, scope));
+        const whole = yield* this.#include(own, scope);
+        model = this.#merge(model, yield* resolveExtends(whole, path, context), document.place);
       }
+      this.#open.pop();
     }
     return model;
   }
 
   #read(document: Tree, path: string, { folder, variables }: FileScope): ComposeFile | undefined {
-    const { problems, home, showPath, keepsVariables } = this.#options;
-    const { lookup } = variables;
-    this.#scopes.set(path === "-" ? "standard input" : showPath(path), variables);
-    const tree = keepsVariables ? document : interpolateTree(document, { lookup, problems });
-    return fileShape.read(tree, { problems, home, folder, lookup, path: "", keepsVariables });
+    const { problems, budget, home, keepsVariables } = this.#options;
+    this.#documentsRead += 1;
+    if (this.#documentsRead > documentsMax) {
+      throw new LimitExceeded(document.place, `it has more than ${documentsMax} YAML documents`);
+    }
+    this.#scopes.set(this.#nameOf(path), variables);
+    const lookup = keepsVariables ? undefined : variables.lookup;
+    const tree = interpolateTree(document, { lookup, problems, budget });
+    const reading = { problems, budget, home, folder, path: "", keepsVariables };
+    return fileShape.read(tree, { ...reading, lookup: variables.lookup });
   }
 
-  *#include(own: ComposeFile, scope: FileScope, chain: readonly string[]): Loading<ComposeFile> {
+  #nameOf(path: string): string {
+    return path === "-" ? "standard input" : this.#options.showPath(path);
+  }
+
+  /** Merging concatenates lists, so a file that arrives on many routes can multiply them. */
+  #merge(earlier: ComposeFile, later: ComposeFile, place: Place | undefined): ComposeFile {
+    const merged = fileShape.merge(earlier, later);
+    checkSize(this.#sizes.of(merged), place);
+    return merged;
+  }
+
+  *#include(own: ComposeFile, scope: FileScope): Loading<ComposeFile> {
     const { include = [], ...rest } = own;
     let model: ComposeFile = keepOrigin(own, rest);
+    const merged = new Set<ComposeFile>();
     for (const [index, entry] of include.entries()) {
       const place = placeOf(include, index) ?? placeOf(own, "include");
-      const included = yield* this.#loadIncluded(entry, { place, scope, chain });
-      if (included === undefined) continue;
-      // The including file counts where both say something. Its name is the project's.
+      this.#includes += 1;
+      if (this.#includes > includesMax) {
+        throw new LimitExceeded(place, `it has more than ${includesMax} includes`);
+      }
+      const included = yield* this.#loadIncluded(entry, place, scope);
+      if (included === undefined || merged.has(included)) continue;
+      merged.add(included);
+      // The including file wins where both set something, and its name is the project's.
       const { name, version, ...parts } = included;
-      model = fileShape.merge(keepOrigin(included, parts), model);
+      model = this.#merge(keepOrigin(included, parts), model, place);
     }
     return model;
   }
 
   *#loadIncluded(
     { path, project_directory, env_file }: ComposeInclude,
-    at: {
-      readonly place: Place | undefined;
-      readonly scope: FileScope;
-      readonly chain: readonly string[];
-    },
+    place: Place | undefined,
+    scope: FileScope,
   ): Loading<ComposeFile | undefined> {
-    const { place, scope, chain } = at;
     const { problems, home } = this.#options;
     const remote = path.find((part) =>
       /^(?:[a-z][a-z0-9+.-]+:\/\/|git@|github\.com\/)/i.test(part),
     );
+    if (remote !== undefined) {
+      const what = `${remote} cannot be included`;
+      const remedy = "download it, and include the file";
+      problems.refuse(place, { what, why: "it is not a local file", remedy });
+      return undefined;
+    }
     const resolve = (part: string): string => resolvePath(scope.folder, part, home);
     const paths = path.map(resolve);
-    const [main = ""] = paths;
-    if (remote !== undefined || chain.includes(main)) {
+    const repeated = paths.find((one) => this.#open.includes(one));
+    if (repeated !== undefined) {
+      const chain = this.#open.map((one) => this.#nameOf(one));
       problems.refuse(place, {
-        what: `${path[0]} cannot be included`,
-        why:
-          remote === undefined
-            ? `it includes itself: ${[...chain, main].join(", ")}`
-            : "it is not on this machine",
-        remedy: remote === undefined ? "take the include out" : "fetch it, and name the file",
+        what: `${this.#nameOf(repeated)} cannot be included`,
+        why: `it includes itself: ${formatCycle(chain, this.#open.indexOf(repeated))}`,
+        remedy: "remove one of these includes",
       });
       return undefined;
     }
-    const folder = project_directory === undefined ? folderOf(main) : resolve(project_directory);
-    const { variables } = scope;
-    const context = { variables, problems };
+    if (this.#open.length > includeDepthMax) {
+      throw new LimitExceeded(place, `its includes are nested more than ${includeDepthMax} deep`);
+    }
+    const folder =
+      project_directory === undefined ? folderOf(paths[0] ?? "") : resolve(project_directory);
+    const envFiles = env_file?.filter((name) => name !== "/dev/null").map(resolve);
+    const key = JSON.stringify([paths, folder, envFiles]);
+    return yield* this.#loaded.get(key, scope.variables, (variables) =>
+      this.#loadProject(paths, envFiles, { folder, variables }),
+    );
+  }
+
+  *#loadProject(
+    paths: readonly string[],
+    envFiles: readonly string[] | undefined,
+    { folder, variables }: FileScope,
+  ): Loading<ComposeFile> {
+    const context = { variables, problems: this.#options.problems };
     const more =
-      env_file === undefined
+      envFiles === undefined
         ? yield* readDotEnv(folder, context)
-        : yield* readVariableFiles(
-            env_file.filter((name) => name !== "/dev/null").map(resolve),
-            context,
-          );
-    return yield* this.load(paths, { folder, variables: variables.with(more) }, chain);
+        : yield* readVariableFiles(envFiles, context);
+    return yield* this.load(paths, { folder, variables: variables.with(more) });
   }
 
-  *#extend(model: ComposeFile, path: string, scope: FileScope): Loading<ComposeFile> {
-    const { services } = model;
-    if (services === undefined) return model;
-    const extended = new Map<string, ComposeService>();
-    for (const name of services.keys()) {
-      const service = yield* this.#extendService({ name, path, services }, scope, []);
-      if (service !== undefined) extended.set(name, service);
-    }
-    return keepOrigin(model, { ...model, services: keepOrigin(services, extended) });
+  /** A file that `extends` names. Its own includes do not count. */
+  #readBase(path: string, variables: Variables): Loading<ComposeFile> {
+    return this.#loaded.get(path, variables, (inner) => this.#mergeDocuments(path, inner));
   }
 
-  /** The service with all that it extends below it. */
-  *#extendService(
-    { name, path, services }: ServiceOfFile,
-    scope: FileScope,
-    chain: readonly string[],
-  ): Loading<ComposeService | undefined> {
-    const service = services.get(name);
-    const { extends: base, ...own } = service ?? {};
-    if (service === undefined || base === undefined) return service;
-    const place = placeOf(service, "extends");
-    const link = `${name} in ${this.#options.showPath(path)}`;
-    if (chain.includes(link)) {
-      return this.#refuseBase(
-        place,
-        base.service,
-        `it extends itself: ${[...chain, link].join(", ")}`,
-      );
-    }
-    const target =
-      base.file === undefined
-        ? { name: base.service, path, services }
-        : yield* this.#findBaseFile(base.service, base.file, scope);
-    const inner = base.file === undefined ? scope : { ...scope, folder: folderOf(base.file) };
-    const found = yield* this.#extendService(target, inner, [...chain, link]);
-    if (found === undefined) {
-      const why = `there is no service ${base.service} in ${this.#options.showPath(target.path)}`;
-      return this.#refuseBase(place, base.service, why);
-    }
-    return serviceShape.merge(found, keepOrigin(service, own));
-  }
-
-  *#findBaseFile(name: string, path: string, scope: FileScope): Loading<ServiceOfFile> {
+  *#mergeDocuments(path: string, variables: Variables): Loading<ComposeFile> {
     let model: ComposeFile = {};
     for (const document of yield* this.readDocuments(path)) {
-      const own = this.#read(document, path, { ...scope, folder: folderOf(path) });
-      if (own !== undefined) model = fileShape.merge(model, own);
+      const own = this.#read(document, path, { folder: folderOf(path), variables });
+      if (own !== undefined) model = this.#merge(model, own, document.place);
     }
-    return { name, path, services: model.services ?? new Map() };
+    return model;
   }
-
-  #refuseBase(place: Place | undefined, name: string, why: string): undefined {
-    const remedy = "name another service, or take the line out";
-    this.#options.problems.refuse(place, { what: `${name} cannot be extended`, why, remedy });
-    return undefined;
-  }
-}
-
-interface ServiceOfFile {
-  readonly name: string;
-  readonly path: string;
-  readonly services: ReadonlyMap<string, ComposeService>;
 }

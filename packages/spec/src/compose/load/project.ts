@@ -1,4 +1,4 @@
-// From what the user has said and his files to a project that can be shown and deployed.
+// From the user's options and files to a project that can be shown and deployed.
 import type { ComposeFile } from "../model/file.ts";
 import type { ComposeNetwork } from "../model/networks.ts";
 import type { ComposeService } from "../model/service.ts";
@@ -7,9 +7,10 @@ import { interpolate } from "../source/interpolate.ts";
 import { folderOf, lastPart, resolvePath } from "../source/paths.ts";
 import type { Place } from "../source/place.ts";
 import type { Problems } from "../source/problems.ts";
+import { Budget, LimitExceeded } from "../source/size.ts";
 import { checkProject } from "./check-project.ts";
 import { discoverFiles } from "./discover.ts";
-import type { Loading } from "./files.ts";
+import { type Loading, readingOnce } from "./files.ts";
 import { FileLoader } from "./load-files.ts";
 import { normalizeProject } from "./normalize.ts";
 import { selectServices } from "./profiles.ts";
@@ -53,7 +54,21 @@ export function* loadProject(
   options: ProjectOptions,
   problems: Problems,
 ): Loading<LoadedProject | undefined> {
-  const settled = yield* settle(options, problems);
+  try {
+    return yield* readingOnce(loadWithin(new Budget(), options, problems));
+  } catch (error) {
+    if (!(error instanceof LimitExceeded)) throw error;
+    error.report(problems);
+    return undefined;
+  }
+}
+
+function* loadWithin(
+  budget: Budget,
+  options: ProjectOptions,
+  problems: Problems,
+): Loading<LoadedProject | undefined> {
+  const settled = yield* settle(options, problems, budget);
   if (settled === undefined) return undefined;
   const { files, folder, loader } = settled;
   const name = yield* findName(options, { ...settled, problems });
@@ -62,7 +77,7 @@ export function* loadProject(
   const profiles = options.profiles ?? [];
   const active = profiles.length > 0 ? profiles : split(variables.lookup("COMPOSE_PROFILES"));
   const selected = selectServices(normalizeProject({ ...model, name }), active, problems);
-  const project = yield* readServiceFiles(selected, { variables, problems });
+  const project = yield* readServiceFiles(selected, { variables, problems, budget });
   checkProject(project, problems);
   const lookupAt = (place: Place | undefined, wanted: string): string | undefined =>
     (loader.variablesAt(place) ?? variables).lookup(wanted);
@@ -78,11 +93,17 @@ interface Settled {
 }
 
 /** Finds the files, the project's folder and its variables: each may depend on the one before. */
-function* settle(options: ProjectOptions, problems: Problems): Loading<Settled | undefined> {
+function* settle(
+  options: ProjectOptions,
+  problems: Problems,
+  budget: Budget,
+): Loading<Settled | undefined> {
   const { folder: start, environment, keepsVariables = false } = options;
   const home = environment["HOME"];
   const resolve = (path: string): string => (path === "-" ? path : resolvePath(start, path, home));
-  const shell = new Variables(Object.entries(environment));
+  const shell = new Variables((name) =>
+    Object.hasOwn(environment, name) ? environment[name] : undefined,
+  );
   const envFiles =
     (options.envFiles ?? []).length > 0
       ? options.envFiles
@@ -109,7 +130,7 @@ function* settle(options: ProjectOptions, problems: Problems): Loading<Settled |
     files,
     folder,
     variables,
-    loader: new FileLoader({ problems, home, showPath, keepsVariables }),
+    loader: new FileLoader({ problems, budget, home, showPath, keepsVariables }),
   };
 }
 
@@ -141,7 +162,7 @@ function split(text: string | undefined, separator = ","): readonly string[] {
   return (text ?? "").split(separator).filter((part) => part.trim() !== "");
 }
 
-/** What the user says, else his variables, else the files, else the folder. */
+/** The name comes from the options, else from the variables, the files, or the folder. */
 function* findName(
   { name }: ProjectOptions,
   { files, folder, variables, loader, problems }: Settled & { readonly problems: Problems },

@@ -4,15 +4,18 @@ import type { EnvFileReference } from "../model/files.ts";
 import type { ComposeService } from "../model/service.ts";
 import type { Pairs } from "../shape/dictionary.ts";
 import { keepOrigin, placeOf } from "../shape/origin.ts";
+import { invalidEncoding } from "../source/encoding.ts";
 import type { Lookup } from "../source/interpolate.ts";
 import type { Problems } from "../source/problems.ts";
+import type { Budget } from "../source/size.ts";
 import type { Loading } from "./files.ts";
 import type { ComposeProject } from "./project.ts";
-import { parseVariables, type Variables } from "./variables.ts";
+import { parseVariables, type VariableFile, type Variables } from "./variables.ts";
 
 interface Context {
   readonly variables: Variables;
   readonly problems: Problems;
+  readonly budget: Budget;
 }
 
 export function* readServiceFiles(
@@ -55,22 +58,29 @@ function* readAll(
   service: ComposeService,
   key: "env_file" | "label_file",
   references: readonly EnvFileReference[],
-  { variables, problems, own }: Context & { readonly own: Lookup },
+  { variables, problems, budget, own }: Context & { readonly own: Lookup },
 ): Loading<ReadonlyMap<string, string>> {
-  let found = new Map<string, string>();
+  const found = new Map<string, string>();
   for (const [index, { path, required = true, format }] of references.entries()) {
     const answer = yield path;
+    const place = placeOf(service[key], index) ?? placeOf(service, key);
     if (answer.ok) {
       const outer: Lookup = (name) => variables.lookup(name) ?? own(name) ?? found.get(name);
       const file = { path, text: answer.text };
       const read =
         format === "raw" ? readRaw(file, outer, problems) : parseVariables(file, outer, problems);
-      found = new Map([...found, ...read]);
+      let characters = 0;
+      for (const name of read.names) {
+        const value = read.lookup(name) ?? "";
+        characters += value.length;
+        found.set(name, value);
+      }
+      characters = Math.max(characters, answer.text.length);
+      budget.spend({ values: read.names.length + 1, characters }, place);
     } else if (required || !answer.isMissing) {
       const remedy = answer.isMissing
         ? "make the file, or write required: false below it"
-        : "make it a file that you may read";
-      const place = placeOf(service[key], index) ?? placeOf(service, key);
+        : (answer.remedy ?? "make it a file that you may read");
       problems.refuse(place, { what: `${path} cannot be read`, why: answer.why, remedy });
     }
   }
@@ -82,21 +92,26 @@ function readRaw(
   { path, text }: { readonly path: string; readonly text: string },
   outer: Lookup,
   problems: Problems,
-): ReadonlyMap<string, string> {
-  const lines = parseVariableLines(text);
+): VariableFile {
+  const found = new Map<string, string>();
+  const lookup: Lookup = (name) => found.get(name);
+  const invalid = text
+    .split(/\r\n|\r|\n/)
+    .findIndex((line) => !line.isWellFormed() && !/^\s*#/.test(line));
+  const lines =
+    invalid === -1 ? parseVariableLines(text) : ({ ok: false, ...invalidEncoding } as const);
   if (!lines.ok) {
     const { why, remedy } = lines;
     problems.refuse(
-      { file: path, line: 1, column: 1 },
+      { file: path, line: Math.max(invalid + 1, 1), column: 1 },
       { what: "the file cannot be used", why, remedy },
     );
-    return new Map();
+    return { names: [], lookup };
   }
-  const found = new Map<string, string>();
   for (const line of lines.value) {
     const equals = line.indexOf("=");
     const value = equals === -1 ? outer(line) : line.slice(equals + 1);
     if (value !== undefined) found.set(equals === -1 ? line : line.slice(0, equals), value);
   }
-  return found;
+  return { names: [...found.keys()], lookup };
 }

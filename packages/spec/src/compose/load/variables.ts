@@ -1,4 +1,5 @@
 // The variables of a project: those of the user's shell, then those of files such as `.env`.
+import { invalidEncoding } from "../source/encoding.ts";
 import { parseEnvFile } from "../source/env-file.ts";
 import type { Lookup } from "../source/interpolate.ts";
 import type { Problems } from "../source/problems.ts";
@@ -6,77 +7,86 @@ import type { Loading } from "./files.ts";
 import { readIfThere, readNeeded } from "./files.ts";
 
 export class Variables {
-  readonly #values: Map<string, string>;
+  readonly lookup: Lookup;
 
-  constructor(values: Iterable<readonly [string, string | undefined]> = []) {
-    this.#values = new Map();
-    for (const [name, value] of values) if (value !== undefined) this.#values.set(name, value);
+  constructor(lookup: Lookup) {
+    this.lookup = lookup;
   }
 
-  readonly lookup: Lookup = (name) => this.#values.get(name);
-
-  /** These and others; where both have one, these count. */
-  with(others: ReadonlyMap<string, string>): Variables {
-    return new Variables([...others, ...this.#values]);
+  /** These and others. Where both have a variable, these win. */
+  with(others: Lookup): Variables {
+    return new Variables((name) => this.lookup(name) ?? others(name));
   }
 
-  /** These and one more, which counts whatever they say. */
+  /** These and one more, which wins. */
   set(name: string, value: string): Variables {
-    return new Variables([...this.#values, [name, value]]);
+    return new Variables((wanted) => (wanted === name ? value : this.lookup(wanted)));
   }
 }
 
-/** The variables of some files; of two with one name the later file's counts. */
+interface Context {
+  readonly variables: Variables;
+  readonly problems: Problems;
+}
+
+/** The variables of some files. Where two have the same variable, the later file wins. */
 export function* readVariableFiles(
   paths: readonly string[],
-  { variables, problems }: { readonly variables: Variables; readonly problems: Problems },
-): Loading<ReadonlyMap<string, string>> {
-  let found = new Map<string, string>();
+  { variables, problems }: Context,
+): Loading<Lookup> {
+  const files = new Map<string, VariableFile>();
+  const found: Lookup = (name) => files.get(name)?.lookup(name);
   for (const path of paths) {
-    const text = yield* readNeeded(path, {
-      problems,
-      what: `${path} cannot be used for variables`,
-    });
+    const what = `${path} cannot be used for variables`;
+    const text = yield* readNeeded(path, { problems, what });
     if (text === undefined) continue;
-    const outer: Lookup = (name) => variables.lookup(name) ?? found.get(name);
-    found = new Map([...found, ...parseVariables({ path, text }, outer, problems)]);
+    const file = parseVariables({ path, text }, variables.with(found).lookup, problems);
+    for (const name of file.names) files.set(name, file);
   }
   return found;
 }
 
 /** The variables of `.env` in a folder, if there is one. */
-export function* readDotEnv(
-  folder: string,
-  { variables, problems }: { readonly variables: Variables; readonly problems: Problems },
-): Loading<ReadonlyMap<string, string>> {
+export function* readDotEnv(folder: string, { variables, problems }: Context): Loading<Lookup> {
   const path = `${folder === "/" ? "" : folder}/.env`;
-  const text = yield* readIfThere(path, problems);
-  return text === undefined
-    ? new Map()
-    : parseVariables({ path, text }, variables.lookup, problems);
+  const text = (yield* readIfThere(path, problems)) ?? "";
+  return parseVariables({ path, text }, variables.lookup, problems).lookup;
+}
+
+export interface VariableFile {
+  readonly names: readonly string[];
+  /** Reports a value that is not valid UTF-8. A variable that nothing uses may have one. */
+  readonly lookup: Lookup;
 }
 
 export function parseVariables(
   { path, text }: { readonly path: string; readonly text: string },
   outer: Lookup,
   problems: Problems,
-): ReadonlyMap<string, string> {
+): VariableFile {
   const parsed = parseEnvFile(text, outer);
+  const placeAt = (line = 1) => ({ file: path, line, column: 1 });
   if (!parsed.ok) {
     const { line, why, remedy } = parsed;
-    const place = { file: path, line, column: 1 };
-    problems.refuse(place, { what: "the file's variables cannot be used", why, remedy });
-    return new Map();
+    problems.refuse(placeAt(line), { what: "the file's variables cannot be used", why, remedy });
+    return { names: [], lookup: () => undefined };
   }
-  for (const { name, line } of parsed.unset) {
-    problems.warn(
-      { file: path, line, column: 1 },
-      {
-        what: `variable ${name} is not set`,
-        why: "nothing stands in its place",
-        remedy: `set it, or write $$${name} for the text`,
-      },
-    );
+  const { variables, lines, unset } = parsed;
+  for (const { name, line } of unset) {
+    problems.warn(placeAt(line), {
+      what: `variable ${name} is not set`,
+      why: "nothing stands in its place",
+      remedy: `set it, or write $$${name} for the text`,
+    });
   }
-  return parsed.variables;
+  const hasInvalidBytes = !text.isWellFormed();
+  const lookup: Lookup = (name) => {
+    const value = variables.get(name);
+    if (hasInvalidBytes && value?.isWellFormed() === false) {
+      const what = `variable ${name} cannot be used`;
+      problems.refuse(placeAt(lines.get(name)), { what, ...invalidEncoding });
+    }
+    return value;
+  };
+  return { names: [...variables.keys()], lookup };
 }

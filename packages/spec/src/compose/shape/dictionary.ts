@@ -76,6 +76,7 @@ function readNames<T>(items: readonly Tree[], reading: Reading, value: T): Reado
   return withOrigin(values, { places });
 }
 
+/** A value that is in both, from a file included twice, is not merged with itself: its lists would double. */
 function mergeMaps<T>(
   earlier: ReadonlyMap<string, T>,
   later: ReadonlyMap<string, T>,
@@ -87,7 +88,7 @@ function mergeMaps<T>(
     const mark = markOf(later, name);
     if (after === undefined) {
       if (mark !== "reset") merged.set(name, before);
-    } else merged.set(name, mark === "override" ? after : merge(before, after));
+    } else merged.set(name, mark === "override" || before === after ? after : merge(before, after));
   }
   for (const [name, after] of later) if (!merged.has(name)) merged.set(name, after);
   return withOrigin(merged, joinOrigins(earlier, later));

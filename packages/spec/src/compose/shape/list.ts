@@ -23,11 +23,11 @@ export function listOf<T>(
       const isOne = takesOne && tree.kind === "text";
       if (!isOne && tree.kind !== "list") return refuseKind(tree, reading, "a list: - ITEM");
       const items = isOne ? [tree] : tree.kind === "list" ? tree.items : [];
-      const placed = items.flatMap((item, index) =>
-        [readItem(item, below(reading, index)) ?? []]
-          .flat()
-          .map((value) => [value, item.place] as const),
-      );
+      const placed = items.flatMap((item, index) => {
+        const values = readItem(item, below(reading, index)) ?? [];
+        if (values.length > 1) reading.budget.spend({ values: values.length }, item.place);
+        return values.map((value) => [value, item.place] as const);
+      });
       return toList(placed, keyOf);
     },
     merge: (earlier, later) => toList([...withPlaces(earlier), ...withPlaces(later)], keyOf),

@@ -104,7 +104,7 @@ function mergeFields(earlier: object, later: object, shapes: AnyFields): object 
     const mark = markOf(later, key);
     if (!after.has(key)) {
       if (mark !== "reset") values.push([key, before.get(key)]);
-    } else if (!before.has(key) || mark === "override") {
+    } else if (!before.has(key) || mark === "override" || before.get(key) === after.get(key)) {
       values.push([key, after.get(key)]);
     } else {
       values.push([key, shapeOf(shapes, key)?.merge(before.get(key), after.get(key))]);

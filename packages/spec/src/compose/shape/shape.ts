@@ -3,10 +3,13 @@
 import type { Parsed } from "../../words/index.ts";
 import type { Lookup } from "../source/interpolate.ts";
 import type { Problems } from "../source/problems.ts";
+import type { Budget } from "../source/size.ts";
 import { describeTree, type Tree } from "../source/tree.ts";
 
 export interface Reading {
   readonly problems: Problems;
+  /** For shapes whose value is larger than what was written, such as a range of ports. */
+  readonly budget: Budget;
   /** What is being read, as `services.web.ports`; empty for a whole file. */
   readonly path: string;
   /** Where relative paths begin. */

@@ -1,10 +1,13 @@
 // Files of variables in the grammar of Compose: `.env`, and what `env_file` and `label_file` name.
+import { invalidEncoding } from "./encoding.ts";
 import { interpolate, type Lookup } from "./interpolate.ts";
 
 export type EnvFile =
   | {
       readonly ok: true;
       readonly variables: ReadonlyMap<string, string>;
+      /** The line on which each variable begins. */
+      readonly lines: ReadonlyMap<string, number>;
       /** Variables that values name and that are not set, with their lines. */
       readonly unset: readonly { readonly name: string; readonly line: number }[];
     }
@@ -13,10 +16,6 @@ export type EnvFile =
 const blank = "[^\\S\\n]";
 /** A name, and what ends it; nothing ends one that stands alone. */
 const namePattern = new RegExp(`(?:export${blank}+)?([^=:\\n]*)([=:]?)${blank}*`, "y");
-const valuePatterns = {
-  '"': /"((?:[^"\\]|\\.)*)"/sy,
-  "'": /'((?:[^'\\]|\\.)*)'/sy,
-};
 const isName = /^[\p{L}\p{N}_.[\]-]+$/u;
 
 class BadLine extends Error {
@@ -30,10 +29,12 @@ class BadLine extends Error {
 
 /** What `outer` knows wins over earlier lines of the file, as the user's shell wins over `.env`. */
 export function parseEnvFile(text: string, outer: Lookup): EnvFile {
-  const reader = new EnvFileReader(text.replaceAll("\r\n", "\n"), outer);
+  // In a file with LF, a CR alone is part of a value.
+  const lineEnd = text.includes("\n") ? "\r\n" : "\r";
+  const reader = new EnvFileReader(text.replaceAll(lineEnd, "\n"), outer);
   try {
     reader.read();
-    return { ok: true, variables: reader.variables, unset: reader.unset };
+    return { ok: true, variables: reader.variables, lines: reader.lines, unset: reader.unset };
   } catch (error) {
     if (!(error instanceof BadLine)) throw error;
     return { ok: false, line: reader.line, why: error.message, remedy: error.remedy };
@@ -42,6 +43,7 @@ export function parseEnvFile(text: string, outer: Lookup): EnvFile {
 
 class EnvFileReader {
   readonly variables = new Map<string, string>();
+  readonly lines = new Map<string, number>();
   readonly unset: { name: string; line: number }[] = [];
   readonly #text: string;
   readonly #outer: Lookup;
@@ -56,7 +58,8 @@ class EnvFileReader {
 
   read(): void {
     for (;;) {
-      this.#skip(/(?:\s|#[^\n]*)*/y);
+      this.#skip(/\s*/y);
+      if (this.#skip(/#[^\n]*/y) !== undefined) continue;
       if (this.#position >= this.#text.length) return;
       this.#readVariable();
     }
@@ -82,6 +85,8 @@ class EnvFileReader {
         "write NAME=VALUE, or begin the line with #",
       );
     }
+    if (!name.isWellFormed()) throw new BadLine(invalidEncoding.why, invalidEncoding.remedy);
+    this.lines.set(name, this.line);
     if (!isName.test(name)) {
       throw new BadLine("a variable's name has signs that no name has", "write NAME=VALUE");
     }
@@ -97,7 +102,7 @@ class EnvFileReader {
       return this.#expand((end === -1 ? line : line.slice(0, end)).trimEnd());
     }
     const first = this.line;
-    const [, inner] = this.#skip(valuePatterns[quote]) ?? [];
+    const inner = this.#readQuoted(quote);
     if (inner === undefined) throw new BadLine(`a ${quote} is not closed`, `close it`);
     const [rest = ""] = this.#skip(/[^\n]*/y) ?? [];
     if (!/^\s*(?:#.*)?$/.test(rest)) {
@@ -111,18 +116,37 @@ class EnvFileReader {
     return value;
   }
 
+  /** A loop, because a regular expression runs out of stack on a value of some megabytes. */
+  #readQuoted(quote: string): string | undefined {
+    const text = this.#text;
+    let end = this.#position + 1;
+    while (end < text.length && text[end] !== quote) end += text[end] === "\\" ? 2 : 1;
+    if (end >= text.length) return undefined;
+    const inner = text.slice(this.#position + 1, end);
+    this.line += inner.split("\n").length - 1;
+    this.#position = end + 1;
+    return inner;
+  }
+
   #expand(text: string): string {
     const lookup: Lookup = (name) => this.#outer(name) ?? this.variables.get(name);
     const result = interpolate(text, lookup);
     if (!result.ok) throw new BadLine(result.why, result.remedy);
-    this.unset.push(...result.unset.map((name) => ({ name, line: this.line })));
+    for (const name of result.unset) this.unset.push({ name, line: this.line });
     return result.text;
   }
 }
 
 const escapes: Readonly<Record<string, string>> = {
-  ...{ a: "\x07", b: "\b", f: "\f", n: "\n", r: "\r", t: "\t", v: "\v" },
-  ...{ '"': '"', "\\": "\\" },
+  a: "\x07",
+  b: "\b",
+  f: "\f",
+  n: "\n",
+  r: "\r",
+  t: "\t",
+  v: "\v",
+  '"': '"',
+  "\\": "\\",
   // Which stays a dollar when variables are replaced.
   $: "$$",
 };

@@ -1,34 +1,35 @@
 import { interpolate, type Lookup } from "./interpolate.ts";
 import type { Problems } from "./problems.ts";
+import type { Budget } from "./size.ts";
 import type { Entry, ListNode, MappingNode, TextNode, Tree } from "./tree.ts";
 
 interface Variables {
-  readonly lookup: Lookup;
+  readonly lookup: Lookup | undefined;
   readonly problems: Problems;
+  readonly budget: Budget;
 }
 
-/** The tree with its variables replaced: in all values, never in keys. */
+/**
+ * The tree with its variables replaced: in all values, never in keys. Without `lookup` they stay. The result is charged
+ * to the budget, with every use of an alias counted.
+ */
 export function interpolateTree(tree: Tree, variables: Variables): Tree {
   return new Interpolator(variables).replace(tree);
 }
 
 class Interpolator {
   readonly #variables: Variables;
-  /** Aliases lead to the same trees over and over. */
-  readonly #done = new Map<Tree, Tree>();
 
   constructor(variables: Variables) {
     this.#variables = variables;
   }
 
   replace(tree: Tree): Tree {
-    if (tree.kind === "nothing") return tree;
-    if (tree.kind === "text") return tree.text.includes("$") ? this.#replaceText(tree) : tree;
-    const known = this.#done.get(tree);
-    if (known !== undefined) return known;
-    const replaced = tree.kind === "list" ? this.#replaceItems(tree) : this.#replaceEntries(tree);
-    this.#done.set(tree, replaced);
-    return replaced;
+    const replaced = tree.kind === "text" ? this.#replaceText(tree) : tree;
+    const characters = replaced.kind === "text" ? replaced.text.length : 0;
+    this.#variables.budget.spend({ values: 1, characters }, tree.place);
+    if (tree.kind === "list") return this.#replaceItems(tree);
+    return tree.kind === "mapping" ? this.#replaceEntries(tree) : replaced;
   }
 
   /** Most of a file has no variables: what is the same stays the same. */
@@ -40,6 +41,7 @@ class Interpolator {
   #replaceEntries(mapping: MappingNode): MappingNode {
     let entries: Map<string, Entry> | undefined;
     for (const [key, entry] of mapping.entries) {
+      this.#variables.budget.spend({ characters: key.length }, entry.place);
       const value = this.replace(entry.value);
       if (value === entry.value) continue;
       entries ??= new Map(mapping.entries);
@@ -50,6 +52,7 @@ class Interpolator {
 
   #replaceText(node: TextNode): Tree {
     const { lookup, problems } = this.#variables;
+    if (lookup === undefined || !node.text.includes("$")) return node;
     const result = interpolate(node.text, lookup);
     if (!result.ok) {
       const { why, remedy } = result;

@@ -14,6 +14,8 @@ export type Interpolation =
 
 /** Defaults within defaults. */
 const depthMax = 50;
+/** What variables may add to one value. The largest value that a swarm stores, a config, has less than half of it. */
+const growthCharactersMax = 2 * 2 ** 20;
 
 class BadVariable extends Error {
   readonly remedy: string;
@@ -62,6 +64,10 @@ function expand(text: string, scope: Scope): string {
       pattern.lastIndex = end + 1;
     }
     position = pattern.lastIndex;
+    if (result.length > position + growthCharactersMax) {
+      const why = `variables add more than ${growthCharactersMax / 2 ** 20} MiB to the value`;
+      throw new BadVariable(why, "use shorter variables");
+    }
   }
   return result + text.slice(position);
 }

@@ -40,16 +40,31 @@ describe("a file of YAML", () => {
 
   test.each([
     ["a: 1\nb: 2\na: 3\n", "3:1 it stands in line 1 already"],
-    ["a:\n\tb: 1\n", "2:1 a line begins with a tab"],
-    ["a: *.example.com\n", "1:4 nothing before it is marked &.example.com"],
-    ["a: @home\n", "1:4 a text begins with a sign that means something to YAML"],
-    ["a: &a [*a]\n", "1:8 it is within itself"],
-    ['a: "C:\\x"\n', "1:7 a backslash in double quotes begins something that YAML does not know"],
+    ["a:\n\tb: 1\n", "2:1 a line is indented with a tab"],
+    ["a: *.example.com\n", "1:4 there is no anchor &.example.com before it"],
+    ["a: @home\n", "1:4 a value begins with a character that YAML reserves"],
+    ["a: &a [*a]\n", "1:8 it refers to a value that contains it"],
+    ['a: "C:\\x"\n', "1:7 unknown escape sequence in double quotes"],
     ["a: &a {}\nb:\n  <<: *a\n  <<: *a\n", "4:3 a mapping has one of each key"],
+    ["a:\n  b: [c\n  d: e\nf: g\n", "2:6 this [ is not closed"],
+    ["a: {b: [c, d}\n", "1:8 this [ is not closed"],
+    ['a:\n  b: "c\n  d: "e"\n', '2:6 this " is not closed'],
+    ["a: 'b\nc: d\n", "1:4 this ' is not closed"],
+    ["a: 1\nb:\u00a0c\nd: 2\n", "2:3 YAML does not treat a no-break space (U+00A0) as a space"],
+    ["a:\n\u00a0 b: c\n", "2:1 YAML does not treat a no-break space (U+00A0) as a space"],
+    ["# caf\udcff\na: caf\udcff\n", "2:7 it is not valid UTF-8"],
+    ["a: !!binary Y2Fm6Q==\n", "1:13 it is not valid UTF-8"],
+    ["a: 1\rb: 2\ra: 3\r", "3:1 it stands in line 1 already"],
+    [
+      'a:\n  b: [\n"c"#d\n, -]\n  e: "\\\'\nf"\n  g: @h\n',
+      "7:6 a value begins with a character that YAML reserves",
+    ],
   ])("%j is refused with its place", (text, fault) => {
     expect(read(text).faults).toEqual([fault]);
   });
+});
 
+describe("a large file of YAML", () => {
   test("is refused quickly when its aliases stand for too much", () => {
     const levels = Array.from({ length: 12 }, (_, level) =>
       level === 0
@@ -57,18 +72,91 @@ describe("a file of YAML", () => {
         : `l${level}: &l${level} [${Array(10).fill(`*l${level - 1}`)}]`,
     );
     expect(read(levels.join("\n")).faults).toEqual([
-      expect.stringContaining("with what its aliases stand for it has more than"),
+      expect.stringContaining("it expands to more than 1000000 values"),
     ]);
   });
 
+  test("counts the bytes behind aliases", () => {
+    const levels = [1, 2, 3, 4, 5].map((n) => `l${n}: &l${n} [${Array(9).fill(`*l${n - 1}`)}]`);
+    const text = [`l0: &l0 ${"x".repeat(10_000)}`, ...levels].join("\n");
+    expect(read(text).faults).toEqual(["5:42 it expands to more than 64 MiB"]);
+  });
+
+  test("counts the levels behind aliases", () => {
+    const nest = (inner: string) => `${"[".repeat(60)}${inner}${"]".repeat(60)}`;
+    const { faults } = read(`a: &a ${nest("x")}\nb: ${nest("*a")}\n`);
+    expect(faults).toEqual(["2:64 it is nested more than 100 levels deep"]);
+  });
+});
+
+describe("YAML beyond the 1.2 grammar", () => {
+  // The values are those of Docker Compose 5.5.
+  test.each([
+    ['s:\n  a: [\n  "b", "-f"\n  ]\n', ["b", "-f"]],
+    ["s:\n  a: [b,\nc\nd,\n\te\n]\n", ["b", "c d", "e"]],
+    ['s:\n  a: "sh -c\n  date"\n', "sh -c date"],
+    ["s:\n  a: 'b\n\n# c\nd'\n", "b\n# c d"],
+    ['s:\n  a:\n  - "b\n  - c"\n', ["b - c"]],
+    ['s:\n  a: "b"# note\n', "b"],
+    ["s:\n  a: [# note\n   b,# note\n   c]# note\n", ["b", "c"]],
+    ["s:\n  a: |# note\n   b\n", "b\n"],
+    ["s:\n  a:\n  |\n   b\n", "b\n"],
+    ["s:\n  a: |\n   b", "b"],
+    ["s:\n  a: [cat, -, -]\n", ["cat", "-", "-"]],
+    ["s:\n  a: \"it\\'s \\\\'\"\n", "it's \\'"],
+    ["k: &k a\ns:\n  *k: b\n", "b"],
+    ["k: &k b\n---\ns:\n  a: *k\n", "b"],
+    ["s:\n  a: !!binary dQ==\n", "u"],
+    ["s:\r  a: |\r   b\r   c\r", "b\nc\n"],
+  ])("%j is read as Compose reads it", (text, value) => {
+    const { trees, faults } = read(text);
+    expect(faults).toEqual([]);
+    const last = trees.map(toRaw).at(-1);
+    expect(last instanceof Map && last.get("s")).toEqual(new Map([["a", value]]));
+  });
+
+  test("has the same values and exact places, wherever brackets and quotes continue", () => {
+    const gap = fc.constantFrom(" ", "\n", "\n ", "\n\t", "\n    ", "\r\n", "\r", "#c\n", "\n#c\n");
+    const item = fc.tuple(gap, fc.constantFrom('"', "'"), fc.constantFrom(" ", "\n", "\n  "));
+    fc.assert(
+      fc.property(fc.array(item), gap, (items, last) => {
+        const written = items.map(
+          ([before, quote, inner]) => `${before}${quote}x${inner}y${quote},`,
+        );
+        const text = `s:\n  a: [${written.join("")}${last}]\n  z: end\n`;
+        const { trees, faults } = read(text);
+        expect(faults).toEqual([]);
+        const a = items.map(() => "x y");
+        expect(trees.map(toRaw)).toEqual([
+          new Map([["s", new Map(Object.entries({ a, z: "end" }))]]),
+        ]);
+        const line = text.split(/\r\n|\r|\n/).length;
+        expect(read(`${text}  w: *w`).faults).toEqual([
+          `${line}:6 there is no anchor &w before it`,
+        ]);
+      }),
+      { seed: 35, numRuns: 300 },
+    );
+  });
+});
+
+describe("a file", () => {
   test("of whatever text is read or refused", () => {
-    const piece = fc.constantFrom(..."ab:-[]{}&*!|>'\"#%@`,? \n\t", "<<", "!reset ", "  ");
+    const piece = fc.constantFrom(
+      ..."ab:-[]{}&*!|>'\"#%@`,? \n\t\r\\\u00a0",
+      "<<",
+      "!reset ",
+      "  ",
+    );
     const texts = fc.array(piece, { maxLength: 30 }).map((pieces) => pieces.join(""));
     fc.assert(
       fc.property(texts, (text) => {
-        read(text);
+        const lines = text.split(/\r\n|\r|\n/).length;
+        for (const fault of read(text).faults) {
+          expect(Number.parseInt(fault, 10)).toBeLessThanOrEqual(lines);
+        }
       }),
-      { seed: 18, numRuns: 300 },
+      { seed: 18, numRuns: 3000 },
     );
   });
 });

@@ -1,14 +1,16 @@
-// From the text of a YAML file to trees. Texts stay as they were written, aliases and merge keys are carried out.
+// From the text of a YAML file to trees. Values stay as they were written; aliases and merge keys are resolved.
 
-import type { Alias, Document, Node, Pair, ParsedNode, Scalar, YAMLMap } from "yaml";
-import { isAlias, isMap, isScalar, isSeq, LineCounter, parseAllDocuments } from "yaml";
+import type { Alias, Node, Pair, YAMLMap } from "yaml";
+import { isAlias, isMap, isScalar, isSeq, LineCounter } from "yaml";
+import { parseYaml } from "./parse-yaml.ts";
 import type { Place } from "./place.ts";
 import type { Problems } from "./problems.ts";
+import { readScalar, readScalarText, type YamlSource } from "./read-scalar.ts";
+import { Budget, LimitExceeded, type Size } from "./size.ts";
 import type { Entry, Mark, Tree } from "./tree.ts";
 import { explainYamlError } from "./yaml-errors.ts";
 
-/** Values in one document, those behind aliases counted wherever they are used. */
-const valuesMax = 1_000_000;
+/** Levels of nesting, including those behind aliases. */
 const depthMax = 100;
 
 interface YamlFile {
@@ -17,113 +19,122 @@ interface YamlFile {
   readonly text: string;
 }
 
-/** The documents of a file, without those in which nothing stands. Problems say what cannot be read. */
-export function readYaml({ name, text }: YamlFile, problems: Problems): readonly Tree[] {
-  const lineCounter = new LineCounter();
-  const options = { schema: "failsafe", uniqueKeys: false, prettyErrors: false } as const;
-  const parsed = parseAllDocuments(text, { ...options, lineCounter });
-  const documents: readonly Document.Parsed[] = Array.isArray(parsed) ? parsed : [];
+/** The documents of a file, except empty ones. Problems say what cannot be read. */
+export function readYaml(file: YamlFile, problems: Problems): readonly Tree[] {
+  // The library does not accept CR alone as a line ending. This keeps all offsets.
+  const text = file.text.replace(/\r(?!\n)/g, "\n");
+  const lines = new LineCounter();
+  lines.addNewLine(0);
+  for (const { index } of text.matchAll(/\n/g)) lines.addNewLine(index + 1);
   const placeAt = (offset: number): Place => {
-    const { line, col } = lineCounter.linePos(offset);
-    return { file: name, line: Math.max(line, 1), column: Math.max(col, 1) };
+    const { line, col } = lines.linePos(offset);
+    return { file: file.name, line, column: col };
   };
-  const trees: Tree[] = [];
-  for (const { errors, contents } of documents) {
-    for (const error of errors.slice(0, 1)) {
-      problems.refuse(placeAt(error.pos[0]), explainYamlError(error, text));
-    }
-    if (errors.length > 0) break;
-    if (contents === null) continue;
-    const tree = new TreeReader(placeAt, problems).read(contents);
-    if (tree !== undefined && tree.kind !== "nothing") trees.push(tree);
+  const { documents, error, unclosed } = parseYaml(text);
+  if (error !== undefined) {
+    const { offset, ...explanation } = explainYamlError(error, unclosed, text);
+    problems.refuse(placeAt(offset), explanation);
+    return [];
   }
-  return trees;
+  // As in Compose, an anchor is valid in later documents too.
+  const reader = new TreeReader({ text, placeAt, problems });
+  try {
+    return documents
+      .flatMap(({ contents }) => (contents === null ? [] : [reader.read(contents)]))
+      .filter(({ kind }) => kind !== "nothing");
+  } catch (failure) {
+    if (!(failure instanceof LimitExceeded)) throw failure;
+    failure.report(problems);
+    return [];
+  }
 }
 
-/** Ways to write nothing. */
-const nothings: ReadonlySet<string> = new Set(["", "~", "null", "Null", "NULL"]);
 const marks: Readonly<Record<string, Mark>> = { "!reset": "reset", "!override": "override" };
 
-class TooLarge extends Error {}
+/** What an alias stands for. */
+interface Anchored extends Size {
+  readonly tree: Tree;
+  readonly levels: number;
+}
 
 class TreeReader {
-  readonly #placeAt: (offset: number) => Place;
+  readonly #source: YamlSource;
   readonly #problems: Problems;
   readonly #anchors = new Map<string, Node>();
-  readonly #trees = new Map<Node, Tree>();
-  /** Of trees that something refers to: how many values they have. */
-  readonly #sizes = new Map<Tree, number>();
-  /** Nodes whose own content is being read. */
-  readonly #open = new Set<Node>();
-  #count = 0;
+  /** A node is missing here while its content is being read. */
+  readonly #anchored = new Map<Node, Anchored>();
+  readonly #budget = new Budget();
+  #depth = 0;
+  /** The greatest depth reached within the node that is being read. */
+  #deepest = 0;
 
-  constructor(placeAt: (offset: number) => Place, problems: Problems) {
-    this.#placeAt = placeAt;
-    this.#problems = problems;
+  constructor(source: YamlSource) {
+    this.#source = source;
+    this.#problems = source.problems;
   }
 
-  /** Undefined when there is too much of it. */
-  read(root: ParsedNode): Tree | undefined {
-    try {
-      return this.#read(root);
-    } catch (error) {
-      if (!(error instanceof TooLarge)) throw error;
-      this.#problems.refuse(this.#placeOf(root), {
-        what: "the document is too large",
-        why: `with what its aliases stand for it has more than ${valuesMax} values or ${depthMax} levels`,
-        remedy: "use fewer aliases, or several files",
+  /** Throws LimitExceeded. */
+  read(node: Node): Tree {
+    if (isAlias(node)) return this.#readAlias(node);
+    if (node.anchor !== undefined) this.#anchors.set(node.anchor, node);
+    const { values, characters } = this.#budget;
+    const outer = this.#deepest;
+    this.#deepest = 0;
+    this.#reach(1, node);
+    this.#depth += 1;
+    const tree = this.#readContent(node);
+    this.#depth -= 1;
+    const length = tree.kind === "text" ? tree.text.length : 0;
+    this.#budget.spend({ values: 1, characters: length }, tree.place);
+    if (node.anchor !== undefined) {
+      this.#anchored.set(node, {
+        tree,
+        values: this.#budget.values - values,
+        characters: this.#budget.characters - characters,
+        levels: this.#deepest - this.#depth,
       });
-      return undefined;
     }
+    this.#deepest = Math.max(this.#deepest, outer);
+    return tree;
+  }
+
+  #reach(levels: number, node: Node): void {
+    this.#deepest = Math.max(this.#deepest, this.#depth + levels);
+    if (this.#deepest <= depthMax) return;
+    throw new LimitExceeded(this.#placeOf(node), `it is nested more than ${depthMax} levels deep`);
   }
 
   #placeOf({ range }: Node): Place {
-    return this.#placeAt(range?.[0] ?? 0);
-  }
-
-  #read(node: Node): Tree {
-    if (isAlias(node)) return this.#readAlias(node);
-    if (node.anchor !== undefined) this.#anchors.set(node.anchor, node);
-    this.#count += 1;
-    if (this.#count > valuesMax || this.#open.size > depthMax) throw new TooLarge();
-    const before = this.#count;
-    this.#open.add(node);
-    const tree = this.#readContent(node);
-    this.#open.delete(node);
-    if (node.anchor !== undefined) {
-      this.#trees.set(node, tree);
-      this.#sizes.set(tree, this.#count - before + 1);
-    }
-    return tree;
+    return this.#source.placeAt(range?.[0] ?? 0);
   }
 
   #readAlias(alias: Alias): Tree {
     const place = this.#placeOf(alias);
     const target = this.#anchors.get(alias.source);
-    if (target === undefined || this.#open.has(target)) {
+    const anchored = target === undefined ? undefined : this.#anchored.get(target);
+    if (anchored === undefined) {
       this.#problems.refuse(place, {
         what: `*${alias.source} cannot be used`,
         why:
           target === undefined
-            ? `nothing before it is marked &${alias.source}`
-            : "it is within itself",
-        remedy: `write "*${alias.source}" in quotes if it is a text`,
+            ? `there is no anchor &${alias.source} before it`
+            : "it refers to a value that contains it",
+        remedy: `write "*${alias.source}" in quotes if it is a string`,
       });
       return { kind: "nothing", place };
     }
-    const tree = this.#trees.get(target) ?? this.#read(target);
-    this.#count += this.#sizes.get(tree) ?? 0;
-    if (this.#count > valuesMax) throw new TooLarge();
-    return tree;
+    this.#reach(anchored.levels, alias);
+    this.#budget.spend(anchored, place);
+    return anchored.tree;
   }
 
   #readContent(node: Node): Tree {
     const place = this.#placeOf(node);
-    if (isScalar(node)) return readScalar(node, place);
+    if (isScalar(node)) return readScalar(node, this.#source);
     if (isSeq(node)) {
       // In a list `!reset` takes away only the item itself.
       const items = (node.items as readonly Node[]).filter(({ tag }) => tag !== "!reset");
-      return { kind: "list", items: items.map((item) => this.#read(item)), place };
+      return { kind: "list", items: items.map((item) => this.read(item)), place };
     }
     if (isMap(node)) return { kind: "mapping", entries: this.#readEntries(node), place };
     return { kind: "nothing", place };
@@ -136,8 +147,9 @@ class TreeReader {
       const place = this.#placeOf(pair.key);
       const key = this.#readKey(pair.key);
       if (key === undefined) continue;
+      this.#budget.spend({ characters: key.length }, place);
       const value =
-        pair.value === null ? ({ kind: "nothing", place } as const) : this.#read(pair.value);
+        pair.value === null ? ({ kind: "nothing", place } as const) : this.read(pair.value);
       if (key === "<<" && isScalar(pair.key) && pair.key.type === "PLAIN") {
         if (merged !== undefined) this.#refuseSecondMerge(place);
         merged = value;
@@ -152,15 +164,18 @@ class TreeReader {
   }
 
   #readKey(key: Node): string | undefined {
-    if (isScalar(key)) return key.source ?? String(key.value ?? "");
+    if (isScalar(key)) {
+      if (key.anchor !== undefined) this.read(key);
+      return readScalarText(key, this.#source);
+    }
     if (isAlias(key)) {
       const tree = this.#readAlias(key);
       if (tree.kind === "text") return tree.text;
     }
     this.#problems.refuse(this.#placeOf(key), {
       what: "a key cannot be used",
-      why: "it is no text",
-      remedy: "write the key as one word; put a text with brackets into quotes",
+      why: "it is not a string",
+      remedy: 'quote a value that begins with a bracket, such as "{{ name }}"',
     });
     return undefined;
   }
@@ -197,12 +212,4 @@ class TreeReader {
       remedy: "put what belongs to it in one place",
     });
   }
-}
-
-function readScalar(node: Scalar, place: Place): Tree {
-  const text = node.source ?? String(node.value ?? "");
-  const isPlain = node.type === "PLAIN" && !node.tag?.endsWith(":str");
-  return isPlain && nothings.has(text)
-    ? { kind: "nothing", place }
-    : { kind: "text", text, isPlain, place };
 }

@@ -8,6 +8,8 @@ export interface TextNode {
   readonly text: string;
   /** Written without quotes, so that `10` may mean a number and `true` a truth. */
   readonly isPlain: boolean;
+  /** Its YAML tag, such as `!vault`. */
+  readonly tag?: string;
   readonly place: Place;
 }
 

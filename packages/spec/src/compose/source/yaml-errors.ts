@@ -1,33 +1,55 @@
-// The library's errors in the words of somebody who writes a file, with what to do.
-import type { YAMLParseError } from "yaml";
+// Turns the library's syntax errors into messages for the author of the file.
+import type { YAMLError } from "yaml";
 import type { ProblemText } from "./problems.ts";
 
-const quotes = "put the text into quotes";
+const what = "invalid YAML";
+const quote = "quote the value";
+const checkLines = "check this line and the one before";
 
-/** By the library's codes: why, and what to do. */
+/** Reason and remedy, by the library's error code. */
 const explanations: Readonly<Record<string, readonly [string, string]>> = {
-  TAB_AS_INDENT: ["a line begins with a tab", "indent with blanks"],
-  BAD_SCALAR_START: ["a text begins with a sign that means something to YAML", quotes],
-  BAD_DQ_ESCAPE: [
-    "a backslash in double quotes begins something that YAML does not know",
-    "use single quotes, or write \\\\",
-  ],
-  BLOCK_AS_IMPLICIT_KEY: ["a line has two colons that each begin a value", quotes],
-  MULTILINE_IMPLICIT_KEY: ["a line has no colon behind its key", "write KEY: VALUE"],
-  MISSING_CHAR: ["a quote or bracket is not closed, or a colon is missing", "close it"],
-  BAD_INDENT: [
-    "it is indented unlike its neighbours, or a bracket before it is not closed",
-    "begin all keys of a mapping in the same column",
-  ],
-  UNEXPECTED_TOKEN: ["something stands where nothing can", "look at the line and the one before"],
+  TAB_AS_INDENT: ["a line is indented with a tab", "indent with spaces"],
+  BAD_SCALAR_START: ["a value begins with a character that YAML reserves", quote],
+  BAD_DQ_ESCAPE: ["unknown escape sequence in double quotes", "use single quotes, or write \\\\"],
+  BLOCK_AS_IMPLICIT_KEY: ["a line has two colons that each begin a value", quote],
+  MULTILINE_IMPLICIT_KEY: ["a key is not followed by a colon and a space", "write KEY: VALUE"],
+  MISSING_CHAR: ["a colon, comma, dash or space is missing", checkLines],
+  BAD_INDENT: ["the indentation is inconsistent", "begin all keys of a mapping in the same column"],
+  UNEXPECTED_TOKEN: ["unexpected text", checkLines],
+  RESOURCE_EXHAUSTION: ["it is nested too deeply", "use fewer levels"],
 };
 
-export function explainYamlError({ code, message }: YAMLParseError, text: string): ProblemText {
-  const [why, remedy] = explanations[code] ?? [message, "look at the line and the one before"];
-  const what = "this is no YAML";
-  // Whoever names the wrong file is helped most by hearing so.
+/** Finds a no-break space where YAML needs a space: in the indentation, or after a key or dash. Web pages paste them. */
+export function findNoBreakSpace(text: string): number | undefined {
+  const match = /^ *(?:-|(?:- +)?[^\s:]+:)?\u00a0/m.exec(text);
+  return match === null ? undefined : match.index + match[0].length - 1;
+}
+
+export const noBreakSpaceText = {
+  why: "YAML does not treat a no-break space (U+00A0) as a space",
+  remedy: "replace it with an ordinary space",
+} as const;
+
+export interface YamlFault extends ProblemText {
+  readonly offset: number;
+}
+
+export function explainYamlError(
+  { code, message, pos: [start, end] }: YAMLError,
+  unclosed: number | undefined,
+  text: string,
+): YamlFault {
   if (/^\s*(?:<!|<\?|<html)/i.test(text)) {
-    return { what, why: "the file is a web page or XML", remedy: "name a Compose file" };
+    return { offset: start, what, why: "the file is HTML or XML", remedy: "name a YAML file" };
   }
-  return { what, why, remedy };
+  const lineEnd = `${text}\n`.indexOf("\n", Math.min(end, text.length));
+  if (unclosed !== undefined && unclosed <= lineEnd) {
+    const why = `this ${text[unclosed]} is not closed`;
+    return { offset: unclosed, what, why, remedy: "close it, or quote the whole value" };
+  }
+  const lineStart = text.lastIndexOf("\n", start - 1) + 1;
+  const space = findNoBreakSpace(text.slice(lineStart, lineEnd));
+  if (space !== undefined) return { offset: lineStart + space, what, ...noBreakSpaceText };
+  const [why, remedy] = explanations[code] ?? [message, checkLines];
+  return { offset: start, what, why, remedy };
 }

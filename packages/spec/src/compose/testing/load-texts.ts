@@ -8,6 +8,8 @@ import { type Problem, Problems } from "../source/problems.ts";
 export interface Loaded {
   readonly loaded: LoadedProject | undefined;
   readonly problems: Problems;
+  /** The paths that were asked for, in order. */
+  readonly reads: readonly string[];
   /** Each as one line. */
   readonly messages: readonly string[];
 }
@@ -23,7 +25,9 @@ export function loadTexts(
       text,
     ]),
   );
+  const reads: string[] = [];
   const answer = (path: string): FileAnswer => {
+    reads.push(path);
     const text = texts.get(path);
     if (text === undefined) return { ok: false, isMissing: true, why: "it does not exist" };
     return { ok: true, text };
@@ -33,7 +37,7 @@ export function loadTexts(
   const loading = loadProject({ files: [], folder: "/shop", environment, ...options }, problems);
   let step = loading.next();
   while (step.done !== true) step = loading.next(answer(step.value));
-  return { loaded: step.value, problems, messages: problems.all.map(formatProblem) };
+  return { loaded: step.value, problems, reads, messages: problems.all.map(formatProblem) };
 }
 
 export function formatProblem({ place, what, why, remedy }: Problem): string {

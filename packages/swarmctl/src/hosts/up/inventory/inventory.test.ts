@@ -111,7 +111,7 @@ describe("what is no inventory", () => {
     ["a.yaml", "hosts: {'-oX': }", "error: host -oX cannot be reached"],
     ["a.yaml", "hosts:", "error: a.yaml names no hosts"],
     ["a.yaml", "", "error: a.yaml names no hosts"],
-    ["a.yaml", "[a", "error: this is no YAML"],
+    ["a.yaml", "[a", "error: invalid YAML"],
     ["a.yaml", "- a", "error: this is no inventory"],
     [
       "a.yaml",

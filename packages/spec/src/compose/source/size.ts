@@ -1,0 +1,73 @@
+// Limits on what a project may grow to. Aliases, variables, `extends` and `include` all repeat content, so a small
+// file can stand for more than fits in memory.
+import type { Place } from "./place.ts";
+import type { Problems } from "./problems.ts";
+
+export interface Size {
+  readonly values: number;
+  readonly characters: number;
+}
+
+const valuesMax = 1_000_000;
+const charactersMax = 64 * 2 ** 20;
+
+/** Stops the reading at once: whatever follows would only cost more. */
+export class LimitExceeded extends Error {
+  readonly #place: Place | undefined;
+
+  constructor(place: Place | undefined, why: string) {
+    super(why);
+    this.#place = place;
+  }
+
+  report(problems: Problems): void {
+    problems.refuse(this.#place, {
+      what: "the input is too large",
+      why: this.message,
+      remedy: "repeat less through aliases, variables, extends and include, or split it up",
+    });
+  }
+}
+
+/** Throws LimitExceeded. */
+export function checkSize({ values, characters }: Size, place: Place | undefined): void {
+  if (values > valuesMax) {
+    throw new LimitExceeded(place, `it expands to more than ${valuesMax} values`);
+  }
+  if (characters > charactersMax) {
+    throw new LimitExceeded(place, `it expands to more than ${charactersMax / 2 ** 20} MiB`);
+  }
+}
+
+/** A running total. */
+export class Budget implements Size {
+  values = 0;
+  characters = 0;
+
+  /** Throws LimitExceeded. */
+  spend({ values = 0, characters = 0 }: Partial<Size>, place: Place | undefined): void {
+    this.values += values;
+    this.characters += characters;
+    checkSize(this, place);
+  }
+}
+
+/** Measures loaded values as if nothing in them were shared, but visits each shared part only once. */
+export class Sizes {
+  readonly #known = new WeakMap<object, Size>();
+
+  of(value: unknown): Size {
+    if (typeof value === "string") return { values: 1, characters: value.length };
+    if (typeof value !== "object" || value === null) return { values: 1, characters: 0 };
+    const known = this.#known.get(value);
+    if (known !== undefined) return known;
+    const size = { values: 1, characters: 0 };
+    for (const [key, part] of value instanceof Map ? value : Object.entries(value)) {
+      const { values, characters } = this.of(part);
+      size.values += values;
+      size.characters += characters + (value instanceof Map ? String(key).length : 0);
+    }
+    this.#known.set(value, size);
+    return size;
+  }
+}
