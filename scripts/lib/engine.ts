@@ -51,6 +51,8 @@ const packageOfTool: Readonly<Record<string, string>> = {
   nginx: "nginx",
   "redis-server": "redis-server",
   php: "php-cli php-mysql",
+  // To compare our reading of inventories with Ansible's.
+  "ansible-inventory": "ansible-core",
   mariadbd: "mariadb-server-core",
 };
 

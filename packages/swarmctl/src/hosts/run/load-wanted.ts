@@ -1,11 +1,12 @@
 // The hosts that a command line means: words, or an inventory.
-import { decodeText } from "../../args/decode-text.ts";
+import { decodeLeniently, notText } from "../../args/decode-text.ts";
 import { parseName } from "../../args/text.ts";
 import type { CommandContext } from "../../context.ts";
 import type { FlagRecords, FlagValues } from "../../define-command.ts";
 import { CliError, usageError } from "../../errors.ts";
 import { loadCompose } from "../../stack/load-compose.ts";
 import { reportProblems } from "../../stack/report-problems.ts";
+import { loadVariableFiles } from "../up/inventory/load-variable-files.ts";
 import { parseHostWord } from "../up/inventory/read-host.ts";
 import { readInventory } from "../up/inventory/read-inventory.ts";
 import type { WantedHost } from "../up/wanted-host.ts";
@@ -52,14 +53,15 @@ async function loadInventory(
     path === "-"
       ? { ok: true as const, bytes: await context.readInput("-") }
       : await context.findFile(path);
-  const text = found.ok ? decodeText(found.bytes) : undefined;
+  const text = found.ok ? decodeLeniently(found.bytes) : undefined;
   if (text === undefined) {
-    const why = found.ok ? "it is no text in UTF-8 or UTF-16" : found.why;
-    throw new CliError("failed", { what: `cannot read ${path}`, why, remedy: "name an inventory" });
+    const reason = found.ok ? notText : { why: found.why, remedy: "name an inventory file" };
+    throw new CliError("failed", { what: `cannot read ${path}`, ...reason });
   }
   const compose = await loadCompose();
   const problems = new compose.Problems();
-  const hosts = readInventory({ name: path, text }, problems, compose.readYaml);
+  const beside = path === "-" ? {} : await loadVariableFiles(context, path);
+  const hosts = readInventory({ name: path, text, beside }, problems, compose.readYaml);
   reportProblems(context, problems);
   return hosts;
 }

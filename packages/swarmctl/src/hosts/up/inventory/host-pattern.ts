@@ -1,19 +1,32 @@
 // Many hosts in one word, as Ansible writes them: web[01:20].example.com, db-[a:c].
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 
-/** Hosts that one word may stand for. */
-const hostsMax = 10_000;
-const rangePattern = /^(.*?)\[([0-9]+|[a-z]|[A-Z]):([0-9]+|[a-z]|[A-Z])(?::([0-9]+))?\](.*)$/;
+/** In one word, and in a whole inventory. */
+export const hostsMax = 10_000;
+const wordCharactersMax = 1000;
+const rangePattern = /^(.*?)\[([0-9]*|[a-zA-Z]):([0-9]+|[a-zA-Z])(?::([0-9]+))?\](.*)$/;
+const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+
+/** `web[1:3]:22` and `[fd00::1]:22` have a port. `fd00::1` has none. */
+export function splitPort(word: string): readonly [pattern: string, port?: string] {
+  const [, host, port] =
+    /^\[(.+)\]:0*(\d+)$/.exec(word) ?? /^((?:[^:[\]]|\[[^\]]*\])+):0*(\d+)$/.exec(word) ?? [];
+  return host === undefined || port === undefined ? [word] : [host, port];
+}
 
 /** All names that the word stands for: itself, as a rule. */
 export function expandPattern(word: string): Parsed<readonly string[]> {
+  if (word.length > wordCharactersMax) {
+    return refuse(`it has more than ${wordCharactersMax} characters`, "use a shorter name");
+  }
   let names: readonly string[] = [word];
   // A word's ranges are carried out one after the other, the first one first.
   while (names.some((name) => rangePattern.test(name))) {
     const next: string[] = [];
     for (const name of names) {
       const range = readRange(name);
-      if (range === undefined) return refuse("its range ends before it begins", remedy);
+      if (range === undefined)
+        return refuse("its range is empty or mixes letters and numbers", remedy);
       if (next.length + range.length > hostsMax) {
         return refuse(`it stands for more than ${hostsMax} hosts`, "write a shorter range");
       }
@@ -23,7 +36,7 @@ export function expandPattern(word: string): Parsed<readonly string[]> {
   }
   // An IPv6 address with its port has brackets, too.
   const isAddress = /^\[[0-9a-f:.]+\](?::\d+)?$/i.test(word);
-  if (/[[\]]/.test(names[0] ?? "") && !isAddress) return refuse("its range is none", remedy);
+  if (/[[\]]/.test(names[0] ?? "") && !isAddress) return refuse("its range is invalid", remedy);
   return accept(names);
 }
 
@@ -31,14 +44,14 @@ const remedy = "write it as web[01:20] or db-[a:c]";
 
 function readRange(name: string): readonly string[] | undefined {
   const [, before = "", from = "", to = "", step = "1", after = ""] = rangePattern.exec(name) ?? [];
-  const isNumber = /^\d+$/.test(from);
+  const isNumber = /^\d*$/.test(from);
   if (isNumber !== /^\d+$/.test(to) || Number(step) === 0) return undefined;
-  const toNumber = (end: string): number => (isNumber ? Number(end) : end.charCodeAt(0));
+  const toNumber = (end: string): number => (isNumber ? Number(end) : letters.indexOf(end));
   const [first, last] = [toNumber(from), toNumber(to)];
   if (first > last) return undefined;
   const names: string[] = [];
   for (let value = first; value <= last && names.length <= hostsMax; value += Number(step)) {
-    const text = isNumber ? String(value).padStart(from.length, "0") : String.fromCharCode(value);
+    const text = isNumber ? String(value).padStart(from.length, "0") : letters[value];
     names.push(`${before}${text}${after}`);
   }
   return names;

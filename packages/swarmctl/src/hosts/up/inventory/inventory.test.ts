@@ -105,18 +105,18 @@ describe("what is no inventory", () => {
     [
       "a.yaml",
       "hosts: {a: {zoen: b}}",
-      'error: "zoen" cannot be read: nothing of that name can be',
+      'error: "zoen" cannot be read: a host has no such variable',
     ],
-    ["a.yaml", "hosts: {a: {role: boss}}", 'error: a role cannot be read: "boss" is none'],
+    ["a.yaml", "hosts: {a: {role: boss}}", 'error: role cannot be used: "boss" is not a role'],
     ["a.yaml", "hosts: {'-oX': }", "error: host -oX cannot be reached"],
     ["a.yaml", "hosts:", "error: a.yaml names no hosts"],
     ["a.yaml", "", "error: a.yaml names no hosts"],
     ["a.yaml", "[a", "error: invalid YAML"],
-    ["a.yaml", "- a", "error: this is no inventory"],
+    ["a.yaml", "- a", "error: this is not an inventory"],
     [
       "a.yaml",
       "a: {hosts: {b: {ansible_host: '{{ x }}'}}}",
-      "error: host b cannot be reached: templates",
+      "error: ansible_host cannot be used: Jinja templates",
     ],
     [
       "a.yaml",
@@ -124,7 +124,7 @@ describe("what is no inventory", () => {
       "error: group a cannot be used",
     ],
     ["a.ini", "[web\na", "error: a section cannot be read"],
-    ["a.ini", "a b", 'error: "b" cannot be read: it has no ='],
+    ["a.ini", "a b", "error: word 2 of the line cannot be read"],
     ["a.ini", "a[3:1]", 'error: "a[3:1]" names no hosts'],
     [
       "a.ini",

@@ -1,130 +1,121 @@
-// From what an inventory says about a host to the host as it is wanted.
-import type { Problems, Tree } from "@swarmkit/spec/compose";
-import { accept, type Parsed, refuse, suggest } from "@swarmkit/spec/words";
+// From the variables of a host in an inventory to the wanted host.
+import { findLeadingZero, parseAddress } from "@swarmkit/spec";
+import type { Problems } from "@swarmkit/spec/compose";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 import { parseSshTarget, parseSshUrl, type SshTarget } from "../../../ssh/target.ts";
 import { findSettingFault } from "../settings-file.ts";
 import type { Role, Settings, WantedHost } from "../wanted-host.ts";
-import type { NamedHost } from "./groups.ts";
-import { joinTexts, readPairs } from "./read-pairs.ts";
+import { collectVariables, type Key, type Variable } from "./host-variables.ts";
+import type { NamedHost } from "./precedence.ts";
+import { readPairs } from "./read-pairs.ts";
+import { readValue, refuseValue, type ValueContext } from "./read-value.ts";
 
-/** What can be said about a host, with its names in our own form and in Ansible's. */
-const keys = {
-  host: "ansible_host",
-  user: "ansible_user",
-  port: "ansible_port",
-  address: "swarmkit_address",
-  role: "swarmkit_role",
-  zone: "swarmkit_zone",
-  labels: "swarmkit_labels",
-  settings: "swarmkit_settings",
-} as const;
-type Key = keyof typeof keys;
+/** Groups that give their hosts a role. A host in both kinds is a manager. */
+const managerGroups = ["manager", "managers", "swarm_managers"];
+const workerGroups = ["worker", "workers", "swarm_workers"];
 
-const ownNames: ReadonlyMap<string, Key> = new Map(
-  (Object.keys(keys) as readonly Key[]).map((key) => [key, key]),
-);
-const ansibleNames: ReadonlyMap<string, Key> = new Map([
-  ...Object.entries(keys).map(([key, name]) => [name, key as Key] as const),
-  // As it was called before Ansible 2.0, and still is in many files.
-  ["ansible_ssh_host", "host"],
-  ["ansible_ssh_user", "user"],
-  ["ansible_ssh_port", "port"],
-]);
-
-/** Variables of Ansible without which ssh would go another way; the user's own configuration of ssh has them all. */
-const unreadNames =
-  /^ansible_(?:ssh_private_key_file|ssh_common_args|ssh_extra_args|ssh_pass|password)$/;
-
-/** Groups whose hosts have a role without a word. */
-const roleOfGroup: Readonly<Record<string, Role>> = {
-  ...{ manager: "manager", managers: "manager", swarm_managers: "manager" },
-  ...{ worker: "worker", workers: "worker", swarm_workers: "worker" },
-};
-
-/** Undefined when it cannot be read: problems say why. */
+/** Undefined when the host cannot be reached. Problems say what cannot be used. */
 export function readHost(
   named: NamedHost,
   { isOwn }: { readonly isOwn: boolean },
   problems: Problems,
 ): WantedHost | undefined {
-  const said = collect(named, isOwn, problems);
-  const target = readTarget(named.name, said);
-  const place = last(said.get("host"))?.place ?? named.place;
-  if (!target.ok) {
-    problems.refuse(place, { what: `host ${named.name} cannot be reached`, ...target });
-    return undefined;
-  }
-  const role = readRole(named, last(said.get("role")), problems);
-  const [zone, address] = [textOf(said, "zone"), textOf(said, "address")];
+  const reader = new VariableReader(collectVariables(named, isOwn, problems), isOwn, problems);
+  reader.read("connection", parseConnection);
+  const target = readTarget(named, reader, problems);
+  const role = reader.read("role", parseRole) ?? roleOfGroups(named.groups);
+  const zone = reader.read("zone", accept);
+  const address = reader.read("address", parseNodeAddress);
+  const labels = reader.readLabels(zone);
+  const settings = reader.readSettings();
+  if (target === undefined) return undefined;
   return {
     name: named.name,
-    target: target.value,
+    target,
     ...(role !== undefined && { role }),
     ...(zone !== undefined && { zone }),
     ...(address !== undefined && { address }),
-    labels: joinTexts(readPairs(said.get("labels") ?? [], "labels", problems)),
-    settings: readSettings(said.get("settings") ?? [], problems),
+    labels,
+    settings,
   };
 }
 
-function readSettings(trees: readonly Tree[], problems: Problems): Settings {
-  const settings = readPairs(trees, "settings", problems);
-  for (const [name, values] of settings) {
-    const why = values.map((value) => findSettingFault(name, value)).find((it) => it !== undefined);
-    if (why === undefined) continue;
-    const remedy = "give long flags of swarmd without hyphens in front, as executor: process";
-    problems.refuse(trees.at(-1)?.place, { what: "a setting cannot be used", why, remedy });
-  }
-  return settings;
-}
+class VariableReader {
+  readonly find: (key: Key) => Variable;
+  readonly #context: Omit<ValueContext, "name">;
 
-/** Everything that was said under each key: what counts more comes later. */
-function collect(
-  { name, layers }: NamedHost,
-  isOwn: boolean,
-  problems: Problems,
-): ReadonlyMap<Key, readonly Tree[]> {
-  const said = new Map<Key, Tree[]>();
-  const names = isOwn ? ownNames : ansibleNames;
-  for (const [word, tree] of layers.flatMap((layer) => [...layer])) {
-    const key = names.get(word);
-    if (key !== undefined) said.set(key, [...(said.get(key) ?? []), tree]);
-    else if (isOwn || word.startsWith("swarmkit_"))
-      refuseKey(word, [...names.keys()], tree, problems);
-    else if (unreadNames.test(word)) {
-      problems.warn(tree.place, {
-        what: `${word} of ${name} is not read`,
-        why: "ssh's own configuration counts",
-        remedy: "say it in ~/.ssh/config",
-      });
+  constructor(find: (key: Key) => Variable, isOwn: boolean, problems: Problems) {
+    this.find = find;
+    this.#context = { isOwn, problems };
+  }
+
+  /** Undefined for a variable that is not set, is empty, or has been refused. */
+  read<T>(key: Key, parse: (text: string) => Parsed<T>): T | undefined {
+    const { name, trees } = this.find(key);
+    const tree = trees.at(-1);
+    if (tree === undefined) return undefined;
+    const context = { ...this.#context, name };
+    const text = readValue(tree, context);
+    if (text === undefined || text === "") return undefined;
+    const parsed = parse(text);
+    return parsed.ok ? parsed.value : refuseValue(tree, context, parsed);
+  }
+
+  readLabels(zone: string | undefined): ReadonlyMap<string, string> {
+    const { name, trees } = this.find("labels");
+    const labels = new Map<string, string>();
+    for (const [label, pair] of readPairs(trees, { ...this.#context, name })) {
+      const [value = ""] = pair.values;
+      const context = { ...this.#context, name: `${name}.${label}` };
+      if (pair.values.length !== 1) {
+        const why = pair.values.length === 0 ? "it has no value" : "it has several values";
+        refuseValue(pair, context, { why, remedy: "give each label one value" });
+      } else if (label === "zone" && zone !== undefined && zone !== value) {
+        const why = `${this.find("zone").name} sets the same label`;
+        const what = `${context.name} is ignored`;
+        context.problems.warn(pair.place, { what, why, remedy: "remove one of the two" });
+      }
+      labels.set(label, value);
     }
+    return labels;
   }
-  return said;
+
+  readSettings(): Settings {
+    const { name, trees } = this.find("settings");
+    const context = { ...this.#context, name, takesBooleans: true };
+    const settings = new Map<string, readonly string[]>();
+    for (const [setting, pair] of readPairs(trees, context)) {
+      const why = pair.values.map((value) => findSettingFault(setting, value)).find(Boolean);
+      const remedy =
+        "use a long flag of swarmd without its leading dashes, as in executor: process";
+      if (why !== undefined) refuseValue(pair, context, { why, remedy });
+      settings.set(setting, pair.values);
+    }
+    return settings;
+  }
 }
 
-function refuseKey(
-  word: string,
-  known: readonly string[],
-  { place }: Tree,
+function readTarget(
+  { name, place }: NamedHost,
+  reader: VariableReader,
   problems: Problems,
-): void {
-  const best = suggest(word, known);
-  problems.refuse(place, {
-    what: `"${word}" cannot be read`,
-    why: "nothing of that name can be said about a host",
-    remedy: best === undefined ? `there are ${known.join(", ")}` : `write ${best}`,
-  });
-}
-
-function readTarget(name: string, said: ReadonlyMap<Key, readonly Tree[]>): Parsed<SshTarget> {
-  const given = textOf(said, "host");
-  if (given?.includes("{{") === true) {
-    return refuse("templates are not carried out", "write its name or address itself");
+): SshTarget | undefined {
+  const user = reader.read("user", parseUser);
+  const port = reader.read("port", parsePort);
+  const errors = problems.count("error");
+  const given = reader.read("host", parseHostWord);
+  if (problems.count("error") > errors) return undefined;
+  const target = given === undefined ? parseHostWord(name) : accept(given);
+  if (!target.ok) {
+    const remedy = `write a host name or IP address, or set ${reader.find("host").name}`;
+    problems.refuse(place, { what: `host ${name} cannot be reached`, why: target.why, remedy });
+    return undefined;
   }
-  const inWord = parseHostWord(given ?? name);
-  if (!inWord.ok) return inWord;
-  const { host, user = "", port = "" } = inWord.value;
-  return parseSshTarget(textOf(said, "user") ?? user, host, textOf(said, "port") ?? String(port));
+  return {
+    ...target.value,
+    ...(user !== undefined && { user }),
+    ...(port !== undefined && { port }),
+  };
 }
 
 /** A host as one types it: `[USER@]HOST[:PORT]`, or `ssh://...`. */
@@ -144,32 +135,47 @@ export function parseHostWord(word: string): Parsed<SshTarget> {
   return parseSshTarget(word.slice(0, Math.max(at, 0)), host, port);
 }
 
-function readRole(
-  { groups }: NamedHost,
-  said: Tree | undefined,
-  problems: Problems,
-): Role | undefined {
-  const text = said?.kind === "text" ? said.text : undefined;
-  if (text === "manager" || text === "worker") return text;
-  if (said !== undefined) {
-    const why = text === undefined ? "it is no word" : `"${text}" is none`;
-    problems.refuse(said.place, {
-      what: "a role cannot be read",
-      why,
-      remedy: "write manager or worker",
-    });
+function parseUser(text: string): Parsed<string> {
+  const target = parseSshTarget(text, "host", "");
+  return target.ok ? accept(text) : refuse(target.why, "write a login name");
+}
+
+function parsePort(text: string): Parsed<number> {
+  const target = parseSshTarget("", "host", text);
+  return target.ok ? accept(Number(text)) : refuse(target.why, "write a number from 1 to 65535");
+}
+
+function parseConnection(text: string): Parsed<string> {
+  if (/^(?:ansible\.(?:builtin|legacy)\.)?(?:ssh|smart|paramiko(?:_ssh)?)$/.test(text))
+    return accept(text);
+  const remedy = "remove the variable, or use an inventory without this host";
+  return refuse(`it is "${text}", and hosts are reached only by ssh`, remedy);
+}
+
+function parseRole(text: string): Parsed<Role> {
+  if (text === "manager" || text === "worker") return accept(text);
+  return refuse(`"${text}" is not a role`, "write manager or worker");
+}
+
+function roleOfGroups(groups: readonly string[]): Role | undefined {
+  if (groups.some((group) => managerGroups.includes(group))) return "manager";
+  return groups.some((group) => workerGroups.includes(group)) ? "worker" : undefined;
+}
+
+/** An IP address or a host name, without a port. */
+function parseNodeAddress(text: string): Parsed<string> {
+  const remedy = "write only the IP address or host name, such as 10.0.0.5";
+  const bare = text.replace(/^\[(.*:.*)\]$/, "$1");
+  const leadingZero = findLeadingZero(bare);
+  if (leadingZero !== undefined) return refuse(leadingZero, remedy);
+  if (/^(?:0\.0\.0\.0|[0:]*::[0:]*)$/.test(bare)) {
+    return refuse(`other hosts cannot connect to ${bare}`, remedy);
   }
-  const roles = groups.flatMap((group) =>
-    Object.hasOwn(roleOfGroup, group) ? roleOfGroup[group] : [],
-  );
-  return roles.includes("manager") ? "manager" : roles[0];
-}
-
-function textOf(said: ReadonlyMap<Key, readonly Tree[]>, key: Key): string | undefined {
-  const tree = last(said.get(key));
-  return tree?.kind === "text" && tree.text !== "" ? tree.text : undefined;
-}
-
-function last(trees: readonly Tree[] = []): Tree | undefined {
-  return trees.at(-1);
+  const isAddress = parseAddress(bare.replace(/(?<=:.*)%[\w.-]+$/, "")) !== undefined;
+  const isName = /^\w[\w.-]*$/.test(bare) && !/^[\d.]+$/.test(bare);
+  if (isAddress || isName) return accept(bare);
+  if (/^(?:[^:]+|\[.*\]):\d+$/.test(text)) {
+    return refuse("it has a port", "remove the port: every node listens on 4242");
+  }
+  return refuse(`"${text}" is not an IP address or host name`, remedy);
 }

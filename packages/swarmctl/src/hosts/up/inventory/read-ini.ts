@@ -1,52 +1,74 @@
-// Ansible's inventories in INI: hosts below [group], [group:vars] and [group:children].
+// Ansible's inventories in INI: hosts below [group], and the sections [group:vars] and [group:children].
 import type { Place, Problems, Tree } from "@swarmkit/spec/compose";
-import { parseShellWords } from "@swarmkit/spec/words";
-import { type Group, type Groups, groupOf } from "./groups.ts";
-import { expandPattern } from "./host-pattern.ts";
+import { splitHostLine } from "./host-line.ts";
+import { Inventory } from "./inventory.ts";
+import { readPythonValue } from "./python-literal.ts";
 
 type SectionKind = "hosts" | "vars" | "children";
 
-/** What cannot be read is told as a problem, and the rest is read all the same. */
-export function readIni(name: string, text: string, problems: Problems): Groups {
-  const groups: Groups = new Map();
-  const reader = new IniReader(groups, problems);
-  for (const [index, line] of text.split(/\r?\n/).entries()) {
+/** As Python's `splitlines`. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: Python ends lines at them
+const lineEnd = /\r\n|[\n\r\v\f\x1c-\x1e\x85\u2028\u2029]/;
+const sectionPattern = /^\[([^\]:\s]+)(?::(hosts|vars|children))?\]\s*(?:[#;].*)?$/;
+/** A host may begin with a bracket too: an IPv6 address, or a range. */
+const bracketedHost = /^\[(?:[0-9a-f.]*:[0-9a-f.]*:[0-9a-f:.]*\]|[^\]\s]+\][^\s#;])/i;
+
+/** A line that cannot be read is reported, and the rest is still read. */
+export function readIni(name: string, text: string, problems: Problems): Inventory {
+  const reader = new IniReader(problems);
+  for (const [index, line] of text.split(lineEnd).entries()) {
     reader.readLine(line.trim(), { file: name, line: index + 1, column: 1 });
   }
-  return groups;
+  return reader.finish();
 }
 
 class IniReader {
-  readonly #groups: Groups;
+  readonly #inventory: Inventory;
   readonly #problems: Problems;
-  #group: Group;
+  /** Groups that have a section of hosts or children. */
+  readonly #defined = new Set(["all", "ungrouped"]);
+  /** Groups that have variables or are children. One that is never defined is probably misspelled. */
+  readonly #used = new Map<string, Place>();
+  #group = "ungrouped";
   #kind: SectionKind = "hosts";
 
-  constructor(groups: Groups, problems: Problems) {
-    this.#groups = groups;
+  constructor(problems: Problems) {
+    this.#inventory = new Inventory({ isOwn: false }, problems);
     this.#problems = problems;
-    this.#group = groupOf(groups, "ungrouped");
   }
 
   readLine(line: string, place: Place): void {
     if (line === "" || /^[#;]/.test(line)) return;
-    if (line.startsWith("[") && !/^\[[0-9a-f:.]*:[0-9a-f:.]*\]/i.test(line)) {
-      this.#openSection(line, place);
-    } else if (this.#kind === "vars") this.#readVariable(line, place);
+    if (line.startsWith("[") && !bracketedHost.test(line)) this.#openSection(line, place);
+    else if (this.#kind === "vars") this.#readVariable(line, place);
     else if (this.#kind === "children") this.#readChild(line, place);
     else this.#readHosts(line, place);
   }
 
+  finish(): Inventory {
+    for (const [name, place] of this.#used) {
+      if (this.#defined.has(name)) continue;
+      this.#problems.refuse(place, {
+        what: `group ${name} is not defined`,
+        why: `there is no section [${name}] or [${name}:children]`,
+        remedy: "correct the name, or add the section",
+      });
+    }
+    return this.#inventory;
+  }
+
   #openSection(line: string, place: Place): void {
-    const [, name, kind = "hosts"] =
-      /^\[([^\]:\s]+)(?::(hosts|vars|children))?\]\s*(?:[#;].*)?$/.exec(line) ?? [];
+    const [, name, kind = "hosts"] = sectionPattern.exec(line) ?? [];
     if (name === undefined) {
       const remedy = "write [GROUP], [GROUP:vars] or [GROUP:children]";
       this.#problems.refuse(place, { what: "a section cannot be read", why: line, remedy });
       return;
     }
-    this.#group = groupOf(this.#groups, name);
+    this.#inventory.addGroup(name);
+    this.#group = name;
     this.#kind = kind as SectionKind;
+    if (kind === "vars") this.#used.set(name, place);
+    else this.#defined.add(name);
   }
 
   #readVariable(line: string, place: Place): void {
@@ -56,56 +78,51 @@ class IniReader {
       this.#problems.refuse(place, { what, why: "it has no =", remedy: "write NAME=VALUE" });
       return;
     }
-    const value = line.slice(equals + 1).trim();
-    const [, quoted = value] =
-      /^(?:"(.*)"|'(.*)')$/.exec(value)?.filter((it) => it !== undefined) ?? [];
-    this.#group.variables.set(line.slice(0, equals).trim(), toText(quoted, place));
+    const value = readPythonValue(line.slice(equals + 1).trim(), place);
+    this.#inventory.setGroupVariable(this.#group, line.slice(0, equals).trim(), value);
   }
 
   #readChild(line: string, place: Place): void {
-    const [name = ""] = line.split(/\s/);
-    groupOf(this.#groups, name);
-    this.#group.children.set(name, place);
+    const [, name] = /^([^\]:\s]+)\s*(?:[#;].*)?$/.exec(line) ?? [];
+    if (name === undefined) {
+      const why = "the line is not a group name";
+      const remedy = "write one group on each line";
+      this.#problems.refuse(place, { what: "a child group cannot be read", why, remedy });
+      return;
+    }
+    this.#inventory.addGroup(name);
+    this.#inventory.addGroup(this.#group).children.set(name, place);
+    this.#used.set(name, place);
   }
 
   #readHosts(line: string, place: Place): void {
-    const words = parseShellWords(line);
-    if (!words.ok) {
-      this.#problems.refuse(place, { what: "a host cannot be read", ...words });
+    const split = splitHostLine(line);
+    if (!split.ok) {
+      this.#problems.refuse(place, { what: "a host cannot be read", ...split });
       return;
     }
-    const [pattern = "", ...pairs] = words.value;
-    const names = expandPattern(pattern);
-    if (!names.ok) {
-      this.#problems.refuse(place, { what: `"${pattern}" names no hosts`, ...names });
-      return;
+    const [pattern = "", ...pairs] = split.value.words;
+    if (split.value.isCut) {
+      this.#problems.warn(place, {
+        what: "the rest of the line is ignored",
+        why: "to Ansible, a # starts a comment even inside a word",
+        remedy: "quote the value, or put a space before the comment",
+      });
     }
-    const variables = this.#readPairs(pairs, place);
-    for (const host of names.value) {
-      const known = this.#group.hosts.get(host) ?? new Map<string, Tree>();
-      for (const [key, value] of variables) known.set(key, value);
-      this.#group.hosts.set(host, known);
-    }
-  }
-
-  #readPairs(pairs: readonly string[], place: Place): ReadonlyMap<string, Tree> {
     const variables = new Map<string, Tree>();
-    for (const pair of pairs) {
+    for (const [index, pair] of pairs.entries()) {
       const equals = pair.indexOf("=");
-      if (equals > 0) variables.set(pair.slice(0, equals), toText(pair.slice(equals + 1), place));
-      else {
-        const remedy = "write NAME=VALUE behind a host, and each host on a line of its own";
+      if (equals > 0) {
+        variables.set(pair.slice(0, equals), readPythonValue(pair.slice(equals + 1), place));
+      } else {
+        // The word is not shown: it may be part of a password.
         this.#problems.refuse(place, {
-          what: `"${pair}" cannot be read`,
-          why: "it has no =",
-          remedy,
+          what: `word ${index + 2} of the line cannot be read`,
+          why: "it is not NAME=VALUE",
+          remedy: "quote values that contain spaces, and write one host on each line",
         });
       }
     }
-    return variables;
+    this.#inventory.addHosts(this.#group, { pattern, place, variables });
   }
-}
-
-function toText(text: string, place: Place): Tree {
-  return { kind: "text", text, isPlain: false, place };
 }

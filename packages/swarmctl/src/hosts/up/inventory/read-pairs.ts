@@ -1,60 +1,80 @@
-import type { Problems, Tree } from "@swarmkit/spec/compose";
+// Labels and settings: a mapping, a list of NAME=VALUE, or one string of them with commas.
+import type { Place, Tree } from "@swarmkit/spec/compose";
+import { readValue, refuseValue, type ValueContext } from "./read-value.ts";
 
-/**
- * Names with their values: a mapping, a list of NAME=VALUE, or a text of them with commas, as INI has it. Of several
- * trees each adds to those before, and replaces what has the same name.
- */
-export function readPairs(
-  trees: readonly Tree[],
-  what: string,
-  problems: Problems,
-): ReadonlyMap<string, readonly string[]> {
-  const all = new Map<string, readonly string[]>();
-  for (const tree of trees) {
-    for (const [name, values] of readTree(tree, what, problems)) all.set(name, values);
-  }
-  return all;
+export interface Pair {
+  readonly place: Place;
+  /** Empty for an empty list. */
+  readonly values: readonly string[];
 }
 
-/** Of values that come once only, the last one counts. */
-export function joinTexts(
-  pairs: ReadonlyMap<string, readonly string[]>,
-): ReadonlyMap<string, string> {
-  return new Map([...pairs].map(([name, values]) => [name, values.at(-1) ?? ""]));
-}
+export type Pairs = ReadonlyMap<string, Pair>;
 
-function readTree(
-  tree: Tree,
-  what: string,
-  problems: Problems,
-): ReadonlyMap<string, readonly string[]> {
-  const pairs = new Map<string, readonly string[]>();
-  if (tree.kind === "mapping") {
-    for (const [name, { value }] of tree.entries)
-      pairs.set(name, readValues(value, name, problems));
-    return pairs;
-  }
-  const texts = tree.kind === "text" ? tree.text.split(",") : readValues(tree, what, problems);
-  for (const text of texts) {
-    const equals = text.indexOf("=");
-    const name = (equals === -1 ? text : text.slice(0, equals)).trim();
-    if (name === "") continue;
-    const value = equals === -1 ? "" : text.slice(equals + 1).trim();
-    pairs.set(name, [...(pairs.get(name) ?? []), value]);
+/** In our own format each tree adds to those before it. In Ansible's the last one replaces them. */
+export function readPairs(trees: readonly Tree[], context: ValueContext): Pairs {
+  if (context.isOwn) return new Map(trees.flatMap((tree) => [...readTree(tree, context)]));
+  const last = trees.at(-1);
+  if (last === undefined) return new Map();
+  const pairs = readTree(last, context);
+  for (const tree of trees.slice(0, -1)) {
+    const lost = namesOf(tree).filter((name) => !pairs.has(name));
+    if (lost.length === 0) continue;
+    context.problems.warn(last.place, {
+      what: `${context.name} replaces that of ${tree.place.file}:${tree.place.line}`,
+      why: `Ansible does not merge variables, so ${lost.join(", ")} will not be set`,
+      remedy: "repeat here what you want to keep",
+    });
   }
   return pairs;
 }
 
-function readValues(tree: Tree, what: string, problems: Problems): readonly string[] {
-  if (tree.kind === "text") return [tree.text];
-  if (tree.kind === "nothing") return [""];
-  if (tree.kind === "list" && tree.items.every(({ kind }) => kind === "text")) {
-    return tree.items.flatMap((item) => (item.kind === "text" ? item.text : []));
+/** Without checks: a value that is replaced may be anything. */
+function namesOf(tree: Tree): readonly string[] {
+  if (tree.kind === "mapping") return [...tree.entries.keys()];
+  const items =
+    tree.kind === "list" ? tree.items.map((item) => (item.kind === "text" ? item.text : "")) : [];
+  const texts = tree.kind === "text" ? tree.text.split(",") : items;
+  return texts.map((text) => splitPair(text)[0]).filter((name) => namePattern.test(name));
+}
+
+const namePattern = /^[^\s\p{C}{}[\]"'=]+$/u;
+
+function readTree(tree: Tree, context: ValueContext): Pairs {
+  const pairs = new Map<string, Pair>();
+  const add = (name: string, place: Place, values: readonly string[]): void => {
+    if (namePattern.test(name)) {
+      pairs.set(name, { place, values: [...(pairs.get(name)?.values ?? []), ...values] });
+    } else {
+      const why = "a name is empty, or contains a space, quote, bracket or =";
+      const remedy = `write a mapping, or in INI "NAME=VALUE,NAME=VALUE" or "{'NAME': 'VALUE'}"`;
+      refuseValue({ place }, context, { why, remedy });
+    }
+  };
+  if (tree.kind === "mapping") {
+    for (const [name, { place, value }] of tree.entries) {
+      const inner = { ...context, name: `${context.name}.${name}` };
+      const items = value.kind === "list" ? value.items : [value];
+      add(
+        name,
+        place,
+        items.map((item) => readValue(item, inner) ?? ""),
+      );
+    }
+    return pairs;
   }
-  problems.refuse(tree.place, {
-    what: `${what} cannot be read`,
-    why: "it is neither a text nor a list of texts",
-    remedy: "write NAME: VALUE",
-  });
-  return [];
+  for (const item of tree.kind === "list" ? tree.items : [tree]) {
+    const text = readValue(item, { ...context, takesBooleans: false }) ?? "";
+    for (const part of tree.kind === "list" ? [text] : text.split(",")) {
+      // As on the command line, a switch may be given by its name alone.
+      const [name, value = context.takesBooleans === true ? "true" : ""] = splitPair(part);
+      if (part.trim() !== "") add(name, item.place, [value]);
+    }
+  }
+  return pairs;
+}
+
+function splitPair(text: string): readonly [name: string, value?: string] {
+  const equals = text.indexOf("=");
+  if (equals === -1) return [text.trim()];
+  return [text.slice(0, equals).trim(), text.slice(equals + 1).trim()];
 }

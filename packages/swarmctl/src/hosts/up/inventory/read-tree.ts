@@ -1,104 +1,103 @@
-// Inventories in YAML: our own, which begin with `hosts`, and Ansible's, whose first keys are groups.
+// Inventories in YAML: our own, which have `hosts` at the top, and Ansible's, whose top keys are groups.
 import type { Entry, MappingNode, Problems, Tree } from "@swarmkit/spec/compose";
-import { type Groups, groupOf } from "./groups.ts";
-import { expandPattern } from "./host-pattern.ts";
+import { Inventory } from "./inventory.ts";
+import { exportRemedy } from "./variable-files.ts";
 
-export interface TreeInventory {
-  readonly groups: Groups;
-  /** Whether it is of our own form, where variables have short names. */
-  readonly isOwn: boolean;
-}
-
-export function readTree(tree: Tree, problems: Problems): TreeInventory {
-  const groups: Groups = new Map();
-  const reader = new TreeReader(groups, problems);
+export function readTree(tree: Tree, problems: Problems): Inventory | undefined {
   if (tree.kind !== "mapping") {
     problems.refuse(tree.place, {
-      what: "this is no inventory",
+      what: "this is not an inventory",
       why: "it has no keys",
-      remedy: "write hosts: and below it one host a line, each with a colon",
+      remedy: "write hosts: and below it one host on each line, each with a colon",
     });
-    return { groups, isOwn: true };
+    return undefined;
   }
-  const isOwn = tree.entries.has("hosts");
-  if (isOwn) reader.readOwn(tree);
+  const plugin = tree.entries.get("plugin");
+  const dynamic = plugin?.value.kind === "text" ? plugin : tree.entries.get("_meta");
+  if (dynamic !== undefined) {
+    const why =
+      dynamic === plugin
+        ? "inventory plugins are not run"
+        : "it is the JSON of an inventory script";
+    const what = "the inventory cannot be read";
+    problems.refuse(dynamic.place, { what, why, remedy: exportRemedy });
+    return undefined;
+  }
+  const inventory = new Inventory({ isOwn: tree.entries.has("hosts") }, problems);
+  const reader = new TreeReader(inventory, problems);
+  if (inventory.isOwn) reader.readOwn(tree);
   else for (const [name, { value }] of tree.entries) reader.readGroup(name, value);
-  return { groups, isOwn };
+  return inventory;
 }
 
 class TreeReader {
-  readonly #groups: Groups;
+  readonly #inventory: Inventory;
   readonly #problems: Problems;
 
-  constructor(groups: Groups, problems: Problems) {
-    this.#groups = groups;
+  constructor(inventory: Inventory, problems: Problems) {
+    this.#inventory = inventory;
     this.#problems = problems;
   }
 
-  /** What stands beside `hosts` is for all of them. */
+  /** The keys beside `hosts` apply to all hosts. */
   readOwn({ entries }: MappingNode): void {
-    const { variables } = groupOf(this.#groups, "all");
     for (const [key, { value }] of entries) {
       if (key === "hosts") this.#readHosts("all", value);
-      else variables.set(key, value);
+      else this.#inventory.setGroupVariable("all", key, value);
     }
   }
 
   readGroup(name: string, tree: Tree): void {
-    const group = groupOf(this.#groups, name);
+    const group = this.#inventory.addGroup(name);
     for (const [key, { value, place }] of this.#entriesOf(tree, `group ${name}`)) {
       if (key === "hosts") this.#readHosts(name, value);
       else if (key === "vars") {
         for (const [variable, entry] of this.#entriesOf(value, "vars")) {
-          group.variables.set(variable, entry.value);
+          this.#inventory.setGroupVariable(name, variable, entry.value);
         }
       } else if (key === "children") {
-        for (const [child, entry] of this.#entriesOf(value, "children")) {
+        for (const [child, entry] of this.#namesOf(value, "children")) {
           group.children.set(child, entry.place);
           this.readGroup(child, entry.value);
         }
       } else {
         this.#problems.refuse(place, {
           what: `"${key}" cannot be read in group ${name}`,
-          why: "a group has hosts, vars and children",
-          remedy: "put groups below children, or begin our own form with hosts:",
+          why: "a group has only hosts, vars and children",
+          remedy: "put hosts below hosts:, variables below vars:, and groups below children:",
         });
       }
     }
   }
 
-  /** Each by its name with a colon, or a list of names. */
   #readHosts(group: string, tree: Tree): void {
-    const { hosts } = groupOf(this.#groups, group);
-    const add = (pattern: string, { place, value }: Pick<Entry, "place" | "value">): void => {
-      const names = expandPattern(pattern);
-      if (!names.ok) {
-        this.#problems.refuse(place, { what: `"${pattern}" names no hosts`, ...names });
-        return;
-      }
-      for (const name of names.value) {
-        const known = hosts.get(name) ?? new Map<string, Tree>();
-        for (const [key, entry] of this.#entriesOf(value, `host ${name}`)) {
-          known.set(key, entry.value);
-        }
-        hosts.set(name, known);
-      }
-    };
-    if (tree.kind !== "list") {
-      for (const [pattern, entry] of this.#entriesOf(tree, "hosts")) add(pattern, entry);
-      return;
+    const entries =
+      tree.kind === "list"
+        ? tree.items.flatMap((item) => this.#readListed(item))
+        : this.#namesOf(tree, "hosts");
+    for (const [pattern, { place, value }] of entries) {
+      const own = [...this.#entriesOf(value, `host ${pattern}`)];
+      const variables = new Map(own.map(([key, entry]) => [key, entry.value]));
+      this.#inventory.addHosts(group, { pattern, place, variables });
     }
-    for (const item of tree.items) {
-      const { place } = item;
-      if (item.kind === "text") add(item.text, { place, value: { kind: "nothing", place } });
-      else {
-        this.#problems.refuse(place, {
-          what: "a host cannot be read",
-          why: "in a list it is a name alone",
-          remedy: "write hosts without dashes, NAME: and below it what there is to say",
-        });
-      }
-    }
+  }
+
+  #readListed(item: Tree): readonly (readonly [string, Entry])[] {
+    if (item.kind === "text") return [...this.#namesOf(item, "hosts")];
+    this.#problems.refuse(item.place, {
+      what: "a host cannot be read",
+      why: "a list may contain only names",
+      remedy: "write the hosts without dashes, each as NAME: with its keys below it",
+    });
+    return [];
+  }
+
+  /** A single name may replace the mapping. */
+  #namesOf(tree: Tree, what: string): ReadonlyMap<string, Entry> {
+    if (tree.kind !== "text") return this.#entriesOf(tree, what);
+    const { text, place } = tree;
+    if (/\s/.test(text)) return this.#entriesOf(tree, what);
+    return new Map([[text, { place, value: { kind: "nothing", place }, mark: undefined }]]);
   }
 
   #entriesOf(tree: Tree, what: string): ReadonlyMap<string, Entry> {
@@ -106,7 +105,7 @@ class TreeReader {
     if (tree.kind !== "nothing") {
       this.#problems.refuse(tree.place, {
         what: `${what} cannot be read`,
-        why: "it has no keys",
+        why: "it is not a mapping",
         remedy: "write KEY: VALUE below it, indented",
       });
     }
