@@ -55,7 +55,7 @@ async function readText(context: CommandContext, path: string): Promise<FileAnsw
     path === "-"
       ? { ok: true as const, bytes: await context.readInput("-") }
       : await context.findFile(path);
-  if (!found.ok) return found;
+  if (!found.ok) return { ...found, isDirectory: found.entries !== undefined };
   const text = decodeLeniently(found.bytes);
   if (text !== undefined) return { ok: true, text };
   return { ok: false, isMissing: false, ...notText };

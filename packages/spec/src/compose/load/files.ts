@@ -6,6 +6,7 @@ export type FileAnswer =
   | {
       readonly ok: false;
       readonly isMissing: boolean;
+      readonly isDirectory?: boolean;
       readonly why: string;
       readonly remedy?: string;
     };
@@ -40,11 +41,11 @@ export function* readNeeded(
   return undefined;
 }
 
-/** The text of a file that may be missing. */
+/** The text of a file that may be missing. A directory counts as missing: `.env` is often a Python environment. */
 export function* readIfThere(path: string, problems: Problems): Loading<string | undefined> {
   const answer = yield path;
   if (answer.ok) return answer.text;
-  if (answer.isMissing) return undefined;
+  if (answer.isMissing || answer.isDirectory === true) return undefined;
   const what = `${path} cannot be read`;
   problems.refuse(undefined, {
     what,

@@ -36,3 +36,8 @@ test("a variable that nothing uses may have an invalid byte", () => {
 test("a quoted value of 12 MB does not overflow the stack", () => {
   expect(load("environment: [A]", `B="${"x".repeat(12e6)}"\nA=1\n`)).toEqual({ A: "1" });
 });
+
+test("a directory named .env is ignored", () => {
+  const files = { "compose.yaml": "services: {s: {image: x}}", ".env/": "" };
+  expect(loadTexts(files).messages).toEqual([]);
+});

@@ -14,7 +14,7 @@ export interface Loaded {
   readonly messages: readonly string[];
 }
 
-/** Files by their paths; relative ones are in /shop, where the user is. */
+/** Files by their paths; relative ones are in /shop, where the user is. A path that ends with / is a directory. */
 export function loadTexts(
   files: Readonly<Record<string, string>>,
   options: Partial<ProjectOptions> = {},
@@ -29,6 +29,8 @@ export function loadTexts(
   const answer = (path: string): FileAnswer => {
     reads.push(path);
     const text = texts.get(path);
+    if (texts.has(`${path}/`))
+      return { ok: false, isMissing: false, isDirectory: true, why: "it is a directory" };
     if (text === undefined) return { ok: false, isMissing: true, why: "it does not exist" };
     return { ok: true, text };
   };
