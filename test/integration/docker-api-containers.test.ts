@@ -1,4 +1,5 @@
 // A swarm as one engine: Docker's own client at a manager's socket, and containers that are on other hosts.
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { ask } from "../../packages/swarmd/src/shell/docker-api/testing/docker-api-world.ts";
@@ -17,7 +18,10 @@ let socket: string;
 
 beforeAll(async () => {
   if (!isPossible) return;
-  const flags = ["--listen-docker-api", "unix:///run/docker/swarm.sock"];
+  const flags = [
+    ...["--listen-docker-api", "unix:///run/docker/swarm.sock"],
+    ...["--listen-docker-api-readonly", "unix:///run/docker/readonly.sock"],
+  ];
   hosts = await ContainerHosts.start("da", ["one", "two"], { flags });
   socket = join(hosts.engine("one").path, "run", "swarm.sock");
   const listNodes = () => docker("node", "ls", "--format", "{{.Hostname}} {{.Status}}");
@@ -131,6 +135,57 @@ describe.runIf(isPossible)("a container of a swarm", { timeout: 60_000 }, () => 
     }
     await docker("network", "rm", "shared");
     expect(await docker("service", "ls", "--quiet")).toBe("");
+  });
+});
+
+describe.runIf(isPossible)("credentials", { timeout: 60_000 }, () => {
+  const password = "opensesame";
+  const create = (name: string, ...words: readonly string[]) =>
+    docker("service", "create", "--detach", "--name", name, ...words, image, "sh", "-c", script);
+  const script = `echo hello; ${untilStopped}`;
+  const look = async (path: string): Promise<string> =>
+    (await ask(join(hosts.engine("one").path, "run", "readonly.sock"), { path })).text;
+
+  test.each([
+    ["options", "//127.0.0.1/share", `addr=127.0.0.1,user=anna,pass=${password}`],
+    ["device", `//anna:${password}@127.0.0.1/share`, "ro"],
+    ["invalid", `//anna:${password}/x@127.0.0.1/share`, "ro"],
+  ])("of a volume that fails to mount are in no error or log: %s", async (name, device, o) => {
+    const options = `volume-opt=type=cifs,volume-opt=device=${device},"volume-opt=o=${o}"`;
+    const mount = `source=${name},target=/data,volume-driver=local,${options}`;
+    await create(name, "--restart-condition", "none", "--mount", mount);
+    const readError = () => docker("service", "ps", "--no-trunc", "--format", "{{.Error}}", name);
+    const error = await hosts.until("the mount to fail", readError, /mount/);
+    const logs = hosts.local.nodes.map(({ logFile }) => readFileSync(logFile, "utf8"));
+    const events = await look(`/events?since=1&until=${Date.now() / 1000}`);
+    const seen = [error, await look("/tasks"), await look("/services"), events, ...logs];
+    for (const text of seen) expect(text).not.toContain(password);
+    await docker("service", "rm", name);
+  });
+
+  test("are not in a container's mounts or log details on the read-only socket", async () => {
+    const digest = "7ea5e80d745e";
+    const secret = `shop_pw-${digest}`;
+    await type("sh", "-c", `echo ${password} | docker secret create ${secret} -`);
+    const logging = ["--log-driver", "json-file", "--log-opt", "env=PASSWORD"];
+    await create("shop", "--secret", secret, "--env", `PASSWORD=${password}`, ...logging);
+    const readId = () => docker("ps", "--quiet", "--filter", "name=shop");
+    const id = (await hosts.until("the container", readId, /\w/)).trim();
+    const logs = `/containers/${id}/logs?stdout=1&details=1`;
+    await hosts.until("its output", () => look(logs), /hello/);
+    const filters = encodeURIComponent(JSON.stringify({ volume: [`/run/secrets/${secret}`] }));
+    const revealing: readonly (readonly [path: string, text: string])[] = [
+      [logs, password],
+      ["/services/shop/logs?stdout=1&details=1", password],
+      ["/containers/json", digest],
+      [`/containers/json?filters=${filters}`, id],
+      [`/containers/${id}/changes`, digest],
+      ["/system/df", digest],
+    ];
+    for (const [path, text] of revealing) {
+      expect((await ask(socket, { path })).text, path).toContain(text);
+      expect(await look(path), path).not.toContain(text);
+    }
   });
 });
 

@@ -12,7 +12,7 @@ import { findPastEvents } from "./engine-events.ts";
 import { EngineMemory } from "./engine-memory.ts";
 import { Engines } from "./engines.ts";
 import { findContainer } from "./find-container.ts";
-import { closeToReaders } from "./for-readers.ts";
+import { closeToReaders, parserFor } from "./for-readers.ts";
 import { freeNetwork } from "./free-network.ts";
 import { imageRoutes } from "./images.ts";
 import { listContainers } from "./list-containers.ts";
@@ -48,7 +48,13 @@ export function containerRoutes(node: DockerApiNode, feed: EventFeed): readonly 
       if (isResting) return answerPlainJson(inspectRestingRun(run));
     }
     const place = await findContainer(engines, word);
-    const path = `/containers/${encodeURIComponent(place.name)}/${what}?${call.query}`;
+    const query = new URLSearchParams(call.query);
+    // The details of a log line can hold environment variables.
+    if (call.isReadOnly) query.delete("details");
+    const path = `/containers/${encodeURIComponent(place.name)}/${what}?${query}`;
+    if (call.isReadOnly && what === "changes") {
+      return answerPlainJson(await engines.ask(place.node, path, parserFor(call)));
+    }
     const answer = await engines.forward(place.node, path);
     return what === "exec" ? await rememberExec(answer, memory, place.node.id) : answer;
   };

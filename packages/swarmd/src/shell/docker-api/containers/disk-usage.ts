@@ -2,7 +2,7 @@
 import { answerPlainJson } from "../http/answer.ts";
 import type { ApiCall, Route } from "../http/route.ts";
 import { type Engines, hostOf } from "./engines.ts";
-import { withoutOptions } from "./for-readers.ts";
+import { parserFor, withoutOptions } from "./for-readers.ts";
 import { type ListedImage, mergeImages, sum } from "./images.ts";
 
 interface NamedVolume {
@@ -24,7 +24,7 @@ export function diskRoutes(open: (call: ApiCall) => Engines): readonly Route[] {
       path: "/system/df",
       answer: async (call) => {
         const path = `/system/df?${call.query}`;
-        const { answers } = await open(call).askAll<DiskUsage>(path);
+        const { answers } = await open(call).askAll<DiskUsage>(path, parserFor(call));
         const parts = answers.map(({ value }) => value);
         return answerPlainJson({
           LayersSize: sum(parts.map(({ LayersSize = 0 }) => LayersSize)),

@@ -1,11 +1,13 @@
 // `docker ps` for the whole swarm. Of nodes whose engines cannot be asked the swarm itself knows the tasks.
 import type { Node, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
+import { hideDigests } from "../../../core/docker-api/content-digests.ts";
 import { type Filters, matchesPart, readFilters } from "../../../core/docker-api/filters.ts";
 import { take } from "../http/api-problem.ts";
 import { isAsked } from "../http/read-request.ts";
 import type { ApiCall } from "../http/route.ts";
 import { type Engines, hasEngine, hostOf } from "./engines.ts";
+import { parserFor } from "./for-readers.ts";
 import { listRestingRuns } from "./resting-runs.ts";
 import { nameOf } from "./run-names.ts";
 import { containerOf, isOver, listRuns, type Run } from "./run-services.ts";
@@ -30,7 +32,10 @@ export async function listContainers(engines: Engines): Promise<readonly ListedC
   const query = new URLSearchParams(call.query);
   if (others === "") query.delete("filters");
   else query.set("filters", others);
-  const { answers } = await engines.askAll<readonly ListedContainer[]>(`/containers/json?${query}`);
+  const { answers } = await engines.askAll<readonly ListedContainer[]>(
+    `/containers/json?${query}`,
+    parserFor(call),
+  );
   const isMeant = (node: Node): boolean => matchesPart(filters, "node", hostOf(node));
   const listed = answers
     .filter(({ node }) => isMeant(node))
@@ -55,9 +60,17 @@ export async function listContainers(engines: Engines): Promise<readonly ListedC
 }
 
 /** Engines know nothing of nodes. */
-function splitFilters({ query }: ApiCall): { readonly filters: Filters; readonly others: string } {
+function splitFilters({ isReadOnly, query }: ApiCall): {
+  readonly filters: Filters;
+  readonly others: string;
+} {
   const filters = take(readFilters(query.get("filters")));
-  const others = [...filters].filter(([key]) => key !== "node");
+  // A path is matched by the engine, which would confirm a guessed digest in it.
+  const hide = (value: string): string =>
+    isReadOnly && value.startsWith("/") ? hideDigests(value) : value;
+  const others = [...filters]
+    .filter(([key]) => key !== "node")
+    .map(([key, values]) => [key, key === "volume" ? values.map(hide) : values]);
   return { filters, others: others.length === 0 ? "" : JSON.stringify(Object.fromEntries(others)) };
 }
 

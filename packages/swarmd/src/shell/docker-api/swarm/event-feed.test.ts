@@ -56,7 +56,11 @@ function read(
 ): AsyncGenerator<string, void, undefined> {
   const outcome = readFilters(filters);
   if (!outcome.ok) throw new Error(outcome.message);
-  return feed.read(outcome.value, options.past, options.signal ?? closing.signal);
+  return feed.read(
+    { filters: outcome.value, isReadOnly: false },
+    options.past,
+    options.signal ?? closing.signal,
+  );
 }
 
 function namesIn(lines: unknown): readonly string[] {

@@ -1,6 +1,7 @@
 // What happens to the swarm, told to all who listen, and remembered for a while for those who ask later.
 import { getCodec } from "@swarmkit/proto";
 import type { WatchMessage } from "@swarmkit/proto/types";
+import { hideDigests } from "../../../core/docker-api/content-digests.ts";
 import {
   type ClusterEvent,
   eventKinds,
@@ -40,8 +41,13 @@ export interface WantedPast extends EventSpan {
   readonly askEngines: (span: EventSpan) => Promise<readonly ClusterEvent[]>;
 }
 
-interface Reader {
+/** Which events a client gets. */
+export interface EventSelection {
   readonly filters: Filters;
+  readonly isReadOnly: boolean;
+}
+
+interface Reader extends EventSelection {
   readonly waiting: string[];
   /** Events of engines until then are told with the past. */
   readonly pastUntil: Millis;
@@ -91,14 +97,15 @@ export class EventFeed {
 
   /** Lines for one reader: the past, then what happens. Ends when the reader is too slow. */
   async *read(
-    filters: Filters,
+    selection: EventSelection,
     past: WantedPast | undefined,
     signal: AbortSignal,
   ): AsyncGenerator<string, void, undefined> {
     const pastUntil = past === undefined ? -Infinity : Math.min(past.until, Date.now());
-    const reader: Reader = { filters, waiting: [], pastUntil, wake: () => undefined };
+    const { filters } = selection;
+    const reader: Reader = { ...selection, waiting: [], pastUntil, wake: () => undefined };
     const isEngineWanted = mayWantEngines(filters);
-    const told = past === undefined ? [] : this.#findPast(filters, past);
+    const told = past === undefined ? [] : this.#findPast(selection, past);
     this.#readers.add(reader);
     const leave = isEngineWanted ? this.#options.listenToEngines() : undefined;
     try {
@@ -129,11 +136,16 @@ export class EventFeed {
     if (event.scope === "swarm") this.#past.push(event);
     if (this.#past.length > pastEventsMax) this.#past.shift();
     const line = writeEvent(event);
-    for (const reader of this.#readers) this.#tell(reader, event, line);
+    const hidden = hideInEvent(event);
+    const hiddenLine = hidden === event ? line : writeEvent(hidden);
+    for (const reader of this.#readers) {
+      if (reader.isReadOnly) this.#tell(reader, hidden, hiddenLine);
+      else this.#tell(reader, event, line);
+    }
   }
 
-  #findPast(filters: Filters, { since, until }: EventSpan): ClusterEvent[] {
-    return this.#past.filter((event) => {
+  #findPast({ filters, isReadOnly }: EventSelection, { since, until }: EventSpan): ClusterEvent[] {
+    return (isReadOnly ? this.#past.map(hideInEvent) : this.#past).filter((event) => {
       const moment = fromTimestamp(event.time);
       return moment >= since && moment <= until && isWanted(event, filters);
     });
@@ -153,6 +165,13 @@ export class EventFeed {
     if (reader.waiting.push(line) > waitingEventsMax) this.#readers.delete(reader);
     reader.wake();
   }
+}
+
+/** Applied before the filters, which would otherwise confirm a guessed digest. */
+function hideInEvent(event: ClusterEvent): ClusterEvent {
+  const { attributes, type } = event;
+  if (type !== "secret" && type !== "config") return event;
+  return { ...event, attributes: { ...attributes, name: hideDigests(attributes["name"] ?? "") } };
 }
 
 /** Kinds of objects that engines have to themselves. */

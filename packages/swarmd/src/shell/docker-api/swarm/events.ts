@@ -40,7 +40,7 @@ export function eventRoutes(
         return {
           status: 200,
           contentType: "application/json",
-          body: feed.read(filters, past, signal),
+          body: feed.read({ filters, isReadOnly: call.isReadOnly }, past, signal),
         };
       },
     },

@@ -38,11 +38,11 @@ const lookups: { readonly [Kind in keyof Sought]: Lookup<Sought[Kind]> } = {
   },
   secret: {
     byId: async (swarm, secretId) => (await swarm.call("GetSecret", { secretId })).secret,
-    select: async (swarm, filters) => (await swarm.call("ListSecrets", { filters })).secrets,
+    select: (swarm, filters) => swarm.listSecrets(filters),
   },
   config: {
     byId: async (swarm, configId) => (await swarm.call("GetConfig", { configId })).config,
-    select: async (swarm, filters) => (await swarm.call("ListConfigs", { filters })).configs,
+    select: (swarm, filters) => swarm.listConfigs(filters),
   },
   network: {
     byId: async (swarm, networkId) => (await swarm.call("GetNetwork", { networkId })).network,

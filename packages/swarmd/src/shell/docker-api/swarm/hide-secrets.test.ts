@@ -1,7 +1,7 @@
 // What whoever only looks gets to see: nothing that opens anything.
 import { getCodec } from "@swarmkit/proto";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { aTask } from "../../../testing/builders.ts";
+import { aService, aTask } from "../../../testing/builders.ts";
 import { DockerApiWorld } from "../testing/docker-api-world.ts";
 
 /** In every place in which users keep what nobody else may know. */
@@ -56,6 +56,35 @@ test.each(paths)("GET %s shows no secret", async (path) => {
 test("who may change the swarm sees them", async () => {
   expect(JSON.stringify(await world.read("/services/web")).split(hidden)).toHaveLength(4);
   expect(JSON.stringify(await world.read("/configs/conf"))).toContain(encoded);
+});
+
+test.each([
+  [`failed to mount local volume: mount :/a:/b, data: pass=old: no such device`, "pass=old"],
+  [`plugin: ${hidden} is wrong`, hidden],
+  ["unhealthy container: cannot log in\nwith opensesame", "opensesame"],
+])("the error %j of any agent is shown without %s", async (err, secret) => {
+  const [service] = world.control.resultOf("ListServices", {}).services;
+  const spec = { ...service?.spec, annotations: { name: "broken" } };
+  world.control
+    .add("task", aTask({ id: "task2", spec: spec.task ?? {}, status: { err } }))
+    .add("service", aService({ id: "broken", spec, updateStatus: { message: `paused: ${err}` } }));
+  for (const path of ["/tasks", "/tasks/task2", "/services", "/services/broken"]) {
+    const { text } = await world.look({ path });
+    expect(text).toContain(err.split(":")[0]);
+    expect(text).not.toContain(secret);
+  }
+});
+
+test("the details of log lines are only the ids that Docker's client needs", async () => {
+  const attrs = [{ key: "PASSWORD", value: hidden }];
+  world.output = async function* () {
+    yield { messages: [getCodec("LogMessage").create({ attrs, data: Buffer.from("hi\n") })] };
+  };
+  const path = "/services/web/logs?stdout=1&details=1";
+  expect((await world.ask({ path })).text).toContain(hidden);
+  const { text } = await world.look({ path });
+  expect(text).toContain("com.docker.swarm.task.id");
+  expect(text).not.toContain(hidden);
 });
 
 test("the key of the managers is not for reading, nor are registries asked", async () => {

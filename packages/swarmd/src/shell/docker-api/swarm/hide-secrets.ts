@@ -1,15 +1,21 @@
 // What only those may see who may also change the swarm.
 import type {
+  Annotations,
   Cluster,
   Config,
   Driver,
+  FileTarget,
   Mount,
+  Secret,
   Service,
   ServiceSpec,
   Task,
   TaskSpec,
   Volume,
 } from "@swarmkit/proto/types";
+import { type CommonFilters, matchesLabels } from "../../../core/control/select.ts";
+import { hideDigests, withoutDigests } from "../../../core/docker-api/content-digests.ts";
+import { hideDriverOptions } from "../../../core/model/driver-options.ts";
 
 type Hide = (value: never) => unknown;
 
@@ -19,6 +25,8 @@ const rules: Readonly<Record<string, Hide>> = {
   services: hideInAll(hideInService),
   task: hideInTask,
   tasks: hideInAll(hideInTask),
+  secret: hideInSecret,
+  secrets: hideInAll(hideInSecret),
   config: hideInConfig,
   configs: hideInAll(hideInConfig),
   volume: hideInVolume,
@@ -27,7 +35,7 @@ const rules: Readonly<Record<string, Hide>> = {
   clusters: hideInAll(hideInCluster),
 };
 
-/** An answer of the Control API without environments, configs' contents and join tokens; secrets are never in one. */
+/** An answer of the Control API without environments, contents of configs, digests of contents and join tokens. */
 export function hideSecrets<Answer extends object>(answer: Answer): Answer {
   const entries = Object.entries(answer).map(([field, value]) => {
     const hide = value === undefined ? undefined : rules[field];
@@ -36,14 +44,34 @@ export function hideSecrets<Answer extends object>(answer: Answer): Answer {
   return Object.fromEntries(entries) as Answer;
 }
 
+/** The Control API's filter for secrets and configs, for objects whose digests are already hidden. */
+export function matchesDataFilters(
+  { id, spec }: { readonly id: string; readonly spec: { readonly annotations: Annotations } },
+  { idPrefixes = [], labels = {}, namePrefixes = [], names = [] }: Partial<CommonFilters>,
+): boolean {
+  const name = spec.annotations.name.toLowerCase();
+  const matches = [
+    ...names.map((wanted) => name === wanted.toLowerCase()),
+    ...namePrefixes.map((prefix) => name.startsWith(prefix.toLowerCase())),
+    ...idPrefixes.map((prefix) => id.startsWith(prefix)),
+  ];
+  const isSelected = matches.length === 0 || matches.includes(true);
+  return isSelected && matchesLabels(spec.annotations.labels, labels);
+}
+
 function hideInAll<T>(hide: (value: T) => T): (values: readonly T[]) => readonly T[] {
   return (values) => values.map(hide);
 }
 
 function hideInService(service: Service): Service {
-  const { previousSpec, spec } = service;
+  const { previousSpec, spec, updateStatus } = service;
+  const specs = previousSpec === undefined ? [spec.task] : [spec.task, previousSpec.task];
   return {
     ...service,
+    updateStatus: updateStatus && {
+      ...updateStatus,
+      message: specs.reduce(hideInMessage, updateStatus.message),
+    },
     spec: hideInServiceSpec(spec),
     previousSpec: previousSpec && hideInServiceSpec(previousSpec),
   };
@@ -54,7 +82,15 @@ function hideInServiceSpec(spec: ServiceSpec): ServiceSpec {
 }
 
 function hideInTask(task: Task): Task {
-  return { ...task, spec: hideInTaskSpec(task.spec) };
+  const { spec, status } = task;
+  const err = hideInMessage(status.err, spec);
+  return { ...task, spec: hideInTaskSpec(spec), status: { ...status, err } };
+}
+
+/** Docker's agents and earlier releases report driver options. The output of a health check is in no log. */
+function hideInMessage(message: string, spec: TaskSpec): string {
+  const text = message.replace(/(unhealthy container): .*/s, "$1");
+  return hideDigests(hideDriverOptions(text, spec));
 }
 
 function hideInTaskSpec(spec: TaskSpec): TaskSpec {
@@ -66,9 +102,26 @@ function hideInTaskSpec(spec: TaskSpec): TaskSpec {
     generic: generic && { ...generic, payload: undefined },
     container: container && {
       ...container,
-      ...{ env: [], pullOptions: undefined, mounts: container.mounts.map(hideInMount) },
+      env: [],
+      pullOptions: undefined,
+      mounts: container.mounts.map(hideInMount),
+      secrets: container.secrets.map((reference) => ({
+        ...reference,
+        secretName: hideDigests(reference.secretName),
+        file: hideInFile(reference.file),
+      })),
+      configs: container.configs.map((reference) => ({
+        ...reference,
+        configName: hideDigests(reference.configName),
+        file: hideInFile(reference.file),
+      })),
     },
   };
+}
+
+/** By default a file has the name of its secret or config. */
+function hideInFile(file: FileTarget | undefined): FileTarget | undefined {
+  return file && { ...file, name: hideDigests(file.name) };
 }
 
 function hideInMount(mount: Mount): Mount {
@@ -82,8 +135,14 @@ function withoutOptions(driver: Driver): Driver {
   return { ...driver, options: {} };
 }
 
+function hideInSecret(secret: Secret): Secret {
+  const annotations = withoutDigests(secret.spec.annotations);
+  return { ...secret, spec: { ...secret.spec, annotations } };
+}
+
 function hideInConfig(config: Config): Config {
-  return { ...config, spec: { ...config.spec, data: new Uint8Array() } };
+  const annotations = withoutDigests(config.spec.annotations);
+  return { ...config, spec: { ...config.spec, annotations, data: new Uint8Array() } };
 }
 
 function hideInVolume(volume: Volume): Volume {

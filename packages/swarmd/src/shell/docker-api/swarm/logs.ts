@@ -54,7 +54,7 @@ function answerLogs(
   return {
     status: 200,
     contentType: `application/vnd.docker.${kind}-stream`,
-    body: writeLines(messages, line),
+    body: writeLines(call.isReadOnly ? withoutAttributes(messages) : messages, line),
   };
 }
 
@@ -87,6 +87,15 @@ function readMoment(text: string): { readonly since?: { seconds: number; nanos: 
   const [, seconds, fraction = ""] = /^(\d{1,12})(?:\.(\d{1,9}))?$/.exec(text) ?? [];
   if (seconds === undefined) throw new ApiProblem(400, `invalid value for since: ${text}`);
   return { since: { seconds: Number(seconds), nanos: Number(fraction.padEnd(9, "0")) } };
+}
+
+/** Attributes come from log options, and can hold environment variables (`--log-opt env=NAME`). */
+async function* withoutAttributes(
+  batches: AsyncIterable<SubscribeLogsMessage>,
+): AsyncGenerator<SubscribeLogsMessage, void, undefined> {
+  for await (const { messages } of batches) {
+    yield { messages: messages.map((message) => ({ ...message, attrs: [] })) };
+  }
 }
 
 async function* writeLines(

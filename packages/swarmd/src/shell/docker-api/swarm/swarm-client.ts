@@ -1,9 +1,11 @@
 // The swarm, as the endpoints ask it: refusals are thrown, and what a request does not say is filled in.
 import { getCodec, type MessageName } from "@swarmkit/proto";
 import type {
+  Config,
   DeepPartial,
   ResolveImageRequest,
   ResolveImageResponse,
+  Secret,
   SubscribeLogsMessage,
   SubscribeLogsRequest,
   WatchMessage,
@@ -14,6 +16,7 @@ import type {
   ControlRequest,
   ControlResponse,
 } from "../../../core/control/handlers.ts";
+import type { CommonFilters } from "../../../core/control/select.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import type { Origin } from "../../grpc/forward/leader-client.ts";
@@ -21,7 +24,7 @@ import type { EngineCall, EngineReply } from "../../manager/api/engine-api.ts";
 import type { ManagerApi, TaskCounts } from "../../manager/api/manager-api.ts";
 import type { ImageDescription } from "../../manager/registry/registry-client.ts";
 import { ApiProblem } from "../http/api-problem.ts";
-import { hideSecrets } from "./hide-secrets.ts";
+import { hideSecrets, matchesDataFilters } from "./hide-secrets.ts";
 
 /** As with Docker's engines: whoever has no answer by then gets an error. */
 const answerMsMax: Millis = 20_000;
@@ -48,6 +51,19 @@ export class SwarmClient {
     const whole = codec.create(request as never) as ControlRequest<M>;
     const answer = unwrap(await this.#api.call(method, whole, this.#briefly()));
     return this.#isReadOnly ? hideSecrets(answer) : answer;
+  }
+
+  /** A read-only client's filters apply to what it may see: at the manager they would confirm a guessed digest. */
+  async listSecrets(filters: Partial<CommonFilters>): Promise<readonly Secret[]> {
+    if (!this.#isReadOnly) return (await this.call("ListSecrets", { filters })).secrets;
+    const { secrets } = await this.call("ListSecrets");
+    return secrets.filter((secret) => matchesDataFilters(secret, filters));
+  }
+
+  async listConfigs(filters: Partial<CommonFilters>): Promise<readonly Config[]> {
+    if (!this.#isReadOnly) return (await this.call("ListConfigs", { filters })).configs;
+    const { configs } = await this.call("ListConfigs");
+    return configs.filter((config) => matchesDataFilters(config, filters));
   }
 
   async unlockKey(): Promise<Uint8Array> {

@@ -101,6 +101,10 @@ export class DockerApiWorld {
     return join(this.#folder.path, "whole");
   }
 
+  get readOnlySocketPath(): string {
+    return join(this.#folder.path, "readonly");
+  }
+
   get connectionCount(): number {
     return this.#api.load.used;
   }
@@ -126,7 +130,7 @@ export class DockerApiWorld {
 
   /** At the socket for those who only look. */
   look(question: Question): Promise<HttpAnswer> {
-    return ask(join(this.#folder.path, "readonly"), question);
+    return ask(this.readOnlySocketPath, question);
   }
 
   /** The JSON of an answer that has to be a good one. */

@@ -2,6 +2,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import type { CallOutcome, ControllerCall, Observation } from "../../../core/agent/call.ts";
 import type { TaskDependencies } from "../../../core/agent/dependencies.ts";
+import { hideDriverOptions } from "../../../core/model/driver-options.ts";
 import { abortReason } from "../../base/abort-reason.ts";
 import type { Logger } from "../../base/log.ts";
 import {
@@ -83,7 +84,7 @@ export class ControllerRunner {
       controller = this.#controller(task);
       const exit = await this.#perform(controller, taskCall, signal);
       const observed = await this.#observe(controller, call, exit);
-      return { type: "done", ...(exit && { exit }), observed };
+      return { type: "done", ...(exit && { exit: hideInExit(exit, task) }), observed };
     } catch (error) {
       if (signal.aborted) return { type: "cancelled" };
       // What the executor cannot even name cannot be there; removing it must not fail for ever.
@@ -131,11 +132,14 @@ export class ControllerRunner {
   ): Promise<CallOutcome> {
     const { task, call, controller } = where;
     const isRetryable = error instanceof ExecutorError && error.retryable;
-    const message = error instanceof Error ? error.message : String(error);
+    const reported = error instanceof Error ? error.message : String(error);
+    const message = hideDriverOptions(reported, task.spec);
     const fields = { taskId: task.id, call, error: message };
+    // The error itself is logged only if nothing in it had to be hidden.
+    const cause = message === reported ? error : undefined;
     // A refusal is the task's affair and told in its status; anything else may be a fault of ours.
     if (error instanceof ExecutorError) this.#options.log.info("a task's call failed", fields);
-    else this.#options.log.error("a task's call failed unexpectedly", { ...fields, cause: error });
+    else this.#options.log.error("a task's call failed unexpectedly", { ...fields, cause });
     const observed = controller && (await this.#observe(controller, call, undefined));
     const health = error instanceof UnhealthyError && { isUnhealthy: true };
     return { type: "failed", message, isRetryable, ...health, ...(observed && { observed }) };
@@ -158,4 +162,8 @@ export class ControllerRunner {
       return {};
     }
   }
+}
+
+function hideInExit(exit: TaskExit, { spec }: Task): TaskExit {
+  return exit.cause === undefined ? exit : { ...exit, cause: hideDriverOptions(exit.cause, spec) };
 }
