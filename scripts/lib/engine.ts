@@ -46,6 +46,8 @@ const packageOfTool: Readonly<Record<string, string>> = {
   // Where the kernel has no WireGuard.
   "wireguard-go": "wireguard-go",
   sshd: "openssh-server",
+  zsh: "zsh",
+  fish: "fish",
   // Also the compiler and glibc's static library, for the DNS clients of the name resolution test.
   "musl-gcc": "musl-tools gcc libc6-dev",
   nginx: "nginx",

@@ -12,7 +12,7 @@ import type { Keyboard, ShowTop, Terminal, ThisHost } from "./world.ts";
 export interface CommandContext {
   /** The manager. It is reached for at the first call, not before. */
   readonly client: ControlClient;
-  /** Data for stdout, line ends included. */
+  /** Data for stdout, line ends included. On a terminal other control characters become `?`, as always with `tell`. */
   readonly write: (text: string) => void;
   /** How wide lines on stdout may be: as its terminal, or Infinity where it is none. */
   readonly widthMax: number;

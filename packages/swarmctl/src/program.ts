@@ -2,12 +2,13 @@
 import { type CommandLine, readCommandLine } from "./command-line.ts";
 import { connectLater } from "./connect-later.ts";
 import { findPlace } from "./contexts/find-place.ts";
-import { toPrintable } from "./format/printable.ts";
+import { toPrintable, toPrintableLines } from "./format/printable.ts";
 import { reportError } from "./report-error.ts";
 import type { World } from "./world.ts";
 
 /** Runs the words after the program's name; gives the exit code. Never throws. */
-export async function runProgram(words: readonly string[], world: World): Promise<number> {
+export async function runProgram(words: readonly string[], given: World): Promise<number> {
+  const world = withPrintableText(given);
   if (words[0] === "__complete") {
     const { complete } = await import("./completion/complete.ts");
     world.writeOutput(await complete(words.slice(1), world));
@@ -36,6 +37,21 @@ export async function runProgram(words: readonly string[], world: World): Promis
     world.writeError(text);
     return exitCode;
   }
+}
+
+/**
+ * Names, labels and errors come from nodes and other users, so no text may control the terminal. Data that is piped
+ * stays exact, and only `outputs` passes raw bytes.
+ */
+function withPrintableText(world: World): World {
+  const { confirm, outputs } = world;
+  return {
+    ...world,
+    writeOutput: (text) =>
+      world.writeOutput(outputs.stdout.isTerminal ? toPrintableLines(text) : text),
+    writeError: (text) => world.writeError(toPrintableLines(text)),
+    confirm: confirm && ((question) => confirm(toPrintableLines(question))),
+  };
 }
 
 async function runCommand(

@@ -7,7 +7,6 @@ import type { CommandContext } from "../context.ts";
 import type { CommandInput, FlagRecords, FlagValues, SwitchFlag } from "../define-command.ts";
 import { CliError, usageError } from "../errors.ts";
 import { formatJson } from "../format/json.ts";
-import { toPrintableLines } from "../format/printable.ts";
 
 /** For what a command has found out, which is no object of the swarm. */
 export interface ReportFlags {
@@ -90,14 +89,12 @@ export async function inspectAll<T extends object>(
     );
   }
   const print = await choosePrinter(format, inspection);
-  const { isTerminal } = context.outputs.stdout;
   const errors: CliError[] = [];
   let separator = "";
   for (const wanted of names) {
     try {
       const text = await print(await inspection.find(wanted), wanted);
-      // A template can print what users have stored byte by byte.
-      context.write(separator + (isTerminal ? toPrintableLines(text) : text));
+      context.write(separator + text);
       if (format === "text") separator = "\n";
     } catch (error) {
       if (!(error instanceof CliError) || !isOfOneThing(error)) throw error;

@@ -101,12 +101,12 @@ test("top asks how managers are, which changes of nodes do not tell", async () =
 test("top says that the watch broke off, and begins anew", async () => {
   async function* watch() {
     yield {};
-    throw new RpcError("UNAVAILABLE", "this manager stops");
+    throw new RpcError("UNAVAILABLE", "this manager\u001b stops");
   }
   const { seen } = await look({ ...cluster, watch }, 3);
   expect(seen).toEqual([
     "a READY, web.1 RUNNING, up to date",
-    "a READY, web.1 RUNNING, this manager stops",
+    "a READY, web.1 RUNNING, this manager? stops",
     "a READY, web.1 RUNNING, up to date",
   ]);
 });

@@ -3,6 +3,7 @@
 import type { Node, Service, Task, WatchMessage } from "@swarmkit/proto/types";
 import { RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../context.ts";
+import { toPrintable } from "../format/printable.ts";
 import { ObjectTable } from "../object-table.ts";
 import { TimedIterator } from "../timed-iterator.ts";
 import {
@@ -38,7 +39,7 @@ export async function* watchSwarm(
     } catch (error) {
       if (signal.aborted) return;
       if (last === undefined || !isPassing(error)) throw error;
-      yield { swarm: last, trouble: describeTrouble(error) };
+      yield { swarm: last, trouble: toPrintable(describeTrouble(error)) };
       await context.pause(retryDelayMs, signal);
     }
   }

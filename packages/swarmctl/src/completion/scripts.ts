@@ -1,13 +1,15 @@
 // The scripts ask `swarmctl __complete` for everything: they stay as they are when commands change.
 // It prints a candidate on each line, with a tab and a description where there is one.
+// Nodes choose their own names, so candidates must be quoted: zsh and fish do that by themselves, bash does not.
 
 const bash = `# bash completion for swarmctl: source <(swarmctl completion bash)
 _swarmctl() {
   local line="\${COMP_LINE:0:COMP_POINT}" typed candidate mark prefix before="" _
   local -a words
   # Bash splits words at = and : as well: what was typed is split at blanks only.
-  read -r -a words <<<"$line"
-  [[ $line =~ [[:space:]]$ ]] && words+=("")
+  # Without -r, so that the backslashes of an earlier completion are removed.
+  read -a words <<<"$line"
+  [[ $line == *[[:space:]] && $line != *\\\\[[:space:]] ]] && words+=("")
   typed="\${words[-1]}"
   # What bash takes for words before the current one must not come again.
   for mark in = :; do
@@ -17,7 +19,10 @@ _swarmctl() {
   done
   COMPREPLY=()
   while IFS=$'\\t' read -r candidate _; do
-    [[ $candidate == "$typed"* ]] && COMPREPLY+=("\${candidate#"$before"}")
+    [[ $candidate == "$typed"* ]] || continue
+    candidate="\${candidate#"$before"}"
+    [[ $candidate == *[^[:alnum:]_.,:=/@%+-]* ]] && printf -v candidate %q "$candidate"
+    COMPREPLY+=("$candidate")
   done < <("\${words[0]}" __complete "\${words[@]:1}" 2>/dev/null)
   # A value follows.
   if [[ \${COMPREPLY[0]} == *= ]]; then compopt -o nospace 2>/dev/null; fi
@@ -30,10 +35,10 @@ const zsh = `#compdef swarmctl
 _swarmctl() {
   local -a candidates
   local line name
-  for line in "\${(@f)$("\${words[1]}" __complete "\${(@)words[2,CURRENT]}" 2>/dev/null)}"; do
+  for line in "\${(@f)$("\${words[1]}" __complete "\${(@Q)words[2,CURRENT]}" 2>/dev/null)}"; do
     [[ -z $line ]] && continue
     name="\${line%%$'\\t'*}"
-    candidates+=("\${name//:/\\\\:}\${line#"$name"}")
+    candidates+=("\${\${name//\\\\/\\\\\\\\}//:/\\\\:}\${line#"$name"}")
   done
   candidates=("\${(@)candidates/$'\\t'/:}")
   _describe 'swarmctl' candidates
@@ -45,7 +50,7 @@ if [[ "\${funcstack[1]}" == _swarmctl ]]; then _swarmctl "$@"; else compdef _swa
 const fish = `# fish completion for swarmctl: swarmctl completion fish | source
 function __swarmctl_complete
   set -l words (commandline -opc)
-  set -l current (commandline -ct)
+  set -l current (commandline -ct | string unescape)
   $words[1] __complete $words[2..-1] "$current" 2>/dev/null
 end
 complete --command swarmctl --no-files --arguments '(__swarmctl_complete)'

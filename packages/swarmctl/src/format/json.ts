@@ -3,12 +3,20 @@
  * service pulls its image with.
  */
 export function formatJsonLine(value: object): string {
-  return `${JSON.stringify(value, toPlain)}\n`;
+  return `${escapeControls(JSON.stringify(value, toPlain))}\n`;
 }
 
 /** The same over several lines, for people. */
 export function formatJson(value: object): string {
-  return `${JSON.stringify(value, toPlain, 2)}\n`;
+  return `${escapeControls(JSON.stringify(value, toPlain, 2))}\n`;
+}
+
+/** JSON allows DEL and the 8-bit controls unescaped, and terminals act on them. */
+function escapeControls(json: string): string {
+  return json.replace(
+    /[\u007f-\u009f]/g,
+    (control) => `\\u00${control.charCodeAt(0).toString(16)}`,
+  );
 }
 
 const hidden: ReadonlySet<string> = new Set(["$unknown", "$exact", "registryAuth"]);

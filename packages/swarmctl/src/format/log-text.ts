@@ -1,5 +1,6 @@
 // What tasks have written, as it is shown: `web.1.tmkz8f6v7vqn@worker-1 | text`.
 import type { LogMessage } from "@swarmkit/proto/types";
+import { toPrintable } from "./printable.ts";
 
 export interface LogFormat {
   readonly timestamps: boolean;
@@ -29,7 +30,7 @@ export class LogFormatter {
     // Parts of long lines come one by one, and those of others may be between them.
     const gap = this.#unended === undefined || isContinued || raw ? "" : "\n";
     this.#unended = data.at(-1) === newline ? undefined : context.taskId;
-    const head = isContinued ? "" : this.#head(message, label);
+    const head = isContinued ? "" : toPrintable(this.#head(message, label));
     // Terminals that are asked for raw output get what the task has written for them.
     if (isTerminal && !raw) return new TextEncoder().encode(`${gap}${head}${toHarmless(data)}`);
     const before = new TextEncoder().encode(`${gap}${head}`);

@@ -32,7 +32,7 @@ export class RolloutOutput {
   ) {
     this.#context = context;
     this.#options = options;
-    this.#live = context.terminal && new LiveArea(context.tell);
+    this.#live = context.terminal && new LiveArea(context.outputs.stderr);
   }
 
   /** When to show the same once more, since this time it came too soon after the last. */

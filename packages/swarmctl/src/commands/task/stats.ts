@@ -35,7 +35,7 @@ export const taskStats: AnyCommand = defineCommand<Flags>({
     const { signal, outputs, widthMax } = context;
     const isLive = flags.noStream !== true;
     const isDrawn = isLive && outputs.stdout.isTerminal && (flags.format ?? "table") === "table";
-    const area = new LiveArea(context.write);
+    const area = new LiveArea(outputs.stdout);
     do {
       const stats = await readStats(context, names);
       if (isDrawn) {

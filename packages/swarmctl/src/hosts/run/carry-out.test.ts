@@ -5,6 +5,8 @@ import { nodesStep } from "../up/steps.ts";
 import { UpRun } from "./carry-out.ts";
 import { Progress } from "./progress.ts";
 
+const silence = { isTerminal: false, write: async () => undefined };
+
 test("managers that run start anew one after the other, each when the others are back", async () => {
   const names = ["host-1", "host-2", "host-3"];
   /** Hosts whose swarmd does not answer yet, with how many questions it will still miss. */
@@ -52,7 +54,10 @@ test("managers that run start anew one after the other, each when the others are
     signal: new AbortController().signal,
   };
   const plan = planUp({ hosts, nodes: [], managerCount: undefined });
-  const progress = new Progress({ tell: () => undefined, terminal: undefined }, names.length);
+  const progress = new Progress(
+    { tell: () => undefined, terminal: undefined, outputs: { stdout: silence, stderr: silence } },
+    names.length,
+  );
   const up = new UpRun(context, { plan, packages: new Map(), progress });
   await up.run();
   expect(up.failures).toEqual([]);

@@ -10,9 +10,9 @@ export class Progress {
   readonly #atWork = new Map<string, string>();
   readonly #done = new Set<string>();
 
-  constructor(context: Pick<CommandContext, "tell" | "terminal">, total: number) {
+  constructor(context: Pick<CommandContext, "outputs" | "tell" | "terminal">, total: number) {
     this.#context = context;
-    this.#area = new LiveArea(context.tell);
+    this.#area = new LiveArea(context.outputs.stderr);
     this.#total = total;
   }
 

@@ -19,6 +19,7 @@ import {
   readDockerApiFlags,
 } from "./docker-api-flags.ts";
 import { findGroupId, readTextFile, unlockKeyVariable } from "./flag-sources.ts";
+import { checkHostname } from "./hostname-flag.ts";
 import { resolveDataPath } from "./node-addresses.ts";
 
 /** What the command line asks for. */
@@ -75,13 +76,19 @@ export function parseFlags(argv: readonly string[], environment: Environment = {
   const command = parseArguments(argv, printed);
   if (command === undefined) return { kind: "print", text: printed.join("") };
   const { configFile: path } = command.opts<RawFlags>();
-  if (path === "") return { kind: "run", flags: check(command, environment) };
+  if (path === "") return toRun(check(command, environment));
   const read = (words: readonly string[]): SwarmdFlags => {
     const whole = parseArguments(words, printed);
     if (whole === undefined) throw new Error("help is asked for on the command line only");
     return check(whole, environment);
   };
-  return { kind: "run", ...readWithFile({ path, command, argv, read }) };
+  const { flags, warning } = readWithFile({ path, command, argv, read });
+  return toRun(flags, warning);
+}
+
+function toRun(flags: SwarmdFlags, fileWarning?: string): SwarmdCommand {
+  const warnings = [fileWarning, checkHostname(flags)].filter(Boolean);
+  return { kind: "run", flags, warning: orUndefined(warnings.join("; ")) };
 }
 
 /** Undefined when there is only something to print. */

@@ -1,0 +1,89 @@
+// Tab and Enter in real shells: a name from the swarm arrives as one argument, and nothing in it is run.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { completionScripts } from "../../packages/swarmctl/src/completion/scripts.ts";
+import { aNode } from "../../packages/swarmctl/src/testing/builders.ts";
+import { fakeCluster } from "../../packages/swarmctl/src/testing/fake-cluster.ts";
+import { runSwarmctl } from "../../packages/swarmctl/src/testing/run-swarmctl.ts";
+import { isOnPath } from "../../scripts/lib/debian-packages.ts";
+import { makeTestFolder } from "../lib/swarmd-run.ts";
+
+const names = [
+  "a b;$(touch ran)",
+  "b`touch ran`&",
+  "c'\"; touch ran #",
+  "d\\ (touch ran)|x",
+  "e:f=g*{1,2}!!>ran",
+  "plain-1.example",
+  "two words-1",
+  "two words-2",
+];
+/** What is typed, and the argument that it has to become. */
+const cases: readonly (readonly [string, string])[] = [
+  ...names.slice(0, 6).map((name) => [`${name[0]}\t`, name] as const),
+  ["two\\ words-2\t", "two words-2"],
+];
+
+const startOf: Readonly<Record<string, string>> = {
+  bash: "bash --rcfile ./setup -i",
+  zsh: "zsh -i",
+  fish: "fish --no-config --init-command 'source ./setup' -i",
+};
+const setupOf: Readonly<Record<string, string>> = {
+  bash: "PS1='ready> '",
+  zsh: "PS1='ready> '; autoload -U compinit; compinit -u -D",
+  fish: "function fish_prompt; echo 'ready> '; end; set fish_autosuggestion_enabled 0",
+};
+
+/** Offers what the real program offers for these nodes, and records the argument that it is run with. */
+const program = `#!/bin/sh
+if [ "$1" = __complete ]; then cat candidates; else printf '%s\\n' "$#:$3" >> arguments; echo recorded; fi
+`;
+
+describe.each(Object.keys(completionScripts))("%s", (shell) => {
+  const isPossible = isOnPath(shell) && isOnPath("script");
+  if (!isPossible) process.stderr.write(`SKIPPED: completion in ${shell}, which is missing\n`);
+
+  test.runIf(isPossible)("quotes what it completes", { timeout: 60_000 }, async () => {
+    const folder = makeTestFolder();
+    onTestFinished(() => folder.remove());
+    const handlers = fakeCluster({ nodes: names.map((name) => aNode(name)) });
+    const { stdout } = await runSwarmctl("__complete node inspect ''", { handlers });
+    writeFileSync(join(folder.path, "candidates"), stdout);
+    writeFileSync(join(folder.path, "swarmctl"), program, { mode: 0o755 });
+    const setup = `${setupOf[shell]}\n${completionScripts[shell]}`;
+    writeFileSync(join(folder.path, shell === "zsh" ? ".zshrc" : "setup"), setup);
+
+    const lines = cases.map(([typed]) => `swarmctl node inspect ${typed}\r`);
+    await typeInto(startOf[shell] ?? "", folder.path, lines);
+
+    expect(existsSync(join(folder.path, "ran"))).toBe(false);
+    const given = readFileSync(join(folder.path, "arguments"), "utf8").trimEnd().split("\n");
+    expect(given).toEqual(cases.map(([, name]) => `3:${name}`));
+  });
+});
+
+/** Types each line at a new prompt of a shell on a pseudo-terminal. */
+async function typeInto(start: string, home: string, lines: readonly string[]): Promise<void> {
+  const env = {
+    HOME: home,
+    PATH: `${home}:${process.env["PATH"]}`,
+    TERM: "xterm",
+    SHELL: "/bin/sh",
+  };
+  const command = `stty cols 200 rows 50; exec ${start}`;
+  const child = spawn("script", ["--quiet", "--command", command, "/dev/null"], { cwd: home, env });
+  onTestFinished(() => void child.kill("SIGKILL"));
+  const waiting = [...lines, "exit\r"];
+  let screen = "recorded";
+  child.stdout.on("data", (bytes) => {
+    screen += bytes;
+    if (!/recorded.*ready> /s.test(screen)) return;
+    screen = "";
+    child.stdin.write(waiting.shift() ?? "");
+  });
+  await once(child, "exit");
+}
