@@ -22,6 +22,8 @@ const answers: Readonly<Record<string, string>> = {
   "swarmctl network prune": `'swarmctl network rm' ${severalNames}`,
   "swarmctl node availability": "'swarmctl node update NODE --availability' sets it",
   "swarmctl node label": "'swarmctl node update NODE --label-add' gives it one",
+  "swarmctl node prune":
+    "'swarmctl node rm NODE' removes a node that is down; 'swarmctl node df' shows disk usage, and 'docker image prune' on a node frees space",
   "swarmctl secret update": `${noChange} 'swarmctl service update NAME --secret-add'`,
   "swarmctl service restart": "'swarmctl service update NAME --force' replaces its tasks",
   "swarmctl service start": "'swarmctl service scale NAME=1' does it",

@@ -71,7 +71,13 @@ const hindrances: readonly Hindrance[] = [
 /** Whether the task waits, and cannot but do so, and says what for. */
 export function isWaitingForReason(view: ReadView, task: Task): boolean {
   const { state } = task.status;
-  const why = explainTask(task, { service: undefined, nodes: [], siblings: [], nowMs: 0 });
+  const why = explainTask(task, {
+    service: undefined,
+    nodes: [],
+    siblings: [],
+    tasks: [],
+    nowMs: 0,
+  });
   const told = why.reasons.map((reason) => reason.why);
   if (state === "NEW") return told.length === 1 && isNetworkFull(view, told[0] ?? "");
   if (state !== "PENDING") return false;

@@ -126,3 +126,11 @@ test("a manager that is not there from the beginning is not waited for", async (
   expect((await runSwarmctl("events --format json", options)).exitCode).toBe(6);
   expect(resumedFrom).toHaveLength(1);
 });
+
+test.each(["10m", "1h30m", "2026-01-02", "2026-01-02T15:04:05Z", "1767366245.5"])(
+  "--since %s is refused with what the flag takes",
+  async (since) => {
+    const { exitCode, stderr } = await runSwarmctl(`events --since ${since}`);
+    expect([exitCode, stderr]).toEqual([2, expect.stringContaining("a version, not a time")]);
+  },
+);

@@ -1,6 +1,7 @@
 import type { DeepPartial, WatchRequest } from "@swarmkit/proto/types";
-import { parseEach } from "@swarmkit/spec/words";
+import { type Parsed, parseEach, refuse } from "@swarmkit/spec/words";
 import { parseChoice } from "../args/choice.ts";
+import { parseSince } from "../args/since.ts";
 import { parseWholeNumber } from "../args/whole-number.ts";
 import type { CommandContext } from "../context.ts";
 import {
@@ -47,6 +48,17 @@ function words<T>(
   return { kind: "list", placeholder, summary, choices: Object.keys(choices), parse };
 }
 
+/** Docker's flag of this name takes a time. */
+function parseVersion(text: string): Parsed<number> {
+  const version = parseWholeNumber(text);
+  if (version.ok) return version;
+  return refuse(
+    parseSince(text).ok ? "it takes a version, not a time or duration" : "it is not a version",
+    "give the number that 'swarmctl events --format json' shows with each event; " +
+      "for what has happened to tasks, use 'swarmctl service ps SERVICE'",
+  );
+}
+
 const flags: FlagRecords<Flags> = {
   kind: words(
     "kind",
@@ -72,7 +84,7 @@ const flags: FlagRecords<Flags> = {
     kind: "value",
     placeholder: "version",
     summary: "begin after this version, which --format json shows with each event",
-    parse: parseWholeNumber,
+    parse: parseVersion,
   },
   format: {
     kind: "value",

@@ -14,7 +14,7 @@ import { RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../context.ts";
 import type { ObjectKind } from "../define-command.ts";
 import { CliError } from "../errors.ts";
-import { toMs } from "../format/time.ts";
+import { servingTask } from "../format/slot-task.ts";
 
 /** How things of one kind are asked for. */
 interface Source<T> {
@@ -63,9 +63,14 @@ export function findService({ client }: CommandContext, wanted: string): Promise
   });
 }
 
-export async function findTask({ client }: CommandContext, wanted: string): Promise<Task> {
-  const newest = await findInSlot(client, wanted);
-  if (newest !== undefined) return newest;
+/** `choose` says which of a slot's tasks a name such as `web.2` means. */
+export async function findTask(
+  { client }: CommandContext,
+  wanted: string,
+  choose: (tasks: readonly Task[]) => Task | undefined = servingTask,
+): Promise<Task> {
+  const inSlot = choose(await listSlot(client, wanted));
+  if (inSlot !== undefined) return inSlot;
   return await findObject(wanted, {
     kind: "task",
     get: async (taskId) => (await client.call("GetTask", { taskId })).task,
@@ -74,19 +79,18 @@ export async function findTask({ client }: CommandContext, wanted: string): Prom
   });
 }
 
-/** The newest task of a slot, `web.2`, as lists and messages call it. */
-async function findInSlot(
+/** The tasks of a slot, `web.2`, as lists and messages call it. */
+async function listSlot(
   client: CommandContext["client"],
   wanted: string,
-): Promise<Task | undefined> {
+): Promise<readonly Task[]> {
   const [, name, slot] = /^([^.]+)\.(\d+)$/.exec(wanted) ?? [];
-  if (name === undefined) return undefined;
+  if (name === undefined) return [];
   const { services } = await client.call("ListServices", { filters: { names: [name] } });
-  if (services.length === 0) return undefined;
+  if (services.length === 0) return [];
   const filters = { serviceIds: services.map(({ id }) => id) };
   const { tasks } = await client.call("ListTasks", { filters });
-  const inSlot = tasks.filter((task) => task.slot === Number(slot));
-  return inSlot.sort((left, right) => toMs(right.meta.createdAt) - toMs(left.meta.createdAt))[0];
+  return tasks.filter((task) => task.slot === Number(slot));
 }
 
 /** What every swarm calls its one cluster. */

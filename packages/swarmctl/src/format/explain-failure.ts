@@ -9,6 +9,14 @@ const recoveredMs = 10 * 60_000;
 /** What to do by a task's last words; TASK and UPDATE stand for its id and for a command that changes its service. */
 const remedies: readonly (readonly [RegExp, string])[] = [
   [
+    /no space left on device|disk quota exceeded/i,
+    "its node's disk is full: 'swarmctl node df' shows what uses the space, and 'docker image prune --all' on that node removes unused images",
+  ],
+  [
+    /failed to mount local volume|mount device url/,
+    "its node cannot mount the volume: check the volume's options (type, device, o), and that the node can reach the storage",
+  ],
+  [
     /network \S+ cannot be made here/,
     "see what the network asks for ('swarmctl network inspect'); its driver needs the host's kernel, and 'parent' a device of it",
   ],
@@ -105,10 +113,10 @@ function describeFailures(failures: Failures, nowMs: number): string {
   return `the task before it failed ${formatAgo(last.status.timestamp, nowMs)}${describeEnd(last)}`;
 }
 
-/** `has failed 6 times in 2 minutes, last with exit code 3`. */
+/** `has failed at least 6 times in 2 minutes, last with exit code 3`: managers keep only a slot's last few tasks. */
 export function describeLoop({ count, first, last }: Failures, nowMs: number): string {
   const span = formatSpan(nowMs - endedMs(first)) || "1 second";
-  return `has failed ${count} times in ${span}, last${describeEnd(last)}`;
+  return `has failed at least ${count} times in ${span}, last${describeEnd(last)}`;
 }
 
 /** A failure says nothing about a task that was asked for in another way since. */
@@ -125,14 +133,14 @@ function lastWords({ status }: Task): string {
 }
 
 /** What follows "failed": ` with exit code 3`, or the words of its node. */
-function describeEnd(task: Task): string {
+export function describeEnd(task: Task): string {
   const words = lastWords(task);
   const [, code, cause] = /non-zero exit \((\d+)\)(?:: (.*))?/.exec(words) ?? [];
   if (code === undefined) return `: ${words}`;
   return ` with exit code ${code}${cause === undefined ? "" : ` (${cause})`}`;
 }
 
-function adviseAfter(task: Task): string {
+export function adviseAfter(task: Task): string {
   const { id, serviceAnnotations, status } = task;
   const words = lastWords(task);
   const known = remedies.find(([pattern]) => pattern.test(words))?.[1];

@@ -1,16 +1,29 @@
 // What the scheduler's reasons mean for a task, and what to do about each.
 import type { Node, PortConfig, Task } from "@swarmkit/proto/types";
+import { meetsConstraints } from "@swarmkit/spec";
 import { describeHindrances } from "./explain-networks.ts";
 import { adviseOnFull, fullNetworksIn } from "./explain-subnets.ts";
+import { findLocalData, type LocalData, warnOfMove } from "./local-data.ts";
 import { nameSome, nodeName } from "./names.ts";
 import { findPredecessor, type Predecessor, placementParts } from "./predecessor.ts";
 import { formatBytes, formatCpus, formatGenericResource } from "./quantity.ts";
+import { formatShellLine } from "./shell-line.ts";
 
 /** Something that keeps a task from running. */
 export interface Reason {
   readonly why: string;
   readonly remedy: string;
 }
+
+/** Where a waiting task belongs. */
+interface Home {
+  /** The nodes that meet its constraints; only the one with its data, if that is among them. */
+  readonly nodes: readonly Node[];
+  readonly data: LocalData | undefined;
+}
+
+const unavailablePattern = /not available for new tasks/;
+const constraintsPattern = /constraints not satisfied/;
 
 interface Hindrance {
   readonly pattern: RegExp;
@@ -19,15 +32,14 @@ interface Hindrance {
   /** What there is to add to the scheduler's words. */
   detail(task: Task, nodes: readonly Node[]): string;
   /** `update` begins a command that changes the service, `part` has the scheduler's words. */
-  remedy(update: string, task: Task, part: string): string;
+  remedy(update: string, task: Task, part: string, home: Home): string;
 }
 
 const hindrances: readonly Hindrance[] = [
   {
-    pattern: /not available for new tasks/,
+    pattern: unavailablePattern,
     detail: (_, nodes) => describeUnavailable(nodes),
-    remedy: () =>
-      "start swarmd and Docker's engine where they are down, and 'swarmctl node activate NODE' where tasks may run again",
+    remedy: (_update, _task, _part, home) => adviseOnUnavailable(home),
   },
   {
     pattern: /insufficient resources/,
@@ -35,9 +47,9 @@ const hindrances: readonly Hindrance[] = [
     remedy: adviseOnResources,
   },
   {
-    pattern: /constraints not satisfied/,
+    pattern: constraintsPattern,
     detail: ({ spec }) => `it wants ${(spec.placement?.constraints ?? []).join(" and ")}`,
-    remedy: adviseOnConstraints,
+    remedy: (update, task, _part, home) => adviseOnConstraints(update, task, home),
   },
   {
     pattern: /unsupported platform/,
@@ -93,19 +105,56 @@ export function explainPlacement(
   { nodes, places }: { readonly nodes: readonly Node[]; readonly places: readonly Task[] },
 ): readonly Reason[] {
   const update = `swarmctl service update ${task.serviceAnnotations.name}`;
-  return placementParts(task.status.err).map((part) => {
+  const data = findLocalData(task, { nodes, places });
+  const eligible = nodes.filter((node) => meetsConstraints(task.spec, node));
+  const withData = eligible.filter((node) => node === data?.node);
+  const home = { data, nodes: withData.length > 0 ? withData : eligible };
+  const parts = placementParts(task.status.err).toSorted(
+    (left, right) => rankPart(left, home) - rankPart(right, home),
+  );
+  return parts.map((part) => {
     const predecessor = findPredecessor(task, places, part);
     if (predecessor !== undefined) return explainPredecessor(predecessor, update);
     const known = hindrances.find(({ pattern }) => pattern.test(part));
     const detail = known?.detail(task, nodes) ?? "";
     const fact = known?.isToldByNodes === true ? part.replace(/: .*/, "") : part;
+    const remedy =
+      known?.remedy(update, task, part, home) ??
+      "'swarmctl node ls' shows the nodes; swarmd's log on the leader may say more";
+    const isMove = data !== undefined && /\badd a node\b/.test(remedy);
     return {
       why: detail === "" ? fact : `${fact} (${detail})`,
-      remedy:
-        known?.remedy(update, task, part) ??
-        "'swarmctl node ls' shows the nodes; swarmd's log on the leader may say more",
+      remedy: isMove ? `${remedy}; ${warnOfMove(data)}` : remedy,
     };
   });
+}
+
+/** The scheduler orders its reasons by the number of nodes. What keeps the task from its own nodes matters more. */
+function rankPart(part: string, { nodes }: Home): number {
+  if (constraintsPattern.test(part)) return nodes.length > 0 ? 2 : 0;
+  if (unavailablePattern.test(part)) return nodes.some(isUnavailable) ? -1 : 1;
+  return 0;
+}
+
+function isUnavailable({ spec, status }: Node): boolean {
+  return status.state !== "READY" || spec.availability !== "ACTIVE";
+}
+
+function adviseOnUnavailable({ nodes }: Home): string {
+  const [only, ...others] = nodes.filter(isUnavailable);
+  if (only === undefined || others.length > 0) {
+    return "start swarmd and Docker's engine where they are down, and 'swarmctl node activate NODE' where tasks may run again";
+  }
+  const name = nodeName(only);
+  const steps = [
+    ...(only.status.state === "READY"
+      ? []
+      : [`wait for ${name} to come back, or start swarmd and Docker's engine there`]),
+    ...(only.spec.availability === "ACTIVE"
+      ? []
+      : [`'swarmctl node activate ${formatShellLine([name])}' lets tasks run there again`]),
+  ];
+  return steps.join("; ");
 }
 
 function explainPredecessor({ task, what, isStopping }: Predecessor, update: string): Reason {
@@ -135,13 +184,22 @@ function adviseOnResources(update: string, task: Task, part: string): string {
 }
 
 /** Labels can be given to a node; what else a constraint is about, such as its role or name, is as it is. */
-function adviseOnConstraints(update: string, { spec }: Task): string {
+function adviseOnConstraints(update: string, { spec }: Task, { data, nodes }: Home): string {
   const constraints = spec.placement?.constraints ?? [];
   const labels = constraints.flatMap((constraint) => {
     const [, key, value] = /^\s*node\.labels\.(\S+?)\s*==\s*(.*?)\s*$/i.exec(constraint) ?? [];
     return key === undefined ? [] : [` --label-add ${key}=${value}`];
   });
   const change = `'${update} --constraint-rm' and '--constraint-add'`;
+  if (data !== undefined) {
+    const name = data.node === undefined ? "NODE" : formatShellLine([nodeName(data.node)]);
+    const safeStep =
+      nodes.length === 0 && labels.length > 0
+        ? `label the node that has its data ('swarmctl node update ${name}${labels.join("")}')`
+        : "keep them";
+    const lastResort = `change them (${change}) only if that data is there too, or is not needed`;
+    return `${safeStep}: ${warnOfMove(data)}; ${lastResort}`;
+  }
   if (labels.length === 0) return `change them (${change}), or add such a node`;
   return `label a node ('swarmctl node update NODE${labels.join("")}'), or change them (${change})`;
 }

@@ -7,8 +7,13 @@ import { explainAwaited } from "./explain-awaited.ts";
 import { explainFailure, explainPast } from "./explain-failure.ts";
 import { explainPlacement, type Reason } from "./explain-placement.ts";
 import { explainUnattached, fullNetworksIn } from "./explain-subnets.ts";
+import { explainUpdate } from "./explain-update.ts";
+import { findLocalData, warnOfMove } from "./local-data.ts";
 import { nodeName } from "./names.ts";
 import { placeOf } from "./predecessor.ts";
+import { toPrintable } from "./printable.ts";
+import { formatShellLine } from "./shell-line.ts";
+import { latestTask } from "./slot-task.ts";
 import { findTakenPorts } from "./taken-ports.ts";
 import { formatAgo, toMs } from "./time.ts";
 
@@ -16,6 +21,8 @@ export interface TaskFacts {
   /** Undefined when it was removed. */
   readonly service: Service | undefined;
   readonly nodes: readonly Node[];
+  /** All tasks of the service. */
+  readonly tasks: readonly Task[];
   /** The tasks of the same service and slot, or, without slots, node. */
   readonly siblings: readonly Task[];
   readonly nowMs: number;
@@ -40,7 +47,7 @@ export function explainTask(task: Task, facts: TaskFacts): TaskExplanation {
     const after = explainSuccessor(task, facts);
     if (status.state === "COMPLETE") return explain("has completed", after);
     if (["FAILED", "REJECTED"].includes(status.state)) {
-      return explain(`has ended: ${status.state}`, [explainFailure(task), ...after]);
+      return explain(`has ended: ${status.state}`, [explainEnd(task, facts), ...after]);
     }
     return explain("was stopped", [explainStop(task, facts), ...after]);
   }
@@ -69,16 +76,13 @@ export function explainTask(task: Task, facts: TaskFacts): TaskExplanation {
   return explain(`is ${status.state} ${place}`, [...known, ...start]);
 }
 
-/** The task that says most about its service: of the newest ones of each place that which is most in trouble. */
-export function chooseTask(
-  tasks: readonly Task[],
-  facts: Omit<TaskFacts, "siblings">,
-): Task | undefined {
-  const ranked = [...Map.groupBy(tasks, placeOf).values()].map((siblings) => {
-    const task = siblings.reduce((left, right) =>
-      toMs(right.meta.createdAt) > toMs(left.meta.createdAt) ? right : left,
-    );
-    return { task, trouble: rankTrouble(task, { ...facts, siblings }) };
+/** The task that says most about its service: of each slot's latest task, the one that is most in trouble. */
+export function chooseTask(facts: Omit<TaskFacts, "siblings">): Task | undefined {
+  const ranked = [...Map.groupBy(facts.tasks, placeOf).values()].flatMap((siblings) => {
+    const task = latestTask(siblings);
+    // What concerns the whole service is the same for each task.
+    const own = { ...facts, siblings, tasks: siblings };
+    return task === undefined ? [] : [{ task, trouble: rankTrouble(task, own) }];
   });
   return ranked.sort(
     (left, right) => right.trouble - left.trouble || left.task.slot - right.task.slot,
@@ -103,7 +107,16 @@ export function formatExplanation(
     { depth: 0, label: "Why", value: why },
     { depth: 0, label: "What to do", value: remedy },
   ]);
-  return `Task ${name} ${summary}\n${formatDetails(lines, widthMax)}`;
+  return `${toPrintable(`Task ${name} ${summary}`)}\n${formatDetails(lines, widthMax)}`;
+}
+
+/** A task that is evicted from its node moves by itself, which is no comfort if its data stays behind. */
+function explainEnd(task: Task, { nodes }: TaskFacts): Reason {
+  const reason = explainFailure(task);
+  const data = findLocalData(task, { nodes, places: [task] });
+  if (data === undefined || !/no longer meets constraints/.test(reason.why)) return reason;
+  const remedy = `make that node meet the constraints again: ${warnOfMove(data)}`;
+  return { ...reason, remedy };
 }
 
 /** What came after a task that has ended. */
@@ -127,7 +140,7 @@ function explainStop(task: Task, { service, nodes }: TaskFacts): Reason {
     return { why: "Docker or its host was shut down", remedy: ps };
   }
   if (node?.spec.availability === "DRAIN") {
-    const activate = `'swarmctl node activate ${name}' lets tasks run there again`;
+    const activate = `'swarmctl node activate ${formatShellLine([name])}' lets tasks run there again`;
     return { why: `node ${name} is drained`, remedy: activate };
   }
   if (node?.status.state === "DOWN") {
@@ -182,18 +195,7 @@ function explainStart({ id, desiredState, status }: Task): Reason {
 }
 
 /** An update that is paused keeps tasks from being replaced, and a taken port keeps callers from them. */
-function explainService({
-  nodes,
-  service,
-}: Pick<TaskFacts, "nodes" | "service">): readonly Reason[] {
+function explainService({ nodes, nowMs, service, tasks }: TaskFacts): readonly Reason[] {
   if (service === undefined) return [];
-  return [...explainUpdate(service), ...findTakenPorts(service, nodes).values()];
-}
-
-function explainUpdate(service: Service): readonly Reason[] {
-  const { state, message = "" } = service.updateStatus ?? {};
-  if (state !== "PAUSED" && state !== "ROLLBACK_PAUSED") return [];
-  const { name } = service.spec.annotations;
-  const remedy = `'swarmctl service update ${name}' with another spec, or 'swarmctl service rollback ${name}'`;
-  return [{ why: `its service is ${state}: ${message}`, remedy }];
+  return [...explainUpdate(service, tasks, nowMs), ...findTakenPorts(service, nodes).values()];
 }

@@ -1,5 +1,6 @@
 // What is on the screen: as many rows of each pane as there is room for, around the selected one.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
+import { compareTaskStates, isWanted } from "@swarmkit/spec";
 import { managerStatus } from "../format/node-table.ts";
 import { toPrintable } from "../format/printable.ts";
 import { formatReplicas } from "../format/service-table.ts";
@@ -100,7 +101,7 @@ function composePane(overview: Overview, viewpoint: Viewpoint, name: PaneName, r
     case "tasks":
       return toPane(
         cut(listTasks(overview, viewpoint)).map((task, index) =>
-          toRow(task.id, index, task.status.err !== "", taskCells(overview, task)),
+          toRow(task.id, index, shownStatus(task).err !== "", taskCells(overview, task)),
         ),
       );
   }
@@ -131,8 +132,14 @@ function isStuck({ updateStatus }: Service): boolean {
 }
 
 function taskCells({ nodeNames }: Overview, task: Task): readonly string[] {
-  const { state, err } = task.status;
+  const { state, err } = shownStatus(task);
   const name =
     task.slot === 0 ? task.serviceAnnotations.name : `${task.serviceAnnotations.name}.${task.slot}`;
   return [name, state, nodeNames.get(task.nodeId) ?? task.nodeId, err];
+}
+
+/** A task that is stopped before it starts keeps its last state, and what it waited for, until it is removed. */
+function shownStatus(task: Task): { readonly state: string; readonly err: string } {
+  const isCancelled = !isWanted(task) && compareTaskStates(task.status.state, "RUNNING") < 0;
+  return isCancelled ? { state: "CANCELLED", err: "" } : task.status;
 }

@@ -60,3 +60,29 @@ test("of thousands of tasks those around the selected one are on the screen", ()
   const end = Array.from({ length: 500 }, () => "page-down" as const);
   expect(slotsAfter(...end)).toEqual(["web.4990", "web.5000", "web.5000"]);
 });
+
+test("a task that was stopped before it started is not shown as waiting", () => {
+  const status = { state: "PENDING", err: "no suitable node" } as const;
+  const waiting = [
+    aTask("api", 1, { status }),
+    aTask("api", 2, { status, desiredState: "SHUTDOWN" }),
+  ];
+  const panes = composePanes(toOverview(aSwarm({ services, tasks: waiting })), firstViewpoint, 40);
+  const rows = panes.find(({ name }) => name === "tasks")?.rows ?? [];
+  expect(rows.map(({ cells, isBad }) => [cells[1], cells[3], isBad])).toEqual([
+    ["PENDING", "no suitable node", true],
+    ["CANCELLED", "", false],
+  ]);
+});
+
+test("no cell has a control character", () => {
+  const name = "a\u001b]0;title\u0007\u009b2J";
+  const swarm = aSwarm({
+    nodes: [aNode(name)],
+    services: [aService(name)],
+    tasks: [aTask(name, 1, { status: { err: name } })],
+  });
+  const rows = composePanes(toOverview(swarm), firstViewpoint, 40).flatMap((pane) => pane.rows);
+  expect(rows).toHaveLength(3);
+  expect(rows.flatMap(({ cells }) => cells).join("")).not.toMatch(/\p{Cc}/u);
+});

@@ -41,16 +41,31 @@ async function formatWithTasks(
   all: boolean | undefined,
 ): Promise<string> {
   const filters = { serviceIds: [service.id] };
-  const [{ tasks }, { nodes }] = await Promise.all([
+  const [{ tasks }, { nodes }, shown] = await Promise.all([
     context.client.call("ListTasks", { filters }),
     context.client.call("ListNodes", {}),
+    withNetworkNames(context, service),
   ]);
   const counts = countTasks([service], tasks, nodes).get(service.id);
   const nodeNames = toNodeNames(context, nodes);
-  const summary = formatService(service, { counts, nowMs: context.nowMs });
+  const summary = formatService(shown, { counts, nowMs: context.nowMs });
   const taken = [...findTakenPorts(service, nodes).values()].flatMap(({ remedy, why }) => [
     { depth: 0, label: "What is wrong", value: why },
     { depth: 0, label: "What to do", value: remedy },
   ]);
   return summary + formatDetails(taken) + formatTasksBelow(context, tasks, { all, nodeNames });
+}
+
+/** For display only: a spec refers to its networks by id. */
+async function withNetworkNames(context: CommandContext, service: Service): Promise<Service> {
+  const { spec } = service;
+  const idPrefixes = spec.task.networks.map(({ target }) => target);
+  if (idPrefixes.length === 0 || !context.resolvesNames) return service;
+  const found = await context.client.call("ListNetworks", { filters: { idPrefixes } });
+  const names = new Map(found.networks.map(({ id, spec }) => [id, spec.annotations.name]));
+  const networks = spec.task.networks.map((attachment) => ({
+    ...attachment,
+    target: names.get(attachment.target) ?? attachment.target,
+  }));
+  return { ...service, spec: { ...spec, task: { ...spec.task, networks } } };
 }

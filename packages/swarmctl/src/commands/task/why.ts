@@ -5,6 +5,7 @@ import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { CliError } from "../../errors.ts";
 import { chooseTask, explainTask, formatExplanation } from "../../format/explain-task.ts";
 import { placeOf } from "../../format/predecessor.ts";
+import { latestTask } from "../../format/slot-task.ts";
 import { placeName } from "../../format/task-news.ts";
 import { findTask } from "../find-object.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../inspect-output.ts";
@@ -15,15 +16,15 @@ export const taskWhy: AnyCommand = defineCommand<ReportFlags>({
   flags: reportFlags,
   async run(context, { names: [wanted], flags }) {
     const named = await findNamedService(context, wanted);
-    const asked = named === undefined ? await findTask(context, wanted) : undefined;
+    const asked = named === undefined ? await findTask(context, wanted, latestTask) : undefined;
     const serviceId = named?.id ?? asked?.serviceId ?? "";
     const [service, { tasks }, { nodes }] = await Promise.all([
       named ?? findServiceById(context, serviceId),
       context.client.call("ListTasks", { filters: { serviceIds: [serviceId] } }),
       context.client.call("ListNodes", {}),
     ]);
-    const facts = { service, nodes, nowMs: context.nowMs };
-    const task = asked ?? chooseTask(tasks, facts);
+    const facts = { service, nodes, tasks, nowMs: context.nowMs };
+    const task = asked ?? chooseTask(facts);
     if (task === undefined) throw noTasks(wanted, service, nodes);
     const siblings = tasks.filter((other) => placeOf(other) === placeOf(task));
     const explanation = explainTask(task, { ...facts, siblings });

@@ -1,0 +1,45 @@
+// What a service's last update means for its tasks, if it did not succeed.
+import type { Service, Task } from "@swarmkit/proto/types";
+import { adviseAfter, describeEnd } from "./explain-failure.ts";
+import type { Reason } from "./explain-placement.ts";
+import { formatAgo, toMs } from "./time.ts";
+
+/** `tasks` are all of the service: an update may have failed in any slot. */
+export function explainUpdate(
+  service: Service,
+  tasks: readonly Task[],
+  nowMs: number,
+): readonly Reason[] {
+  const { completedAt, message = "", state } = service.updateStatus ?? {};
+  const { name } = service.spec.annotations;
+  if (state === "PAUSED" || state === "ROLLBACK_PAUSED") {
+    const remedy = `'swarmctl service update ${name}' with another spec, or 'swarmctl service rollback ${name}'`;
+    return [{ why: `its service is ${state}: ${message}`, remedy }];
+  }
+  if (state !== "ROLLBACK_STARTED" && state !== "ROLLBACK_COMPLETED") return [];
+  const rollback =
+    state === "ROLLBACK_STARTED"
+      ? "is being rolled back"
+      : `was rolled back ${formatAgo(completedAt, nowMs)}`.trimEnd();
+  const what = `the last update of ${name} ${rollback}`;
+  const failed = findFailedInUpdate(service, tasks);
+  if (failed !== undefined) {
+    const why = `${what}: task ${failed.id} of the new version failed${describeEnd(failed)}`;
+    return [{ why, remedy: adviseAfter(failed) }];
+  }
+  const why = state === "ROLLBACK_STARTED" ? `${what}: ${message}` : what;
+  return [{ why, remedy: `'swarmctl service ps ${name}' shows the tasks of both versions` }];
+}
+
+function findFailedInUpdate(
+  { spec, updateStatus }: Service,
+  tasks: readonly Task[],
+): Task | undefined {
+  const endedMs = ({ status }: Task): number => toMs(status.timestamp);
+  const restored = JSON.stringify(spec.task);
+  return tasks
+    .filter(({ status }) => status.state === "FAILED" || status.state === "REJECTED")
+    .filter((task) => endedMs(task) >= toMs(updateStatus?.startedAt))
+    .filter((task) => JSON.stringify(task.spec) !== restored)
+    .sort((left, right) => endedMs(right) - endedMs(left))[0];
+}

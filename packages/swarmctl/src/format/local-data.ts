@@ -1,0 +1,38 @@
+// Data that a task keeps on its node. Advice that moves such a task starts it without that data.
+import type { Mount, Node, Task } from "@swarmkit/proto/types";
+import { nameSome, nodeName } from "./names.ts";
+import { toMs } from "./time.ts";
+
+export interface LocalData {
+  /** For example `volume db_data`. */
+  readonly what: string;
+  /** Where the slot last had a container; undefined if its task history does not tell. */
+  readonly node: Node | undefined;
+}
+
+/** Undefined for a task that loses nothing on another node. `places` are the tasks of the same slot. */
+export function findLocalData(
+  task: Task,
+  { nodes, places }: { readonly nodes: readonly Node[]; readonly places: readonly Task[] },
+): LocalData | undefined {
+  const mounts = (task.spec.container?.mounts ?? []).filter(keepsLocalData);
+  // A task without a slot belongs to its node and never moves.
+  if (mounts.length === 0 || task.slot === 0) return undefined;
+  const [last] = places
+    .filter(({ status }) => status.state === "RUNNING" || status.container?.containerId)
+    .sort((left, right) => toMs(right.meta.createdAt) - toMs(left.meta.createdAt));
+  const names = mounts.map(({ source, type }) => (type === "BIND" ? source : `volume ${source}`));
+  return { what: nameSome(names), node: nodes.find(({ id }) => id === last?.nodeId) };
+}
+
+export function warnOfMove({ node, what }: LocalData): string {
+  const place = node === undefined ? "the node where it ran" : nodeName(node);
+  return `on any other node the task starts without its data (${what}), which stays on ${place}`;
+}
+
+function keepsLocalData({ readonly: isReadOnly, source, type, volumeOptions }: Mount): boolean {
+  if (type === "BIND") return !isReadOnly && !source.endsWith(".sock");
+  const { name = "", options = {} } = volumeOptions?.driverConfig ?? {};
+  const isShared = /^(nfs|cifs|smb|ceph|gluster|tmpfs)/.test(options["type"] ?? "");
+  return type === "VOLUME" && source !== "" && ["", "local"].includes(name) && !isShared;
+}
