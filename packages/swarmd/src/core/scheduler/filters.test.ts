@@ -176,6 +176,21 @@ describe("constraints and platforms", () => {
     );
     expect(place(harness, "t1", { spec: { placement: { platforms: [platform] } } })).toBe(expected);
   });
+
+  it.each([
+    ["386", "i686", true],
+    ["386", "x86_64", true],
+    ["386", "aarch64", false],
+    ["amd64", "i686", false],
+    ["mips64le", "mips64", true],
+    ["mips64le", "aarch64", false],
+    ["loong64", "loongarch64", true],
+  ])("whether an image for %s fits a kernel that reports %s", (architecture, machine, fits) => {
+    const platform = { os: "linux", architecture: machine };
+    const harness = started(aNode({ id: "a", description: { platform } }));
+    const placement = { platforms: [{ os: "linux", architecture }] };
+    expect(place(harness, "t1", { spec: { placement } }) === "a").toBe(fits);
+  });
 });
 
 describe("ports, replicas per node, volumes and plugins", () => {

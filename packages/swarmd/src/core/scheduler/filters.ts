@@ -3,12 +3,13 @@
 import type { Platform, Task } from "@swarmkit/proto/types";
 import { nodeMatches, parseConstraints } from "@swarmkit/spec";
 import { hostPorts } from "../model/host-ports.ts";
+import { clusterMounts } from "../model/volume-sources.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
 import { addressFilter } from "./address-filter.ts";
 import { type Filter, onNodes } from "./filter.ts";
 import { type GenericRequest, toGenericRequest } from "./generic-resources.ts";
 import { pluginFilter } from "./plugin-filter.ts";
-import { clusterMounts, type VolumeSet } from "./volume-set.ts";
+import type { VolumeSet } from "./volume-set.ts";
 
 /** The filters that matter for a task, in the order in which they are asked. */
 export function filtersFor(
@@ -105,17 +106,18 @@ function platformFilter(task: Task): Filter | undefined {
 
 /** What an image leaves open fits any node. */
 function isPlatform(wanted: Platform, actual: Platform): boolean {
-  const isArchitecture =
-    wanted.architecture === "" ||
-    toArchitecture(wanted.architecture) === toArchitecture(actual.architecture);
+  const [image, node] = [toArchitecture(wanted.architecture), toArchitecture(actual.architecture)];
+  const isArchitecture = image === "" || image === node || (image === "386" && node === "amd64");
   return isArchitecture && (wanted.os === "" || wanted.os === actual.os);
 }
 
-/** Kernels and images name two architectures differently. */
+/** Kernels and images name some architectures differently. A MIPS kernel does not report its byte order. */
 function toArchitecture(name: string): string {
   if (name === "x86_64") return "amd64";
   if (name === "aarch64") return "arm64";
-  return name;
+  if (name === "loongarch64") return "loong64";
+  if (name === "mips64le" || name === "mipsle") return name.slice(0, -2);
+  return /^i[3-6]86$/.test(name) ? "386" : name;
 }
 
 function hostPortFilter(task: Task): Filter | undefined {

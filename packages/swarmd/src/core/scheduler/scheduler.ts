@@ -7,6 +7,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
 import { earliest, type Millis } from "../lib/time.ts";
+import { clusterMounts } from "../model/volume-sources.ts";
 import type { Component } from "../store/component.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
 import { isMereProgress } from "../store/task-progress.ts";
@@ -20,7 +21,7 @@ import type { NodeInfo } from "./node-info.ts";
 import { NodeSet } from "./node-set.ts";
 import { PlacementTree } from "./placement-tree.ts";
 import { groupKey, type Rejection, TaskGroup } from "./task-group.ts";
-import { clusterMounts, VolumeSet } from "./volume-set.ts";
+import { VolumeSet } from "./volume-set.ts";
 import { withdrawVolume } from "./volume-writes.ts";
 
 /**

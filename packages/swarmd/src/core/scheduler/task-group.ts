@@ -1,8 +1,8 @@
 import type { Task } from "@swarmkit/proto/types";
 import type { Millis } from "../lib/time.ts";
+import { clusterMounts } from "../model/volume-sources.ts";
 import { explainFailures, type Filter, judge, toVerdict, type Verdict } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
-import { clusterMounts } from "./volume-set.ts";
 
 /** How long an already explained task waits at least for a newer explanation. */
 const explanationIntervalMs: Millis = 1000;

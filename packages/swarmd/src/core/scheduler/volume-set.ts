@@ -1,9 +1,7 @@
 import type { Mount, Task, Volume } from "@swarmkit/proto/types";
+import { isGroup, sourcesOf } from "../model/volume-sources.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { findObstacle, type VolumeUse } from "./volume-fitness.ts";
-
-/** A mount whose source names a group takes any volume of it. */
-const groupPrefix = "group:";
 
 /** The volumes for a task's mounts on one node, or what stands in the way. */
 export type VolumeChoice =
@@ -146,21 +144,6 @@ export class VolumeSet {
     if (best !== undefined) return { ok: true, id: best.id };
     return { ok: false, obstacle: `because ${explain(mount.source, obstacles)}` };
   }
-}
-
-/** The mounts of a task that want volumes of the cluster. */
-export function clusterMounts({ spec }: Task): readonly Mount[] {
-  return (spec.container?.mounts ?? []).filter(({ type }) => type === "CLUSTER");
-}
-
-/** What mounts may call a volume by. */
-function sourcesOf({ spec }: Volume): readonly string[] {
-  const { name } = spec.annotations;
-  return [...(isGroup(name) ? [] : [name]), `${groupPrefix}${spec.group}`];
-}
-
-function isGroup(source: string): boolean {
-  return source.startsWith(groupPrefix);
 }
 
 /** Tasks are spread over the volumes of a group. */

@@ -1,6 +1,6 @@
 import type { DeepPartial, ServiceSpec, Task, UpdateConfig } from "@swarmkit/proto/types";
 import { expect, test } from "vitest";
-import { aService } from "../../../testing/builders.ts";
+import { aService, aVolume } from "../../../testing/builders.ts";
 import {
   anOrchestratedWorld,
   aStartedWorld,
@@ -274,6 +274,8 @@ test.each([
   ],
   ["config site", { container: { image: old, configs: [{ configId: "c", configName: "site" }] } }],
   ["network back", { networks: [{ target: "back" }] }],
+  ["node host-9", { placement: { constraints: ["node.hostname==host-9"] } }],
+  ["node abc", { placement: { constraints: ["node.role!=manager", "Node.ID == abc"] } }],
 ])("an update is not rolled back to a spec whose %s is gone", (what, needs) => {
   const world = withUpdate({ failureAction: "ROLLBACK" });
   const { spec } = world.service();
@@ -287,6 +289,52 @@ test.each([
     state: "PAUSED",
     message: expect.stringContaining(`: it cannot be rolled back, since ${what} is gone`),
   });
+});
+
+test.each([
+  ["data", undefined, "volume data is gone"],
+  ["data", { pendingDelete: true }, "volume data is gone"],
+  ["data", { spec: { annotations: { name: "other" } } }, "volume data is gone"],
+  ["group:fast", { spec: { group: "slow" } }, "every volume of group:fast is gone"],
+  ["data", {}, undefined],
+  ["data", { spec: { availability: "DRAIN" } }, undefined],
+  ["group:fast", { spec: { group: "fast" } }, undefined],
+] as const)(
+  "a rollback to cluster volume %s, given %j, is stopped by: %s",
+  (source, volume, why) => {
+    const world = withUpdate({ failureAction: "ROLLBACK" });
+    const { spec } = world.service();
+    const mounts = [
+      { type: "VOLUME", source: "local", target: "/local" },
+      { type: "CLUSTER", source, target: "/data" },
+    ] as const;
+    const task = { container: { image: old, mounts } };
+    const previousSpec = aService({ spec: { ...spec, task } }).spec;
+    if (volume !== undefined) world.harness.create("volume", aVolume(volume));
+    world.workers.conductOf = () => "never-starts";
+    world.setImage("bad:1");
+    world.harness.patch("service", "service-1", { previousSpec });
+    world.report(world.wanted()[0]?.id ?? "", "FAILED");
+    expect(world.service().updateStatus).toMatchObject(
+      why === undefined
+        ? { state: "ROLLBACK_STARTED" }
+        : { state: "PAUSED", message: expect.stringContaining(`rolled back, since ${why}`) },
+    );
+    expect(world.service().spec.task.container?.image).toBe(why === undefined ? old : "bad:1");
+  },
+);
+
+test("a rollback to a spec that is pinned to an existing node starts", () => {
+  const world = withUpdate({ failureAction: "ROLLBACK" });
+  const { spec } = world.service();
+  const constraints = [`node.id==${world.wanted()[0]?.nodeId}`, "node.hostname!=removed"];
+  const task = { ...spec.task, placement: { constraints } };
+  const previousSpec = aService({ spec: { ...spec, task } }).spec;
+  world.workers.conductOf = () => "never-starts";
+  world.setImage("bad:1");
+  world.harness.patch("service", "service-1", { previousSpec });
+  world.report(world.wanted()[0]?.id ?? "", "FAILED");
+  expect(world.service().updateStatus?.state).toBe("ROLLBACK_STARTED");
 });
 
 test.each([

@@ -1,18 +1,11 @@
 // The outcomes of an update as they are written into its service. Each function gets the service as
 // the transaction sees it, after its caller has made sure that the update is still the newest.
-import type {
-  Service,
-  ServiceSpec,
-  UpdateStatus,
-  UpdateStatusUpdateState,
-} from "@swarmkit/proto/types";
-import { isUpdateUnderWay, needsIngress, wantedNetworks } from "@swarmkit/spec";
+import type { Service, UpdateStatus, UpdateStatusUpdateState } from "@swarmkit/proto/types";
+import { isUpdateUnderWay } from "@swarmkit/spec";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
-import { taskReferences } from "../../model/task-references.ts";
-import { findIngress } from "../../store/find-ingress.ts";
-import { findPortConflict } from "../../store/find-port-conflict.ts";
-import type { ReadView, WriteTransaction } from "../../store/types.ts";
+import type { WriteTransaction } from "../../store/types.ts";
 import { updateService } from "../writes.ts";
+import { findRollbackObstacle } from "./rollback-obstacle.ts";
 
 /** A task that did not do what the update wants of it. */
 export interface UpdateFailure {
@@ -58,8 +51,7 @@ export function writePaused(
 }
 
 /**
- * Brings the previous spec back. The update pauses when there is none, or when its tasks could not start: what only
- * the previous spec names is free to be removed, or to be taken by another service.
+ * Brings the previous spec back. The update pauses when there is none, or when its tasks could not start.
  */
 export function writeRolledBack(
   transaction: WriteTransaction,
@@ -67,7 +59,7 @@ export function writeRolledBack(
   failure: UpdateFailure,
 ): void {
   const { previousSpec } = service;
-  const obstacle = previousSpec && findObstacle(transaction, service.id, previousSpec);
+  const obstacle = previousSpec && findRollbackObstacle(transaction, service.id, previousSpec);
   if (previousSpec === undefined || obstacle !== undefined) {
     const reason = obstacle && `it cannot be rolled back, since ${obstacle}`;
     writePaused(transaction, service, reason === undefined ? failure : { ...failure, reason });
@@ -85,28 +77,6 @@ export function writeRolledBack(
       message: explain("update rolled back", failure),
     },
   });
-}
-
-function findObstacle(view: ReadView, serviceId: string, spec: ServiceSpec): string | undefined {
-  const missing = findMissing(view, spec);
-  if (missing !== undefined) return `${missing} is gone`;
-  const conflict = findPortConflict(spec.endpoint, view, serviceId);
-  if (conflict === undefined) return undefined;
-  const { port, owner } = conflict;
-  return `port ${port.publishedPort} is in use by service ${owner.spec.annotations.name}`;
-}
-
-function findMissing(view: ReadView, spec: ServiceSpec): string | undefined {
-  if (needsIngress(spec.endpoint) && findIngress(view) === undefined) return "the ingress network";
-  const network = wantedNetworks(spec.task, spec).find(
-    ({ target }) => view.get("network", target) === undefined,
-  );
-  if (network !== undefined) return `network ${network.target}`;
-  const { secrets, configs } = taskReferences({ spec: spec.task });
-  const secret = secrets.find(({ secretId }) => view.get("secret", secretId) === undefined);
-  if (secret !== undefined) return `secret ${secret.secretName}`;
-  const config = configs.find(({ configId }) => view.get("config", configId) === undefined);
-  return config && `config ${config.configName}`;
 }
 
 /** Says of an update that goes on which task it does not wait for any more, if that is the failure. */

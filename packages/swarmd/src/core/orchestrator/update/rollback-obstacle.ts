@@ -1,0 +1,64 @@
+// Why the tasks of a service's previous spec could not start. Objects that only that spec refers to may have been
+// removed since, and another service may have taken its ports.
+import type { ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
+import { needsIngress, nodeMatches, parseConstraints, wantedNetworks } from "@swarmkit/spec";
+import { taskReferences } from "../../model/task-references.ts";
+import { clusterMounts, isGroup, sourcesOf } from "../../model/volume-sources.ts";
+import { findIngress } from "../../store/find-ingress.ts";
+import { findPortConflict } from "../../store/find-port-conflict.ts";
+import type { ReadView } from "../../store/types.ts";
+
+/** Constraints with these keys name one node. */
+const nodeKeys: ReadonlySet<string> = new Set(["node.id", "node.hostname"]);
+
+/** A clause for the update's status; undefined when the service can return to `spec`. */
+export function findRollbackObstacle(
+  view: ReadView,
+  serviceId: string,
+  spec: ServiceSpec,
+): string | undefined {
+  const missing =
+    findMissingNetwork(view, spec) ??
+    findMissingFile(view, spec.task) ??
+    findMissingVolume(view, spec.task) ??
+    findMissingNode(view, spec.task);
+  if (missing !== undefined) return `${missing} is gone`;
+  const conflict = findPortConflict(spec.endpoint, view, serviceId);
+  if (conflict === undefined) return undefined;
+  const { port, owner } = conflict;
+  return `port ${port.publishedPort} is in use by service ${owner.spec.annotations.name}`;
+}
+
+function findMissingNetwork(view: ReadView, spec: ServiceSpec): string | undefined {
+  if (needsIngress(spec.endpoint) && findIngress(view) === undefined) return "the ingress network";
+  const network = wantedNetworks(spec.task, spec).find(
+    ({ target }) => view.get("network", target) === undefined,
+  );
+  return network && `network ${network.target}`;
+}
+
+function findMissingFile(view: ReadView, spec: TaskSpec): string | undefined {
+  const { secrets, configs } = taskReferences({ spec });
+  const secret = secrets.find(({ secretId }) => view.get("secret", secretId) === undefined);
+  if (secret !== undefined) return `secret ${secret.secretName}`;
+  const config = configs.find(({ configId }) => view.get("config", configId) === undefined);
+  return config && `config ${config.configName}`;
+}
+
+/** A volume that is being deleted never comes back. One that is paused or drained can. */
+function findMissingVolume(view: ReadView, spec: TaskSpec): string | undefined {
+  const volumes = view.find("volume", { by: "all" }).filter(({ pendingDelete }) => !pendingDelete);
+  const sources = new Set(volumes.flatMap(sourcesOf));
+  const source = clusterMounts({ spec }).find((mount) => !sources.has(mount.source))?.source;
+  if (source === undefined) return undefined;
+  return isGroup(source) ? `every volume of ${source}` : `volume ${source}`;
+}
+
+function findMissingNode(view: ReadView, { placement }: TaskSpec): string | undefined {
+  const parsed = parseConstraints(placement?.constraints ?? []);
+  if (!parsed.ok) return undefined;
+  const pin = parsed.constraints
+    .filter(({ key, operator }) => operator === "==" && nodeKeys.has(key.toLowerCase()))
+    .find((pin) => !view.find("node", { by: "all" }).some((node) => nodeMatches([pin], node)));
+  return pin && `node ${pin.value}`;
+}
