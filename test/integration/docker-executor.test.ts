@@ -3,10 +3,11 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { createConnection, createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { systemClock } from "../../packages/swarmd/src/shell/base/clock.ts";
 import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";
 import { DockerExecutor } from "../../packages/swarmd/src/shell/worker/docker/docker-executor.ts";
+import type { Controller } from "../../packages/swarmd/src/shell/worker/executor/port.ts";
 import { aNode } from "../../packages/swarmd/src/testing/builders.ts";
 import { executorContract } from "../../packages/swarmd/src/testing/executor-contract.ts";
 import { callEngine } from "../../scripts/lib/engine-api.ts";
@@ -173,6 +174,7 @@ describe.runIf(socketPath !== "")("the docker executor", () => {
 
 describe.runIf(socketPath !== "")("the docker executor's engine", () => {
   test("forgets whose a task's volumes are, and they go with it all the same", testVolumes);
+  test("has a volume with other options, and a new task is rejected", testVolumeOptions);
 
   test("goes away and fails no task; an end that it saw alone is told later", async () => {
     const proxy = await EngineProxy.open();
@@ -237,6 +239,36 @@ async function testVolumes(): Promise<void> {
   await executor.removeOrphan(forgotten.id);
   expect(await listOwnVolumes()).toEqual([]);
   await callEngine(socketPath, { method: "DELETE", path: "/volumes/kept" });
+}
+
+async function testVolumeOptions(): Promise<void> {
+  const executor = await open();
+  const mounting = (id: string, size?: string): Controller => {
+    const options = { type: "tmpfs", device: "tmpfs", o: `size=${size}` };
+    const volumeOptions = size === undefined ? {} : { driverConfig: { name: "", options } };
+    const mounts = [{ type: "VOLUME", source: "sized", target: "/data", volumeOptions }] as const;
+    const spec = { container: { image, mounts } };
+    const controller = executor.controller(anEngineTask({ id, nodeId, spec }));
+    onTestFinished(() => controller.remove(unaborted));
+    return controller;
+  };
+  // Runs last, when the containers are gone.
+  onTestFinished(async () => {
+    await callEngine(socketPath, { method: "DELETE", path: "/volumes/sized" });
+  });
+  await mounting("creates", "1m").prepare(unaborted);
+  await mounting("same", "1m").prepare(unaborted);
+  await mounting("any").prepare(unaborted);
+  const changed = mounting("changed", "2m");
+  const error = await changed.prepare(unaborted).catch((thrown: unknown) => thrown);
+  expect(error).toMatchObject({
+    code: "rejected",
+    message: expect.stringMatching(/^volume sized .* other driver options \(o\).* new volume name/),
+  });
+  expect(String(error)).not.toContain("size=");
+  expect(await changed.containerStatus()).toBeUndefined();
+  // As after an upgrade: the task's container exists already, on the old volume.
+  await mounting("any", "2m").prepare(unaborted);
 }
 
 /** Volumes that were made for tasks of this node, and that nobody has named. */

@@ -25,6 +25,7 @@ import { orAborted } from "./or-aborted.ts";
 import { toPortStatus } from "./ports.ts";
 import { nameVolumes, removeVolumes } from "./task-volumes.ts";
 import { findUnsupported } from "./unsupported.ts";
+import { ensureVolume } from "./volume-conflict.ts";
 
 /** Starts of one container. Each after the first had a network to mend that was removed by somebody. */
 const startsMax = 5;
@@ -66,7 +67,11 @@ export class DockerController implements Controller {
     if (unsupported !== undefined) throw new ExecutorError("rejected", unsupported);
     const { engine } = this.#options;
     for (const volume of driverVolumes(this.#task.spec.container?.mounts ?? [])) {
-      await engine.createVolume(volume, signal);
+      const conflict = await ensureVolume(engine, volume, signal);
+      // A container that an earlier release has created for this task is adopted as it is.
+      if (conflict !== undefined && (await this.#find(signal)) === undefined) {
+        throw new ExecutorError("rejected", conflict);
+      }
     }
     const rules = files.length > 0 ? readFileRules(await engine.setup()) : undefined;
     if (rules !== undefined) writeFiles(this.#task, withOwners(files, rules), { owners: true });

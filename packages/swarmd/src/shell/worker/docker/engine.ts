@@ -219,6 +219,15 @@ export class Engine {
     );
   }
 
+  async findVolume(
+    name: string,
+    signal: AbortSignal,
+  ): Promise<Docker.VolumeInspectInfo | undefined> {
+    return await this.#find({ signal }, (abortSignal) =>
+      this.#short.getVolume(name).inspect({ abortSignal }),
+    );
+  }
+
   /** Names of all volumes that begin like this. */
   async listVolumes(prefix: string, signal?: AbortSignal): Promise<readonly string[]> {
     // The engine looks for the text anywhere in the name.
