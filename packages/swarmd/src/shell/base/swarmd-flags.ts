@@ -77,3 +77,8 @@ export interface SwarmdFlags {
   /** What opens this node's keys, if they are locked. */
   readonly unlockKey: Uint8Array | undefined;
 }
+
+/** Path of the engine's socket. */
+export function engineSocketOf({ engineAddress }: SwarmdFlags): string {
+  return engineAddress.replace(/^unix:\/\//, "");
+}

@@ -1,5 +1,6 @@
 // All that a manager answers, whoever binds it. Each part is made once: its limits hold for all listeners together.
 import { TaskCounter } from "../../core/control/task-counter.ts";
+import { engineSocketOf } from "../base/swarmd-flags.ts";
 import { AdmissionApi } from "./api/admission-api.ts";
 import { AttachmentApi } from "./api/attachment-api.ts";
 import { BackupApi } from "./api/backup-api.ts";
@@ -19,10 +20,11 @@ export function assembleServices(
   options: ManagerOptions,
   parts: ManagerParts,
 ): Omit<ManagerServices, "health"> {
-  const { clock, ids, log, prng, security } = options;
+  const { clock, flags, ids, log, prng, security } = options;
   const { core, endpoints, leader, leaderServices, membership, roots, secrets, store } = parts;
   const facts = createServiceFacts({ core, store, clock, ids, security });
   const { authorization, controlContext: context, takeState } = facts;
+  const mayHaveEngine = flags.executor === "auto" || flags.executor === "docker";
   const wallNow = Date.now;
   const counter = new TaskCounter();
   core.store.onCommit((commit) => counter.observe(commit, core.store.view()));
@@ -32,7 +34,7 @@ export function assembleServices(
     backups: new BackupApi({ takeState, wallNow }),
     control: new ControlApi({ store, roots, secrets, context }),
     engines: new EngineApi({ exchanges: leaderServices.exchanges, leader, authorization, log }),
-    images: new ImageApi(() => store.view()),
+    images: new ImageApi(() => store.view(), mayHaveEngine ? engineSocketOf(flags) : undefined),
     leaderServices,
     leftovers: new LeftoversApi(store),
     lists: new ListApi(store, counter),

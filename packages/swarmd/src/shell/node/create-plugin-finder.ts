@@ -2,7 +2,7 @@ import { resolve } from "node:path";
 import type { Millis } from "../../core/lib/time.ts";
 import { systemClock } from "../base/clock.ts";
 import type { Logger } from "../base/log.ts";
-import type { SwarmdFlags } from "../base/swarmd-flags.ts";
+import { engineSocketOf, type SwarmdFlags } from "../base/swarmd-flags.ts";
 import { withinLimit } from "../base/within-limit.ts";
 import type { StatePaths } from "../identity/state-dir/state-paths.ts";
 import { isStoragePlugin, toStoragePlugin } from "../plugins/csi/managed-plugins.ts";
@@ -10,7 +10,6 @@ import type { StoragePlugin } from "../plugins/csi/storage-plugin.ts";
 import { StoragePlugins } from "../plugins/csi/storage-plugins.ts";
 import { PluginFinder } from "../plugins/plugin-finder.ts";
 import { Engine } from "../worker/docker/engine.ts";
-import { engineSocketOf } from "../worker/executor-factory.ts";
 
 /** For the engine's list of storage plug-ins: the node's description waits for it. */
 const listLimitMs: Millis = 2000;

@@ -2,7 +2,7 @@ import { hostname } from "node:os";
 import { join } from "node:path";
 import { systemClock } from "../base/clock.ts";
 import type { Logger } from "../base/log.ts";
-import type { SwarmdFlags } from "../base/swarmd-flags.ts";
+import { engineSocketOf, type SwarmdFlags } from "../base/swarmd-flags.ts";
 import type { SwarmGossip } from "../gossip/swarm-gossip.ts";
 import type { StatePaths } from "../identity/state-dir/state-paths.ts";
 import type { ExecutorFactory } from "./choose-executor.ts";
@@ -11,11 +11,6 @@ import { FakeExecutor } from "./executor/fake.ts";
 import type { NetworkedEngine } from "./network/networked-engine.ts";
 import { OverlayNetworks } from "./network/overlay-networks.ts";
 import { ProcessExecutor } from "./process/process-executor.ts";
-
-/** Path of the engine's socket. */
-export function engineSocketOf({ engineAddress }: SwarmdFlags): string {
-  return engineAddress.replace(/^unix:\/\//, "");
-}
 
 /** The executors of this build, each made when it is chosen. */
 export function createExecutorFactory(

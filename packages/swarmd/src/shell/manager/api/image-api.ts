@@ -1,19 +1,22 @@
 // What users ask about images: which version a name means, and where it runs.
-import type { ResolveImageRequest, ResolveImageResponse } from "@swarmkit/proto/types";
+import type { Platform, ResolveImageRequest, ResolveImageResponse } from "@swarmkit/proto/types";
 import { formatImageName, parseImageName } from "@swarmkit/spec";
 import type { ReadView } from "../../../core/store/types.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
-import { describeImage, type ImageDescription } from "../registry/registry-client.ts";
-import { readRegistryCredentials } from "../registry/registry-credentials.ts";
+import { readRegistryCredentials, registryAuthFor } from "../../base/registry-credentials.ts";
+import { type ImageDescription, RegistryClient } from "../registry/registry-client.ts";
 
 /** What nodes without an engine say in place of its version. */
 const enginesThatPullNothing: ReadonlySet<string | undefined> = new Set(["process", "fake"]);
 
 export class ImageApi {
   readonly #view: () => ReadView;
+  readonly #registries: RegistryClient;
 
-  constructor(view: () => ReadView) {
+  /** `engineSocket` is that of this host's Docker engine, whose registry settings apply. */
+  constructor(view: () => ReadView, engineSocket?: string) {
     this.#view = view;
+    this.#registries = new RegistryClient({ directory: "/etc/docker", socketPath: engineSocket });
   }
 
   /** Throws a `RefusalError` that names the registry. */
@@ -22,7 +25,8 @@ export class ImageApi {
     if (!this.#isPulled()) return { image, platforms: [] };
     const { digest, platforms } = await this.describe(request, signal);
     const name = parseImageName(image);
-    return { image: name === undefined ? image : formatImageName({ ...name, digest }), platforms };
+    const pinned = name === undefined ? image : formatImageName({ ...name, digest });
+    return { image: pinned, platforms: platforms.map(toPlacementPlatform) };
   }
 
   /** Asks the registry. Throws a `RefusalError` that names it. */
@@ -31,9 +35,11 @@ export class ImageApi {
     if (name === undefined) {
       throw new RefusalError("invalid-argument", `"${request.image}" is not an image's name`);
     }
-    const credentials = readRegistryCredentials(request.registryAuth);
+    const credentials = readRegistryCredentials(
+      registryAuthFor(request.image, request.registryAuth),
+    );
     try {
-      return await describeImage(name, { credentials, signal });
+      return await this.#registries.describe(name, { credentials, signal });
     } catch (error) {
       if (!(error instanceof RefusalError)) throw error;
       const message = `registry ${name.registry}: ${error.message}`;
@@ -50,4 +56,11 @@ export class ImageApi {
       engines.every(({ engineVersion }) => enginesThatPullNothing.has(engineVersion))
     );
   }
+}
+
+/** Nodes report `arm` with its variant, as `armv7l`, and no scheduler matches the two. Docker leaves it open as well. */
+function toPlacementPlatform(platform: Platform): Platform {
+  return platform.architecture.toLowerCase() === "arm"
+    ? { ...platform, architecture: "" }
+    : platform;
 }

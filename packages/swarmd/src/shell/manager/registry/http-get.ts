@@ -1,9 +1,9 @@
-// One request to somebody who may be slow, away or unkind: bounded in time and bytes, without following where it points.
+// One HTTP request to a server that may be slow or hostile: bounded in time and bytes, and redirects are not followed.
 import { type IncomingHttpHeaders, request as requestPlain } from "node:http";
 import { type RequestOptions, request as requestSecure } from "node:https";
 import { readBody } from "../../base/read-body.ts";
 
-/** Without a byte for so long, an answer is not waited for any more. */
+/** A request fails when the server sends nothing for this long. */
 const silenceMaxMs = 5000;
 
 export interface HttpRequest {
@@ -12,9 +12,12 @@ export interface HttpRequest {
   /** Sent by POST; without it the request is a GET. */
   readonly form?: URLSearchParams | undefined;
   readonly answerBytesMax: number;
-  readonly tls: Pick<RequestOptions, "ca" | "rejectUnauthorized">;
-  readonly signal: AbortSignal;
 }
+
+export type HttpOptions = Pick<
+  RequestOptions,
+  "agent" | "rejectUnauthorized" | "signal" | "socketPath"
+>;
 
 export interface HttpAnswer {
   readonly status: number;
@@ -22,32 +25,36 @@ export interface HttpAnswer {
   readonly body: Buffer;
 }
 
-/** Rejects when there is no whole answer. No error has the request's headers or its address's query. */
-export function httpGet(asked: HttpRequest): Promise<HttpAnswer> {
-  const { url, headers, form, answerBytesMax, tls, signal } = asked;
+/** Rejects when there is no complete response. No error contains the request's headers or query. */
+export function httpGet(wanted: HttpRequest, connection: HttpOptions): Promise<HttpAnswer> {
+  const { url, headers, form, answerBytesMax } = wanted;
   const { promise, resolve, reject } = Promise.withResolvers<HttpAnswer>();
   const body = form?.toString();
   const options: RequestOptions = {
-    ...tls,
+    ...connection,
     method: body === undefined ? "GET" : "POST",
     headers: {
       ...headers,
       ...(body !== undefined && { "content-type": "application/x-www-form-urlencoded" }),
     },
-    // A connection that is kept would keep the process from ending.
-    agent: false,
     timeout: silenceMaxMs,
-    signal,
   };
   const request = url.protocol === "https:" ? requestSecure : requestPlain;
+  let hasResponse = false;
   const call = request(url, options, (response) => {
+    hasResponse = true;
     const { statusCode: status = 0, headers: answered } = response;
     readBody(response, answerBytesMax)
       .then((bytes) => ({ status, headers: answered, body: bytes }))
       .then(resolve, reject);
   });
   call.on("timeout", () => call.destroy(new Error("it does not answer")));
-  call.on("error", reject);
+  call.on("error", (error: NodeJS.ErrnoException) => {
+    // A server may close an idle connection just as it is reused. Each repetition uses up one such connection.
+    const wasClosed = error.code === "ECONNRESET" || error.code === "EPIPE";
+    if (wasClosed && call.reusedSocket && !hasResponse) resolve(httpGet(wanted, connection));
+    else reject(error);
+  });
   call.end(body);
   return promise;
 }

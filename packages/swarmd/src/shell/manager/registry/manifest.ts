@@ -1,5 +1,6 @@
 // What a registry says an image is: one manifest, or a list with one for each platform.
 import type { Platform } from "@swarmkit/proto/types";
+import { fieldOf, parseObject, textOf } from "../../base/json-fields.ts";
 
 const listTypes: ReadonlySet<string> = new Set([
   "application/vnd.docker.distribution.manifest.list.v2+json",
@@ -12,11 +13,6 @@ const singleTypes: ReadonlySet<string> = new Set([
 
 /** What engines run; older kinds have other digests than their bytes. */
 export const manifestTypes: readonly string[] = [...listTypes, ...singleTypes];
-
-/** Architectures that nodes and images call the same, or that a scheduler knows both names of. */
-const knownArchitectures: ReadonlySet<string> = new Set([
-  ...["amd64", "arm64", "ppc64le", "s390x", "riscv64"],
-]);
 
 export type ManifestContents =
   | { readonly kind: "list"; readonly platforms: readonly Platform[] }
@@ -41,32 +37,10 @@ export function readConfigPlatform(body: Buffer): Platform | undefined {
   return toPlatform(parseObject(body));
 }
 
-/**
- * A platform as nodes are compared with it. Nodes name most architectures as their kernels do: `armv7l` where images
- * say `arm`. What could not be compared is left open, so that no node is kept from an image that it runs.
- */
 function toPlatform(described: unknown): Platform | undefined {
   const os = textOf(described, "os");
   const architecture = textOf(described, "architecture");
-  // Build tools list what is no image, as signatures, with a platform that is "unknown".
-  if (os === "" || os === "unknown") return undefined;
-  return { os, architecture: knownArchitectures.has(architecture) ? architecture : "" };
-}
-
-function parseObject(body: Buffer): object | undefined {
-  try {
-    const value: unknown = JSON.parse(body.toString("utf8"));
-    return typeof value === "object" && value !== null ? value : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-function fieldOf(value: unknown, name: string): unknown {
-  return typeof value === "object" && value !== null ? Reflect.get(value, name) : undefined;
-}
-
-function textOf(value: unknown, name: string): string {
-  const field = fieldOf(value, name);
-  return typeof field === "string" ? field : "";
+  // Build tools list attestations and signatures with the platform "unknown".
+  if (os === "" || os === "unknown" || architecture === "unknown") return undefined;
+  return { os, architecture };
 }

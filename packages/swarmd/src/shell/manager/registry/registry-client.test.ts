@@ -1,13 +1,16 @@
 // The client against registries on loopback that do what others do, and what none should. How it gets on with a real
-// one is shown by test/integration/registry.test.ts.
+// one is shown by test/e2e/images-docker.test.ts.
 import { createHash } from "node:crypto";
-import { once } from "node:events";
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
-import type { AddressInfo } from "node:net";
 import { parseImageName } from "@swarmkit/spec";
 import { expect, onTestFinished, test } from "vitest";
-import { describeImage, type ImageDescription } from "./registry-client.ts";
-import type { RegistryCredentials } from "./registry-credentials.ts";
+import type { RegistryCredentials } from "../../base/registry-credentials.ts";
+import { type ImageDescription, RegistryClient } from "./registry-client.ts";
+import {
+  challengeFor,
+  type MockAnswer,
+  type MockAnswers,
+  startMockServer,
+} from "./testing/mock-registry.ts";
 
 const indexType = "application/vnd.oci.image.index.v1+json";
 const imageType = "application/vnd.docker.distribution.manifest.v2+json";
@@ -22,30 +25,13 @@ const list = JSON.stringify({
   ],
 });
 
-interface Answer {
-  readonly status?: number;
-  readonly headers?: Readonly<Record<string, string>>;
-  readonly body?: string;
-}
-type Answers = (request: IncomingMessage, path: string, body: string) => Answer;
+const client = new RegistryClient({ directory: "/nonexistent" });
 
 /** A server on loopback; its `host:port`. */
-async function serve(answers: Answers): Promise<string> {
-  const respond = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
-    const chunks: Buffer[] = [];
-    for await (const chunk of request) chunks.push(chunk);
-    const {
-      status = 200,
-      headers = {},
-      body = "",
-    } = answers(request, request.url ?? "", Buffer.concat(chunks).toString());
-    response.writeHead(status, headers).end(body);
-  };
-  const server = createServer((request, response) => void respond(request, response));
-  server.listen(0, "127.0.0.1");
-  await once(server, "listening");
-  onTestFinished(() => void server.close());
-  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+async function serve(answers: MockAnswers): Promise<string> {
+  const server = await startMockServer(answers);
+  onTestFinished(server.close);
+  return server.host;
 }
 
 async function describeAt(
@@ -56,14 +42,14 @@ async function describeAt(
   const name = parseImageName(`${host}/team/app${version}`);
   if (name === undefined) throw new Error("a test names no image");
   const signal = new AbortController().signal;
-  return await describeImage(name, { credentials, signal, engineSettings: "/nonexistent" });
+  return await client.describe(name, { credentials, signal });
 }
 
-const theList: Answer = { headers: { "content-type": indexType }, body: list };
+const theList: MockAnswer = { headers: { "content-type": indexType }, body: list };
 const digestOf = (text: string): string =>
   `sha256:${createHash("sha256").update(text).digest("hex")}`;
 
-test("a list of manifests gives its digest, and platforms as nodes are compared with them", async () => {
+test("a list of manifests gives its digest and its platforms", async () => {
   const host = await serve((_, path) => (path === "/v2/team/app/manifests/1" ? theList : {}));
   expect(await describeAt(host)).toEqual({
     digest: digestOf(list),
@@ -71,7 +57,7 @@ test("a list of manifests gives its digest, and platforms as nodes are compared 
     size: list.length,
     platforms: [
       { os: "linux", architecture: "amd64" },
-      { os: "linux", architecture: "" },
+      { os: "linux", architecture: "arm" },
     ],
   });
 });
@@ -114,19 +100,28 @@ test.each([
       wanted.get("service") === "the service" && wanted.get("scope") === "repository:team/app:pull";
     return isRight ? { body: '{"token": "abc.def"}' } : { status: 400 };
   });
-  const challenge = `Bearer realm="http://${tokens}/token",service="the service"`;
   const host = await serve(({ headers }) =>
-    headers.authorization === "Bearer abc.def"
-      ? theList
-      : { status: 401, headers: { "www-authenticate": challenge } },
+    headers.authorization === "Bearer abc.def" ? theList : challengeFor(`http://${tokens}`),
   );
   expect(await describeAt(host, given)).toMatchObject({ digest: digestOf(list) });
   expect(asked).toEqual([{ method, header }]);
 });
 
+test.each([
+  ['{"token":"a\\u003d\\/b"}', "a=/b"],
+  ['{"access_token":"v2:a:b"}', "v2:a:b"],
+  ['{"details":{"token":"other"},"access_token":"","token":"t"}', "t"],
+])("the token in %s is %s", async (body, token) => {
+  const tokens = await serve(() => ({ body }));
+  const host = await serve(({ headers }) =>
+    headers.authorization === `Bearer ${token}` ? theList : challengeFor(`http://${tokens}`),
+  );
+  expect(await describeAt(host)).toMatchObject({ digest: digestOf(list) });
+});
+
 const large = "x".repeat(4 * 1024 * 1024 + 1);
 
-test.each<[string, Answer, string, string]>([
+test.each<[string, MockAnswer, string, string]>([
   ["no such image", { status: 404 }, "not-found", "it has no such image"],
   ["nothing for strangers", { status: 401 }, "failed-precondition", "wants other credentials"],
   ["a refusal", { status: 403 }, "failed-precondition", "wants other credentials"],
@@ -135,7 +130,13 @@ test.each<[string, Answer, string, string]>([
   ["a web page", { body: "<html>" }, "unavailable", "something else than an image"],
   ["half a list", { ...theList, body: "{" }, "unavailable", "something else than an image"],
   ["far too much", { ...theList, body: large }, "unavailable", "has more than 4194304 bytes"],
-  ["a circle", { status: 302, headers: { location: "/v2/" } }, "unavailable", "from one place"],
+  ["a circle", { status: 302, headers: { location: "/v2/" } }, "unavailable", "too many times"],
+  [
+    "a proxy's 404 page",
+    { status: 404, headers: { "content-type": "text/plain" } },
+    "unavailable",
+    "HTTP status 404",
+  ],
 ])("%s is said", async (_, answer, code, message) => {
   const host = await serve(() => answer);
   await expect(describeAt(host, account)).rejects.toMatchObject({
@@ -153,7 +154,9 @@ test("an image that is not the one of the digest is refused", async () => {
 });
 
 test("a registry that nobody runs is unavailable, and the reason has no password", async () => {
-  const failing = describeAt("127.0.0.1:1", account);
+  const stopped = await startMockServer(() => ({}));
+  stopped.close();
+  const failing = describeAt(stopped.host, account);
   await expect(failing).rejects.toMatchObject({
     code: "unavailable",
     message: expect.stringContaining("ECONNREFUSED"),

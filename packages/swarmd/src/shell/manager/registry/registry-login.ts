@@ -1,22 +1,26 @@
-// What a registry wants to see with each request, by the challenge that it answers with.
+// Answers a registry's authentication challenge, and decides where credentials may go.
+import { parseObject, textOf } from "../../base/json-fields.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
+import type { RegistryCredentials } from "../../base/registry-credentials.ts";
 import { type Challenge, parseChallenges } from "./challenge.ts";
-import type { HttpAnswer, HttpRequest } from "./http-get.ts";
-import type { RegistryCredentials } from "./registry-credentials.ts";
+import type { HttpAnswer } from "./http-get.ts";
+import type { RegistryConnection } from "./registry-connections.ts";
 
 const tokenBytesMax = 64 * 1024;
+/** What an HTTP header can carry. */
+const tokenPattern = /^[\x20-\x7e]+$/;
 
 export interface Login {
+  /** The URL that answered with the challenge. */
+  readonly challenger: URL;
+  /** Undefined unless they were given for the challenger. */
   readonly credentials: RegistryCredentials | undefined;
   readonly repository: string;
-  /** Whether tokens may be asked for over plain HTTP. */
-  readonly isInsecure: boolean;
-  get(
-    request: Pick<HttpRequest, "url" | "headers" | "form" | "answerBytesMax">,
-  ): Promise<HttpAnswer>;
+  readonly connection: RegistryConnection;
+  readonly signal: AbortSignal;
 }
 
-/** The Authorization header that a registry asks for. Throws a `RefusalError` when there can be none. */
+/** The Authorization header for the challenger. Throws a `RefusalError` when there can be none. */
 export async function answerChallenge(header: string, login: Login): Promise<string> {
   const challenges = parseChallenges(header);
   const { credentials } = login;
@@ -37,8 +41,8 @@ export function credentialsWanted(): RefusalError {
 }
 
 async function fetchToken({ parameters }: Challenge, login: Login): Promise<string> {
-  const { credentials, repository } = login;
-  const url = findRealm(parameters.get("realm") ?? "", login);
+  const { connection, credentials, repository, signal } = login;
+  const url = await findRealm(parameters.get("realm") ?? "", login);
   const wanted = {
     service: parameters.get("service") ?? "",
     scope: parameters.get("scope") ?? `repository:${repository}:pull`,
@@ -47,32 +51,44 @@ async function fetchToken({ parameters }: Challenge, login: Login): Promise<stri
   const refresh = credentials?.identityToken;
   if (refresh) {
     const grant = { grant_type: "refresh_token", client_id: "swarmkit", refresh_token: refresh };
-    return readToken(
-      await login.get({ ...request, form: new URLSearchParams({ ...wanted, ...grant }) }),
-    );
+    const form = new URLSearchParams({ ...wanted, ...grant });
+    return readToken(await connection.get({ ...request, form }, signal));
   }
   for (const [name, value] of Object.entries(wanted)) url.searchParams.set(name, value);
   const headers: Record<string, string> = {};
   if (credentials?.username) headers["authorization"] = toBasic(credentials);
-  return readToken(await login.get({ ...request, headers }));
+  return readToken(await connection.get({ ...request, headers }, signal));
 }
 
-/** A registry that proves who it is must not have passwords sent in clear. */
-function findRealm(realm: string, { isInsecure }: Login): URL {
+/** A registry delegates authentication to the token server that it names, as Docker Hub does to auth.docker.io. */
+async function findRealm(realm: string, login: Login): Promise<URL> {
   const url = URL.parse(realm);
-  if (url?.protocol === "https:" || (isInsecure && url?.protocol === "http:")) return url;
-  throw new RefusalError("unavailable", "it names no safe place to get a token from");
+  if (url?.protocol === "https:") return url;
+  if (url?.protocol !== "http:") {
+    throw new RefusalError("unavailable", "it names no valid token server");
+  }
+  if (await allowsPlainHttp(url, login)) return url;
+  const message = `its token server ${url.host} uses plain HTTP, which could expose credentials`;
+  throw new RefusalError("unavailable", message);
+}
+
+/** Credentials travel unencrypted only if the registry has no TLS itself, and only to hosts that may do without. */
+async function allowsPlainHttp(realm: URL, login: Login): Promise<boolean> {
+  const { challenger, connection, credentials } = login;
+  if (credentials === undefined) return connection.isInsecure;
+  if (challenger.protocol !== "http:") return false;
+  return realm.hostname === challenger.hostname || (await connection.isInsecureHost(realm.host));
 }
 
 function readToken({ status, body }: HttpAnswer): string {
   if (status === 400 || status === 401 || status === 403) throw credentialsWanted();
   if (status !== 200) {
-    throw new RefusalError("unavailable", `its tokens' server answered with HTTP status ${status}`);
+    throw new RefusalError("unavailable", `its token server answered with HTTP status ${status}`);
   }
-  const found = /"(?:access_)?token"\s*:\s*"([\w.~+/=-]+)"/.exec(body.toString("utf8"))?.[1];
-  if (found === undefined)
-    throw new RefusalError("unavailable", "its tokens' server gave no token");
-  return found;
+  const fields = parseObject(body);
+  const token = textOf(fields, "access_token") || textOf(fields, "token");
+  if (tokenPattern.test(token)) return token;
+  throw new RefusalError("unavailable", "its token server returned no token");
 }
 
 function toBasic({ username, password }: RegistryCredentials): string {

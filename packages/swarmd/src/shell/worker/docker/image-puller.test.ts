@@ -85,3 +85,16 @@ test.each([
     code: "unavailable",
   });
 });
+
+test("the engine gets a service's credentials only for the registry that they name", async () => {
+  const sent: unknown[] = [];
+  pull = (response) => {
+    sent.push(response.req.headers["x-registry-auth"]);
+    response.end();
+  };
+  const auth = btoa(JSON.stringify({ username: "u", password: "p", serveraddress: "r.example" }));
+  for (const image of ["r.example/web:1", "other.example/web:1"]) {
+    await new ImagePuller(engine).ensure(image, auth);
+  }
+  expect(sent).toEqual([auth, btoa("{}")]);
+});

@@ -1,3 +1,4 @@
+import { registryAuthFor } from "../../base/registry-credentials.ts";
 import { ExecutorError } from "../executor/port.ts";
 import type { Engine } from "./engine.ts";
 
@@ -36,7 +37,8 @@ export class ImagePuller {
   }
 
   async #pull(reference: string, authentication: string): Promise<void> {
-    const reason = await this.#engine.pullImage(withTag(reference), authentication);
+    const credentials = registryAuthFor(reference, authentication);
+    const reason = await this.#engine.pullImage(withTag(reference), credentials);
     if (reason === undefined) return;
     throw new ExecutorError(
       "rejected",

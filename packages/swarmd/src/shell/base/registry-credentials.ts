@@ -1,0 +1,67 @@
+// What PullOptions hold for a registry: JSON in base64, as in Docker's X-Registry-Auth header.
+import { defaultRegistry, parseImageName } from "@swarmkit/spec";
+import { parseObject, textOf } from "./json-fields.ts";
+
+/** Other names under which clients log in to Docker Hub. */
+const dockerHubNames: ReadonlySet<string> = new Set([
+  "index.docker.io",
+  "registry-1.docker.io",
+  "registry.docker.io",
+  "registry.hub.docker.com",
+  "hub.docker.com",
+]);
+
+export interface RegistryCredentials {
+  readonly username: string;
+  readonly password: string;
+  /** Exchanged for a token, instead of username and password. */
+  readonly identityToken: string;
+  /** Sent to the registry as it is. */
+  readonly registryToken: string;
+}
+
+/** Undefined when the text has none. */
+export function readRegistryCredentials(text: string): RegistryCredentials | undefined {
+  const fields = decode(text);
+  const [name, password] = splitAccount(textOf(fields, "auth"));
+  const credentials = {
+    username: textOf(fields, "username") || name,
+    password: textOf(fields, "password") || password,
+    identityToken: textOf(fields, "identitytoken"),
+    registryToken: textOf(fields, "registrytoken"),
+  };
+  return Object.values(credentials).some((value) => value !== "") ? credentials : undefined;
+}
+
+/**
+ * The text itself, or nothing if it names another registry than the image's. A service keeps its credentials when its
+ * image moves to another registry, and Docker's engine sends whatever it is given to the image's registry.
+ */
+export function registryAuthFor(image: string, text: string): string {
+  const address = textOf(decode(text), "serveraddress");
+  const registry = parseImageName(image)?.registry;
+  if (address === "" || registry === undefined) return text;
+  return toRegistry(address) === toRegistry(registry) ? text : "";
+}
+
+/** Clients use either alphabet of base64, with and without padding. */
+function decode(text: string): object | undefined {
+  return parseObject(Buffer.from(text, "base64url"));
+}
+
+/** Clients write a host, or a URL with a path. */
+function toRegistry(address: string): string {
+  const [host = ""] = address
+    .toLowerCase()
+    .replace(/^https?:\/\//, "")
+    .split("/");
+  const name = host.replace(/:443$/, "");
+  return dockerHubNames.has(name) ? defaultRegistry : name;
+}
+
+/** Some clients send `username:password` in one field. */
+function splitAccount(auth: string): readonly [string, string] {
+  const account = Buffer.from(auth, "base64").toString("utf8");
+  const colon = account.indexOf(":");
+  return colon < 0 ? ["", ""] : [account.slice(0, colon), account.slice(colon + 1)];
+}

@@ -1,0 +1,121 @@
+// Reads manifests and blobs of one repository, through redirects and authentication challenges.
+import { RefusalError } from "../../base/refusal-error.ts";
+import type { RegistryCredentials } from "../../base/registry-credentials.ts";
+import type { HttpAnswer } from "./http-get.ts";
+import type { RegistryConnection } from "./registry-connections.ts";
+import { answerChallenge, credentialsWanted } from "./registry-login.ts";
+
+/** The largest manifest that registries accept. */
+const manifestBytesMax = 4 * 1024 * 1024;
+const redirectsMax = 5;
+
+export interface ReaderOptions {
+  readonly connection: RegistryConnection;
+  readonly repository: string;
+  readonly credentials: RegistryCredentials | undefined;
+  readonly signal: AbortSignal;
+}
+
+export class RepositoryReader {
+  readonly #options: ReaderOptions;
+  /** The registry's, from its first response on. The protocol never changes afterwards. */
+  #origin: string | undefined;
+  /** By origin: each header goes only to the server whose challenge it answers. */
+  readonly #authorizations = new Map<string, string>();
+
+  constructor(options: ReaderOptions) {
+    this.#options = options;
+  }
+
+  /** `path` is relative to the repository. Throws a `RefusalError` for any response but the file. */
+  async read(path: string, accept: string): Promise<HttpAnswer> {
+    const { connection, repository } = this.#options;
+    const origin = this.#origin ?? `https://${connection.host}`;
+    let url = new URL(`${origin}/v2/${repository}/${path}`);
+    let answer: HttpAnswer;
+    try {
+      answer = await this.#get(url, accept);
+    } catch (error) {
+      if (!this.#mayTryPlainHttp(error)) throw error;
+      url = new URL(`http://${connection.host}${url.pathname}`);
+      answer = await this.#get(url, accept);
+    }
+    this.#origin = url.origin;
+    return await this.#follow(url, answer, accept);
+  }
+
+  /** Only the first request can fall back, and it carries no credentials. */
+  #mayTryPlainHttp(error: unknown): boolean {
+    const { connection, signal } = this.#options;
+    const wantsCertificate = /alert .*(certificate|unknown ca)/.test(String(error));
+    const isFirst = this.#origin === undefined;
+    return connection.isInsecure && isFirst && !signal.aborted && !wantsCertificate;
+  }
+
+  async #follow(start: URL, first: HttpAnswer, accept: string): Promise<HttpAnswer> {
+    let [url, answer, redirects] = [start, first, 0];
+    while (answer.status !== 200) {
+      const { location } = answer.headers;
+      if (answer.status === 401 && !this.#authorizations.has(url.origin)) {
+        await this.#logIn(url, answer);
+      } else if (answer.status >= 300 && answer.status < 400 && location !== undefined) {
+        redirects += 1;
+        url = findRedirect(url, location, redirects);
+      } else {
+        throw this.#toRefusal(url, answer);
+      }
+      answer = await this.#get(url, accept);
+    }
+    return answer;
+  }
+
+  /** The user's credentials are for the registry alone: a host that it redirects to gets an anonymous login. */
+  async #logIn(challenger: URL, { headers }: HttpAnswer): Promise<void> {
+    const isOwn = challenger.origin === this.#origin;
+    const credentials = isOwn ? this.#options.credentials : undefined;
+    const login = { ...this.#options, challenger, credentials };
+    try {
+      const authorization = await answerChallenge(headers["www-authenticate"] ?? "", login);
+      this.#authorizations.set(challenger.origin, authorization);
+    } catch (error) {
+      const isDenied = error instanceof RefusalError && error.code === "failed-precondition";
+      throw isDenied ? this.#denied(challenger) : error;
+    }
+  }
+
+  #get(url: URL, accept: string): Promise<HttpAnswer> {
+    const { connection, signal } = this.#options;
+    const authorization = this.#authorizations.get(url.origin);
+    const headers = { accept, ...(authorization !== undefined && { authorization }) };
+    return connection.get({ url, headers, answerBytesMax: manifestBytesMax }, signal);
+  }
+
+  #toRefusal(url: URL, answer: HttpAnswer): RefusalError {
+    const { status } = answer;
+    if (status === 401 || status === 403) return this.#denied(url);
+    if (status === 404 && !isWebServerPage(answer)) {
+      return new RefusalError("not-found", "it has no such image");
+    }
+    return new RefusalError("unavailable", `it answered with HTTP status ${status}`);
+  }
+
+  #denied({ host, origin }: URL): RefusalError {
+    if (origin === this.#origin) return credentialsWanted();
+    const why = "credentials are not sent to another host: use that host in the image's name";
+    return new RefusalError("unavailable", `it redirects to ${host}, which denies access; ${why}`);
+  }
+}
+
+function findRedirect(from: URL, location: string, count: number): URL {
+  const next = URL.parse(location, from.href);
+  if (count > redirectsMax) throw new RefusalError("unavailable", "it redirects too many times");
+  if (next?.protocol === "https:" || next?.protocol === from.protocol) return next;
+  throw new RefusalError("unavailable", "it redirects to a location without HTTPS");
+}
+
+/** A reverse proxy whose registry is down may answer 404, which says nothing about the image. */
+function isWebServerPage({ headers, body }: HttpAnswer): boolean {
+  const isText = headers["content-type"]?.startsWith("text/") === true;
+  const isRegistry = "docker-distribution-api-version" in headers || body.includes("_UNKNOWN");
+  return isText && !isRegistry;
+}
