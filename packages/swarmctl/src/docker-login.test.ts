@@ -2,15 +2,20 @@
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { findRegistryAuth } from "./docker-login.ts";
 
 const password = "hunter2?>~";
 const account = Buffer.from(`me:${password}`).toString("base64");
 let folder: string;
+let warnings: string[];
+const warn = (text: string): void => void warnings.push(text);
 
 beforeAll(() => {
   folder = mkdtempSync(join(tmpdir(), "swarmctl-login-"));
+});
+beforeEach(() => {
+  warnings = [];
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -20,12 +25,25 @@ function makeHelper(name: string, script: string): void {
   chmodSync(path, 0o755);
 }
 
-async function find(configuration: unknown, registry = "r.example:5000"): Promise<unknown> {
+async function find(
+  configuration: unknown,
+  registry = "r.example:5000",
+  variable?: string,
+): Promise<unknown> {
   const text = typeof configuration === "string" ? configuration : JSON.stringify(configuration);
   writeFileSync(join(folder, "config.json"), text);
-  const environment = { DOCKER_CONFIG: folder, PATH: `${folder}:${process.env["PATH"]}` };
+  const environment = {
+    DOCKER_CONFIG: folder,
+    DOCKER_AUTH_CONFIG: variable,
+    PATH: `${folder}:${process.env["PATH"]}`,
+  };
   const { signal } = new AbortController();
-  const found = await findRegistryAuth(registry, { environment, signal, helperTimeoutMs: 500 });
+  const found = await findRegistryAuth(registry, {
+    environment,
+    signal,
+    warn,
+    helperTimeoutMs: 500,
+  });
   if (found === undefined) return undefined;
   expect(found).toMatch(/^[\w-]+=*$/);
   return JSON.parse(Buffer.from(found, "base64url").toString());
@@ -44,6 +62,8 @@ test.each([
   ["another registry", { auths: { "r.example": { auth: account } } }, undefined],
   ["an entry that says nothing", { auths: { "r.example:5000": {} } }, undefined],
   ["nothing", {}, undefined],
+  ["an empty file", "", undefined],
+  ["a file of white space", " \n", undefined],
   ["something else", { auths: ["a"], credsStore: 5, credHelpers: null }, undefined],
 ])("credentials are found by %s", async (_, configuration, expected) => {
   const found = await find(configuration);
@@ -97,5 +117,23 @@ test("a configuration that is no JSON is named, and not quoted", async () => {
 test("who has never logged in has no configuration", async () => {
   const environment = { DOCKER_CONFIG: join(folder, "nowhere") };
   const { signal } = new AbortController();
-  expect(await findRegistryAuth("r.example", { environment, signal })).toBeUndefined();
+  expect(await findRegistryAuth("r.example", { environment, signal, warn })).toBeUndefined();
+});
+
+test("$DOCKER_AUTH_CONFIG takes precedence for the registries that it lists", async () => {
+  const variable = JSON.stringify({ auths: { "r.example:5000": { auth: account } } });
+  const stored = { auth: btoa("stored:secret") };
+  const auths = { "r.example:5000": stored, "other.example": stored };
+  for (const configuration of [{ auths }, { credsStore: "missing" }, "{"]) {
+    expect(await find(configuration, "r.example:5000", variable)).toMatchObject(mine);
+  }
+  expect(await find({ auths }, "other.example", variable)).toMatchObject({ username: "stored" });
+  expect(await find({}, "r.example", variable)).toBeUndefined();
+  expect(warnings).toEqual([]);
+});
+
+test("an invalid $DOCKER_AUTH_CONFIG is ignored with a warning that does not quote it", async () => {
+  const configuration = { auths: { "r.example:5000": { auth: account } } };
+  expect(await find(configuration, "r.example:5000", `{${password}`)).toMatchObject(mine);
+  expect(warnings).toEqual(["Warning: $DOCKER_AUTH_CONFIG is ignored: it is not JSON\n"]);
 });

@@ -1,5 +1,5 @@
-// The user's credentials for a registry, as 'docker login' has left them: in Docker's configuration, or with a
-// program that the configuration names. They go to the manager and nowhere else; no error quotes them.
+// The user's credentials for a registry: from $DOCKER_AUTH_CONFIG, from Docker's configuration, or from a credential
+// helper that the configuration names. They go to the manager and nowhere else; no error quotes them.
 import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
@@ -18,6 +18,8 @@ const defaultRegistryKey = "https://index.docker.io/v1/";
 export interface LoginOptions {
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly signal: AbortSignal;
+  /** Receives a line for stderr. */
+  readonly warn: (text: string) => void;
   readonly helperTimeoutMs?: number;
 }
 
@@ -28,22 +30,45 @@ export async function findRegistryAuth(
   registry: string,
   options: LoginOptions,
 ): Promise<string | undefined> {
-  const path = join(
-    options.environment["DOCKER_CONFIG"] || join(homedir(), ".docker"),
-    "config.json",
-  );
-  const configuration = await readConfiguration(path);
   const key = registry === defaultRegistry ? defaultRegistryKey : registry;
-  const helper =
-    findEntry(configuration, "credHelpers", registry) ?? fieldOf(configuration, "credsStore");
-  const credentials =
-    typeof helper === "string" && helper !== ""
-      ? await askHelper(helper, key, options)
-      : readEntry(findEntry(configuration, "auths", registry));
-  if (Object.values(credentials).every((value) => value === "")) return undefined;
+  const given = readEntry(findEntry(readVariable(options), "auths", registry));
+  const credentials = isEmpty(given) ? await findStored(registry, key, options) : given;
+  if (isEmpty(credentials)) return undefined;
   const text = JSON.stringify({ ...credentials, serveraddress: key });
   // The letters of base64url, and the padding that it leaves out: engines want both.
   return Buffer.from(text).toString("base64").replaceAll("+", "-").replaceAll("/", "_");
+}
+
+/** CI systems pass a configuration in this variable. Like Docker's client, this goes on without an invalid one. */
+function readVariable({ environment, warn }: LoginOptions): unknown {
+  try {
+    return parseConfiguration(environment["DOCKER_AUTH_CONFIG"] ?? "");
+  } catch {
+    warn("Warning: $DOCKER_AUTH_CONFIG is ignored: it is not JSON\n");
+    return {};
+  }
+}
+
+async function findStored(
+  registry: string,
+  key: string,
+  options: LoginOptions,
+): Promise<Credentials> {
+  const directory = options.environment["DOCKER_CONFIG"] || join(homedir(), ".docker");
+  const configuration = await readConfiguration(join(directory, "config.json"));
+  const helper =
+    findEntry(configuration, "credHelpers", registry) ?? fieldOf(configuration, "credsStore");
+  return typeof helper === "string" && helper !== ""
+    ? await askHelper(helper, key, options)
+    : readEntry(findEntry(configuration, "auths", registry));
+}
+
+function isEmpty(credentials: Credentials): boolean {
+  return Object.values(credentials).every((value) => value === "");
+}
+
+function parseConfiguration(text: string): unknown {
+  return text.trim() === "" ? {} : JSON.parse(text);
 }
 
 async function readConfiguration(path: string): Promise<unknown> {
@@ -55,7 +80,7 @@ async function readConfiguration(path: string): Promise<unknown> {
     throw unreadable(path, describeFileTrouble(error));
   }
   try {
-    return JSON.parse(text);
+    return parseConfiguration(text);
   } catch {
     // The parser's error would quote what it has read.
     throw unreadable(path, "it is not JSON");
@@ -63,7 +88,7 @@ async function readConfiguration(path: string): Promise<unknown> {
 }
 
 function unreadable(path: string, why: string): CliError {
-  const remedy = "mend it, or name another folder with $DOCKER_CONFIG";
+  const remedy = "fix it, or name another directory with $DOCKER_CONFIG";
   return new CliError("failed", { what: `cannot read ${path}`, why, remedy });
 }
 

@@ -81,7 +81,8 @@ const world: World = {
   findRegistryAuth: async (registry) => {
     const { findRegistryAuth } = await import("./docker-login.ts");
     const { signal } = interruption;
-    return await findRegistryAuth(registry, { environment: process.env, signal });
+    const warn = (text: string): void => void process.stderr.write(text);
+    return await findRegistryAuth(registry, { environment: process.env, signal, warn });
   },
   connect,
 };
