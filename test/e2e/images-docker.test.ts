@@ -1,4 +1,6 @@
 // A service whose image is in a registry with a password, and whose tag moves. The registry and the engine are real.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Service } from "../../packages/proto/gen/types.ts";
 import {
@@ -63,6 +65,33 @@ describe.runIf(hasEngineFor(title) && hasRegistryFor(title))(title, () => {
     );
     expect(task.status.err).toContain("with --with-registry-auth");
     expect(await swarm.local.mustCtl("task", "why", task.id)).toContain("'docker login'");
+  });
+
+  test("a typo in a tag is refused, unless the image is not to be resolved", async () => {
+    const pinned = await registry.push(testEngine, swarm.workload.images[0], "team/db:15");
+    const file = join(registry.loginFolder, "compose.yaml");
+    const stack = (tag: string, ...words: string[]): ReturnType<TestSwarm["ctl"]> => {
+      const db = { image: `${registry.address}/team/db:${tag}`, deploy: { replicas: 0 } };
+      writeFileSync(file, JSON.stringify({ services: { db } }));
+      return swarm.ctl("stack", ...words, "-c", file, "data");
+    };
+    const imageOfService = async (): Promise<string | undefined> => {
+      const services = await swarm.local.list<Service>("service", "ls");
+      const service = services.find(({ spec }) => spec.annotations.name === "data_db");
+      return service?.spec.task.container?.image;
+    };
+    await stack("15", "deploy", "--with-registry-auth");
+    const typo = `${registry.address}/team/db:51`;
+    for (const refused of [
+      await swarm.ctl("service", "update", "data_db", "--image", typo),
+      await stack("51", "deploy"),
+      await stack("51", "diff"),
+    ]) {
+      expect(refused.stderr).toContain(`Error: cannot update to image ${typo}`);
+    }
+    expect(await imageOfService()).toBe(pinned);
+    await stack("51", "deploy", "--no-resolve-image");
+    expect(await imageOfService()).toBe(typo);
   });
 
   async function runningImages(): Promise<readonly string[]> {

@@ -224,7 +224,7 @@ function addFlags(
 function toOption(key: string, flag: AnyFlag, name: string): Option {
   const value = flag.kind === "switch" ? "" : ` <${flag.placeholder}>`;
   const option = new Option(`${name}${value}`, flag.summary);
-  if (!isNegative(key)) option.attributeName = () => key;
+  option.attributeName = () => key;
   if (flag.kind === "list") {
     option.argParser((text, before: readonly string[] = []) => [...before, text]);
   }

@@ -30,11 +30,11 @@ export function readFlags(command: Command, flags: Readonly<Record<string, AnyFl
 
 type Raw = boolean | string | readonly string[];
 
-/** Commander takes `--no-resolve` for the opposite of a flag `--resolve` that is on. */
+/** Commander stores `false` for a flag such as `--no-resolve` when it is given, and otherwise `true` or nothing. */
 function readRaw(command: Command, key: string): Raw | undefined {
   const values = command.opts<Record<string, Raw | undefined>>();
   if (!isNegative(key)) return values[key];
-  return values[key.charAt(2).toLowerCase() + key.slice(3)] === false ? true : undefined;
+  return values[key] === false ? true : undefined;
 }
 
 /** Whether a flag's name begins with `no`. */

@@ -5,19 +5,21 @@ import type { StackService } from "@swarmkit/spec/compose";
 import { imageLabel } from "@swarmkit/spec/stack";
 import { findImageChange, type ImageChange } from "../commands/service/find-image-change.ts";
 import type { CommandContext } from "../context.ts";
+import { usageError } from "../errors.ts";
 
 /** When the version behind a tag is looked up: at each deploy, when the file names another image, or never. */
 export type ImageLookup = "always" | "changed" | "never";
 
 export interface ImageFlags {
   readonly resolveImage?: ImageLookup | undefined;
+  readonly noResolveImage?: boolean | undefined;
   readonly withRegistryAuth?: boolean | undefined;
 }
 
 /** A registry that is far away answers one call as quickly as several. */
 const lookupsMax = 8;
 
-/** By the names of the services. Says which images could not be looked up. */
+/** By service name. Warns of images that could not be looked up, and throws for a new image that does not exist. */
 export async function findImages(
   context: CommandContext,
   services: readonly StackService[],
@@ -26,36 +28,49 @@ export async function findImages(
     present,
   }: { readonly flags: ImageFlags; readonly present: ReadonlyMap<string, Service> },
 ): Promise<ReadonlyMap<string, ImageChange["apply"]>> {
+  const lookup = { when: chooseLookup(flags), withRegistryAuth: flags.withRegistryAuth === true };
   const found = new Map<string, ImageChange["apply"]>();
   const waiting = [...services];
   const work = async (): Promise<void> => {
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {
-      found.set(
-        next.name,
-        await findImage(context, next, { flags, service: present.get(next.name) }),
-      );
+      try {
+        found.set(next.name, await findImage(context, next, present.get(next.name), lookup));
+      } catch (error) {
+        waiting.length = 0;
+        throw error;
+      }
     }
   };
-  await Promise.all(Array.from({ length: lookupsMax }, work));
+  // Lookups that are under way finish first, so that no warning follows the error.
+  const results = await Promise.allSettled(Array.from({ length: lookupsMax }, work));
+  const failure = results.find((result) => result.status === "rejected");
+  if (failure !== undefined) throw failure.reason;
   return found;
+}
+
+function chooseLookup({ noResolveImage, resolveImage }: ImageFlags): ImageLookup {
+  if (noResolveImage !== true) return resolveImage ?? "always";
+  if (resolveImage === undefined || resolveImage === "never") return "never";
+  const what = `--no-resolve-image and --resolve-image ${resolveImage} cannot be used together`;
+  throw usageError(what, "they contradict each other", "give only one of them");
 }
 
 async function findImage(
   context: CommandContext,
   { spec, isAlwaysPulled }: StackService,
-  { flags, service }: { readonly flags: ImageFlags; readonly service: Service | undefined },
+  service: Service | undefined,
+  { when, withRegistryAuth }: { readonly when: ImageLookup; readonly withRegistryAuth: boolean },
 ): Promise<ImageChange["apply"]> {
-  const { resolveImage = "always", withRegistryAuth = false } = flags;
   const name = spec.task?.container?.image ?? "";
   const known = service?.spec;
   const isSame = known?.annotations.labels[imageLabel] === name;
-  const isWanted = resolveImage === "always" || (resolveImage === "changed" && !isSame);
+  const isWanted = when === "always" || (when === "changed" && !isSame);
   const isLookedUp = isAlwaysPulled || isWanted;
   const keeps = isSame && !isLookedUp;
   const image = keeps ? {} : { image: name };
   const change = await findImageChange(
     context,
-    { ...image, noResolveImage: !isLookedUp, withRegistryAuth },
+    { ...image, noResolveImage: !isLookedUp, withRegistryAuth, mayBeMissing: when === "never" },
     known?.task.container,
   );
   context.tell(change.warning);

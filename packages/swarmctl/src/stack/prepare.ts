@@ -16,6 +16,7 @@ import { reportProblems } from "./report-problems.ts";
 export interface PlanFlags extends FileFlags {
   readonly prune: boolean;
   readonly resolveImage: ImageLookup;
+  readonly noResolveImage: boolean;
   readonly withRegistryAuth: boolean;
   readonly lenient: boolean;
 }
@@ -28,6 +29,7 @@ export const planFlags: FlagRecords<PlanFlags> = {
     summary: "when to ask registries for the version behind a tag (default always)",
     parse: parseChoice({ always: "always", changed: "changed", never: "never" }),
   },
+  noResolveImage: { kind: "switch", summary: "same as --resolve-image never" },
   withRegistryAuth: { kind: "switch", summary: "pull with your docker login credentials" },
   lenient: {
     kind: "switch",

@@ -101,6 +101,12 @@ describe("the version of an image", () => {
     expect(updated.stderr).toContain("the service keeps the version that it has\n");
   });
 
+  test("is the digest that the user names, also when the registry is down", async () => {
+    const image = `r.example/shop:latest@${digest(2)}`;
+    const updated = await run(`update -d shop --image ${image}`, isDown);
+    expect(taskOf(updated)).toMatchObject({ container: { image } });
+  });
+
   test("takes the platforms of the one before with it", async () => {
     const shop = aShop({ container: { image: old }, placement: { platforms: [linux] } });
     const updated = await run("update -d shop --image other:1", { ...shop, ...isDown });
@@ -114,6 +120,41 @@ describe("the version of an image", () => {
       fails(new CliError("interrupted", parts)),
     );
     expect(created).toMatchObject({ exitCode: 130, stdout: "" });
+  });
+});
+
+describe("an image that its registry does not have", () => {
+  const isMissing = fails(new RpcError("NOT_FOUND", "registry r.example: it has no such image"));
+
+  test.each(["r.example/shop:51", "r.example/shpo", `r.example/shop:latest@${digest(2)}`])(
+    "is refused if that registry resolved the current image: %s",
+    async (image) => {
+      const refused = await run(`update -d shop --image ${image}`, isMissing);
+      expect(refused).toMatchObject({
+        exitCode: 3,
+        stderr:
+          `Error: cannot update to image ${image}: registry r.example: it has no such image; correct ` +
+          "the name or push the image; if the nodes already have it, give --no-resolve-image\n",
+      });
+      expect(refused.calls.map(({ method }) => method)).not.toContain("UpdateService");
+    },
+  );
+
+  test.each([
+    ["with --no-resolve-image", old, "r.example/shop:51 --no-resolve-image", "r.example/shop:51"],
+    [
+      "for a service with a local image",
+      "r.example/shop:1",
+      "r.example/shop:2",
+      "r.example/shop:2",
+    ],
+    ["from another registry", old, "shop:dev", "shop:dev"],
+    ["when only the current tag was deleted", old, "r.example/shop --replicas 3", old],
+  ])("is accepted %s", async (_, image, words, expected) => {
+    const shop = aShop({ container: { image } });
+    const updated = await run(`update -d shop --image ${words}`, { ...shop, ...isMissing });
+    expect(updated.exitCode).toBe(0);
+    expect(taskOf(updated)).toMatchObject({ container: { image: expected } });
   });
 });
 

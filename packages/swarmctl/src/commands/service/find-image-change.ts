@@ -11,6 +11,8 @@ interface ImageValues {
   readonly image?: string;
   readonly noResolveImage?: boolean;
   readonly withRegistryAuth?: boolean;
+  /** An image that its registry does not have is only a warning. */
+  readonly mayBeMissing?: boolean;
 }
 
 /** What the flags make of a service's image. */
@@ -22,7 +24,8 @@ export interface ImageChange {
 
 /**
  * Asks the manager which version is meant, so that all nodes run the same one. Goes on without when the registry or
- * the manager cannot tell. `present` is the container that the service has so far.
+ * the manager cannot tell, but throws when the registry of the service's current image does not have the new one.
+ * `present` is the container that the service has so far.
  */
 export async function findImageChange(
   context: CommandContext,
@@ -34,7 +37,7 @@ export async function findImageChange(
     flags.withRegistryAuth === true
       ? await findLogin(context, given ?? present?.image ?? "")
       : noLogin;
-  const known = { present, auth: login.auth };
+  const known = { present, auth: login.auth, mayBeMissing: flags.mayBeMissing === true };
   const version =
     given === undefined || noResolveImage === true
       ? { image: given, platforms: isKept(given, present) ? undefined : [] }
@@ -83,12 +86,17 @@ interface Version {
   readonly warning?: string;
 }
 
+interface Known {
+  readonly present: ContainerSpec | undefined;
+  readonly auth: string | undefined;
+  readonly mayBeMissing: boolean;
+}
+
 async function findVersion(
   { client }: CommandContext,
   image: string,
-  known: { readonly present: ContainerSpec | undefined; readonly auth: string | undefined },
+  { auth, mayBeMissing, present }: Known,
 ): Promise<Version> {
-  const { auth, present } = known;
   // The manager says what is wrong with a name when it is to keep it.
   if (parseImageName(image) === undefined) return { image, platforms: [] };
   const registryAuth = auth ?? findStoredAuth(image, present);
@@ -97,7 +105,11 @@ async function findVersion(
   } catch (error) {
     const why = explain(error, auth !== undefined);
     // Nodes would no longer agree on one version, and nobody knows of a newer one.
-    const isKnown = present?.image.includes("@") === true && isSameTag(image, present.image);
+    const isKnown = present !== undefined && isPinnedVersionOf(present.image, image);
+    const isMissing = error instanceof RpcError && error.status === "NOT_FOUND";
+    if (isMissing && !isKnown && !mayBeMissing && wasResolvedThere(image, present)) {
+      throw missingImage(image, why);
+    }
     const result = isKnown
       ? "the service keeps the version that it has"
       : "each node runs what it has or finds by that name, which may be different versions";
@@ -107,10 +119,36 @@ async function findVersion(
   }
 }
 
-/** What the service's nodes show to a registry is no other registry's business. */
+/** Whether `pinned` has a digest that `image` stands for, as far as anyone knows without the registry. */
+function isPinnedVersionOf(pinned: string, image: string): boolean {
+  const [known, wanted] = [parseImageName(pinned)?.digest, parseImageName(image)?.digest];
+  if (known === undefined || (wanted !== undefined && wanted !== known)) return false;
+  return image === pinned || isSameTag(image, pinned);
+}
+
+/** Then the service's images come from that registry, and are not loaded on each node. */
+function wasResolvedThere(image: string, present: ContainerSpec | undefined): boolean {
+  return present?.image.includes("@") === true && isSameRegistry(image, present.image);
+}
+
+function missingImage(image: string, why: string): CliError {
+  return new CliError("not-found", {
+    what: `cannot update to image ${image}`,
+    why,
+    remedy:
+      "correct the name or push the image; if the nodes already have it, give --no-resolve-image",
+  });
+}
+
+/** A service's credentials are for the registry of its image alone. */
 function findStoredAuth(image: string, present: ContainerSpec | undefined): string {
-  const isSame = parseImageName(image)?.registry === parseImageName(present?.image ?? "")?.registry;
-  return isSame ? (present?.pullOptions?.registryAuth ?? "") : "";
+  return isSameRegistry(image, present?.image ?? "")
+    ? (present?.pullOptions?.registryAuth ?? "")
+    : "";
+}
+
+function isSameRegistry(left: string, right: string): boolean {
+  return parseImageName(left)?.registry === parseImageName(right)?.registry;
 }
 
 /** Why there is no answer. Throws the error if the command cannot go on either. */

@@ -1,0 +1,53 @@
+import { describe, expect, test } from "vitest";
+import { RpcError } from "../client/rpc-error.ts";
+import { aService } from "../testing/builders.ts";
+import { fakeCluster } from "../testing/fake-cluster.ts";
+import { type Run, runSwarmctl } from "../testing/run-swarmctl.ts";
+
+/** The database runs a version that its registry has resolved; the file has a typo in the tag. */
+async function run(words: string, more = ""): Promise<Run> {
+  const labels = { "com.docker.stack.namespace": "shop" };
+  const container = { image: `r.example/postgres:15@sha256:${"1".repeat(64)}` };
+  const spec = { annotations: { name: "shop_db", labels }, task: { container } };
+  const file = `services:\n  db: {image: "r.example/postgres:51"${more}}\n`;
+  return await runSwarmctl(`stack ${words} -c compose.yaml shop`, {
+    files: new Map([["/shop/compose.yaml", Buffer.from(file)]]),
+    handlers: {
+      ...fakeCluster({ services: [aService("shop_db", { spec })] }),
+      ResolveImage: () => {
+        throw new RpcError("NOT_FOUND", "registry r.example: it has no such image");
+      },
+    },
+  });
+}
+
+describe("a new tag that the registry does not have", () => {
+  test.each(["deploy -d", "deploy --dry-run", "diff", "deploy -d --resolve-image changed"])(
+    "stops stack %s before any change",
+    async (words) => {
+      const { calls, exitCode, stderr } = await run(words);
+      expect(stderr).toContain("cannot update to image r.example/postgres:51");
+      expect(exitCode).toBe(3);
+      expect(calls.filter(({ method }) => /^(Create|Update|Remove)/.test(method))).toEqual([]);
+    },
+  );
+
+  test.each([
+    ["--no-resolve-image", ""],
+    ["--resolve-image never", ""],
+    ["--no-resolve-image --resolve-image never", ", pull_policy: always"],
+  ])("is accepted with %s%s", async (flags, more) => {
+    const { exitCode, stdout } = await run(`deploy --dry-run ${flags}`, more);
+    expect({ exitCode, stdout }).toEqual({
+      exitCode: 0,
+      stdout: expect.stringContaining("shop_db"),
+    });
+  });
+});
+
+test("--no-resolve-image contradicts --resolve-image always", async () => {
+  expect(await run("deploy --resolve-image always --no-resolve-image")).toMatchObject({
+    exitCode: 2,
+    stderr: expect.stringContaining("cannot be used together"),
+  });
+});
