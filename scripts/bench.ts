@@ -10,6 +10,7 @@ import { measureCreateToRunning } from "./bench/create-to-running.ts";
 import { measureDockerApi } from "./bench/docker-api.ts";
 import { measureFailover } from "./bench/failover.ts";
 import { measureIdleMemory } from "./bench/idle-memory.ts";
+import { measureImageLookups } from "./bench/image-lookups.ts";
 import { measureLists } from "./bench/lists.ts";
 import type { Place } from "./bench/managers.ts";
 import { measureMassJoin } from "./bench/mass-join.ts";
@@ -49,6 +50,7 @@ const shared: Readonly<Record<string, Measure<World>>> = {
   "node-ls": measureNodeLs,
   "create-service": measureCreateService,
   "create-to-running": measureCreateToRunning,
+  "image-lookups": measureImageLookups,
 };
 
 /** Parts that bring their own swarms, after the others. */
@@ -123,7 +125,9 @@ async function bench(options: Options, signal: AbortSignal): Promise<void> {
       figures.push(...(await part(where, rounds)));
     }
   };
-  const wantsEngine = names.includes("create-to-running") || names.includes("idle-memory");
+  const wantsEngine = ["create-to-running", "idle-memory", "image-lookups"].some((name) =>
+    names.includes(name),
+  );
   if (names.some((name) => Object.hasOwn(shared, name))) {
     await withWorld({ parent, wantsEngine, install, signal }, async (world) => {
       conditions = await describeConditions(world.engine, world.directory);
