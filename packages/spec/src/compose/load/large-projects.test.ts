@@ -64,10 +64,10 @@ describe("a file is read and interpolated once", () => {
 });
 
 describe("a long chain is loaded", () => {
-  test.each(["depends_on: [s%]", "extends: s%"])("of 5,000 times %s", (link) => {
-    const body = (at: number) => `image: x, ${at < 4999 ? link.replace("%", `${at + 1}`) : ""}`;
-    const { services: all, errors } = load({ "a.yaml": services(5000, body) });
-    expect({ errors, size: all?.size }).toEqual({ errors: [], size: 5000 });
+  test.each(["depends_on: [s%]", "extends: s%"])("of 10,000 times %s", (link) => {
+    const body = (at: number) => `image: x, ${at < 9999 ? link.replace("%", `${at + 1}`) : ""}`;
+    const { services: all, errors } = load({ "a.yaml": services(10_000, body) });
+    expect({ errors, size: all?.size }).toEqual({ errors: [], size: 10_000 });
   });
 
   test.each([
