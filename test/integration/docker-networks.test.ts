@@ -103,6 +103,24 @@ describe.runIf(testEngine !== "")(`${title}, removed by somebody`, () => {
     expect(await containersOn(front)).toEqual(both);
   });
 
+  test("a task waits while containers run on a removed network of the same name", async () => {
+    const old = await run(aNetworkTask([back]));
+    const task = aNetworkTask([back]);
+    const networks = task.networks.map((attachment) => ({
+      ...attachment,
+      network: attachment.network && { ...attachment.network, id: "created-again" },
+    }));
+    await expect(prepare({ ...task, networks })).rejects.toMatchObject({
+      retryable: true,
+      message: expect.stringContaining(`containers on the removed network ${back}`),
+    });
+    await old.shutdown(signal);
+    const waiting = controllers.at(-1);
+    await waiting?.prepare(signal);
+    await waiting?.start(signal);
+    expect(await containersOn(back)).toEqual([[taskName(task)]]);
+  });
+
   test("a container that was left with one of its networks gets the others before it starts", async () => {
     const task = aNetworkTask([back, front]);
     await prepare(task);
