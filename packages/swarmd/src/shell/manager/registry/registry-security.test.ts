@@ -113,6 +113,16 @@ describe("a registry that has answered over HTTPS", () => {
     expect(await lookUp(registry.host)).toMatchObject(found);
   });
 
+  test("is not tried over plain HTTP for the image's configuration", async () => {
+    const registry = await serve(({ socket }, path) => {
+      if (path.includes("/blobs/")) socket.end("not HTTP\r\n");
+      const headers = { "content-type": "application/vnd.oci.image.manifest.v1+json" };
+      return { headers, body: '{"config":{"digest":"sha256:0"}}' };
+    }, tls);
+    expect(await lookUp(registry.host, account)).toMatchObject({ platforms: [] });
+    expect(registry.connectionCount()).toBe(1);
+  });
+
   test("is not tried over plain HTTP when an authenticated request fails", async () => {
     const registry = await serve(({ headers, socket }) => {
       if (headers.authorization !== undefined) socket.end("not HTTP\r\n");
