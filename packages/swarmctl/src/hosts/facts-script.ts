@@ -147,14 +147,24 @@ tell_ports() {
     inodes="$inodes$(printf '%s\\n' "$sockets" | while read -r _ _ _ _ _ _ _ _ _ inode _; do printf '|%s' "$inode"; done)"
   done
   tell ports-seen yes
-  bounded ufw status verbose | tell_lines ufw
-  bounded firewall-cmd --list-all | tell_lines firewalld
+  tell_firewall
   [ -n "$inodes" ] || return 0
   ls -l /proc/[0-9]*/fd 2>/dev/null | grep -E "^/proc/|socket:.(\${inodes#|}).\\$" | while read -r line; do
     case $line in
       /proc/*) process=\${line%/fd:} ;;
       *) tell_owner "\${line##*:}" "$process" ;;
     esac
+  done
+}
+
+tell_firewall() {
+  bounded ufw status verbose | tell_lines ufw
+  zone=$(bounded firewall-cmd --get-default-zone) || return 0
+  tell firewalld-default "$zone"
+  bounded firewall-cmd --list-all-zones | tell_lines firewalld
+  for file in /etc/firewalld/services/*.xml; do
+    service=\${file##*/}
+    [ -f "$file" ] && bounded firewall-cmd --info-service="\${service%.xml}" | tell_lines firewalld-service
   done
 }
 

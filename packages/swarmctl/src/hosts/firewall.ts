@@ -1,53 +1,35 @@
 // Ports that a host's firewall closes, as far as its own program tells it. What a provider closes only other hosts can see.
 import type { FindLines } from "./fact-lines.ts";
+import { readFirewalld } from "./firewall/firewalld.ts";
+import { isOpen, type RuleSet, readInterfaces } from "./firewall/rules.ts";
+import { readUfw } from "./firewall/ufw.ts";
 
 export interface Firewall {
   readonly program: "ufw" | "firewalld";
   /** Of those that nodes reach each other by, as `4242/tcp`. */
   readonly closedPorts: readonly string[];
+  /** The firewalld zone to open them in, unless it is the default zone. */
+  readonly zone?: string | undefined;
 }
 
 const neededPorts = ["4242/tcp", "4789/udp"] as const;
 
-/** Undefined where neither is on, or this user may not ask it. */
+/** Undefined where neither restricts incoming traffic, or this user may not ask it. */
 export function readFirewall(all: FindLines): Firewall | undefined {
-  return readUfw(all("ufw")) ?? readFirewalld(all("firewalld"));
-}
-
-/** `ufw status verbose`: rows as `4242/tcp  ALLOW IN  10.0.0.0/8`. */
-function readUfw(lines: readonly string[]): Firewall | undefined {
-  if (!lines.includes("Status: active")) return undefined;
-  if (lines.some((line) => /^Default: allow \(incoming\)/.test(line))) return undefined;
-  const open = lines.flatMap(
-    (line) => /^(\S+)(?: \(v6\)| on \S+)?\s+(?:ALLOW|LIMIT)/.exec(line)?.[1] ?? [],
+  const interfaces = readInterfaces(all("address"));
+  const ufw = interfaces.flatMap((local) => readUfw(all("ufw"), local) ?? []);
+  const firewalld = interfaces.flatMap((local) => readFirewalld(all, local) ?? []);
+  const found = [judge("ufw", ufw), judge("firewalld", firewalld)].filter(
+    (one) => one !== undefined,
   );
-  return toFirewall("ufw", open.join(",").split(","));
+  return found.find(({ closedPorts }) => closedPorts.length > 0) ?? found[0];
 }
 
-/** `firewall-cmd --list-all`, of the zone that interfaces without another are in. */
-function readFirewalld(lines: readonly string[]): Firewall | undefined {
-  const values = new Map(
-    lines.flatMap((line) => {
-      const [, name, value] = /^([a-z -]+): *(.*)$/.exec(line) ?? [];
-      return name === undefined || value === undefined ? [] : [[name, value] as const];
-    }),
-  );
-  if (values.get("target") !== "default") return undefined;
-  // Rules of that kind may open anything.
-  if (lines.some((line) => /^rule .*accept/.test(line))) return undefined;
-  return toFirewall("firewalld", (values.get("ports") ?? "").split(" "));
-}
-
-function toFirewall(program: Firewall["program"], open: readonly string[]): Firewall {
-  const closedPorts = neededPorts.filter((port) => !open.some((word) => isWithin(port, word)));
-  return { program, closedPorts };
-}
-
-/** Whether a word as `4242`, `4000:5000/tcp`, `4000-5000/tcp` or `Anywhere` has the port in it. */
-function isWithin(port: string, word: string): boolean {
-  if (word === "Anywhere") return true;
-  const [number = "", protocol] = port.split("/");
-  const [, first, last = first, only = protocol] =
-    /^(\d+)(?:[:-](\d+))?(?:\/(\w+))?$/.exec(word) ?? [];
-  return only === protocol && Number(first) <= Number(number) && Number(number) <= Number(last);
+/** Which address the nodes use is not known, so a port counts as closed only if it is closed on all. */
+function judge(program: Firewall["program"], ruleSets: readonly RuleSet[]): Firewall | undefined {
+  const closedPorts = neededPorts.filter((port) => !ruleSets.some((set) => isOpen(set, port)));
+  const isPermissive = closedPorts.length === 0 && ruleSets.some((set) => set.allowsByDefault);
+  const [first] = ruleSets;
+  if (first === undefined || isPermissive) return undefined;
+  return { program, closedPorts, zone: first.zone };
 }

@@ -57,6 +57,7 @@ export function openPorts(
   ports: readonly string[],
 ): string {
   const isForNodes = ports.includes("4789/udp");
+  const zone = facts.firewall?.zone === undefined ? "" : ` --zone=${facts.firewall.zone}`;
   const lines = ports.map((port) => {
     const isPlain = port !== "4789/udp";
     if (program === "ufw") {
@@ -64,7 +65,7 @@ export function openPorts(
     }
     const rule =
       'rule family="ipv4" source address="NETWORK" port port="4789" protocol="udp" accept';
-    return `firewall-cmd --permanent ${isPlain ? `--add-port=${port}` : `--add-rich-rule='${rule}'`}`;
+    return `firewall-cmd --permanent${zone} ${isPlain ? `--add-port=${port}` : `--add-rich-rule='${rule}'`}`;
   });
   if (program === "firewalld") lines.push("firewall-cmd --reload");
   const line = lines.map((text) => asRoot(facts, text)).join(" && ");

@@ -1,0 +1,95 @@
+// What ufw and firewalld have in common: an ordered list of rules, of which the first that matches decides.
+import { doBlocksOverlap, parseAddress, parseAddressBlock } from "@swarmkit/spec/addresses";
+
+type Block = NonNullable<ReturnType<typeof parseAddressBlock>>;
+
+/** An address of the host. Both fields are undefined if the host has not told its addresses. */
+export interface LocalInterface {
+  readonly name?: string | undefined;
+  /** Its base is the host's own address. */
+  readonly network?: Block | undefined;
+}
+
+export interface Rule {
+  readonly allows: boolean;
+  /** As `4242`, `4000:5000` or `4000-5000`; undefined for all ports. */
+  readonly ports?: readonly string[] | undefined;
+  readonly protocol?: string | undefined;
+  /** An address, a network, or something that cannot be resolved here, such as an ipset; undefined for any. */
+  readonly source?: string | undefined;
+  readonly destination?: string | undefined;
+}
+
+/** The rules for traffic that arrives at one address. */
+export interface RuleSet {
+  readonly local: LocalInterface;
+  readonly rules: readonly Rule[];
+  readonly allowsByDefault: boolean;
+  readonly zone?: string | undefined;
+}
+
+const addressBits = 128;
+/** Clouds give a host a /32 or /128, and its neighbours are still nearby: a /24 or /64, in the 128-bit form. */
+const prefixBitsMax = { version4: 120, version6: 64 } as const;
+const containerBridge = /^(docker0|docker_gwbridge|br-[0-9a-f]{12})$/;
+
+/** From the lines of `ip -o addr`. */
+export function readInterfaces(lines: readonly string[]): readonly LocalInterface[] {
+  const interfaces = lines.flatMap((line) => {
+    const [, name, address = ""] = /^\d+:\s+(\S+)\s+inet6?\s+(\S+)/.exec(line) ?? [];
+    const block = parseBlock(address);
+    if (name === undefined || block === undefined || containerBridge.test(name)) return [];
+    const widest = isVersion4(block) ? prefixBitsMax.version4 : prefixBitsMax.version6;
+    return [{ name, network: { ...block, prefixBits: Math.min(block.prefixBits, widest) } }];
+  });
+  return interfaces.length > 0 ? interfaces : [{}];
+}
+
+export function hasVersion({ network }: LocalInterface, version: 4 | 6): boolean {
+  return network === undefined || isVersion4(network) === (version === 4);
+}
+
+/** Whether other nodes can reach a port such as `4242/tcp`. */
+export function isOpen({ allowsByDefault, local, rules }: RuleSet, port: string): boolean {
+  const first = rules.find(
+    (rule) => hasPort(rule, port) && isForHost(rule, local) && isForNodes(rule, local),
+  );
+  return first?.allows ?? allowsByDefault;
+}
+
+function hasPort({ ports, protocol }: Rule, port: string): boolean {
+  const [number, wanted] = port.split("/");
+  const holdsNumber = (range: string): boolean => {
+    const [first, last = first] = range.split(/[:-]/);
+    return Number(first) <= Number(number) && Number(number) <= Number(last);
+  };
+  return (protocol ?? wanted) === wanted && (ports?.some(holdsNumber) ?? true);
+}
+
+function isForHost({ allows, destination }: Rule, { network }: LocalInterface): boolean {
+  if (destination === undefined) return true;
+  const block = parseBlock(destination);
+  if (block === undefined || network === undefined) return allows;
+  return doBlocksOverlap(block, { base: network.base, prefixBits: addressBits });
+}
+
+/**
+ * The other nodes' addresses are not known. A rule that opens a swarm port by its number is meant for them, whatever its
+ * source. One that opens everything must include neighbours of the host, and one that denies must include them all.
+ */
+function isForNodes({ allows, ports, source }: Rule, { network }: LocalInterface): boolean {
+  if (source === undefined || (allows && ports !== undefined)) return true;
+  const block = parseBlock(source);
+  if (block === undefined) return allows;
+  if (network === undefined) return allows && block.prefixBits < addressBits;
+  return doBlocksOverlap(block, network) && (allows || block.prefixBits <= network.prefixBits);
+}
+
+function parseBlock(text: string): Block | undefined {
+  const base = parseAddress(text);
+  return base === undefined ? parseAddressBlock(text) : { base, prefixBits: addressBits };
+}
+
+function isVersion4({ base }: Block): boolean {
+  return base >> 32n === 0xffffn;
+}
