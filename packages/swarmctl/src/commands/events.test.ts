@@ -127,10 +127,15 @@ test("a manager that is not there from the beginning is not waited for", async (
   expect(resumedFrom).toHaveLength(1);
 });
 
-test.each(["10m", "1h30m", "2026-01-02", "2026-01-02T15:04:05Z", "1767366245.5"])(
+test.each(["10m", "1h30m", "2026-01-02", "2026-01-02T15:04:05Z", "1767366245.5", "1767366245"])(
   "--since %s is refused with what the flag takes",
   async (since) => {
-    const { exitCode, stderr } = await runSwarmctl(`events --since ${since}`);
+    async function* watch(): AsyncGenerator<never> {
+      yield* [];
+      throw new RpcError("UNAVAILABLE", `this manager has not heard of version ${since} yet`);
+    }
+    const handlers = { ...fakeCluster({}), watch };
+    const { exitCode, stderr } = await runSwarmctl(`events --since ${since}`, { handlers });
     expect([exitCode, stderr]).toEqual([2, expect.stringContaining("a version, not a time")]);
   },
 );

@@ -3,6 +3,7 @@ import { type Parsed, parseEach, refuse } from "@swarmkit/spec/words";
 import { parseChoice } from "../args/choice.ts";
 import { parseSince } from "../args/since.ts";
 import { parseWholeNumber } from "../args/whole-number.ts";
+import { RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../context.ts";
 import {
   type AnyCommand,
@@ -48,15 +49,22 @@ function words<T>(
   return { kind: "list", placeholder, summary, choices: Object.keys(choices), parse };
 }
 
+const timeRefusal = "it takes a version, not a time or duration";
+const sinceRemedy =
+  "give the number that 'swarmctl events --format json' shows with each event; " +
+  "for what has happened to tasks, use 'swarmctl service ps SERVICE'";
+
 /** Docker's flag of this name takes a time. */
 function parseVersion(text: string): Parsed<number> {
   const version = parseWholeNumber(text);
   if (version.ok) return version;
-  return refuse(
-    parseSince(text).ok ? "it takes a version, not a time or duration" : "it is not a version",
-    "give the number that 'swarmctl events --format json' shows with each event; " +
-      "for what has happened to tasks, use 'swarmctl service ps SERVICE'",
-  );
+  return refuse(parseSince(text).ok ? timeRefusal : "it is not a version", sinceRemedy);
+}
+
+/** Seconds since 1970 look like a version, until the manager says that it has no such version. */
+function isUnixTime(since: number | undefined, error: unknown): boolean {
+  const isUnknown = error instanceof RpcError && error.message.includes("has not heard of version");
+  return isUnknown && since !== undefined && since >= 1e9;
 }
 
 const flags: FlagRecords<Flags> = {
@@ -117,6 +125,9 @@ export const eventsCommand: AnyCommand = defineCommand<Flags>({
         }
       }
     } catch (error) {
+      if (isUnixTime(given.since, error)) {
+        throw usageError(`invalid value "${given.since}" for --since`, timeRefusal, sinceRemedy);
+      }
       if (!(error instanceof CliError) || error.kind !== "interrupted") throw error;
       throw new CliError(error.kind, error.parts, { cause: error, isSilent: true });
     }
