@@ -2,6 +2,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { runOrThrow } from "../../scripts/lib/run.ts";
 import { ContainerHosts } from "../lib/container-hosts.ts";
 import { hasGoEngine } from "../lib/go-engine.ts";
 import { hasNetworkLabFor } from "../lib/network-lab.ts";
@@ -31,10 +32,12 @@ describe.runIf(isPossible)("a published port", () => {
   test("answers callers by IPv6 on every address of every host", async () => {
     for (const name of names) {
       for (const target of ["::1", ...names.map(ipv6Of)]) {
-        expect(await callFrom(name, `[${target}]:8080`, "who")).toMatch(container);
+        expect(await callFrom(hosts, name, `[${target}]:8080`, "who")).toMatch(container);
       }
     }
-    expect(await callFrom("one", `[${ipv6Of("two")}]:8080`, "caller")).toMatch(/^10\.0\.0\.\d+$/);
+    expect(await callFrom(hosts, "one", `[${ipv6Of("two")}]:8080`, "caller")).toMatch(
+      /^10\.0\.0\.\d+$/,
+    );
   });
 
   test("passes on their datagrams, and answers from the address that was called", async () => {
@@ -54,8 +57,10 @@ describe.runIf(isPossible)("a published port", () => {
     const news =
       /port 9000\/tcp does not lead to shop on every node: (node|MainThread) has it on one/;
     expect(stderr).toMatch(news);
-    expect(await callFrom("one", "127.0.0.1:9000", "who")).toBe("a program");
-    expect(await callFrom("one", `${hosts.engine("two").address}:9000`, "who")).toMatch(container);
+    expect(await callFrom(hosts, "one", "127.0.0.1:9000", "who")).toBe("a program");
+    expect(await callFrom(hosts, "one", `${hosts.engine("two").address}:9000`, "who")).toMatch(
+      container,
+    );
     expect(await ctl("task", "why", "shop")).toMatch(news);
     expect(await ctl("service", "inspect", "shop")).toMatch(news);
     expect(await ctl("network", "doctor", "one")).toMatch(news);
@@ -63,27 +68,24 @@ describe.runIf(isPossible)("a published port", () => {
     program.kill();
     // Nodes try again when something changes, and else every half minute.
     await ctl("service", "scale", "--detach", "shop=2");
-    const call = (): Promise<string> => callFrom("one", "127.0.0.1:9000", "who");
+    const call = (): Promise<string> => callFrom(hosts, "one", "127.0.0.1:9000", "who");
     await hosts.until("the port to be free", call, container);
     await hosts.until("no news", () => ctl("network", "doctor"), /nothing that is wrong/);
   }, 60_000);
 
+  test("works over IPv4 past swarmd's limit of open files", () => publishTooMany(hosts), 60_000);
+
   test("goes on by IPv4 without swarmd, and belongs to whoever has taken it meanwhile", async () => {
     const node = hosts.local.nodes.find(({ name }) => name === "two");
     await node?.stop("SIGKILL");
-    expect(await callFrom("two", "127.0.0.1:8080", "who")).toMatch(container);
-    await expect(callFrom("two", "[::1]:8080", "who")).rejects.toThrow(/refused|connect/);
+    expect(await callFrom(hosts, "two", "127.0.0.1:8080", "who")).toMatch(container);
+    await expect(callFrom(hosts, "two", "[::1]:8080", "who")).rejects.toThrow(/refused|connect/);
     await startProgram("two", 8080);
-    expect(await callFrom("two", "127.0.0.1:8080", "who")).toMatch(container);
+    expect(await callFrom(hosts, "two", "127.0.0.1:8080", "who")).toMatch(container);
     node?.start();
-    const call = (): Promise<string> => callFrom("two", "127.0.0.1:8080", "who");
+    const call = (): Promise<string> => callFrom(hosts, "two", "127.0.0.1:8080", "who");
     await hosts.until("the program to have the port", call, /^a program$/);
   }, 60_000);
-
-  async function callFrom(name: string, target: string, what: string): Promise<string> {
-    const url = `http://${target}/cgi-bin/${what}`;
-    return (await hosts.runOn(name, "curl", "-gsS", "--max-time", "3", url)).trim();
-  }
 
   /** A program of a host's own that answers on a port. */
   async function startProgram(name: string, port: number): Promise<ChildProcess> {
@@ -98,6 +100,45 @@ describe.runIf(isPossible)("a published port", () => {
     return child;
   }
 });
+
+async function callFrom(
+  hosts: ContainerHosts,
+  name: string,
+  target: string,
+  what: string,
+): Promise<string> {
+  const url = `http://${target}/cgi-bin/${what}`;
+  return (await hosts.runOn(name, "curl", "-gsS", "--max-time", "3", url)).trim();
+}
+
+async function publishTooMany(hosts: ContainerHosts): Promise<void> {
+  const stateDirectory = hosts.local.nodes[0]?.stateDirectory;
+  const found = await runOrThrow("pgrep", ["-f", `^${process.execPath} .* ${stateDirectory} `]);
+  await runOrThrow("prlimit", ["--pid", found.stdout.trim(), "--nofile=400"]);
+  const tcpPorts = Array.from({ length: 200 }, (_, index) => `--publish=${30_000 + index}:80`);
+  const ports = ["--publish", "20000-20299:20000-20299/udp", ...tcpPorts];
+  const many = [
+    "--name",
+    "many",
+    "--replicas",
+    "2",
+    "--no-resolve-image",
+    "--constraint",
+    "node.hostname==one",
+  ];
+  const { stderr } = await hosts.local.ctl("service", "create", ...many, ...ports, image);
+  const news = /one: swarmd's limit of 400 open files is too low for \d+ published ports/;
+  expect(stderr).toMatch(news);
+  expect(await hosts.local.mustCtl("task", "why", "many")).toMatch(news);
+  expect(await callFrom(hosts, "one", "127.0.0.1:30199", "who")).toMatch(container);
+  expect(await callFrom(hosts, "one", "[::1]:8080", "who")).toMatch(container);
+  await hosts.local.mustCtl("service", "rm", "many");
+  await hosts.until(
+    "no news",
+    () => hosts.local.mustCtl("network", "doctor"),
+    /nothing that is wrong/,
+  );
+}
 
 /** A container's host name. */
 const container = /^[0-9a-f]{12}$/;

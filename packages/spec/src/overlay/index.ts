@@ -2,8 +2,10 @@ export { networkHindranceOf, withNetworkHindrance } from "./hindrance.ts";
 export {
   type NetworkProblem,
   type NetworkProblems,
+  networkProblemOf,
   networkProblemsMax,
   networkProblemsOf,
+  portLimitProblem,
   withNetworkProblems,
 } from "./network-problems.ts";
 export {

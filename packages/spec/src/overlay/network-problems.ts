@@ -12,6 +12,9 @@ export interface NetworkProblem {
 /** By a key that is stable while the problem lasts. */
 export type NetworkProblems = ReadonlyMap<string, NetworkProblem>;
 
+/** The key of the problem that a node has too few file descriptors to listen on all published ports. */
+export const portLimitProblem = "port-limit";
+
 const labelPrefix = "swarmkit.ts.network-problem.";
 /** Managers store the labels of every node. */
 export const networkProblemsMax = 16;
@@ -41,6 +44,14 @@ export function networkProblemsOf(
     .sort(([left], [right]) => (left < right ? -1 : 1))
     .slice(0, networkProblemsMax)
     .flatMap(([, value]) => parseProblem(value) ?? []);
+}
+
+export function networkProblemOf(
+  engine: EngineDescription | undefined,
+  key: string,
+): NetworkProblem | undefined {
+  const label = engine?.labels[`${labelPrefix}${key}`];
+  return label === undefined ? undefined : parseProblem(label);
 }
 
 function parseProblem(text: string): NetworkProblem | undefined {

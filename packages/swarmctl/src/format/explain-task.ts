@@ -14,7 +14,7 @@ import { placeOf } from "./predecessor.ts";
 import { toPrintable } from "./printable.ts";
 import { formatShellLine } from "./shell-line.ts";
 import { latestTask } from "./slot-task.ts";
-import { findTakenPorts } from "./taken-ports.ts";
+import { findPortProblems } from "./taken-ports.ts";
 import { formatAgo, toMs } from "./time.ts";
 
 export interface TaskFacts {
@@ -197,5 +197,5 @@ function explainStart({ id, desiredState, status }: Task): Reason {
 /** An update that is paused keeps tasks from being replaced, and a taken port keeps callers from them. */
 function explainService({ nodes, nowMs, service, tasks }: TaskFacts): readonly Reason[] {
   if (service === undefined) return [];
-  return [...explainUpdate(service, tasks, nowMs), ...findTakenPorts(service, nodes).values()];
+  return [...explainUpdate(service, tasks, nowMs), ...findPortProblems(service, nodes).values()];
 }

@@ -1,6 +1,6 @@
 // Published ports that do not lead to their service on some nodes, since something else of these hosts has them.
 import type { Node, Service } from "@swarmkit/proto/types";
-import { takenPortsOf } from "@swarmkit/spec/overlay";
+import { networkProblemOf, portLimitProblem, takenPortsOf } from "@swarmkit/spec/overlay";
 import { formatPort, type Reason } from "./explain-placement.ts";
 import { nameSome, nodeName } from "./names.ts";
 import { toPrintable } from "./printable.ts";
@@ -24,7 +24,26 @@ export function findTakenPorts(
   return reasons;
 }
 
-/** The same in a line. */
+/** The same, and that nodes cannot listen on all published ports. */
+export function findPortProblems(
+  service: Service,
+  nodes: readonly Node[],
+): ReadonlyMap<string, Reason> {
+  const reasons = new Map(findTakenPorts(service, nodes));
+  if (!service.endpoint?.ports.some(({ publishMode }) => publishMode === "INGRESS")) return reasons;
+  const limited = nodes.flatMap((node) => {
+    const problem = networkProblemOf(node.description?.engine, portLimitProblem);
+    return problem === undefined || node.status.state !== "READY" ? [] : [{ node, problem }];
+  });
+  const [first] = limited;
+  if (first === undefined) return reasons;
+  const others = limited.slice(1).map(({ node }) => nodeName(node));
+  const more = others.length === 0 ? "" : ` (likewise on ${nameSome(others)})`;
+  const why = `${nodeName(first.node)}: ${first.problem.why}${more}`;
+  return reasons.set(portLimitProblem, { why, remedy: first.problem.remedy });
+}
+
+/** A reason on one line. */
 export function describeTakenPort({ remedy, why }: Reason): string {
   return toPrintable(`${why}; ${remedy}`);
 }

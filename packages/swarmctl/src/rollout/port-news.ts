@@ -1,6 +1,6 @@
 // While a service is waited for: its published ports that something else has on some nodes.
 import type { Node, Service, WatchMessage } from "@swarmkit/proto/types";
-import { describeTakenPort, findTakenPorts } from "../format/taken-ports.ts";
+import { describeTakenPort, findPortProblems } from "../format/taken-ports.ts";
 import { ObjectTable } from "../object-table.ts";
 
 export class PortNews {
@@ -19,7 +19,7 @@ export class PortNews {
   /** A line for each port of which nothing was said, and at the end for those of which there is more to say. */
   take(service: Service | undefined, isLast: boolean): readonly string[] {
     if (service === undefined) return [];
-    return [...findTakenPorts(service, this.#nodes.all)].flatMap(([port, reason]) => {
+    return [...findPortProblems(service, this.#nodes.all)].flatMap(([port, reason]) => {
       const line = describeTakenPort(reason);
       const last = this.#said.get(port);
       if (last === line || (last !== undefined && !isLast)) return [];

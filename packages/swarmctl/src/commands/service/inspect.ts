@@ -3,7 +3,7 @@ import { countTasks, insertDefaults } from "@swarmkit/spec";
 import type { CommandContext } from "../../context.ts";
 import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { formatDetails } from "../../format/details.ts";
-import { findTakenPorts } from "../../format/taken-ports.ts";
+import { findPortProblems } from "../../format/taken-ports.ts";
 import { findService } from "../find-object.ts";
 import { formatTasksBelow } from "../format-tasks-below.ts";
 import {
@@ -49,7 +49,7 @@ async function formatWithTasks(
   const counts = countTasks([service], tasks, nodes).get(service.id);
   const nodeNames = toNodeNames(context, nodes);
   const summary = formatService(shown, { counts, nowMs: context.nowMs });
-  const taken = [...findTakenPorts(service, nodes).values()].flatMap(({ remedy, why }) => [
+  const taken = [...findPortProblems(service, nodes).values()].flatMap(({ remedy, why }) => [
     { depth: 0, label: "What is wrong", value: why },
     { depth: 0, label: "What to do", value: remedy },
   ]);

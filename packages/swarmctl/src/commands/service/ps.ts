@@ -1,7 +1,7 @@
 import type { Service } from "@swarmkit/proto/types";
 import type { CommandContext } from "../../context.ts";
 import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { describeTakenPort, findTakenPorts } from "../../format/taken-ports.ts";
+import { describeTakenPort, findPortProblems } from "../../format/taken-ports.ts";
 import { findService } from "../find-object.ts";
 import { listTasks, type TaskListFlags, taskListFlags } from "../list-tasks.ts";
 
@@ -31,7 +31,7 @@ async function tellTakenPorts(
   if (published.length === 0) return;
   const { nodes } = await context.client.call("ListNodes", {});
   for (const service of published) {
-    for (const reason of findTakenPorts(service, nodes).values()) {
+    for (const reason of findPortProblems(service, nodes).values()) {
       context.tell(`${describeTakenPort(reason)}\n`);
     }
   }

@@ -54,3 +54,16 @@ test("whoever took callers before and does so no more leaves no rule for it", ()
 test("TCP flags are matched in the syntax that nftables 0.9.8 accepts", () => {
   expect(insideMeshScript({ ports, callers })).toContain("tcp flags & (syn|rst) == syn");
 });
+
+test("a large range of ports shares one chain, and other ports keep their own", () => {
+  const range = Array.from({ length: 10_000 }, (_, index) => ({
+    ...port,
+    published: 20_000 + index,
+    target: 10_000 + index,
+    tasks: ["10.0.0.7"],
+  }));
+  const script = insideMeshScript({ ports: [...ports, ...range], callers: undefined });
+  expect(script.match(/(?<=chain )tcp-\d+/g)).toEqual(["tcp-8080", "tcp-9090", "tcp-20000"]);
+  expect(script.match(/ map \{/g)).toHaveLength(3);
+  expect(script).toContain("map { 0 : 10.0.0.7 } : tcp dport map { 20000 : 10000, 20001 : 10001,");
+});

@@ -83,10 +83,11 @@ export function insideMeshScript({
 }: Omit<MeshPlan, "networkId">): string {
   const { device } = meshLink.inside;
   // A port's tasks change by themselves: they have a chain of their own.
-  const chains = ports
-    .map((port) => `  chain ${chainOf(port)} {\n    ${choose(port)}\n  }\n`)
+  const groups = groupPorts(ports);
+  const chains = groups
+    .map((group) => `  chain ${chainOf(group[0])} {\n    ${choose(group)}\n  }\n`)
     .join("");
-  const rules = ports.map((port) => `    iifname "${device}" ${lead(port)}\n`).join("");
+  const rules = groups.map((group) => `    iifname "${device}" ${lead(group)}\n`).join("");
   return `${anew("ip")}${anew("bridge")}table ip ${table} {
 ${chains}  chain arriving {
     type nat hook prerouting priority dstnat - 5; policy accept;
@@ -201,8 +202,32 @@ function translate({ callers, ports }: EngineCalls): string {
   return lines.join("");
 }
 
-function lead(port: MeshPort): string {
-  return `${port.protocol} dport ${port.published} goto ${chainOf(port)}`;
+/** Ports that share a chain: they have the same protocol and tasks. */
+type PortGroup = readonly [MeshPort, ...MeshPort[]];
+
+/** The time that nftables takes grows with the square of the number of maps: half a minute for 10,000. */
+const separateChainsMax = 100;
+
+function groupPorts(ports: readonly MeshPort[]): readonly PortGroup[] {
+  const alike = Map.groupBy(
+    ports,
+    ({ isSticky, protocol, tasks }) => `${protocol} ${isSticky} ${tasks}`,
+  );
+  const groups = [...alike.values()].flatMap((same): readonly PortGroup[] => {
+    const [first, ...others] = same;
+    const isShared = first !== undefined && same.length > separateChainsMax;
+    return isShared ? [[first, ...others]] : same.map((port) => [port]);
+  });
+  // In the order of the ports, so that a change of tasks changes only their own chains.
+  const positions = new Map(ports.map((port, position) => [port, position]));
+  return groups.sort(([left], [right]) => (positions.get(left) ?? 0) - (positions.get(right) ?? 0));
+}
+
+function lead(group: PortGroup): string {
+  const [first] = group;
+  const numbers = group.map(({ published }) => published).join(", ");
+  const match = group.length === 1 ? numbers : `{ ${numbers} }`;
+  return `${first.protocol} dport ${match} goto ${chainOf(first)}`;
 }
 
 function chainOf({ protocol, published }: MeshPort): string {
@@ -210,10 +235,18 @@ function chainOf({ protocol, published }: MeshPort): string {
 }
 
 /** A port without a task leads nowhere, and its connections are refused. */
-function choose({ isSticky, protocol, published, target, tasks }: MeshPort): string {
-  if (tasks.length === 0) return `${protocol} dport ${published} accept`;
-  const choices = tasks.map((task, position) => `${position} : ${task} . ${target}`).join(", ");
+function choose(group: PortGroup): string {
+  const [{ isSticky, protocol, published, target, tasks }] = group;
+  if (tasks.length === 0)
+    return group.length > 1 ? "accept" : `${protocol} dport ${published} accept`;
   const by = isSticky ? "jhash ip saddr" : "numgen random";
+  if (group.length > 1) {
+    const addresses = tasks.map((task, position) => `${position} : ${task}`).join(", ");
+    const targets = group.map((port) => `${port.published} : ${port.target}`).join(", ");
+    const to = `${by} mod ${tasks.length} map { ${addresses} } : ${protocol} dport map { ${targets} }`;
+    return `meta l4proto ${protocol} dnat to ${to}`;
+  }
+  const choices = tasks.map((task, position) => `${position} : ${task} . ${target}`).join(", ");
   const chosen = `${by} mod ${tasks.length} map { ${choices} }`;
   return `${protocol} dport ${published} dnat ip addr . port to ${chosen}`;
 }

@@ -15,6 +15,7 @@ import {
 import type { Server } from "@grpc/grpc-js";
 import type { Peer } from "../../../core/ca/authorize.ts";
 import type { Load } from "../../../core/lib/load.ts";
+import { descriptorsMax } from "../../base/descriptors.ts";
 import { SwarmdError } from "../../base/errors.ts";
 import type { Logger } from "../../base/log.ts";
 import { findReason } from "../../tls/peer-chain.ts";
@@ -22,7 +23,6 @@ import type { ServerIdentity } from "../../tls/server-identity.ts";
 import { createInjector, type Inject } from "../server/injector.ts";
 import { AdmittedConnections } from "./admitted-connections.ts";
 import { ConnectionSweeper } from "./connection-sweeper.ts";
-import { descriptorsMax } from "./descriptors.ts";
 import { HandshakeQueue } from "./handshake-queue.ts";
 import { identifyPeer } from "./peer.ts";
 import { growWindowWith, isRaftPath } from "./raft-window.ts";

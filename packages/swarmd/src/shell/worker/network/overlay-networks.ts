@@ -24,6 +24,7 @@ import {
 import { NetworkPlanner } from "../../../core/network/network-planner.ts";
 import { choosePaths } from "../../../core/network/paths.ts";
 import type { Clock } from "../../base/clock.ts";
+import { descriptorsMax } from "../../base/descriptors.ts";
 import { type Turn, takeTurn } from "../../base/host-turn.ts";
 import type { Logger } from "../../base/log.ts";
 import type { NetworkFacts } from "../../base/metrics/metrics.ts";
@@ -116,7 +117,13 @@ export class OverlayNetworks implements HostNetworks {
       mtuOf: (networkId) => this.#kernel.find(networkId)?.plan?.mtu,
       changed: () => this.#describe(),
     });
-    this.#ports = new PublishedPorts({ clock, log, changed: () => this.#describe() });
+    this.#ports = new PublishedPorts({
+      clock,
+      log,
+      descriptorsMax,
+      changed: () => this.#describe(),
+      problems: this.problems,
+    });
     const isTold = (): void => {
       this.#isTold = true;
       this.#changed();

@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from "vitest";
 import type { MeshPort } from "../../../core/network/mesh.ts";
 import { ManualClock } from "../../../testing/manual-clock.ts";
 import { silentLogger } from "../../base/log.ts";
+import { ProblemReports } from "./problem-reports.ts";
 import { PublishedPorts } from "./published-ports.ts";
 
 async function listen(port: number): Promise<Server> {
@@ -13,14 +14,17 @@ async function listen(port: number): Promise<Server> {
   return server;
 }
 
-function open() {
+function open(descriptorsMax = Infinity) {
+  const problems = new ProblemReports(() => undefined);
   const told: string[] = [];
   const ports = new PublishedPorts({
     ...{ clock: new ManualClock(), log: silentLogger },
+    problems,
+    descriptorsMax: () => descriptorsMax,
     changed: () => told.push([...ports.taken.keys()].join()),
   });
   onTestFinished(() => ports.close());
-  return { ports, told };
+  return { ports, problems, told };
 }
 
 function tcp(published: number): MeshPort {
@@ -51,4 +55,24 @@ test("a port that a program has called somebody from leads into the mesh", async
   await once(caller, "connect");
   const wanted = [tcp(caller.localPort ?? 0)];
   expect(await open().ports.claim(wanted)).toEqual(wanted);
+});
+
+test("past the limit of open files a free port is forwarded but not held, and a taken one is left", async () => {
+  const servers = await Promise.all([0, 0, 0].map(listen));
+  const portOf = (server: Server): number => (server.address() as AddressInfo).port;
+  servers.sort((left, right) => portOf(left) - portOf(right));
+  const [held = 0, excess = 0, taken = 0] = servers.map(portOf);
+  await Promise.all(servers.slice(0, 2).map((server) => once(server.close(), "close")));
+  const { ports, problems } = open(4);
+  expect(await ports.claim([taken, excess, held].map(tcp))).toEqual([excess, held].map(tcp));
+  expect([...problems.all.values()]).toMatchObject([
+    {
+      why: expect.stringContaining("limit of 4 open files"),
+      remedy: expect.stringContaining("12"),
+    },
+  ]);
+  await expect(listen(held)).rejects.toMatchObject({ code: "EADDRINUSE" });
+  await listen(excess);
+  await ports.claim([tcp(held)]);
+  expect(problems.all.size).toBe(0);
 });

@@ -1,12 +1,14 @@
 // This host's side of ports that services publish on every node. Each is listened on, so that nobody else takes it, and
 // callers by IPv6 are heard. One that somebody else has is left to him: else a service that publishes 22 would lock out
 // whoever runs the host.
-import type { TakenPorts } from "@swarmkit/spec/overlay";
+import { type NetworkProblem, portLimitProblem, type TakenPorts } from "@swarmkit/spec/overlay";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { MeshPort } from "../../../core/network/mesh.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
+import { budgetPorts } from "./port-budget.ts";
 import { findPortUsers } from "./port-users.ts";
+import type { ProblemReports } from "./problem-reports.ts";
 import { TcpRelay } from "./tcp-relay.ts";
 import { readIpv6Addresses, UdpPort } from "./udp-port.ts";
 import { UdpRelay } from "./udp-relay.ts";
@@ -16,6 +18,9 @@ export interface PublishedPortsOptions {
   readonly log: Logger;
   /** `taken` is another. */
   readonly changed: () => void;
+  /** The limit of open files. */
+  readonly descriptorsMax: () => number;
+  readonly problems: ProblemReports;
 }
 
 /** A port that this node has. */
@@ -30,6 +35,9 @@ export class PublishedPorts {
   readonly #tcp: TcpRelay;
   readonly #udp: UdpRelay;
   readonly #held = new Map<string, HeldPort>();
+  /** Ports past the limit of open files that were free when they were published. The kernel still forwards IPv4. */
+  #unreserved: ReadonlySet<string> = new Set();
+  #limitProblem: NetworkProblem | undefined;
   #taken: TakenPorts = new Map();
   #isDoubted = false;
   #isClosed = false;
@@ -49,9 +57,19 @@ export class PublishedPorts {
   async claim(ports: readonly MeshPort[]): Promise<readonly MeshPort[]> {
     const addresses = readIpv6Addresses();
     const refused = new Set<string>();
-    for (const port of ports) {
-      if (!(await this.#hold(port, addresses))) refused.add(nameOf(port));
+    const { excess, problem } = budgetPorts(ports, {
+      descriptorsMax: this.#options.descriptorsMax(),
+      ipv6AddressCount: addresses.length,
+    });
+    this.#noteLimit(problem);
+    // The excess first, which frees descriptors for the others.
+    for (const port of new Set([...excess, ...ports])) {
+      const name = nameOf(port);
+      if (excess.has(port) && this.#unreserved.has(name)) continue;
+      if (!(await this.#hold(port, addresses))) refused.add(name);
+      if (excess.has(port)) this.#release(name);
     }
+    this.#unreserved = new Set([...excess].map(nameOf).filter((name) => !refused.has(name)));
     this.#note(await this.#findUsers(refused));
     return ports.filter((port) => !this.#taken.has(nameOf(port)));
   }
@@ -64,10 +82,8 @@ export class PublishedPorts {
   /** Lets go of all other ports. Connections that are there go on. */
   keepOnly(ports: readonly MeshPort[]): void {
     const kept = new Set(ports.map(nameOf));
-    for (const [name, port] of this.#held) {
-      if (kept.has(name)) continue;
-      this.#held.delete(name);
-      port.close();
+    for (const name of this.#held.keys()) {
+      if (!kept.has(name)) this.#release(name);
     }
   }
 
@@ -76,6 +92,23 @@ export class PublishedPorts {
     this.keepOnly([]);
     this.#tcp.close();
     this.#udp.close();
+  }
+
+  #release(name: string): void {
+    this.#held.get(name)?.close();
+    this.#held.delete(name);
+  }
+
+  #noteLimit(problem: NetworkProblem | undefined): void {
+    if (isEqual(problem, this.#limitProblem)) return;
+    this.#limitProblem = problem;
+    const { log, problems } = this.#options;
+    if (problem === undefined) {
+      problems.clear(portLimitProblem);
+    } else {
+      log.warn(`${problem.why}; ${problem.remedy}`);
+      problems.set(portLimitProblem, problem);
+    }
   }
 
   /** False when somebody else has it. */
