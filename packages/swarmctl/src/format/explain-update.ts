@@ -4,6 +4,9 @@ import { adviseAfter, describeEnd } from "./explain-failure.ts";
 import type { Reason } from "./explain-placement.ts";
 import { formatAgo, toMs } from "./time.ts";
 
+/** A rollback starts right after the failure that causes it; older failures belong to earlier updates. */
+const failureLeadMsMax = 60_000;
+
 /** `tasks` are all of the service: an update may have failed in any slot. */
 export function explainUpdate(
   service: Service,
@@ -20,7 +23,7 @@ export function explainUpdate(
   const rollback =
     state === "ROLLBACK_STARTED"
       ? "is being rolled back"
-      : `was rolled back ${formatAgo(completedAt, nowMs)}`.trimEnd();
+      : `was rolled back ${formatAgo(completedAt, nowMs).replace(/^now$/, "just now")}`.trimEnd();
   const what = `the last update of ${name} ${rollback}`;
   const failed = findFailedInUpdate(service, tasks);
   if (failed !== undefined) {
@@ -39,7 +42,7 @@ function findFailedInUpdate(
   const restored = JSON.stringify(spec.task);
   return tasks
     .filter(({ status }) => status.state === "FAILED" || status.state === "REJECTED")
-    .filter((task) => endedMs(task) >= toMs(updateStatus?.startedAt))
+    .filter((task) => endedMs(task) >= toMs(updateStatus?.startedAt) - failureLeadMsMax)
     .filter((task) => JSON.stringify(task.spec) !== restored)
     .sort((left, right) => endedMs(right) - endedMs(left))[0];
 }

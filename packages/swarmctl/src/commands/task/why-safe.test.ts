@@ -95,7 +95,7 @@ async function inspectSlot(objects: Objects): Promise<string> {
 }
 
 test("after a rollback a slot means its running task, and why tells what failed", async () => {
-  const [startedAt, timestamp, completedAt] = [60, 50, 40].map(secondsAgo);
+  const [timestamp, startedAt, completedAt] = [51, 50, 40].map(secondsAgo);
   const status = { state: "FAILED", err: "task: non-zero exit (3)", timestamp } as const;
   const updateStatus = { state: "ROLLBACK_COMPLETED", startedAt, completedAt } as const;
   const objects = updating({ desiredState: "SHUTDOWN", status }, { updateStatus });

@@ -1,0 +1,45 @@
+// What `task why` advises, and which task a slot's name means, after real failures.
+import { beforeAll, describe, expect, test } from "vitest";
+import { ContainerHosts } from "../lib/container-hosts.ts";
+import { hasGoEngine } from "../lib/go-engine.ts";
+import { hasNetworkLabFor } from "../lib/network-lab.ts";
+
+const isPossible = hasGoEngine("task-why.test.ts") && hasNetworkLabFor("task why");
+const image = "swarmkit-test:latest";
+
+describe.runIf(isPossible)("task why", { timeout: 90_000 }, () => {
+  let hosts: ContainerHosts;
+  const ctl = (...words: readonly string[]) => hosts.local.mustCtl(...words);
+  const create = (name: string, ...words: readonly string[]) =>
+    ctl("service", "create", "--name", name, "--no-resolve-image", ...words);
+
+  beforeAll(async () => {
+    hosts = await ContainerHosts.start("w", ["one", "two"]);
+    return () => hosts.destroy();
+  }, 180_000);
+
+  test("tells what failed after a rollback, and the slot means the task that still runs", async () => {
+    const policy = ["--update-order", "start-first", "--update-failure-action", "rollback"];
+    const command = ["sh", "-c", '[ -z "$BROKEN" ] && exec sleep 999'];
+    const health = ["--health-cmd", '[ -z "$BROKEN" ]', "--health-interval", "500ms"];
+    await create("web", ...policy, ...health, image, ...command);
+    const update = await hosts.local.ctl("service", "update", "web", "--env-add", "BROKEN=1");
+    expect(update.status).toBe(8);
+    expect(await ctl("task", "exec", "web.1", "echo", "alive")).toBe("alive\n");
+    expect(await ctl("task", "why", "web.1")).toMatch(
+      /^Task web\.1 runs on .*\nWhy +: the last update of web was rolled back .* of the new version failed/,
+    );
+  });
+
+  test("advises waiting for a pinned database's node, not moving it", async () => {
+    await ctl("cluster", "update", "default", "--dispatcher-heartbeat", "2s");
+    const place = ["--constraint", "node.hostname==two", "--mount", "source=data,target=/data"];
+    await create("db", ...place, image, "sleep", "999");
+    await hosts.lose("two");
+    const text = await hosts.until("db to wait", () => ctl("task", "why", "db"), /two is DOWN\)/);
+    expect(text.match(/(?<=What to do +: ).*/g)).toEqual([
+      expect.stringMatching(/^wait for two to come back/),
+      expect.stringMatching(/^keep them: .* \(volume data\), which stays on two;/),
+    ]);
+  });
+});
