@@ -398,6 +398,10 @@ export const messages: Readonly<Record<string, string>> = {
 3 status IssuanceStatus non-nullable
 4 certificate bytes
 5 cn string`,
+  CheckChangesRequest: `swarmkit.extension.v1.CheckChangesRequest
+1 changes PlannedChange repeated`,
+  CheckChangesResponse: `swarmkit.extension.v1.CheckChangesResponse
+1 refusals RefusedChange repeated`,
   Cluster: `docker.swarmkit.v1.Cluster
 1 id string
 2 meta Meta non-nullable
@@ -1168,6 +1172,19 @@ export const messages: Readonly<Record<string, string>> = {
 4 max_replicas uint64`,
   PlacementPreference: `docker.swarmkit.v1.PlacementPreference
 1 spread SpreadOver oneof=Preference`,
+  PlannedChange: `swarmkit.extension.v1.PlannedChange
+1 created_id string
+2 create_service CreateServiceRequest oneof=request
+3 update_service UpdateServiceRequest oneof=request
+4 remove_service RemoveServiceRequest oneof=request
+5 create_network CreateNetworkRequest oneof=request
+6 remove_network RemoveNetworkRequest oneof=request
+7 create_secret CreateSecretRequest oneof=request
+8 update_secret UpdateSecretRequest oneof=request
+9 create_config CreateConfigRequest oneof=request
+10 update_config UpdateConfigRequest oneof=request
+11 create_volume CreateVolumeRequest oneof=request
+12 update_volume UpdateVolumeRequest oneof=request`,
   Platform: `docker.swarmkit.v1.Platform
 1 architecture string
 2 os string`,
@@ -1279,6 +1296,10 @@ export const messages: Readonly<Record<string, string>> = {
 1 conf_state RaftpbConfState non-nullable
 2 index uint64 non-nullable
 3 term uint64 non-nullable`,
+  RefusedChange: `swarmkit.extension.v1.RefusedChange
+1 index uint32
+2 message string
+3 field string`,
   RemoveConfigRequest: `docker.swarmkit.v1.RemoveConfigRequest
 1 config_id string`,
   RemoveConfigResponse: `docker.swarmkit.v1.RemoveConfigResponse`,

@@ -170,6 +170,14 @@ export interface Services {
      */
     readonly AwaitDrained: Method<"AwaitDrainedRequest", "AwaitDrainedResponse">;
   };
+  /** For users; answered by the leader. */
+  readonly DryRun: {
+    /**
+     * Runs the changes in order, by the rules of the Control API, in a transaction that is discarded. Each change sees
+     * the accepted changes before it. Versions in the requests are ignored. INVALID_ARGUMENT for more than 20,000 changes.
+     */
+    readonly CheckChanges: Method<"CheckChangesRequest", "CheckChangesResponse">;
+  };
   /** Answered by every manager from its own copy of the store. */
   readonly Endpoints: {
     /**
@@ -999,6 +1007,20 @@ export const services: Services = {
       isDeprecated: false,
       authorization: {
         roles: ["swarm-worker","swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  DryRun: {
+    CheckChanges: {
+      path: "/swarmkit.extension.v1.DryRun/CheckChanges",
+      request: "CheckChangesRequest",
+      response: "CheckChangesResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
         insecure: false,
       },
     },

@@ -578,6 +578,16 @@ export interface Certificate extends Message {
   readonly cn: string;
 }
 
+/** The changes, in the order in which the client would make them. */
+export interface CheckChangesRequest extends Message {
+  readonly changes: readonly PlannedChange[];
+}
+
+/** The changes that the manager would refuse; empty when it accepts all of them. */
+export interface CheckChangesResponse extends Message {
+  readonly refusals: readonly RefusedChange[];
+}
+
 /** The cluster's own object; there is one, called `default`. */
 export interface Cluster extends Message {
   /** The organisation in every certificate. */
@@ -2209,6 +2219,34 @@ export interface PlacementPreference extends Message {
   readonly spread?: SpreadOver | undefined;
 }
 
+/** One request of the Control API. */
+export interface PlannedChange extends Message {
+  /** The ID of the object that the request creates, so that later changes can refer to it. */
+  readonly createdId: string;
+  /** At most one of `request` is set. */
+  readonly createService?: CreateServiceRequest | undefined;
+  /** At most one of `request` is set. */
+  readonly updateService?: UpdateServiceRequest | undefined;
+  /** At most one of `request` is set. */
+  readonly removeService?: RemoveServiceRequest | undefined;
+  /** At most one of `request` is set. */
+  readonly createNetwork?: CreateNetworkRequest | undefined;
+  /** At most one of `request` is set. */
+  readonly removeNetwork?: RemoveNetworkRequest | undefined;
+  /** At most one of `request` is set. */
+  readonly createSecret?: CreateSecretRequest | undefined;
+  /** At most one of `request` is set. */
+  readonly updateSecret?: UpdateSecretRequest | undefined;
+  /** At most one of `request` is set. */
+  readonly createConfig?: CreateConfigRequest | undefined;
+  /** At most one of `request` is set. */
+  readonly updateConfig?: UpdateConfigRequest | undefined;
+  /** At most one of `request` is set. */
+  readonly createVolume?: CreateVolumeRequest | undefined;
+  /** At most one of `request` is set. */
+  readonly updateVolume?: UpdateVolumeRequest | undefined;
+}
+
 /** An operating system on an architecture. An empty part matches any. */
 export interface Platform extends Message {
   readonly architecture: string;
@@ -2446,6 +2484,16 @@ export interface RaftpbSnapshotMetadata extends Message {
   readonly confState: RaftpbConfState;
   readonly index: number;
   readonly term: number;
+}
+
+/** Why one change would be refused. */
+export interface RefusedChange extends Message {
+  /** The position of the change in the request, from 0. */
+  readonly index: number;
+  /** The message that the Control API would return. */
+  readonly message: string;
+  /** The part of the spec that is at fault, such as "task.placement"; empty when it is unknown. */
+  readonly field: string;
 }
 
 /** Which config to delete. */
@@ -3382,6 +3430,8 @@ export interface MessageTypes {
   readonly CarriedService: CarriedService;
   readonly CarriedSubnet: CarriedSubnet;
   readonly Certificate: Certificate;
+  readonly CheckChangesRequest: CheckChangesRequest;
+  readonly CheckChangesResponse: CheckChangesResponse;
   readonly Cluster: Cluster;
   readonly ClusterSnapshot: ClusterSnapshot;
   readonly ClusterSpec: ClusterSpec;
@@ -3605,6 +3655,7 @@ export interface MessageTypes {
   readonly Peer: Peer;
   readonly Placement: Placement;
   readonly PlacementPreference: PlacementPreference;
+  readonly PlannedChange: PlannedChange;
   readonly Platform: Platform;
   readonly PluginDescription: PluginDescription;
   readonly PortConfig: PortConfig;
@@ -3632,6 +3683,7 @@ export interface MessageTypes {
   readonly RaftpbMessage: RaftpbMessage;
   readonly RaftpbSnapshot: RaftpbSnapshot;
   readonly RaftpbSnapshotMetadata: RaftpbSnapshotMetadata;
+  readonly RefusedChange: RefusedChange;
   readonly RemoveConfigRequest: RemoveConfigRequest;
   readonly RemoveConfigResponse: RemoveConfigResponse;
   readonly RemoveExtensionRequest: RemoveExtensionRequest;

@@ -1,4 +1,5 @@
 // What makes services an application: which belong together, and which need which.
+export { findRefusedField } from "../checks/refused-field.ts";
 export {
   type Dependencies,
   type DependencyCondition,

@@ -18,11 +18,12 @@ import type { EngineCall, EngineReply } from "./engine-call.ts";
 import type { NodeStatus } from "./node-status.ts";
 
 /**
- * SwarmKit's control API, the one call of its authority that is for people, and what our managers say of images and
- * tasks besides.
+ * SwarmKit's control API, the one call of its authority that is for people, and what our managers add: dry runs,
+ * images and task counts.
  */
 type Methods = Services["Control"] &
   Pick<Services["CA"], "GetUnlockKey"> &
+  Services["DryRun"] &
   Services["Images"] &
   Pick<Services["Lists"], "CountTasks">;
 

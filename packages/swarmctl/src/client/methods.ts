@@ -6,5 +6,6 @@ export function findMethod(name: ManagerMethod): Method {
   if (name === "GetUnlockKey") return services.CA.GetUnlockKey;
   if (name === "ResolveImage") return services.Images.ResolveImage;
   if (name === "CountTasks") return services.Lists.CountTasks;
+  if (name === "CheckChanges") return services.DryRun.CheckChanges;
   return services.Control[name];
 }

@@ -24,6 +24,7 @@ import { addCaServices } from "./ca-service.ts";
 import { addControlService } from "./control-service.ts";
 import { addDispatcherService } from "./dispatcher-service.ts";
 import { addDrainService } from "./drain-service.ts";
+import { addDryRunService } from "./dry-run-service.ts";
 import { addEndpointService } from "./endpoint-service.ts";
 import { addEngineService, addExchangeService } from "./engine-service.ts";
 import type { HealthService } from "./health-service.ts";
@@ -84,6 +85,7 @@ export function addServices(
   addBackupService(server, services.backups, proxied);
   addAttachmentService(server, services.attachments, proxied);
   addLeftoversService(server, services.leftovers, proxied);
+  addDryRunService(server, services.control, proxied);
   addListService(server, services.lists, proxied);
   addWatchService(server, services.watches, { gate, log });
   addEndpointService(server, services.endpoints, { gate, log });

@@ -1,0 +1,140 @@
+// A dry run of the Control API: the same rules that would make the changes, on a transaction that the caller discards.
+import type {
+  CheckChangesRequest,
+  CheckChangesResponse,
+  PlannedChange,
+  Service,
+  ServiceSpec,
+  UpdateServiceRequest,
+  Version,
+} from "@swarmkit/proto/types";
+import { findRefusedField } from "@swarmkit/spec/stack";
+import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
+import { transactionBytesMax } from "../store/limits.ts";
+import type { ReadView, TableName, WriteResult, WriteTransaction } from "../store/types.ts";
+import type { ControlContext } from "./context.ts";
+import { createNetwork, removeNetwork } from "./networks.ts";
+import { invalidArgument } from "./refusals.ts";
+import { createConfig, createSecret, updateConfig, updateSecret } from "./secrets-and-configs.ts";
+import { createService, removeService, updateService } from "./services.ts";
+import { createVolume, updateVolume } from "./volumes.ts";
+
+/** Changes in one request. All of them run in one turn of the leader's main thread. */
+export const plannedChangesMax = 20_000;
+
+export interface DryRunContext {
+  /** The context of the change at this position. */
+  readonly contextOf: (index: number) => ControlContext;
+  /** The size of a service in the log, in bytes. */
+  readonly measure: (service: Service) => number;
+}
+
+export function checkChanges(
+  { changes }: CheckChangesRequest,
+  tx: WriteTransaction,
+  { contextOf, measure }: DryRunContext,
+): Outcome<CheckChangesResponse> {
+  if (changes.length > plannedChangesMax) {
+    const limit = `at most ${plannedChangesMax} can be checked at once`;
+    return refuse("invalid-argument", `the request has ${changes.length} changes, and ${limit}`);
+  }
+  const refusals = changes.flatMap((change, index) => {
+    const context = { ...contextOf(index), ids: () => change.createdId };
+    const outcome = checkSize(runChange(change, tx, context), measure);
+    if (outcome.ok) return [];
+    const { message } = outcome;
+    return [{ index, message, field: findField(change, message, tx, context) }];
+  });
+  return succeed({ refusals });
+}
+
+function runChange(
+  change: PlannedChange,
+  tx: WriteTransaction,
+  context: ControlContext,
+): Outcome<object> {
+  if (change.createService) return createService(change.createService, tx, context);
+  if (change.updateService) return updateAndReleasePorts(change.updateService, tx, context);
+  if (change.removeService) return removeService(change.removeService, tx);
+  if (change.createNetwork) return createNetwork(change.createNetwork, tx, context);
+  if (change.removeNetwork) return removeNetwork(change.removeNetwork, tx);
+  if (change.createSecret) return createSecret(change.createSecret, tx, context);
+  if (change.createConfig) return createConfig(change.createConfig, tx, context);
+  if (change.createVolume) return createVolume(change.createVolume, tx, context);
+  const { updateSecret: secret, updateConfig: config, updateVolume: volume } = change;
+  if (secret) {
+    return updateSecret({ ...secret, secretVersion: versionOf(tx, "secret", secret.secretId) }, tx);
+  }
+  if (config) {
+    return updateConfig({ ...config, configVersion: versionOf(tx, "config", config.configId) }, tx);
+  }
+  if (volume) {
+    return updateVolume({ ...volume, volumeVersion: versionOf(tx, "volume", volume.volumeId) }, tx);
+  }
+  return invalidArgument;
+}
+
+function findField(
+  change: PlannedChange,
+  message: string,
+  view: ReadView,
+  context: ControlContext,
+): string {
+  const { createService: create, updateService: update } = change;
+  const refused = (create ?? update)?.spec;
+  const check = (spec: ServiceSpec): string | undefined => {
+    const variant = update ? { updateService: { ...update, spec } } : { createService: { spec } };
+    const outcome = runChange({ ...change, ...variant }, withoutWrites(view), context);
+    return outcome.ok ? undefined : outcome.message;
+  };
+  // What only the write itself refuses, such as a name that is taken, belongs to no field.
+  if (refused === undefined || check(refused) !== message) return "";
+  return findRefusedField(refused, message, check);
+}
+
+/** A variant that is accepted must not be seen by later changes. */
+function withoutWrites(view: ReadView): WriteTransaction {
+  const ignore = (): WriteResult => ({ ok: true });
+  return {
+    get: (table, id) => view.get(table, id),
+    find: (table, query) => view.find(table, query),
+    count: (table) => view.count(table),
+    create: ignore,
+    update: ignore,
+    remove: ignore,
+  };
+}
+
+/** No allocator runs between the changes of a dry run, so this frees the ports that it would free. */
+function updateAndReleasePorts(
+  request: UpdateServiceRequest,
+  tx: WriteTransaction,
+  context: ControlContext,
+): Outcome<object> {
+  const serviceVersion = versionOf(tx, "service", request.serviceId);
+  const outcome = updateService({ ...request, serviceVersion }, tx, context);
+  const service = outcome.ok ? outcome.value.service : undefined;
+  if (service?.endpoint === undefined) return outcome;
+  const dynamic = service.spec.endpoint?.ports.filter((port) => port.publishedPort === 0) ?? [];
+  const ports = service.endpoint.ports.filter(({ protocol, targetPort }) =>
+    dynamic.some((port) => port.protocol === protocol && port.targetPort === targetPort),
+  );
+  tx.update("service", { ...service, endpoint: { ...service.endpoint, ports } });
+  return outcome;
+}
+
+/** The store checks the size of a transaction only when it keeps it. Other objects have lower limits of their own. */
+function checkSize(
+  outcome: Outcome<{ readonly service?: Service | undefined }>,
+  measure: DryRunContext["measure"],
+): Outcome<object> {
+  const service = outcome.ok ? outcome.value.service : undefined;
+  const bytes = service === undefined ? 0 : measure(service);
+  if (bytes < transactionBytesMax) return outcome;
+  const size = `with its previous spec the service takes ${bytes} bytes`;
+  return refuse("invalid-argument", `${size}, and the limit is ${transactionBytesMax}`);
+}
+
+function versionOf(view: ReadView, table: TableName, id: string): Version {
+  return view.get(table, id)?.meta.version ?? { index: 0 };
+}
