@@ -7,6 +7,7 @@ import {
   isWanted,
   restartAttemptsMax,
   restartCondition,
+  restartDelay,
 } from "@swarmkit/spec";
 import type { ServiceView } from "./service-view.ts";
 
@@ -50,6 +51,7 @@ function judgePlace(
   const wanted = tasks.filter(isWanted);
   const [only] = wanted;
   if (only !== undefined) {
+    if (!isJob && isBetweenRuns(view, only, tasks)) return "ready";
     const runs = only.status.state === "RUNNING" && only.desiredState === "RUNNING";
     return runs && wanted.length === 1 && view.isUpToDate(only) && !isJob ? "ready" : "pending";
   }
@@ -57,6 +59,22 @@ function judgePlace(
   const isOver = isTerminal(state) && view.isUpToDate(newest) && !isAlwaysRestarted(newest);
   if (!isOver) return "none";
   return state === "COMPLETE" ? "ready" : "failed";
+}
+
+/** A restart delay this long is a schedule, the usual way to run something nightly, and not a pause after a crash. */
+const scheduleDelayMsMin = 60_000;
+
+/** The last run has succeeded, and the next task waits for its time. */
+function isBetweenRuns(view: ServiceView, next: Task, tasks: readonly Task[]): boolean {
+  if (next.desiredState !== "READY" || restartDelay(next) < scheduleDelayMsMin) return false;
+  const last = findPrevious(next, tasks);
+  return last?.status.state === "COMPLETE" && view.isUpToDate(last) && view.isUpToDate(next);
+}
+
+/** The task that filled a place before this one. */
+export function findPrevious(task: Task, tasks: readonly Task[]): Task | undefined {
+  const older = tasks.filter((other) => other !== task && creation(other) <= creation(task));
+  return older.length === 0 ? undefined : older.reduce(newer);
 }
 
 /** A successor comes in the same moment as the end is noticed, unless the task's policy is against it. */

@@ -11,7 +11,7 @@ export type Verdict =
   | { readonly kind: "done" }
   | { readonly kind: "removed" }
   | { readonly kind: "paused"; readonly why: string; readonly wayBack: WayBack }
-  | { readonly kind: "rolled-back" | "failed"; readonly why: string };
+  | { readonly kind: "rolled-back" | "failed" | "crash-loop"; readonly why: string };
 
 /** Where a rollback would lead. */
 export type WayBack =
@@ -88,7 +88,7 @@ function explainFailures({ length }: readonly Task[], { status }: Task): string 
   return `${what} failed and will not be started again (${why})`;
 }
 
-function monitorMs({ spec }: Service): number {
+export function monitorMs({ spec }: Service): number {
   const monitor = spec.update?.monitor;
   return monitor === undefined ? defaultUpdateMonitorMs : fromDuration(monitor);
 }

@@ -1,7 +1,7 @@
 // A service on its way to what was asked for: what is new about it, and whether it has arrived. Pure but for
 // its memory; the time comes in.
 import type { Task } from "@swarmkit/proto/types";
-import { isGlobal } from "@swarmkit/spec";
+import { isGlobal, isWanted } from "@swarmkit/spec";
 import type { NamesById } from "../format/names.ts";
 import { placeOf, type TasksByPlace } from "../format/predecessor.ts";
 import { describeNews, type TaskNews } from "../format/task-news.ts";
@@ -76,7 +76,9 @@ export class Rollout {
     for (const task of view.tasks.filter((candidate) => view.isUpToDate(candidate))) {
       const places = byPlace.get(placeOf(task)) ?? [];
       const news = describeNews(task, { isByNode, nodeNames, places });
-      if (news === undefined || this.#said.has(news.text) || !this.#isNew(task)) continue;
+      if (news === undefined || this.#said.has(news.text)) continue;
+      // A task that was already stuck is still the reason for the wait.
+      if (!this.#isNew(task) && !(news.isProblem && isWanted(task))) continue;
       const [oldest] = this.#said;
       if (this.#said.size >= saidMax && oldest !== undefined) this.#said.delete(oldest);
       this.#said.add(news.text);

@@ -1,5 +1,5 @@
 // What is known of a service and its tasks while they are waited for: a list, and the changes since.
-import type { Service, Task, WatchMessage } from "@swarmkit/proto/types";
+import type { Service, Task, WatchMessageEvent } from "@swarmkit/proto/types";
 import { ObjectTable } from "../object-table.ts";
 
 export interface ListedService {
@@ -48,10 +48,8 @@ export class ServiceView {
   }
 
   /** Takes in what the manager tells, but not what is older than the list. */
-  apply({ events }: WatchMessage): void {
-    for (const { action, object } of events) {
-      this.#services.apply(action, object?.service);
-      this.#tasks.apply(action, object?.task);
-    }
+  apply({ action, object }: WatchMessageEvent): void {
+    this.#services.apply(action, object?.service);
+    this.#tasks.apply(action, object?.task);
   }
 }

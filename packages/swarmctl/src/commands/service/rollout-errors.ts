@@ -3,13 +3,11 @@ import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
 import { CliError } from "../../errors.ts";
 import type { Verdict } from "../../rollout/judge.ts";
 
-/** What a verdict means to who waited; undefined when all is well. */
-export function endOf(verdict: Verdict, name: string): CliError | undefined {
+/** The error for a wait that did not succeed. */
+export function endOf(verdict: Exclude<Verdict, { kind: "done" }>, name: string): CliError {
   const see = `'swarmctl service ps ${name}' shows its tasks`;
   const update = `'swarmctl service update ${name}'`;
   switch (verdict.kind) {
-    case "done":
-      return undefined;
     case "under-way": {
       const why = "the time is over, and it goes on in the swarm";
       return new CliError("timeout", {
@@ -35,6 +33,11 @@ export function endOf(verdict: Verdict, name: string): CliError | undefined {
     }
     case "failed": {
       const parts = { what: `service ${name} does not run`, why: verdict.why, remedy: see };
+      return new CliError("not-converged", parts);
+    }
+    case "crash-loop": {
+      const remedy = `fix the cause and deploy again; 'swarmctl service logs ${name}' shows more`;
+      const parts = { what: `service ${name} keeps crashing`, why: verdict.why, remedy };
       return new CliError("not-converged", parts);
     }
     case "rolled-back": {

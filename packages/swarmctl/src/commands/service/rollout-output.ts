@@ -22,7 +22,7 @@ export class RolloutOutput {
   readonly #live: LiveArea | undefined;
   #lastFrameMs = -Infinity;
   /** What the next frame leaves behind for good. */
-  #problems: string[] = [];
+  #lasting: string[] = [];
   #frameDueMs = Infinity;
   #isHinted = false;
 
@@ -47,28 +47,45 @@ export class RolloutOutput {
     else this.#live.draw([line], []);
   }
 
-  show(service: Service | undefined, progress: Progress): void {
+  /** Prints what is new about a service's tasks. On a terminal only problems stay, from the next frame on. */
+  report({ news }: Progress): void {
     if (this.#options.isQuiet) return;
-    const { news, instances, verdict } = progress;
-    const isLast = verdict.kind !== "under-way";
-    const sum = service && instances && formatCounts(service, instances);
-    if (this.#live === undefined) {
-      const lines = [...news.map(({ text }) => text), ...this.#takeHint(news)];
-      if (isLast && sum !== undefined) lines.push(sum);
-      this.#context.tell(lines.map((line) => `${line}\n`).join(""));
-      return;
-    }
-    this.#problems.push(...news.filter(({ isProblem }) => isProblem).map(({ text }) => text));
-    this.#problems.push(...this.#takeHint(news));
+    const shown = this.#live === undefined ? news : news.filter(({ isProblem }) => isProblem);
+    this.#print([...shown.map(({ text }) => text), ...this.#takeHint(news)]);
+  }
+
+  /** Prints the final count of a service's tasks. */
+  conclude(service: Service | undefined, { instances }: Progress): void {
+    if (this.#options.isQuiet || service === undefined || instances === undefined) return;
+    this.#print([formatCounts(service, instances)]);
+  }
+
+  /** Draws the tasks that a service still waits for, on a terminal. */
+  draw(service: Service | undefined, progress: Progress): void {
+    if (this.#options.isQuiet || this.#live === undefined) return;
     const nowMs = this.#context.now();
-    if (!isLast && nowMs < this.#lastFrameMs + frameMs) {
+    if (nowMs < this.#lastFrameMs + frameMs) {
       this.#frameDueMs = this.#lastFrameMs + frameMs;
       return;
     }
     this.#lastFrameMs = nowMs;
+    this.#flush(this.#frame(service, progress));
+  }
+
+  /** Ends the lines that change. */
+  finish(): void {
+    if (!this.#options.isQuiet) this.#flush([]);
+  }
+
+  #print(lines: readonly string[]): void {
+    if (this.#live === undefined) this.#context.tell(lines.map((line) => `${line}\n`).join(""));
+    else this.#lasting.push(...lines);
+  }
+
+  #flush(frame: readonly string[]): void {
     this.#frameDueMs = Infinity;
-    this.#live.draw(this.#problems, this.#frame(service, progress, isLast));
-    this.#problems = [];
+    this.#live?.draw(this.#lasting, frame);
+    this.#lasting = [];
   }
 
   /** The way out, once, when something may never come about: a script would wait with us. */
@@ -78,14 +95,9 @@ export class RolloutOutput {
     return this.#isHinted ? [waitingHint] : [];
   }
 
-  #frame(
-    service: Service | undefined,
-    { instances, places }: Progress,
-    isLast: boolean,
-  ): readonly string[] {
+  #frame(service: Service | undefined, { instances, places }: Progress): readonly string[] {
     const { terminal } = this.#context;
     if (service === undefined || instances === undefined || terminal === undefined) return [];
-    if (isLast) return [formatCounts(service, instances)];
     const rows = Math.min(liveRowsMax, terminal.rows - 3);
     return formatLive(service, instances, {
       ...terminal,

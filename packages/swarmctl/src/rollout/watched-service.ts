@@ -1,0 +1,69 @@
+// One service that a command waits for: what is known of it, and the latest verdict. Pure but for its memory.
+import type { Service, Task } from "@swarmkit/proto/types";
+import { compareTaskStates } from "@swarmkit/spec";
+import { CrashWatch } from "./crash-watch.ts";
+import type { Verdict } from "./judge.ts";
+import { type Progress, Rollout, type RolloutOptions } from "./rollout.ts";
+import type { ServiceView } from "./service-view.ts";
+
+export class WatchedService {
+  readonly id: string;
+  readonly name: string;
+  /** Undefined when the service is gone. */
+  view: ServiceView | undefined;
+  /** Something has happened since the last look. */
+  hasChanged = true;
+  /** Its final count of tasks was printed. */
+  isConcluded = false;
+  readonly #rollout: Rollout;
+  readonly #crashes: CrashWatch | undefined;
+  #progress: Progress = unknown({ kind: "under-way" });
+
+  constructor(service: Service, options: RolloutOptions, detectsCrashLoops: boolean) {
+    this.id = service.id;
+    this.name = service.spec.annotations.name;
+    this.#rollout = new Rollout(options);
+    this.#crashes = detectsCrashLoops ? new CrashWatch() : undefined;
+  }
+
+  get progress(): Progress {
+    return this.#progress;
+  }
+
+  get lastCrash(): Task | undefined {
+    return this.#crashes?.lastCrash;
+  }
+
+  /** When the verdict may change without an event. */
+  get checkAtMs(): number {
+    const { verdict } = this.#progress;
+    return (verdict.kind === "under-way" ? verdict.checkAtMs : undefined) ?? Infinity;
+  }
+
+  /** A node is pulling its image, or waiting for its health check, and nothing has gone wrong. */
+  get isStarting(): boolean {
+    if (this.#crashes?.isCrashing === true) return false;
+    return (this.#progress.instances?.pending ?? []).some(
+      ({ status: { state } }) =>
+        compareTaskStates(state, "ASSIGNED") >= 0 && compareTaskStates(state, "STARTING") <= 0,
+    );
+  }
+
+  /** Crashes before `excusedUntilMs` do not count towards a crash loop. */
+  look(nowMs: number, excusedUntilMs: number): Progress {
+    const { view } = this;
+    this.hasChanged = false;
+    if (view === undefined) {
+      this.#progress = unknown({ kind: "removed" });
+    } else {
+      const progress = this.#rollout.look(view, nowMs);
+      const verdict = this.#crashes?.judge(view, progress, { nowMs, excusedUntilMs });
+      this.#progress = { ...progress, verdict: verdict ?? progress.verdict };
+    }
+    return this.#progress;
+  }
+}
+
+function unknown(verdict: Verdict): Progress {
+  return { verdict, news: [], instances: undefined, places: new Map() };
+}
