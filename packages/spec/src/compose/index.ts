@@ -9,6 +9,7 @@ export type {
   StackDependency,
   StackNetwork,
   StackService,
+  StackVolume,
 } from "./convert/types.ts";
 export type { RunningStack } from "./convert/used-parts.ts";
 export type { FileAnswer, Loading } from "./load/files.ts";

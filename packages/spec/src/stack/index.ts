@@ -8,4 +8,4 @@ export {
   formatDependencies,
 } from "../dependencies.ts";
 export { type AwaitedService, awaitedServicesOf, formatAwaited } from "./awaited-services.ts";
-export { imageLabel, stackLabel, stackOf } from "./labels.ts";
+export { imageLabel, restartsLabel, stackLabel, stackOf } from "./labels.ts";

@@ -4,6 +4,11 @@
 export const stackLabel = "com.docker.stack.namespace";
 /** What the file calls a service's image, before a registry was asked for its version. */
 export const imageLabel = "com.docker.stack.image";
+/**
+ * Ours: the restarts that a service's last change requires of its dependents. It is written with the change, so that a
+ * deployment that is interrupted between the two can be resumed.
+ */
+export const restartsLabel = "swarmkit.ts.restart-dependents";
 
 interface Described {
   readonly spec: { readonly annotations: { readonly labels: Readonly<Record<string, string>> } };

@@ -1,189 +1,220 @@
-// Carries a plan out: networks, volumes, secrets and configs first, then the services, each after those that it needs.
-import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+// Carries a plan out. After each stage, and after a conflict, it reads the swarm and plans again, so it ends only when
+// the swarm matches the files. An interrupted deployment is resumed by the next one in the same way.
 import { RpcError } from "../client/rpc-error.ts";
-import { awaitService } from "../commands/service/await-service.ts";
-import { changeService } from "../commands/service/change-service.ts";
+import { Patience } from "../commands/patience.ts";
 import type { CommandContext } from "../context.ts";
 import { CliError } from "../errors.ts";
-import { awaitGone } from "./await-gone.ts";
-import { type DataStep, toDataSpec } from "./data-plan.ts";
-import { factsOf, findUnusedData, type PlanInput, type StackPlan } from "./plan.ts";
+import { DeploymentRecord } from "./deployment-record.ts";
+import type { Changes, ObjectChange, ServiceChange } from "./list-changes.ts";
+import { type Prepared, planAndCheck } from "./plan-and-check.ts";
 import { loadPresent, nameOf } from "./present.ts";
 import { removeParts } from "./remove-parts.ts";
-import {
-  type FileObject,
-  planServices,
-  type References,
-  type ServiceStep,
-} from "./service-plan.ts";
+import { StackWait } from "./stack-wait.ts";
+import { isConflict, type WriteOptions, writeObject, writeService } from "./write-changes.ts";
 
-export interface ApplyOptions {
-  readonly isDetached: boolean;
-  readonly isQuiet: boolean;
-}
+/** Plans in a row that bring the end no closer, after which a deployment gives up. */
+const stallsMax = 5;
+/** The pause after the first of them; Docker's managers free a port a moment after its service is updated. */
+const stallPauseMs = 100;
 
 export async function applyPlan(
   context: CommandContext,
-  { plan, input }: { readonly plan: StackPlan; readonly input: PlanInput },
-  options: ApplyOptions,
+  prepared: Prepared,
+  options: WriteOptions,
 ): Promise<void> {
-  const waits = !options.isDetached;
-  const gone = plan.removals.filter(({ kind }) => kind === "service");
-  // Before anything new, which may want their ports.
-  await removeParts(context, gone, { ...options, waits });
-  const references = await makeReferences(context, plan, input.present.clusterId);
-  await new Deployment(context, options).run(
-    planServices(input.stack.services, factsOf(input, references)),
-  );
-  const rest = plan.removals.filter(({ kind }) => kind === "network");
-  const present = await loadPresent(context);
-  const unused = findUnusedData({ ...input, present });
-  await removeParts(context, [...unused, ...rest], { ...options, waits });
+  await new Deployment(withOneDeadline(context), prepared, options).run();
 }
 
-async function makeReferences(
-  context: CommandContext,
-  plan: StackPlan,
-  clusterId: string,
-): Promise<References> {
-  const { client } = context;
-  const networks = new Map<string, string>();
-  for (const step of plan.networks) {
-    if (step.kind === "keep") networks.set(step.wanted.name, step.network.id);
-    if (step.kind !== "create") continue;
-    const { network } = await client.call("CreateNetwork", { spec: step.spec });
-    networks.set(step.wanted.name, network?.id ?? "");
-  }
-  const files = { secret: new Map<string, FileObject>(), config: new Map<string, FileObject>() };
-  for (const step of plan.data) {
-    files[step.wanted.kind].set(step.wanted.name, await settleData(context, step, clusterId));
-  }
-  for (const spec of plan.volumes) await client.call("CreateVolume", { spec });
-  return { networks, secrets: files.secret, configs: files.config };
-}
-
-async function settleData(
-  context: CommandContext,
-  step: DataStep,
-  clusterId: string,
-): Promise<FileObject> {
-  const { wanted } = step;
-  const create = async (name: string): Promise<FileObject> => {
-    const spec = toDataSpec(wanted, name, clusterId);
-    const { client } = context;
-    const object =
-      wanted.kind === "secret"
-        ? (await client.call("CreateSecret", { spec })).secret
-        : (await client.call("CreateConfig", { spec })).config;
-    return { id: object?.id ?? "", name };
+/** `--timeout` is for the whole deployment, not for each of its waits. */
+function withOneDeadline(context: CommandContext): CommandContext {
+  if (context.timeoutMs === undefined) return context;
+  const deadlineMs = context.now() + context.timeoutMs;
+  return {
+    ...context,
+    get timeoutMs(): number {
+      return Math.max(1, deadlineMs - context.now());
+    },
   };
-  if (step.kind === "create") return await create(step.name);
-  const { object } = step;
-  const known = { id: object.id, name: nameOf(object) };
-  if (step.kind === "keep") return known;
-  const spec = toDataSpec(wanted, known.name, clusterId);
-  try {
-    await updateData(context, step, spec);
-    return known;
-  } catch (error) {
-    const isOther = error instanceof RpcError && error.status === "INVALID_ARGUMENT";
-    if (!isOther || step.kind !== "compare") throw error;
-    if (step.nextName !== undefined) return await create(step.nextName);
-    throw new CliError("conflict", {
-      what: `${wanted.kind} ${wanted.name} cannot be changed`,
-      why: "the swarm has one of that name with other data, and its data stays",
-      remedy: "leave its name out of the file: then a new version gets one of its own",
-    });
-  }
-}
-
-async function updateData(
-  { client }: CommandContext,
-  step: Exclude<DataStep, { readonly kind: "create" }>,
-  spec: ReturnType<typeof toDataSpec>,
-): Promise<void> {
-  const { id, meta } = step.object;
-  if (step.wanted.kind === "secret") {
-    await client.call("UpdateSecret", { secretId: id, secretVersion: meta.version, spec });
-  } else await client.call("UpdateConfig", { configId: id, configVersion: meta.version, spec });
 }
 
 class Deployment {
   readonly #context: CommandContext;
-  readonly #options: ApplyOptions;
-  /** Services that were asked for and may not run yet, by name. */
-  readonly #waiting = new Map<string, Service>();
+  readonly #options: WriteOptions;
+  readonly #record: DeploymentRecord;
+  readonly #wait: StackWait;
+  /** Each service is written once. If it differs again, it was rolled back or somebody else has changed it. */
+  readonly #written = new Set<string>();
+  /** Dependencies that were waited for. */
+  readonly #awaited = new Set<string>();
+  #prepared: Prepared;
+  #hasClaimed = false;
 
-  constructor(context: CommandContext, options: ApplyOptions) {
+  constructor(context: CommandContext, prepared: Prepared, options: WriteOptions) {
     this.#context = context;
     this.#options = options;
+    this.#prepared = prepared;
+    this.#record = new DeploymentRecord(context, prepared.input);
+    this.#wait = new StackWait(context, options.isQuiet);
   }
 
-  async run(steps: readonly ServiceStep[]): Promise<void> {
-    for (const step of steps) {
-      await this.#awaitNeeded(step);
-      const service = await this.#carryOut(step);
-      if (service !== undefined) this.#waiting.set(step.wanted.name, service);
+  async run(): Promise<void> {
+    const { changes, plan } = this.#prepared;
+    if (count(changes) + plan.removals.length > 0) {
+      await this.#record.claim();
+      this.#hasClaimed = true;
+      await this.#converge();
     }
-    if (this.#options.isDetached) return;
-    for (const name of [...this.#waiting.keys()]) await this.#await(name);
+    if (!this.#options.isDetached) {
+      const names = new Set(plan.services.map(({ wanted }) => wanted.name));
+      await this.#await(names, () => false);
+      await this.#planAgain();
+    }
+    await this.#finish();
   }
 
-  /** One that is only to be started need not run yet: managers see to the order, too. */
-  async #awaitNeeded({ wanted }: ServiceStep): Promise<void> {
-    if (this.#options.isDetached) return;
-    for (const [name, { condition, isRequired }] of wanted.dependencies) {
-      if (condition === "started") continue;
+  /** Makes changes until a new plan has none left. */
+  async #converge(): Promise<void> {
+    const patience = new Patience(this.#context);
+    let [fewest, stalls] = [Infinity, 0];
+    for (let left = this.#pending(); count(left) > 0; left = this.#pending()) {
+      stalls = count(left) < fewest ? 0 : stalls + 1;
+      fewest = Math.min(fewest, count(left));
+      if (stalls > stallsMax) throw this.#changedByOthers(left);
       try {
-        await this.#await(name);
+        await this.#writeStage(left);
       } catch (error) {
-        if (isRequired || !(error instanceof CliError) || error.kind !== "not-converged")
-          throw error;
-        this.#context.tell(`Warning: ${error.message}\n`);
+        if (!(error instanceof RpcError)) throw error;
+        if (!isConflict(error)) {
+          // After a change of leader, the next plan shows whether the request took effect.
+          await patience.bear(error);
+          stalls -= 1;
+        } else if (stalls < stallsMax) {
+          await this.#context.pause(stallPauseMs * stalls, this.#context.signal);
+        } else throw error;
       }
+      await this.#planAgain();
     }
   }
 
-  async #await(name: string): Promise<void> {
-    const service = this.#waiting.get(name);
-    if (service === undefined) return;
-    this.#waiting.delete(name);
-    await awaitService(this.#context, { service, isQuiet: this.#options.isQuiet });
+  #pending(): Changes {
+    const { changes } = this.#prepared;
+    const services = changes.services.filter(({ wanted }) => !this.#written.has(wanted.name));
+    return { ...changes, services };
   }
 
-  /** Undefined when there was nothing to do. */
-  async #carryOut(step: ServiceStep): Promise<Service | undefined> {
-    const { name } = step.wanted;
-    switch (step.kind) {
-      case "keep":
-        return undefined;
-      case "create":
-        this.#say(`Creating service ${name}`);
-        return await this.#create(step.spec);
-      case "replace":
-        this.#say(`Replacing service ${name}`);
-        await this.#context.client.call("RemoveService", { serviceId: step.service.id });
-        await awaitGone(this.#context, [step.service.id]);
-        return await this.#create(step.spec);
-      case "update": {
-        this.#say(`Updating service ${name} (id: ${step.service.id})`);
-        const change = (newest: ServiceSpec): ServiceSpec => ({
-          ...step.spec,
-          task: {
-            ...step.spec.task,
-            forceUpdate: Math.max(newest.task.forceUpdate, step.spec.task.forceUpdate),
-          },
-        });
-        return (await changeService(this.#context, step.service, change)).service;
+  /** Later stages refer to earlier ones by ID, which the next plan knows. */
+  async #writeStage({ objects, volumes, services }: Changes): Promise<void> {
+    const stage = objects.length > 0 ? objects : volumes;
+    for (const change of stage) await this.#writeObject(change);
+    if (stage.length > 0) return;
+    const byService = Map.groupBy(services, ({ wanted }) => wanted.name);
+    const due = new Set<string>();
+    const isOptional = new Map<string, boolean>();
+    for (const { wanted } of this.#prepared.plan.services) {
+      for (const [name, { condition, isRequired }] of wanted.dependencies) {
+        // Managers hold tasks back until their dependencies have started.
+        if (condition === "started") continue;
+        const wasOptional = isOptional.get(name);
+        if (!this.#awaited.has(name) || (isRequired && wasOptional === true)) due.add(name);
+        isOptional.set(name, wasOptional !== false && !isRequired);
       }
+      const changes = byService.get(wanted.name);
+      if (changes === undefined) continue;
+      if (!this.#options.isDetached)
+        await this.#await(due, (name) => isOptional.get(name) === true);
+      due.clear();
+      await this.#writeServices(changes);
     }
   }
 
-  async #create(spec: ServiceSpec): Promise<Service | undefined> {
-    return (await this.#context.client.call("CreateService", { spec })).service;
+  async #writeObject(change: ObjectChange): Promise<void> {
+    await this.#record.check();
+    try {
+      await writeObject(this.#context, change);
+    } catch (error) {
+      // Without a dry run, this refusal is the only way to learn that a secret's data differs.
+      const secretId = change.request.updateSecret?.secretId;
+      const isOther = error instanceof RpcError && error.status === "INVALID_ARGUMENT";
+      if (secretId === undefined || !isOther) throw error;
+      const { input } = this.#prepared;
+      const comparisons = new Map(input.comparisons).set(secretId, "other");
+      this.#prepared = { ...this.#prepared, input: { ...input, comparisons } };
+    }
   }
 
-  #say(line: string): void {
-    if (!this.#options.isQuiet) this.#context.write(`${line}\n`);
+  async #writeServices(changes: readonly ServiceChange[]): Promise<void> {
+    for (const change of changes) {
+      await this.#record.check();
+      const service = await writeService(this.#context, change, this.#options);
+      // After a release, the service's own update meets a newer version, and is planned again like any conflict.
+      if (service === undefined || change.kind === "release") continue;
+      this.#written.add(nameOf(service));
+      this.#wait.addWritten(service);
+    }
   }
+
+  async #await(names: ReadonlySet<string>, isTolerated: (name: string) => boolean): Promise<void> {
+    if (names.size === 0) return;
+    const { plan, input } = this.#prepared;
+    const tasks = Map.groupBy(input.present.tasks, ({ serviceId }) => serviceId);
+    for (const step of plan.services) {
+      if (step.kind !== "keep" || !names.has(step.wanted.name)) continue;
+      this.#wait.addUnchanged(step.service, tasks.get(step.service.id) ?? []);
+    }
+    try {
+      await this.#wait.until(names, isTolerated);
+    } catch (error) {
+      // The service that failed may have the spec of a newer deployment.
+      const isVerdict = error instanceof CliError && failureKinds.has(error.kind);
+      if (isVerdict && this.#hasClaimed) await this.#record.check();
+      throw error;
+    }
+    for (const name of names) this.#awaited.add(name);
+  }
+
+  async #planAgain(): Promise<void> {
+    const { input, compose } = this.#prepared;
+    const present = await loadPresent(this.#context, input.stack.name);
+    // Warnings were shown with the first plan.
+    const quiet = { ...this.#context, tell: () => undefined };
+    try {
+      this.#prepared = await planAndCheck(quiet, compose, { ...input, present }, true);
+    } catch (error) {
+      if (!(error instanceof CliError) || error.kind !== "failed") throw error;
+      if (this.#hasClaimed) await this.#record.check();
+      const what = `the deployment stopped partway, because now ${error.parts.what}`;
+      throw new CliError("conflict", { ...error.parts, what }, { cause: error });
+    }
+  }
+
+  /** What the files no longer name goes last, so that a failed deployment removes as little as possible. */
+  async #finish(): Promise<void> {
+    const { changes, plan } = this.#prepared;
+    const isPruning = plan.removals.some(({ isOldVersion }) => isOldVersion !== true);
+    if (count(changes) > 0 || (isPruning && !this.#hasClaimed)) {
+      if (this.#hasClaimed) await this.#record.check();
+      throw this.#changedByOthers(changes);
+    }
+    if (!this.#hasClaimed) return;
+    const { isQuiet, isDetached } = this.#options;
+    const beforeEach = (): Promise<void> => this.#record.check();
+    await removeParts(this.#context, plan.removals, { isQuiet, waits: !isDetached, beforeEach });
+  }
+
+  #changedByOthers({ objects, volumes, services }: Changes): CliError {
+    const { stack } = this.#prepared.plan;
+    const [object] = [...objects, ...volumes];
+    const name = object ? `${object.kind} ${object.name}` : services[0]?.wanted.name;
+    return new CliError("conflict", {
+      what: `stack ${stack} does not match its files`,
+      why: `${name ?? "it"} was rolled back or changed by someone else during the deployment`,
+      remedy: `'swarmctl stack diff ${stack}' shows the difference; deploy again to apply it`,
+    });
+  }
+}
+
+const failureKinds: ReadonlySet<string> = new Set(["not-converged", "rolled-back", "conflict"]);
+
+function count({ objects, volumes, services }: Changes): number {
+  return objects.length + volumes.length + services.length;
 }

@@ -1,7 +1,13 @@
 import { type Problem, Problems } from "@swarmkit/spec/compose";
 import { describe, expect, test } from "vitest";
 import { aNode } from "../testing/builders.ts";
-import { aPresent, aStack, aStackService, shopLabels } from "../testing/stack-builders.ts";
+import {
+  aPlanInput,
+  aPresent,
+  aStack,
+  aStackService,
+  shopLabels,
+} from "../testing/stack-builders.ts";
 import { checkAliases, checkBinds, checkPlan, checkPorts } from "./check-plan.ts";
 import { planStack } from "./plan.ts";
 
@@ -26,8 +32,7 @@ describe("what is external", () => {
     secrets: [{ ...data, source: { kind: "elsewhere" } }],
   });
   const check = (present: ReturnType<typeof aPresent>) => {
-    const nothing = { data: [], images: new Map(), profiles: new Map(), prunes: false };
-    const plan = planStack({ ...nothing, stack, present });
+    const plan = planStack(aPlanInput(stack, present));
     return told((problems) => checkPlan(plan, stack, present, problems));
   };
 
@@ -53,8 +58,7 @@ test("data under a name of the user's own cannot change", () => {
   const stack = aStack({ configs: [{ ...config, spec, source: { kind: "text", text: "new" } }] });
   const present = aPresent({ configs: [{ spec: { ...spec, data: Buffer.from("old") } }] });
   const data = [{ ...config, kind: "config" as const, spec, data: Buffer.from("new") }];
-  const nothing = { images: new Map(), profiles: new Map(), prunes: false };
-  const plan = planStack({ ...nothing, stack, present, data });
+  const plan = planStack(aPlanInput(stack, present, { data }));
   expect(told((problems) => checkPlan(plan, stack, present, problems))).toEqual([
     "error in line 7: config site cannot be changed: the swarm has one of that name with other data, and its data stays; " +
       "leave its name out: then a new version gets one of its own",
@@ -77,7 +81,12 @@ describe("a port", () => {
   test.each([
     ["of another stack's service", [publishing("web", port)], [published("other")], taken("other")],
     ["of two services", [publishing("db", port), publishing("web", port)], [], taken("shop_db")],
-    ["that the stack has already", [publishing("web", port)], [published("x", shopLabels)], []],
+    [
+      "that the stack has already",
+      [publishing("web", port)],
+      [published("shop_web", shopLabels)],
+      [],
+    ],
     [
       "by another protocol",
       [publishing("web", { ...port, protocol: "UDP" })],
@@ -88,7 +97,9 @@ describe("a port", () => {
     ["of the node", [publishing("web", { ...port, publishMode: "HOST" })], [published("x")], []],
   ])("%s", (_, services, present, messages) => {
     const stack = aStack({ services });
-    const found = told((problems) => checkPorts(stack, aPresent({ services: present }), problems));
+    const found = told((problems) =>
+      checkPorts(aPlanInput(stack, aPresent({ services: present })), problems),
+    );
     expect(found).toEqual(messages);
   });
 });

@@ -2,23 +2,26 @@
 
 import { getCodec } from "@swarmkit/proto";
 import type { Node, PortConfig, Service } from "@swarmkit/proto/types";
-import { meetsConstraints } from "@swarmkit/spec";
+import { isUpdatePaused, meetsConstraints } from "@swarmkit/spec";
 import type { BindSource, Problems, Stack, StackService } from "@swarmkit/spec/compose";
 import { stackOf } from "@swarmkit/spec/stack";
 import type { CommandContext } from "../context.ts";
 import { nodeName } from "../format/names.ts";
-import type { StackPlan } from "./plan.ts";
+import type { NetworkStep } from "./network-plan.ts";
+import type { PlanInput, StackPlan } from "./plan.ts";
 import { nameOf, type Present } from "./present.ts";
 
 type Noting = Pick<Problems, "refuse" | "cannot" | "warn">;
 
 export function checkPlan(
-  { networks, data }: StackPlan,
-  { secrets, configs }: Stack,
+  { networks, data, services }: StackPlan,
+  { name: stack, secrets, configs }: Stack,
   present: Present,
   problems: Noting,
 ): void {
+  warnOfPausedUpdates(services, problems);
   for (const step of networks) {
+    if (step.kind === "conflict") refuseNetwork(step, stack, problems);
     if (step.kind !== "missing") continue;
     const { key, name, place } = step.wanted;
     const remedy = `make it: swarmctl network create ${name}`;
@@ -35,14 +38,50 @@ export function checkPlan(
       problems.refuse(place, missing(`${kind}s.${key}`, kind, name, remedy));
     }
     for (const step of data) {
-      if (step.kind !== "conflict" || step.wanted.kind !== kind) continue;
+      if (step.wanted.kind !== kind) continue;
       const { name } = step.wanted;
-      problems.refuse(all.find((one) => one.name === name)?.place, {
+      const place = all.find((one) => one.name === name)?.place;
+      if (step.kind === "compare") {
+        problems.warn(place, {
+          what: `secret ${name} may have changed`,
+          why: "this manager can compare its data only during a deployment",
+          remedy: "the deployment creates a new version if it differs",
+        });
+      }
+      if (step.kind !== "conflict") continue;
+      problems.refuse(place, {
         what: `${kind} ${name} cannot be changed`,
         why: "the swarm has one of that name with other data, and its data stays",
         remedy: "leave its name out: then a new version gets one of its own",
       });
     }
+  }
+}
+
+function refuseNetwork(
+  { wanted, network, fields }: Extract<NetworkStep, { kind: "conflict" }>,
+  stack: string,
+  problems: Noting,
+): void {
+  const rename = `give it a new name ('name: ${wanted.name}-2'), which moves the services with a rolling update`;
+  const remove = `run 'swarmctl stack rm ${stack}' first, which keeps the volumes`;
+  problems.refuse(wanted.place, {
+    what: `networks.${wanted.key} cannot be changed`,
+    why: `network ${wanted.name} already exists with different settings (${fields.join(", ")}), and a network cannot be updated`,
+    remedy: stackOf(network) === stack ? `${rename}, or ${remove}` : rename,
+  });
+}
+
+/** An empty plan alone would suggest that all is well. */
+function warnOfPausedUpdates(services: StackPlan["services"], problems: Noting): void {
+  for (const step of services) {
+    if (step.kind !== "keep" || !isUpdatePaused(step.service)) continue;
+    const { name } = step.wanted;
+    problems.warn(undefined, {
+      what: `the update of service ${name} is paused`,
+      why: "its new tasks have failed",
+      remedy: `'swarmctl service ps ${name}' shows them`,
+    });
   }
 }
 
@@ -56,16 +95,21 @@ function missing(path: string, kind: string, name: string, remedy: string) {
 
 /** Two services that publish one port: the second would wait for it for ever. */
 export function checkPorts(
-  { name: stack, services }: Stack,
-  present: Present,
+  { stack, present, prunes }: Pick<PlanInput, "stack" | "present" | "prunes">,
   problems: Noting,
 ): void {
+  const wanted = new Set(stack.services.map(({ name }) => name));
   const taken = new Map<string, string>();
+  const leftovers = new Set<string>();
   for (const service of present.services) {
-    if (stackOf(service) === stack) continue;
-    for (const port of service.endpoint?.ports ?? []) taken.set(keyOf(port), nameOf(service));
+    const name = nameOf(service);
+    if (stackOf(service) === stack.name) {
+      if (prunes || wanted.has(name)) continue;
+      leftovers.add(name);
+    }
+    for (const port of service.endpoint?.ports ?? []) taken.set(keyOf(port), name);
   }
-  for (const { key, name, spec, place } of services) {
+  for (const { key, name, spec, place, keyPlaces } of stack.services) {
     const { ports } = getCodec("EndpointSpec").create(spec.endpoint ?? {});
     for (const port of ports) {
       if (port.publishedPort === 0 || port.publishMode !== "INGRESS") continue;
@@ -73,7 +117,10 @@ export function checkPorts(
       if (other !== undefined) {
         const what = `services.${key}.ports cannot be used`;
         const why = `service ${other} publishes port ${port.publishedPort} already`;
-        problems.refuse(place, { what, why, remedy: "choose another port for one of them" });
+        const remedy = leftovers.has(other)
+          ? `add --prune to remove ${other}, which is no longer in the files`
+          : "choose another port for one of them";
+        problems.refuse(keyPlaces.get("ports") ?? place, { what, why, remedy });
       }
       taken.set(keyOf(port), name);
     }

@@ -4,6 +4,7 @@
 import { getCodec } from "@swarmkit/proto";
 import type { ContainerSpec, Mount, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { insertDefaults } from "@swarmkit/spec";
+import { restartsLabel } from "@swarmkit/spec/stack";
 
 export type Comparable =
   | string
@@ -22,7 +23,14 @@ export function toComparable(spec: ServiceSpec): Comparable {
       .map((network) => ({ ...network, aliases: [...network.aliases].sort() }))
       .sort((left, right) => (left.target < right.target ? -1 : 1)),
   };
-  return strip({ ...rest, task: tidy }) ?? {};
+  // The deployment's own bookkeeping is no part of the files.
+  const { [restartsLabel]: _, ...labels } = rest.annotations.labels;
+  return toComparableValue({ ...rest, annotations: { ...rest.annotations, labels }, task: tidy });
+}
+
+/** Any part of a spec, without the fields that have their default. */
+export function toComparableValue(value: unknown): Comparable {
+  return strip(value) ?? {};
 }
 
 function tidyContainer(container: ContainerSpec): ContainerSpec {

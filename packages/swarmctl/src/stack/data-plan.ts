@@ -62,21 +62,27 @@ export function isVersionOf(name: string, object: DataObject): boolean {
   );
 }
 
+/** By a secret's ID, whether the manager has found its data equal to the files'. */
+export type Comparisons = ReadonlyMap<string, "same" | "other">;
+
 export function planData(
   wanted: WantedData,
   present: ReadonlyMap<string, DataObject>,
   clusterId: string,
+  comparisons: Comparisons = new Map(),
 ): DataStep {
   const { name, isNamed } = wanted;
   const digest = digestOf(wanted, clusterId);
   const nextName = isNamed ? undefined : versionName(name, digest);
   const first = present.get(name);
-  if (first === undefined) return { wanted, kind: "create", name };
-  const sameness = compare(wanted, first, digest);
+  const next = nextName === undefined ? undefined : present.get(nextName);
+  if (first === undefined) {
+    return next === undefined ? { wanted, kind: "create", name } : useObject(wanted, next);
+  }
+  const sameness = comparisons.get(first.id) ?? compare(wanted, first, digest);
   if (sameness === "same") return useObject(wanted, first);
   if (sameness === "unknown") return { wanted, kind: "compare", object: first, nextName };
   if (nextName === undefined) return { wanted, kind: "conflict", object: first };
-  const next = present.get(nextName);
   return next === undefined ? { wanted, kind: "create", name: nextName } : useObject(wanted, next);
 }
 

@@ -78,7 +78,8 @@ function isMapping(value: Comparable): value is { readonly [key: string]: Compar
   return typeof value === "object" && !Array.isArray(value);
 }
 
-function toKey(path: string): string {
+/** The Compose key for a path in a spec. */
+export function toKey(path: string): string {
   const [prefix = "", key = path] = keys.find(([start]) => path.startsWith(start)) ?? [];
   return key === "" ? path.slice(prefix.length) : key;
 }

@@ -17,7 +17,12 @@ test("a plan has a line for each change, and a count of what stays", () => {
   const plan: StackPlan = {
     ...nothing,
     networks: [{ kind: "create", wanted: network, spec: getCodec("NetworkSpec").create({}) }],
-    volumes: [getCodec("VolumeSpec").create({ annotations: { name: "shop_data" } })],
+    volumes: [
+      {
+        kind: "create",
+        spec: getCodec("VolumeSpec").create({ annotations: { name: "shop_data" } }),
+      },
+    ],
     data: [
       { kind: "create", wanted, name: "shop_site" },
       { kind: "create", wanted, name: "shop_site-0123456789ab" },
@@ -42,7 +47,7 @@ test("a plan has a line for each change, and a count of what stays", () => {
     + config  shop_site-0123456789ab  a new version
     ~ config  shop_site               labels
     + service shop_web                web:1
-    ~ service shop_job                removed and made anew, since its mode changes
+    ~ service shop_job                removed and created again, because its mode changes
     ~ service shop_db                 image db:1 → db:2, ports; new tasks
     ~ service shop_db                 image db:1 → db:2, ports
     - service shop_old

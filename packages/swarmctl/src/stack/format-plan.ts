@@ -1,22 +1,29 @@
 // A plan as people read it: one line for each thing that changes.
 import { toPrintable } from "../format/printable.ts";
 import type { DataStep } from "./data-plan.ts";
+import type { NetworkStep } from "./network-plan.ts";
 import type { StackPlan } from "./plan.ts";
 import { nameOf } from "./present.ts";
 import type { ServiceStep } from "./service-plan.ts";
+import type { VolumeStep } from "./volume-plan.ts";
 
 /** `+` is made, `~` changed, `-` removed, `=` left as it is. */
 type Line = readonly [sign: "+" | "~" | "-" | "=", kind: string, name: string, remark: string];
 
 export function formatPlan(plan: StackPlan): string {
   const lines: readonly Line[] = [
-    ...plan.networks.map(
-      ({ kind, wanted }): Line => [kind === "keep" ? "=" : "+", "network", wanted.name, ""],
-    ),
-    ...plan.volumes.map(({ annotations }): Line => ["+", "volume", annotations.name, ""]),
+    ...plan.networks.map(describeNetwork),
+    ...plan.volumes.map(describeVolume),
     ...plan.data.map(describeData),
     ...plan.services.map(describeService),
-    ...plan.removals.map(({ kind, name }): Line => ["-", kind, name, ""]),
+    ...plan.removals.map(
+      ({ kind, name, isOldVersion }): Line => [
+        "-",
+        kind,
+        name,
+        isOldVersion === true ? "an old version" : "",
+      ],
+    ),
   ];
   const changes = lines.filter(([sign]) => sign !== "=");
   const kept = lines.length - changes.length;
@@ -31,6 +38,18 @@ export function formatPlan(plan: StackPlan): string {
   return kept === 0
     ? text
     : `${text}${kept} more ${kept === 1 ? "stays" : "stay"} as ${kept === 1 ? "it is" : "they are"}\n`;
+}
+
+function describeNetwork(step: NetworkStep): Line {
+  const { name } = step.wanted;
+  if (step.kind !== "replace") return [step.kind === "keep" ? "=" : "+", "network", name, ""];
+  return ["~", "network", name, `${step.fields.join(", ")}; removed and created again`];
+}
+
+function describeVolume(step: VolumeStep): Line {
+  const { name } = step.spec.annotations;
+  if ("fields" in step) return ["~", "volume", name, step.fields.join(", ")];
+  return [step.kind === "keep" ? "=" : "+", "volume", name, ""];
 }
 
 function describeData(step: DataStep): Line {
@@ -57,7 +76,7 @@ function describeService(step: ServiceStep): Line {
     case "create":
       return ["+", "service", name, step.spec.task.container?.image ?? ""];
     case "replace":
-      return ["~", "service", name, "removed and made anew, since its mode changes"];
+      return ["~", "service", name, "removed and created again, because its mode changes"];
     case "update": {
       const { fields, replacesTasks } = step.changes;
       const remark = fields.join(", ");

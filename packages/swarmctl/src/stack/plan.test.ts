@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import {
+  aPlanInput,
   aPresent,
   aStack,
   aStackService,
@@ -8,7 +9,7 @@ import {
   shopLabels,
 } from "../testing/stack-builders.ts";
 import { digestOf, versionName } from "./data-plan.ts";
-import { findUnusedData, type PlanInput, planStack } from "./plan.ts";
+import { type PlanInput, planStack } from "./plan.ts";
 
 const nowhere = undefined;
 const labels = shopLabels;
@@ -18,12 +19,16 @@ const named = (name: string, more: object = labels) => ({
 });
 
 function plan(stack: PlanInput["stack"], present: PresentParts = {}, prunes = false) {
-  const nothing = { data: [], images: new Map(), profiles: new Map() };
-  return planStack({ ...nothing, stack, present: aPresent(present), prunes });
+  return planStack(aPlanInput(stack, aPresent(present), { prunes }));
 }
 
 describe("a network", () => {
-  const own = { key: "front", name: "shop_front", spec: {}, place: nowhere };
+  const own = {
+    key: "front",
+    name: "shop_front",
+    spec: { annotations: { labels } },
+    place: nowhere,
+  };
   const external = { key: "old", name: "old", spec: undefined, place: nowhere };
   test.each([
     ["that is there stays as it is", own, [named("shop_front")], "keep"],
@@ -36,7 +41,12 @@ describe("a network", () => {
     ],
     ["of others is used", external, [named("old", {})], "keep"],
     ["of others that is not there is missing", external, [], "missing"],
-    ["of the nodes is always there", { ...external, name: "host" }, [], "keep"],
+    [
+      "that differs is replaced while no service uses it",
+      { ...own, spec: { ...own.spec, internal: true } },
+      [named("shop_front")],
+      "replace",
+    ],
   ])("%s", (_, network, networks, kind) => {
     const { networks: steps } = plan(aStack({ networks: [network] }), { networks });
     expect(steps).toMatchObject([{ kind, wanted: network }]);
@@ -44,9 +54,12 @@ describe("a network", () => {
 });
 
 test("a volume of the cluster is made once", () => {
-  const volumes = ["shop_data", "shop_logs"].map((name) => ({ annotations: { name } }));
+  const volumes = ["shop_data", "shop_logs"].map((name) => ({ annotations: { name, labels } }));
   const steps = plan(aStack({ volumes }), { volumes: [named("shop_data")] }).volumes;
-  expect(steps).toMatchObject([{ annotations: { name: "shop_logs" } }]);
+  expect(steps).toMatchObject([
+    { kind: "keep" },
+    { kind: "create", spec: { annotations: { name: "shop_logs" } } },
+  ]);
 });
 
 test("what the files no longer name is removed if the user wants that", () => {
@@ -60,7 +73,7 @@ test("what the files no longer name is removed if the user wants that", () => {
   expect(plan(stack, present, true).removals).toEqual([
     { kind: "service", id: "shop_old-id", name: "shop_old" },
     { kind: "network", id: "shop_default-id", name: "shop_default" },
-    { kind: "secret", id: "shop_key-id", name: "shop_key" },
+    { kind: "secret", id: "shop_key-id", name: "shop_key", isOldVersion: false },
   ]);
 });
 
@@ -74,12 +87,12 @@ describe("of the versions of a config", () => {
   });
 
   test.each([
-    ["all but the first go when nothing uses them", {}, [older, newer]],
-    ["the one in use stays", { spec: using(newer) }, [older]],
-    ["so does that of a rollback", { spec: using(newer), previousSpec: using(older) }, []],
+    ["all go when nothing uses them", {}, [first, older, newer]],
+    ["the one in use stays", { spec: using(newer) }, [first, older]],
+    ["so does that of a rollback", { spec: using(newer), previousSpec: using(older) }, [first]],
   ])("%s", (_, service, names) => {
     const present = aPresent({ configs, services: [service] });
-    const unused = findUnusedData({ stack, present, data: [], prunes: false });
+    const unused = planStack(aPlanInput(stack, present)).removals;
     expect(unused.map(({ name }) => name)).toEqual(names);
   });
 
@@ -87,7 +100,7 @@ describe("of the versions of a config", () => {
     const data = { ...site, kind: "config" as const, spec: {}, data: Buffer.from("new") };
     const name = versionName(site.name, digestOf(data, aPresent().clusterId));
     const present = aPresent({ configs: [...configs, named(name)] });
-    const unused = findUnusedData({ stack, present, data: [data], prunes: true });
-    expect(unused.map((removal) => removal.name)).toEqual([older, newer]);
+    const unused = planStack(aPlanInput(stack, present, { data: [data], prunes: true })).removals;
+    expect(unused.map((removal) => removal.name)).toEqual([first, older, newer]);
   });
 });

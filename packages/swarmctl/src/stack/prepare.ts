@@ -4,14 +4,16 @@ import { parseChoice } from "../args/choice.ts";
 import type { CommandContext } from "../context.ts";
 import type { FlagRecords, FlagValues } from "../define-command.ts";
 import { usageError } from "../errors.ts";
-import { checkAliases, checkBinds, checkPlan, checkPorts } from "./check-plan.ts";
 import { type FileFlags, fileFlags } from "./file-flags.ts";
 import { findImages, type ImageLookup } from "./find-images.ts";
+import { findRetries } from "./find-retries.ts";
 import { loadData, loadSeccompProfiles } from "./load-data.ts";
 import { loadStackFiles } from "./load-files.ts";
-import { type PlanInput, planStack, type StackPlan } from "./plan.ts";
-import { byName, loadPresent } from "./present.ts";
+import { type PlanInput, planAllData } from "./plan.ts";
+import { type Prepared, planAndCheck } from "./plan-and-check.ts";
+import { byName, loadPresent, ofStack } from "./present.ts";
 import { reportProblems } from "./report-problems.ts";
+import { compareSecrets } from "./validate-changes.ts";
 
 export interface PlanFlags extends FileFlags {
   readonly prune: boolean;
@@ -37,11 +39,6 @@ export const planFlags: FlagRecords<PlanFlags> = {
   },
 };
 
-export interface Prepared {
-  readonly plan: StackPlan;
-  readonly input: PlanInput;
-}
-
 export async function prepareStack(
   context: CommandContext,
   flags: FlagValues<PlanFlags>,
@@ -50,24 +47,27 @@ export async function prepareStack(
   checkName(name);
   const { compose, loaded } = await loadStackFiles(context, flags, name);
   const problems = new compose.Problems();
-  const judgement = { isLenient: flags.lenient };
+  const isLenient = flags.lenient === true;
   const stack = compose.toStack(loaded, problems);
   const data = await loadData(context, stack, problems);
   const profiles = await loadSeccompProfiles(context, stack.services, problems);
-  reportProblems(context, problems, judgement);
-  const present = await loadPresent(context);
-  const known = byName(present.services);
+  reportProblems(context, problems, { isLenient });
+  const present = await loadPresent(context, stack.name);
+  const known = byName(ofStack(present.services, stack.name));
   const images = await findImages(context, stack.services, { flags, present: known });
-  const input = { stack, present, data, images, profiles, prunes: flags.prune === true };
-  const plan = planStack(input);
-  // What the files alone tell has been told.
-  const clashes = new compose.Problems();
-  checkPlan(plan, stack, present, clashes);
-  checkPorts(stack, present, clashes);
-  checkAliases(stack, present, clashes);
-  await checkBinds(context, stack, present, clashes);
-  reportProblems(context, clashes, judgement);
-  return { plan, input };
+  const dataSteps = planAllData({ data, present, comparisons: new Map() });
+  const input: PlanInput = {
+    stack,
+    present,
+    initial: present,
+    retries: findRetries(present, context.now()),
+    data,
+    comparisons: await compareSecrets(context, dataSteps, present.clusterId),
+    images,
+    profiles,
+    prunes: flags.prune === true,
+  };
+  return await planAndCheck(context, compose, input, isLenient);
 }
 
 /** Names of services begin with it. */

@@ -1,5 +1,5 @@
 // What the swarm has at present, as far as stacks are concerned.
-import type { Config, Network, Node, Secret, Service, Volume } from "@swarmkit/proto/types";
+import type { Config, Network, Node, Secret, Service, Task, Volume } from "@swarmkit/proto/types";
 import { stackOf } from "@swarmkit/spec/stack";
 import { isUnknownCall } from "../client/rpc-error.ts";
 import type { CommandContext } from "../context.ts";
@@ -9,13 +9,16 @@ export interface Present {
   readonly clusterId: string;
   readonly nodes: readonly Node[];
   readonly services: readonly Service[];
+  /** Of one stack only. */
+  readonly tasks: readonly Task[];
   readonly networks: readonly Network[];
   readonly secrets: readonly Secret[];
   readonly configs: readonly Config[];
   readonly volumes: readonly Volume[];
 }
 
-export async function loadPresent(context: CommandContext): Promise<Present> {
+/** Without a stack, no tasks are listed. */
+export async function loadPresent(context: CommandContext, stack?: string): Promise<Present> {
   const { client } = context;
   const [{ clusters }, { nodes }, { services }, { networks }, { secrets }, { configs }, volumes] =
     await Promise.all([
@@ -28,7 +31,12 @@ export async function loadPresent(context: CommandContext): Promise<Present> {
       listVolumes(context),
     ]);
   const clusterId = clusters[0]?.id ?? "";
-  return { clusterId, nodes, services, networks, secrets, configs, volumes };
+  const serviceIds = stack === undefined ? [] : ofStack(services, stack).map(({ id }) => id);
+  const { tasks } =
+    serviceIds.length === 0
+      ? { tasks: [] }
+      : await client.call("ListTasks", { filters: { serviceIds } });
+  return { clusterId, nodes, services, tasks, networks, secrets, configs, volumes };
 }
 
 /** Managers of Docker before 23 know none. */

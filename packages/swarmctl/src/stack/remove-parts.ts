@@ -3,7 +3,7 @@ import { RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../context.ts";
 import { CliError } from "../errors.ts";
 import { awaitGone } from "./await-gone.ts";
-import type { Removal, RemovedKind } from "./plan.ts";
+import type { Removal, RemovedKind } from "./find-removals.ts";
 
 const words: Readonly<Record<RemovedKind, string>> = {
   service: "Removing service",
@@ -16,17 +16,20 @@ export interface RemovalOptions {
   readonly isQuiet: boolean;
   /** Whether to stay until the tasks have stopped. Networks can go only then. */
   readonly waits: boolean;
+  /** Throws to stop the removal. */
+  readonly beforeEach?: () => Promise<void>;
 }
 
 /** Services first, then what they used. Goes on where something cannot be removed, and throws CliError in the end. */
 export async function removeParts(
   context: CommandContext,
   removals: readonly Removal[],
-  { isQuiet, waits }: RemovalOptions,
+  { isQuiet, waits, beforeEach }: RemovalOptions,
 ): Promise<void> {
   const failures: string[] = [];
   const remove = async (removal: Removal): Promise<void> => {
     const { kind, name } = removal;
+    await beforeEach?.();
     if (!isQuiet) context.write(`${words[kind]} ${name}\n`);
     try {
       await removeOne(context, removal);
@@ -34,6 +37,8 @@ export async function removeParts(
       // Somebody else was quicker.
       if (error instanceof RpcError && error.status === "NOT_FOUND") return;
       if (!(error instanceof RpcError)) throw error;
+      // Somebody has begun to use it, which does not affect this stack.
+      if (removal.isOldVersion === true && error.status === "INVALID_ARGUMENT") return;
       failures.push(`${kind} ${name} (${error.message})`);
     }
   };

@@ -15,7 +15,8 @@ function facts(
   const references = { networks: new Map(), secrets: new Map(), configs: new Map() };
   const { services } = aPresent({ services: present.map(deployed) });
   const nothing = { references, images: new Map(), profiles: new Map() };
-  return { ...nothing, present: byName(services), ...parts };
+  const { present: known = byName(services) } = parts;
+  return { ...nothing, present: known, initial: known, retries: new Map(), ...parts };
 }
 
 function needing(

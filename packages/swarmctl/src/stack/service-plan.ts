@@ -1,12 +1,14 @@
-// What is to be done with each service of a stack. It is decided twice: before anything is done, to show it, and again
-// when the networks, secrets and configs that services refer to are there.
+// What is to be done with each service of a stack.
 
 import { getCodec } from "@swarmkit/proto";
 import type { Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
-import { modeOf } from "@swarmkit/spec";
+import { isJob, modeOf } from "@swarmkit/spec";
 import type { StackService } from "@swarmkit/spec/compose";
+import { findOwedRestart, withOwedRestarts } from "./dependent-restarts.ts";
 import { type Changes, findChanges } from "./find-changes.ts";
+import type { Retry } from "./find-retries.ts";
 import { keepLetters } from "./keep-letters.ts";
+import { orderServices } from "./service-order.ts";
 
 export type ServiceStep = { readonly wanted: StackService } & (
   | { readonly kind: "keep"; readonly service: Service }
@@ -17,11 +19,11 @@ export type ServiceStep = { readonly wanted: StackService } & (
       readonly spec: ServiceSpec;
       readonly changes: Changes;
     }
-  /** No service becomes one of another mode: it is removed, and made anew. */
+  /** A service's mode cannot change, so it is removed and created again. */
   | { readonly kind: "replace"; readonly service: Service; readonly spec: ServiceSpec }
 );
 
-/** The ids of what services refer to by name. What is still to be made has none. */
+/** The ids of what services refer to by name. What is still to be created has a placeholder. */
 export interface References {
   readonly networks: ReadonlyMap<string, string>;
   readonly secrets: ReadonlyMap<string, FileObject>;
@@ -36,6 +38,10 @@ export interface FileObject {
 
 export interface ServiceFacts {
   readonly present: ReadonlyMap<string, Service>;
+  /** The services when the command began. Restarts are counted from there, so that planning again repeats none. */
+  readonly initial: ReadonlyMap<string, Service>;
+  /** By service ID, when the command began. */
+  readonly retries: ReadonlyMap<string, Retry>;
   readonly references: References;
   /** By the services' names: puts in the version of the image. */
   readonly images: ReadonlyMap<string, (spec: ServiceSpec) => ServiceSpec>;
@@ -48,12 +54,30 @@ export function planServices(
   services: readonly StackService[],
   facts: ServiceFacts,
 ): readonly ServiceStep[] {
+  const dependents = findRestartedDependents(services, facts);
   const changed = new Set<string>();
-  return inOrder(services).map((wanted) => {
+  return orderServices(services, facts.present).map((wanted) => {
     const step = planService(wanted, facts, changed);
-    if (step.kind !== "keep") changed.add(wanted.name);
-    return step;
+    if (step.kind === "keep") return planCredentials(step, facts);
+    changed.add(wanted.name);
+    return { ...step, spec: withOwedRestarts(step.spec, dependents.get(wanted.name) ?? []) };
   });
+}
+
+/** By the name of a dependency, the services that are restarted when it changes. */
+function findRestartedDependents(
+  services: readonly StackService[],
+  { initial }: ServiceFacts,
+): ReadonlyMap<string, readonly Service[]> {
+  const dependents = new Map<string, Service[]>();
+  for (const { name, dependencies } of services) {
+    const dependent = initial.get(name);
+    for (const [dependency, { restarts }] of dependencies) {
+      if (!restarts || dependent === undefined) continue;
+      dependents.set(dependency, [...(dependents.get(dependency) ?? []), dependent]);
+    }
+  }
+  return dependents;
 }
 
 function planService(
@@ -65,23 +89,65 @@ function planService(
   const spec = toSpec(wanted, facts);
   if (service === undefined) return { wanted, kind: "create", spec };
   if (modeOf(spec) !== modeOf(service.spec)) return { wanted, kind: "replace", service, spec };
-  const forceUpdate = service.spec.task.forceUpdate + (runsAgain(wanted, spec, changed) ? 1 : 0);
-  const forced = { ...spec, task: { ...spec.task, forceUpdate } };
-  const next = { ...forced, task: keepLetters(service.spec, forced) };
-  const changes = findChanges(service.spec, next);
-  if (changes.fields.length === 0) return { wanted, kind: "keep", service };
-  return { wanted, kind: "update", service, spec: next, changes };
+  const update = (forceUpdate: number): Extract<ServiceStep, { kind: "update" }> => {
+    const forced = { ...spec, task: { ...spec.task, forceUpdate } };
+    const next = { ...forced, task: keepLetters(service.spec, forced) };
+    return {
+      wanted,
+      kind: "update",
+      service,
+      spec: next,
+      changes: findChanges(service.spec, next),
+    };
+  };
+  const forceUpdate = findForceUpdate(wanted, service, facts, changed);
+  const step = update(forceUpdate);
+  if (step.changes.fields.length > 0) return step;
+  const isUntouched =
+    facts.initial.get(wanted.name)?.specVersion?.index === service.specVersion?.index;
+  switch (isUntouched ? facts.retries.get(service.id) : undefined) {
+    case "rerun":
+      return update(forceUpdate + 1);
+    case "resume":
+      return { ...step, changes: { fields: ["resumes the paused update"], replacesTasks: false } };
+    case undefined:
+      return { wanted, kind: "keep", service };
+  }
 }
 
-/** A job whose work others wait for does it at each deployment, and some services follow those they need. */
-function runsAgain(
-  { dependencies, isAwaited }: StackService,
-  spec: ServiceSpec,
+/** A job that others wait for runs at each deployment, and some services restart with their dependencies. */
+function findForceUpdate(
+  { name, dependencies, isAwaited }: StackService,
+  service: Service,
+  { present, initial }: ServiceFacts,
   changed: ReadonlySet<string>,
-): boolean {
-  const isJob = spec.replicatedJob !== undefined || spec.globalJob !== undefined;
-  if (isJob && isAwaited) return true;
-  return [...dependencies].some(([name, { restarts }]) => restarts && changed.has(name));
+): number {
+  const followed = [...dependencies].flatMap(([other, { restarts }]) => (restarts ? [other] : []));
+  const runsAgain = (isAwaited && isJob(service.spec)) || followed.some((one) => changed.has(one));
+  const before = initial.get(name);
+  return Math.max(
+    service.spec.task.forceUpdate,
+    runsAgain && before?.id === service.id ? before.spec.task.forceUpdate + 1 : 0,
+    ...followed.map((other) => findOwedRestart(service, present.get(other))),
+  );
+}
+
+/** New registry credentials are stored without replacing tasks. A job keeps its old ones: any update would run it again. */
+function planCredentials(
+  step: Extract<ServiceStep, { kind: "keep" }>,
+  facts: ServiceFacts,
+): ServiceStep {
+  const { spec } = step.service;
+  const { container } = spec.task;
+  const pullOptions = toSpec(step.wanted, facts).task.container?.pullOptions;
+  if (container === undefined || pullOptions === undefined || isJob(spec)) return step;
+  if (pullOptions.registryAuth === container.pullOptions?.registryAuth) return step;
+  return {
+    ...step,
+    kind: "update",
+    spec: { ...spec, task: { ...spec.task, container: { ...container, pullOptions } } },
+    changes: { fields: ["registry credentials"], replacesTasks: false },
+  };
 }
 
 function toSpec({ name, spec }: StackService, facts: ServiceFacts): ServiceSpec {
@@ -129,20 +195,4 @@ function refer(task: TaskSpec, { networks, secrets, configs }: References): Task
       }),
     },
   };
-}
-
-/** Services after those that they need; no two need each other, or the files had been refused. */
-function inOrder(services: readonly StackService[]): readonly StackService[] {
-  const known = new Map(services.map((service) => [service.name, service]));
-  const ordered = new Set<StackService>();
-  const visit = (service: StackService): void => {
-    if (ordered.has(service)) return;
-    for (const name of service.dependencies.keys()) {
-      const other = known.get(name);
-      if (other !== undefined) visit(other);
-    }
-    ordered.add(service);
-  };
-  for (const service of services) visit(service);
-  return [...ordered];
 }

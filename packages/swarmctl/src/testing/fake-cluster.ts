@@ -67,6 +67,7 @@ export function fakeCluster(objects: Objects): Handlers {
     RemoveConfig: () => ({}),
     ListSecrets: ({ filters }) => ({ secrets: list(secrets, filters, specName) }),
     ListConfigs: ({ filters }) => ({ configs: list(configs, filters, specName) }),
+    ListResources: () => ({}),
     GetVolume: ({ volumeId }) => ({ volume: get("volume", volumes, volumeId) }),
     CreateVolume: ({ spec }) => ({ volume: { id: "newvolumeid", spec } }),
     UpdateVolume: ({ volumeId }) => ({ volume: get("volume", volumes, volumeId) }),

@@ -4,7 +4,7 @@ import { ContextStore } from "../contexts/context-store.ts";
 import type { HostAccess } from "../hosts/run/host-access.ts";
 import { runProgram } from "../program.ts";
 import type { ManagerPlace } from "../ssh/manager-place.ts";
-import type { ShowTop, Terminal } from "../world.ts";
+import type { ShowTop, Terminal, World } from "../world.ts";
 import { testNowMs } from "./builders.ts";
 import { type Call, type FakeClient, fakeClient, type Handlers } from "./fake-client.ts";
 import { createFakeFiles } from "./fake-files.ts";
@@ -44,6 +44,8 @@ export interface RunOptions {
   readonly host?: FakeHostOptions;
   /** What the user says when he is asked; without it nobody is there. */
   readonly answer?: boolean;
+  /** Replaces parts of the fake world, such as its clock and its manager. */
+  readonly world?: Partial<World>;
 }
 
 /** Runs one command line; words are split at blanks, but for those in single quotes. */
@@ -123,6 +125,7 @@ export async function runSwarmctl(line: string, options: RunOptions = {}): Promi
       client = fakeClient(options.handlers ?? {});
       return client;
     },
+    ...options.world,
   });
   return {
     stdout,

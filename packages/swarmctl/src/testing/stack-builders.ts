@@ -8,15 +8,24 @@ import type {
   Secret,
   Service,
   ServiceSpec,
+  Task,
   Volume,
 } from "@swarmkit/proto/types";
 import type { Stack, StackService } from "@swarmkit/spec/compose";
+import type { PlanInput } from "../stack/plan.ts";
 import type { Present } from "../stack/present.ts";
 
 export const shopLabels = { "com.docker.stack.namespace": "shop" };
 
 export function aStack(parts: Partial<Stack> = {}): Stack {
-  const nothing = { networks: [], secrets: [], configs: [], volumes: [], services: [] };
+  const nothing = {
+    networks: [],
+    secrets: [],
+    configs: [],
+    volumes: [],
+    declaredVolumes: [],
+    services: [],
+  };
   return { name: "shop", ...nothing, ...parts };
 }
 
@@ -29,6 +38,7 @@ export function aStackService(
   return {
     ...{ key, name, place: undefined, seccompPath: undefined },
     ...{ isAwaited: false, isAlwaysPulled: false, bindSources: [], dependencies: new Map() },
+    keyPlaces: new Map(),
     ...parts,
     spec: {
       annotations: { name, labels: shopLabels },
@@ -47,6 +57,7 @@ export function deployed({ name, spec }: StackService): DeepPartial<Service> {
 export interface PresentParts {
   readonly nodes?: readonly DeepPartial<Node>[];
   readonly services?: readonly DeepPartial<Service>[];
+  readonly tasks?: readonly DeepPartial<Task>[];
   readonly networks?: readonly DeepPartial<Network>[];
   readonly secrets?: readonly DeepPartial<Secret>[];
   readonly configs?: readonly DeepPartial<Config>[];
@@ -59,10 +70,30 @@ export function aPresent(parts: PresentParts = {}): Present {
     clusterId: "cluster-id",
     nodes: nodes.map((node) => getCodec("Node").create(node)),
     services: services.map((service) => getCodec("Service").create(service)),
+    tasks: (parts.tasks ?? []).map((task) => getCodec("Task").create(task)),
     networks: networks.map((network) => getCodec("Network").create(network)),
     secrets: secrets.map((secret) => getCodec("Secret").create(secret)),
     configs: configs.map((config) => getCodec("Config").create(config)),
     volumes: (parts.volumes ?? []).map((volume) => getCodec("Volume").create(volume)),
+  };
+}
+
+export function aPlanInput(
+  stack: Stack,
+  present: Present,
+  parts: Partial<PlanInput> = {},
+): PlanInput {
+  return {
+    stack,
+    present,
+    initial: present,
+    data: [],
+    comparisons: new Map(),
+    retries: new Map(),
+    images: new Map(),
+    profiles: new Map(),
+    prunes: false,
+    ...parts,
   };
 }
 

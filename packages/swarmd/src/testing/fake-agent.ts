@@ -87,6 +87,14 @@ export class FakeAgent {
     for (const held of this.#tasks.values()) this.#move(held, prng());
   }
 
+  /** The task's process exits with an error. */
+  crash(taskId: string): void {
+    const held = this.#tasks.get(taskId);
+    if (held === undefined || isTerminal(held.state)) return;
+    held.state = "FAILED";
+    held.isReported = false;
+  }
+
   /** The host was off: of all that ran nothing does any more. */
   loseAll(): void {
     for (const held of this.#tasks.values()) {

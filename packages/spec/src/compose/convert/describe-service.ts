@@ -10,7 +10,7 @@ import type {
 } from "@swarmkit/proto/types";
 import { dependenciesLabel, dependenciesOf } from "../../dependencies.ts";
 import { isJob } from "../../service-mode.ts";
-import { imageLabel } from "../../stack/labels.ts";
+import { imageLabel, restartsLabel } from "../../stack/labels.ts";
 import { isVersion6 } from "../../version6.ts";
 import { formatDuration } from "../../words/index.ts";
 import { formatMode } from "../model/common.ts";
@@ -185,7 +185,12 @@ function describePrivileges(privileges: Privileges | undefined): readonly string
 
 function describeDeploy(spec: ServiceSpec): ComposeDeploy {
   const { annotations, task, replicated, replicatedJob, global } = spec;
-  const { [imageLabel]: _, [dependenciesLabel]: __, ...labels } = annotations.labels;
+  const {
+    [imageLabel]: _,
+    [dependenciesLabel]: __,
+    [restartsLabel]: ___,
+    ...labels
+  } = annotations.labels;
   const { restart, placement, resources, container } = task;
   const replicas = replicated?.replicas ?? replicatedJob?.totalCompletions;
   const kind = global === undefined ? "replicated" : "global";

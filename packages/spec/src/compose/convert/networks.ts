@@ -103,6 +103,7 @@ function nodeNetworkOf(
   { network_mode, networks }: ComposeService,
   project: ComposeProject,
 ): string | undefined {
+  if (network_mode === "default") return "bridge";
   if (network_mode !== undefined) return nodeNetworks.has(network_mode) ? network_mode : undefined;
   const names = [...(networks?.keys() ?? [])].map((key) => {
     const network = project.networks.get(key);

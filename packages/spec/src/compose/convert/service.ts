@@ -5,6 +5,7 @@ import { dependenciesLabel, formatDependencies } from "../../dependencies.ts";
 import { imageLabel } from "../../stack/labels.ts";
 import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
+import type { Place } from "../source/place.ts";
 import { convertContainer } from "./container.ts";
 import { convertMode, convertRestart, convertRollout } from "./lifecycle.ts";
 import { convertMounts } from "./mounts.ts";
@@ -41,7 +42,15 @@ export function convertService(input: ServiceInput): StackService | undefined {
     isAwaited: input.isJob,
     isAlwaysPulled: service.pull_policy === "always",
     bindSources: binds,
+    keyPlaces: new Map([...placesOf(service, ""), ...placesOf(service.deploy ?? {}, "deploy.")]),
   };
+}
+
+function placesOf(owner: object, prefix: string): readonly (readonly [string, Place])[] {
+  return Object.keys(owner).flatMap((key) => {
+    const place = placeOf(owner, key);
+    return place === undefined ? [] : [[`${prefix}${key}`, place] as const];
+  });
 }
 
 interface Converted {

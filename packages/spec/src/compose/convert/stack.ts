@@ -6,7 +6,7 @@ import { convertData } from "./data.ts";
 import { convertNetworks } from "./networks.ts";
 import { convertService } from "./service.ts";
 import type { Stack } from "./types.ts";
-import { convertClusterVolumes } from "./volumes.ts";
+import { convertClusterVolumes, listVolumes } from "./volumes.ts";
 
 export function toStack(loaded: LoadedProject, problems: Problems): Stack {
   const { project, folder } = loaded;
@@ -29,5 +29,6 @@ export function toStack(loaded: LoadedProject, problems: Problems): Stack {
     secrets: convertData<SecretSpec>("secrets", loaded, problems),
     configs: convertData<ConfigSpec>("configs", loaded, problems),
     volumes: convertClusterVolumes(project, problems),
+    declaredVolumes: listVolumes(project),
   };
 }

@@ -19,7 +19,16 @@ export interface Stack {
   readonly configs: readonly StackData<ConfigSpec>[];
   /** Those that a storage plug-in provides; all others are made by the nodes. */
   readonly volumes: readonly DeepPartial<VolumeSpec>[];
+  /** Every volume that the files declare, of either kind. */
+  readonly declaredVolumes: readonly StackVolume[];
   readonly services: readonly StackService[];
+}
+
+export interface StackVolume {
+  readonly key: string;
+  readonly name: string;
+  readonly isExternal: boolean;
+  readonly place: Place | undefined;
 }
 
 export interface StackNetwork {
@@ -65,6 +74,8 @@ export interface StackService {
   /** Folders and files of the node that its containers see. */
   readonly bindSources: readonly BindSource[];
   readonly place: Place | undefined;
+  /** Where its keys are, such as `ports` and `deploy.placement`. */
+  readonly keyPlaces: ReadonlyMap<string, Place>;
 }
 
 export interface BindSource {

@@ -7,6 +7,7 @@ import { placeOf } from "../shape/origin.ts";
 import type { Raw, RawMapping } from "../shape/raw.ts";
 import type { Problems } from "../source/problems.ts";
 import { withStackLabel } from "./names.ts";
+import type { StackVolume } from "./types.ts";
 
 const clusterSpec = "x-cluster-spec";
 
@@ -16,6 +17,15 @@ function clusterSpecOf(volume: ComposeVolume): Raw | undefined {
 
 export function isClusterVolume(volume: ComposeVolume): boolean {
   return clusterSpecOf(volume) !== undefined;
+}
+
+export function listVolumes({ volumes }: ComposeProject): readonly StackVolume[] {
+  return [...volumes].map(([key, { name = key, external = false }]) => ({
+    key,
+    name,
+    isExternal: external !== false,
+    place: placeOf(volumes, key),
+  }));
 }
 
 export function convertClusterVolumes(

@@ -16,6 +16,7 @@ const nothing: Stack = {
   secrets: [],
   configs: [],
   volumes: [],
+  declaredVolumes: [],
   services: [],
 };
 

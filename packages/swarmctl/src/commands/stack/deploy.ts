@@ -20,19 +20,19 @@ const flagRecords: FlagRecords<Flags> = {
 };
 
 export const stackDeploy: AnyCommand = defineCommand<Flags>({
-  summary: "Have a stack be as its Compose files say",
+  summary: "Create or update a stack from Compose files",
   moreArguments: [{ name: "stack" }],
   flags: flagRecords,
   async run(context, { more: [name], flags }) {
-    const { plan, input } = await prepareStack(context, flags, name);
+    const prepared = await prepareStack(context, flags, name);
+    const { plan } = prepared;
     if (flags.quiet !== true || flags.dryRun === true) context.write(formatPlan(plan));
     if (flags.dryRun === true) return;
     if (flags.yes !== true) await askFirst(context, plan);
-    await applyPlan(
-      context,
-      { plan, input },
-      { isDetached: flags.detach === true, isQuiet: flags.quiet === true },
-    );
+    await applyPlan(context, prepared, {
+      isDetached: flags.detach === true,
+      isQuiet: flags.quiet === true,
+    });
   },
 });
 
@@ -43,7 +43,7 @@ async function askFirst(
 ): Promise<void> {
   const lost = [
     ...services.flatMap(({ kind, wanted }) => (kind === "replace" ? [wanted.name] : [])),
-    ...removals.map(({ name }) => name),
+    ...removals.flatMap(({ name, isOldVersion }) => (isOldVersion === true ? [] : [name])),
   ];
   if (lost.length === 0 || confirm === undefined) return;
   if (await confirm(`Remove ${lost.join(", ")}?`)) return;

@@ -1,7 +1,8 @@
 import type { CommandContext } from "../../context.ts";
 import { type AnyCommand, defineCommand, type FlagRecords } from "../../define-command.ts";
 import { CliError } from "../../errors.ts";
-import type { Removal, RemovedKind } from "../../stack/plan.ts";
+import { removeDeploymentRecord } from "../../stack/deployment-record.ts";
+import type { Removal, RemovedKind } from "../../stack/find-removals.ts";
 import { type Described, loadPresent, nameOf, ofStack } from "../../stack/present.ts";
 import { removeParts } from "../../stack/remove-parts.ts";
 import { type YesFlag, yesFlag } from "./yes-flag.ts";
@@ -21,8 +22,8 @@ export const stackRemove: AnyCommand = defineCommand<Flags>({
   flags: flagRecords,
   async run(context, { names, flags }) {
     const removals = await findParts(context, names);
-    if (removals.length === 0) return;
-    if (flags.yes !== true) await askFirst(context, names);
+    if (removals.length > 0 && flags.yes !== true) await askFirst(context, names);
+    for (const name of names) await removeDeploymentRecord(context, name);
     await removeParts(context, removals, { isQuiet: false, waits: flags.detach !== true });
   },
 });

@@ -1,8 +1,8 @@
 // Stacks, as their users see them, and what the manager is asked for.
 import { expect, test } from "vitest";
 import { aNode, aService, aTask } from "../../testing/builders.ts";
-import { fakeCluster } from "../../testing/fake-cluster.ts";
 import { type RunOptions, runSwarmctl, transcribe } from "../../testing/run-swarmctl.ts";
+import { storingCluster } from "../../testing/storing-cluster.ts";
 
 const compose = `
 services:
@@ -32,47 +32,51 @@ const files = new Map([
 ]);
 
 /** As 'docker stack deploy' has left it: an older web, an old config, and a service that nobody wants any more. */
-const running = fakeCluster({
-  clusters: [{ id: "clusterid", spec: { annotations: { name: "default" } } }],
-  nodes: [aNode("a")],
-  networks: [{ id: "netid", spec: { annotations: { name: "shop_default", labels } } }],
-  configs: [
-    {
-      id: "siteid",
-      spec: { annotations: { name: "shop_site", labels }, data: text("listen 8080") },
-    },
-  ],
-  secrets: [{ id: "passwordid", spec: { annotations: { name: "shop_password", labels } } }],
-  services: [
-    aService("shop_web", {
-      spec: {
-        annotations: { name: "shop_web", labels: { ...labels, "com.docker.stack.image": "web:1" } },
-        task: {
-          container: {
-            image: "web:1",
-            env: ["DB=db", "TAG=6"],
-            labels,
-            configs: [
-              { configId: "siteid", configName: "shop_site", file: { name: "/etc/site.conf" } },
-            ],
+const running = () =>
+  storingCluster({
+    clusters: [{ id: "clusterid", spec: { annotations: { name: "default" } } }],
+    nodes: [aNode("a")],
+    networks: [{ id: "netid", spec: { annotations: { name: "shop_default", labels } } }],
+    configs: [
+      {
+        id: "siteid",
+        spec: { annotations: { name: "shop_site", labels }, data: text("listen 8080") },
+      },
+    ],
+    secrets: [{ id: "passwordid", spec: { annotations: { name: "shop_password", labels } } }],
+    services: [
+      aService("shop_web", {
+        spec: {
+          annotations: {
+            name: "shop_web",
+            labels: { ...labels, "com.docker.stack.image": "web:1" },
           },
-          networks: [{ target: "netid", aliases: ["web"] }],
+          task: {
+            container: {
+              image: "web:1",
+              env: ["DB=db", "TAG=6"],
+              labels,
+              configs: [
+                { configId: "siteid", configName: "shop_site", file: { name: "/etc/site.conf" } },
+              ],
+            },
+            networks: [{ target: "netid", aliases: ["web"] }],
+          },
+          replicated: { replicas: 2 },
         },
-        replicated: { replicas: 2 },
-      },
-    }),
-    aService("shop_old", {
-      spec: {
-        annotations: { name: "shop_old", labels },
-        task: { container: { image: "old" } },
-        global: {},
-      },
-    }),
-    aService("other"),
-  ],
-  tasks: [aTask("shop_web", 1), aTask("other", 1)],
-});
-const empty = fakeCluster({ clusters: [{ id: "clusterid" }], nodes: [aNode("a")] });
+      }),
+      aService("shop_old", {
+        spec: {
+          annotations: { name: "shop_old", labels },
+          task: { container: { image: "old" } },
+          global: {},
+        },
+      }),
+      aService("other"),
+    ],
+    tasks: [aTask("shop_web", 1), aTask("other", 1)],
+  });
+const empty = () => storingCluster({ clusters: [{ id: "clusterid" }], nodes: [aNode("a")] });
 
 /** The parts of these commands, and of what reads files, are loaded first. */
 const timeout = 30_000;
@@ -83,7 +87,7 @@ async function record(lines: readonly string[], options: RunOptions, name: strin
 }
 
 test("a stack is made from its files", { timeout }, async () => {
-  await record(["stack deploy --dry-run", "stack deploy -d"], { handlers: empty }, "deploy");
+  await record(["stack deploy --dry-run", "stack deploy -d"], { handlers: empty() }, "deploy");
 });
 
 test("a stack becomes what its files say", { timeout }, async () => {
@@ -92,11 +96,11 @@ test("a stack becomes what its files say", { timeout }, async () => {
     "stack diff --prune shop",
     "stack up -d --prune -c compose.yaml shop",
   ];
-  await record(lines, { handlers: running }, "update");
+  await record(lines, { handlers: running() }, "update");
 });
 
 test("whoever sits there is asked before something goes", { timeout }, async () => {
-  const options = { handlers: running, files };
+  const options = { handlers: running(), files };
   const no = await runSwarmctl("stack deploy --prune -d shop", { ...options, answer: false });
   expect(no.stderr).toContain("nothing was changed: you did not say yes");
   expect(no.calls.filter(({ method }) => /^(?:Create|Update|Remove)/.test(method))).toEqual([]);
@@ -116,7 +120,7 @@ test("stacks are listed, and removed", { timeout }, async () => {
     "stack config lost",
     "stack rm -d shop lost",
   ];
-  await record(lines, { handlers: running }, "list");
+  await record(lines, { handlers: running() }, "list");
 });
 
 test("what does not go with the swarm is told before anything is done", { timeout }, async () => {
@@ -134,7 +138,7 @@ networks: {front: {external: true}, back: }
 secrets: {key: {external: true, name: other-key}}
 `;
   const nodes = [aNode("a"), aNode("b")];
-  const handlers = fakeCluster({ clusters: [{ id: "clusterid" }], nodes });
+  const handlers = storingCluster({ clusters: [{ id: "clusterid" }], nodes });
   const more = new Map([...files, ["/shop/bad.yaml", text(file)]]);
   const lines = ["stack deploy -d -f bad.yaml", "stack deploy -d --lenient -f bad.yaml"];
   await record(lines, { handlers, files: more }, "refused");

@@ -1,0 +1,110 @@
+// Of concurrent deployments of one stack, the one that started last wins. Each records a digest of its files in the
+// store, and checks before every change that the record is still its own. Unlike a lock, a record needs no release: a
+// deployment that was killed, or that waits for ever, blocks nobody.
+import { createHash } from "node:crypto";
+import type { Resource } from "@swarmkit/proto/types";
+import { isOutOfSequence, RpcError } from "../client/rpc-error.ts";
+import type { CommandContext } from "../context.ts";
+import { CliError } from "../errors.ts";
+import { digestOf } from "./data-plan.ts";
+import type { PlanInput } from "./plan.ts";
+
+const kind = "swarmkit.ts.deployment";
+const digestLabel = "digest";
+
+/** Attempts to write the record while other deployments write it too. */
+const attemptsMax = 10;
+
+export class DeploymentRecord {
+  readonly #context: CommandContext;
+  readonly #stack: string;
+  readonly #digest: string;
+
+  /** Deployments of the same files have the same digest, and finish together. */
+  constructor(context: CommandContext, { stack, data, present, prunes }: PlanInput) {
+    this.#context = context;
+    this.#stack = stack.name;
+    const specs = [...stack.services, ...stack.networks].map(({ spec }) => spec);
+    const contents = data.map((wanted) => [wanted.spec, digestOf(wanted, present.clusterId)]);
+    const wanted = JSON.stringify([specs, stack.volumes, contents, prunes]);
+    this.#digest = createHash("sha256").update(wanted).digest("hex");
+  }
+
+  /** Makes this deployment the stack's newest. */
+  async claim(): Promise<void> {
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        return await this.#write(await findRecord(this.#context, this.#stack));
+      } catch (error) {
+        const isRace = isOutOfSequence(error) || hasStatus(error, "ALREADY_EXISTS", "NOT_FOUND");
+        if (!isRace || attempt === attemptsMax) throw error;
+      }
+    }
+  }
+
+  /** Throws CliError when a newer deployment, or `stack rm`, has taken over. */
+  async check(): Promise<void> {
+    const record = await findRecord(this.#context, this.#stack);
+    if (record?.annotations.labels[digestLabel] === this.#digest) return;
+    throw new CliError("conflict", {
+      what: `the deployment of stack ${this.#stack} was stopped`,
+      why: record
+        ? "another deployment of different files has taken over"
+        : "the stack was removed",
+      remedy: "deploy again if your files should apply",
+    });
+  }
+
+  async #write(record: Resource | undefined): Promise<void> {
+    const { client } = this.#context;
+    const annotations = { name: recordName(this.#stack), labels: { [digestLabel]: this.#digest } };
+    if (record === undefined) {
+      await registerKind(this.#context);
+      await client.call("CreateResource", { kind, annotations });
+    } else if (record.annotations.labels[digestLabel] !== this.#digest) {
+      const { id: resourceId, meta } = record;
+      await client.call("UpdateResource", {
+        resourceId,
+        resourceVersion: meta.version,
+        annotations,
+      });
+    }
+  }
+}
+
+/** Stops a deployment of the stack that is under way. */
+export async function removeDeploymentRecord(
+  context: CommandContext,
+  stack: string,
+): Promise<void> {
+  const record = await findRecord(context, stack);
+  if (record === undefined) return;
+  try {
+    await context.client.call("RemoveResource", { resourceId: record.id });
+  } catch (error) {
+    if (!hasStatus(error, "NOT_FOUND")) throw error;
+  }
+}
+
+async function findRecord(context: CommandContext, stack: string): Promise<Resource | undefined> {
+  const filters = { names: [recordName(stack)] };
+  return (await context.client.call("ListResources", { filters })).resources[0];
+}
+
+/** Resources of all kinds share one namespace. */
+function recordName(stack: string): string {
+  return `${kind}.${stack}`;
+}
+
+async function registerKind({ client }: CommandContext): Promise<void> {
+  const description = "The newest deployment of each stack";
+  try {
+    await client.call("CreateExtension", { annotations: { name: kind }, description });
+  } catch (error) {
+    if (!hasStatus(error, "ALREADY_EXISTS")) throw error;
+  }
+}
+
+function hasStatus(error: unknown, ...statuses: readonly RpcError["status"][]): boolean {
+  return error instanceof RpcError && statuses.includes(error.status);
+}

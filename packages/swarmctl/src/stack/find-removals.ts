@@ -1,0 +1,78 @@
+// What a deployment removes: old versions of secrets and configs, and with --prune what the files no longer name.
+import type { ServiceSpec } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
+import { type DataKind, type DataObject, isVersionOf } from "./data-plan.ts";
+import { findNetworkUsers } from "./network-plan.ts";
+import type { PlanInput, StackPlan } from "./plan.ts";
+import { nameOf, ofStack } from "./present.ts";
+
+export type RemovedKind = "service" | "network" | DataKind;
+
+export interface Removal {
+  readonly kind: RemovedKind;
+  readonly id: string;
+  readonly name: string;
+  /** The files still name it, with newer data. */
+  readonly isOldVersion?: boolean;
+}
+
+type Input = Pick<PlanInput, "stack" | "present" | "prunes">;
+type Steps = Pick<StackPlan, "networks" | "data" | "services">;
+
+export function findRemovals(input: Input, steps: Steps): readonly Removal[] {
+  const { stack, present, prunes } = input;
+  const wanted = new Set(stack.services.map(({ name }) => name));
+  const own = ofStack(present.services, stack.name);
+  const pruned = new Set(prunes ? own.filter((service) => !wanted.has(nameOf(service))) : []);
+  const remaining = present.services.filter((service) => !pruned.has(service));
+  const after = { ...input, present: { ...present, services: remaining } };
+  return [
+    ...[...pruned].map((one): Removal => ({ kind: "service", id: one.id, name: nameOf(one) })),
+    ...(prunes ? findUnusedNetworks(after, steps) : []),
+    ...findUnusedData(after, steps),
+  ];
+}
+
+/** A network that a service outside the stack uses stays. */
+function findUnusedNetworks({ stack, present }: Input, { networks }: Steps): readonly Removal[] {
+  const wanted = new Set(networks.map((step) => step.wanted.name));
+  const own = new Set(ofStack(present.services, stack.name));
+  const users = findNetworkUsers({ services: present.services.filter((one) => !own.has(one)) });
+  return ofStack(present.networks, stack.name)
+    .filter((network) => !wanted.has(nameOf(network)) && !users.has(network.id))
+    .map((network) => ({ kind: "network", id: network.id, name: nameOf(network) }));
+}
+
+function findUnusedData(input: Input, steps: Steps): readonly Removal[] {
+  const { stack, present, prunes } = input;
+  const used = findUsedData(input, steps);
+  const find = (kind: DataKind, objects: readonly DataObject[]): readonly Removal[] => {
+    const declared = kind === "secret" ? stack.secrets : stack.configs;
+    const external = new Set(declared.flatMap(({ name, spec }) => (spec ? [] : [name])));
+    return ofStack(objects, stack.name).flatMap((object) => {
+      const name = nameOf(object);
+      if (used.has(object.id) || external.has(name)) return [];
+      const isOldVersion = declared.some((one) => isVersionOf(one.name, object));
+      return isOldVersion || prunes ? [{ kind, id: object.id, name, isOldVersion }] : [];
+    });
+  };
+  return [...find("secret", present.secrets), ...find("config", present.configs)];
+}
+
+/** IDs of what the files have now, what runs, what a service can be rolled back to, and what volumes need. */
+function findUsedData({ present }: Input, { data, services }: Steps): ReadonlySet<string> {
+  const idsIn = (spec: Pick<ServiceSpec, "task"> | undefined): readonly string[] => {
+    const { secrets = [], configs = [] } = spec?.task.container ?? {};
+    return [...secrets.map(({ secretId }) => secretId), ...configs.map(({ configId }) => configId)];
+  };
+  const remaining = new Set(present.services.map(({ id }) => id));
+  return new Set([
+    ...data.flatMap((step) => (step.kind === "create" ? [] : [step.object.id])),
+    ...services.flatMap((step) => (step.kind === "keep" ? [] : idsIn(step.spec))),
+    ...present.services.flatMap(({ spec, previousSpec }) => [spec, previousSpec].flatMap(idsIn)),
+    ...present.tasks
+      .filter((task) => isWanted(task) && remaining.has(task.serviceId))
+      .flatMap((task) => idsIn({ task: task.spec })),
+    ...present.volumes.flatMap(({ spec }) => spec.secrets.map(({ secret }) => secret)),
+  ]);
+}

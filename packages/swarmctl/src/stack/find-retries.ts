@@ -1,0 +1,44 @@
+// Unchanged services whose last deployment failed, and that can be tried again without making things worse.
+import type { Service, Task } from "@swarmkit/proto/types";
+import { isUpdatePaused, isWanted } from "@swarmkit/spec";
+import { toMs } from "../format/time.ts";
+import { countInstances } from "../rollout/count-instances.ts";
+import { monitorMs } from "../rollout/judge.ts";
+import { ServiceView } from "../rollout/service-view.ts";
+import type { Present } from "./present.ts";
+
+/** `resume` continues a paused update; `rerun` replaces tasks that have failed for good. */
+export type Retry = "resume" | "rerun";
+
+/** By service ID. */
+export function findRetries(
+  { services, tasks }: Present,
+  nowMs: number,
+): ReadonlyMap<string, Retry> {
+  const retries = new Map<string, Retry>();
+  const tasksByService = Map.groupBy(tasks, ({ serviceId }) => serviceId);
+  for (const service of services) {
+    const own = tasksByService.get(service.id) ?? [];
+    if (hasFailedForGood(service, own)) retries.set(service.id, "rerun");
+    else if (isUpdatePaused(service) && isAtFullStrength(service, own, nowMs)) {
+      retries.set(service.id, "resume");
+    }
+  }
+  return retries;
+}
+
+/** No task runs or will run, so new tasks disturb nothing. */
+function hasFailedForGood(service: Service, tasks: readonly Task[]): boolean {
+  if (tasks.some(isWanted)) return false;
+  const upToDateIds = new Set(tasks.map(({ id }) => id));
+  const view = new ServiceView({ service, tasks, upToDateIds });
+  return countInstances(view, service).failed.length > 0;
+}
+
+/** Resuming while the updated task still crashes would take down one more replica with every attempt. */
+function isAtFullStrength(service: Service, tasks: readonly Task[], nowMs: number): boolean {
+  const wanted = tasks.filter(isWanted);
+  const isStable = ({ status }: Task): boolean =>
+    status.state === "RUNNING" && nowMs - toMs(status.timestamp) >= monitorMs(service);
+  return wanted.length >= (service.spec.replicated?.replicas ?? 0) && wanted.every(isStable);
+}

@@ -1,0 +1,79 @@
+// A plan that can be carried out as a whole, or every reason why it cannot.
+import type { Problems } from "@swarmkit/spec/compose";
+import type { CommandContext } from "../context.ts";
+import { CliError } from "../errors.ts";
+import { checkOwners } from "./check-owners.ts";
+import { checkAliases, checkBinds, checkPlan, checkPorts } from "./check-plan.ts";
+import { checkVolumes } from "./check-volumes.ts";
+import { type Changes, listChanges } from "./list-changes.ts";
+import type { Compose } from "./load-compose.ts";
+import { type PlanInput, planStack, type StackPlan } from "./plan.ts";
+import { loadPresent, ofStack, type Present } from "./present.ts";
+import { reportProblems } from "./report-problems.ts";
+import { validateChanges } from "./validate-changes.ts";
+
+export interface Prepared {
+  readonly compose: Compose;
+  readonly input: PlanInput;
+  readonly plan: StackPlan;
+  readonly changes: Changes;
+}
+
+/** Plans while another client keeps changing the stack; the pause after each grows by the step. */
+const attemptsMax = 10;
+const pauseStepMs = 100;
+
+/** Throws CliError after reporting every problem. Changes nothing. */
+export async function planAndCheck(
+  context: CommandContext,
+  compose: Compose,
+  first: PlanInput,
+  isLenient: boolean,
+): Promise<Prepared> {
+  const stack = first.stack.name;
+  let input = first;
+  for (let attempt = 1; attempt <= attemptsMax; attempt += 1) {
+    const plan = planStack(input);
+    const prepared = { compose, input, plan, changes: listChanges(plan, input.present) };
+    const problems = new compose.Problems();
+    await findProblems(context, prepared, problems);
+    // A plan for a state that no longer exists is refused through no fault of the files.
+    const present = problems.count("error") > 0 ? await loadPresent(context, stack) : input.present;
+    if (listVersions(present, stack) === listVersions(input.present, stack)) {
+      reportProblems(context, problems, { isLenient });
+      return prepared;
+    }
+    await context.pause(pauseStepMs * (attempt - 1), context.signal);
+    input = { ...input, present: await loadPresent(context, stack) };
+  }
+  throw new CliError("conflict", {
+    what: `stack ${stack} keeps changing`,
+    why: "another deployment is under way",
+    remedy: "deploy again when it has finished",
+  });
+}
+
+async function findProblems(
+  context: CommandContext,
+  { input, plan, changes }: Prepared,
+  problems: Problems,
+): Promise<void> {
+  const { stack, present } = input;
+  checkOwners(plan, stack, present, problems);
+  // Each group of checks would repeat the findings of the one before in other words.
+  if (problems.count("error") > 0) return;
+  checkPlan(plan, stack, present, problems);
+  checkVolumes(plan, stack, present, problems);
+  checkPorts(input, problems);
+  checkAliases(stack, present, problems);
+  await checkBinds(context, stack, present, problems);
+  if (problems.count("error") === 0) await validateChanges(context, changes, input, problems);
+}
+
+function listVersions(present: Present, stack: string): string {
+  const { services, networks, secrets, configs, volumes } = present;
+  return [
+    ...ofStack(services, stack).map(({ id, specVersion }) => `${id}@${specVersion?.index}`),
+    ...ofStack([...networks, ...secrets, ...configs, ...volumes], stack).map(({ id }) => id),
+  ].join(" ");
+}

@@ -1,0 +1,117 @@
+// Waits for the services of a deployment, changed or not, and explains a failure with the task's last log lines.
+import type { Service, Task } from "@swarmkit/proto/types";
+import { RpcError } from "../client/rpc-error.ts";
+import { endOf, lostSight } from "../commands/service/rollout-errors.ts";
+import { ServicesWatch, type WatchFailure } from "../commands/service/services-watch.ts";
+import type { CommandContext } from "../context.ts";
+import { CliError } from "../errors.ts";
+import { toPrintable } from "../format/printable.ts";
+import { toMs } from "../format/time.ts";
+import { monitorMs } from "../rollout/judge.ts";
+import { TimedIterator } from "../timed-iterator.ts";
+import { nameOf } from "./present.ts";
+
+const logLinesMax = 10;
+const logLineLengthMax = 500;
+/** The node of a failed task may be unreachable, and the error must not wait for it. */
+const logTimeoutMs = 3000;
+
+export class StackWait {
+  readonly #context: CommandContext;
+  readonly #isQuiet: boolean;
+  /** By name, the services that were written or have to be waited for. */
+  readonly #added = new Map<string, Parameters<ServicesWatch["add"]>[0]>();
+  #watch: ServicesWatch | undefined;
+
+  constructor(context: CommandContext, isQuiet: boolean) {
+    this.#context = context;
+    this.#isQuiet = isQuiet;
+  }
+
+  /** A service that this deployment has just created or updated. */
+  addWritten(service: Service): void {
+    const sinceIndex = service.meta.version.index;
+    this.#forget(nameOf(service));
+    this.#added.set(nameOf(service), { service, sinceIndex, isRollback: false });
+  }
+
+  /** A service that already matches the files. Only its young tasks have to pass the monitor period. */
+  addUnchanged(service: Service, tasks: readonly Task[]): void {
+    if (this.#added.has(nameOf(service))) return;
+    const provenMs = this.#context.now() - monitorMs(service);
+    const sinceIndex = tasks
+      .filter(({ status }) => toMs(status.timestamp) <= provenMs)
+      .reduce((newest, { meta }) => Math.max(newest, meta.version.index), 0);
+    // The files have the spec that the rollback leads to.
+    const isRollback = service.updateStatus?.state.startsWith("ROLLBACK") === true;
+    this.#added.set(nameOf(service), { service, sinceIndex, isRollback });
+  }
+
+  #forget(name: string): void {
+    this.#watch?.remove(this.#added.get(name)?.service.id ?? "");
+    this.#added.delete(name);
+  }
+
+  /**
+   * Resolves when the named services run. Throws CliError when any added service fails, or on a timeout. The failure of
+   * a tolerated service is a warning.
+   */
+  async until(names: ReadonlySet<string>, isTolerated: (name: string) => boolean): Promise<void> {
+    if (names.size === 0) return;
+    for (;;) {
+      const failure = await this.#findFailure(names);
+      if (failure === undefined) return;
+      const { name, lastCrash } = failure.watched;
+      const error = endOf(failure.verdict, name);
+      if (!isTolerated(name) || error.kind !== "not-converged") {
+        if (lastCrash !== undefined) await showLastLines(this.#context, lastCrash);
+        throw error;
+      }
+      this.#context.tell(`Warning: ${toPrintable(error.message)}\n`);
+      this.#forget(name);
+    }
+  }
+
+  async #findFailure(names: ReadonlySet<string>): Promise<WatchFailure | undefined> {
+    if (this.#added.size === 0) return undefined;
+    try {
+      const options = { isQuiet: this.#isQuiet, detectsCrashLoops: true };
+      this.#watch ??= await ServicesWatch.open(this.#context, options);
+      for (const added of this.#added.values()) this.#watch.add(added);
+      return await this.#watch.until(names);
+    } catch (error) {
+      throw lostSight(error, [...names][0] ?? "");
+    }
+  }
+}
+
+async function showLastLines(context: CommandContext, task: Task): Promise<void> {
+  const lines = (await readLastOutput(context, task)).split(/\r?\n/).filter((line) => line !== "");
+  if (lines.length === 0) return;
+  const shown = lines.slice(-logLinesMax).map((line) => `  ${line.slice(0, logLineLengthMax)}`);
+  const heading = `Last log lines of ${task.serviceAnnotations.name} (task ${task.id}):`;
+  context.tell([heading, ...shown].map((line) => `${toPrintable(line)}\n`).join(""));
+}
+
+/** Whatever arrives in time. A task that was rejected has no output, and some log drivers cannot be read. */
+async function readLastOutput(
+  { client, now, pause }: CommandContext,
+  { id }: Task,
+): Promise<string> {
+  const request = { selector: { taskIds: [id] }, options: { tail: -1 - logLinesMax } };
+  const stream = new TimedIterator(client.subscribeLogs(request), pause);
+  const deadlineMs = now() + logTimeoutMs;
+  const pieces: Uint8Array[] = [];
+  try {
+    while (now() < deadlineMs) {
+      const next = await stream.next(deadlineMs - now());
+      if (next === undefined || next.done === true) break;
+      pieces.push(...next.value.messages.map(({ data }) => data));
+    }
+  } catch (error) {
+    if (!(error instanceof RpcError || error instanceof CliError)) throw error;
+  } finally {
+    stream.close();
+  }
+  return Buffer.concat(pieces).toString();
+}

@@ -1,0 +1,142 @@
+// Has the manager validate every change of a deployment before the first is made, and points at the lines that it refuses.
+import { getCodec } from "@swarmkit/proto";
+import type { DeepPartial, PlannedChange, RefusedChange, ServiceSpec } from "@swarmkit/proto/types";
+import {
+  checkConfigSpec,
+  checkContainerChange,
+  checkNetworkSpec,
+  checkSecretSpec,
+  checkServiceSpec,
+  checkVolumeSpec,
+} from "@swarmkit/spec";
+import type { Place, Problems, Stack } from "@swarmkit/spec/compose";
+import { findRefusedField } from "@swarmkit/spec/stack";
+import { isUnknownCall, RpcError } from "../client/rpc-error.ts";
+import type { CommandContext } from "../context.ts";
+import type { Comparisons, DataStep } from "./data-plan.ts";
+import { toKey } from "./find-changes.ts";
+import { type Changes, changeData, type ObjectChange, toRequests } from "./list-changes.ts";
+import type { Present } from "./present.ts";
+
+/** The part of the files that a request comes from. */
+interface Subject {
+  readonly path: string;
+  readonly place: Place | undefined;
+  readonly keyPlaces?: ReadonlyMap<string, Place>;
+}
+
+export async function validateChanges(
+  context: CommandContext,
+  { objects, volumes, services }: Changes,
+  { stack, present }: { readonly stack: Stack; readonly present: Present },
+  problems: Pick<Problems, "refuse">,
+): Promise<void> {
+  const all = [
+    ...[...objects, ...volumes]
+      // A comparison of secrets is expected to be refused when they differ.
+      .filter(({ request }) => request.updateSecret === undefined)
+      .map((change) => ({ request: change.request, subject: findSubject(stack, change) })),
+    ...services.flatMap((change) => {
+      const { key, place, keyPlaces } = change.wanted;
+      const subject: Subject = { path: `services.${key}`, place, keyPlaces };
+      return toRequests(change).map((request) => ({ request, subject }));
+    }),
+  ];
+  if (all.length === 0) return;
+  const changes = all.map(({ request }) => getCodec("PlannedChange").create(request));
+  const refusals =
+    (await dryRun(context, withoutPlainData(changes))) ?? checkAlone(changes, present);
+  // A service is refused, too, when something that it refers to was. The cause is enough.
+  const causes = refusals.filter(({ index }) => all[index]?.subject.keyPlaces === undefined);
+  for (const { index, message, field } of causes.length > 0 ? causes : refusals) {
+    const { path = "", place, keyPlaces } = all[index]?.subject ?? {};
+    const key = field === "" ? "" : toKey(field);
+    problems.refuse(keyPlaces?.get(key) ?? place, {
+      what: `${path}${key === "" ? "" : `.${key}`} is invalid`,
+      why: message.replace(/\.$/, ""),
+      remedy: "correct the file",
+    });
+  }
+}
+
+/** Asks the manager whether secrets without a digest have the data of the files. Nobody else can read them. */
+export async function compareSecrets(
+  context: CommandContext,
+  steps: readonly DataStep[],
+  clusterId: string,
+): Promise<Comparisons> {
+  const comparisons = new Map<string, "same" | "other">();
+  for (const step of steps) {
+    if (step.kind !== "compare") continue;
+    const requests = changeData(step, clusterId).map(({ request }) => request);
+    const refusals = await dryRun(context, requests);
+    if (refusals === undefined) break;
+    comparisons.set(step.object.id, refusals.length === 0 ? "same" : "other");
+  }
+  return comparisons;
+}
+
+/** Undefined when the manager has no dry run, or the request is too large for it. */
+async function dryRun(
+  { client }: CommandContext,
+  changes: readonly DeepPartial<PlannedChange>[],
+): Promise<readonly RefusedChange[] | undefined> {
+  try {
+    return (await client.call("CheckChanges", { changes })).refusals;
+  } catch (error) {
+    if (isUnknownCall(error)) return undefined;
+    if (error instanceof RpcError && /larger than max/.test(error.message)) return undefined;
+    throw error;
+  }
+}
+
+/** Only templates depend on the data, whose size was checked when it was read. Five configs could exceed a request. */
+function withoutPlainData(
+  changes: readonly PlannedChange[],
+): readonly DeepPartial<PlannedChange>[] {
+  return changes.map((change) => {
+    const { createSecret, createConfig, updateConfig } = change;
+    const spec = (createSecret ?? createConfig)?.spec;
+    if (updateConfig !== undefined) {
+      return { updateConfig: { ...updateConfig, spec: { ...updateConfig.spec, data: undefined } } };
+    }
+    if (spec === undefined || spec.templating !== undefined) return change;
+    const creation = { spec: { ...spec, data: spec.data.subarray(0, 1) } };
+    const request = createSecret ? { createSecret: creation } : { createConfig: creation };
+    return { ...change, ...request };
+  });
+}
+
+/** For Docker's managers and older ones of ours: the rules that need nothing but the spec. */
+function checkAlone(changes: readonly PlannedChange[], present: Present): readonly RefusedChange[] {
+  const specs = new Map(present.services.map(({ id, spec }) => [id, spec]));
+  return changes.flatMap((change, index) => {
+    const { createService, updateService } = change;
+    const before = specs.get(updateService?.serviceId ?? "");
+    const check = (spec: ServiceSpec): string | undefined =>
+      (checkServiceSpec(spec) ?? checkContainerChange(spec, before))?.message;
+    const service = (createService ?? updateService)?.spec;
+    const message = service === undefined ? checkObject(change) : check(service);
+    if (message === undefined) return [];
+    return [{ index, message, field: service ? findRefusedField(service, message, check) : "" }];
+  });
+}
+
+function checkObject(change: PlannedChange): string | undefined {
+  const { createNetwork, createSecret, createConfig, createVolume } = change;
+  // Docker's managers may have network plug-ins, whose rules we do not know.
+  const network = createNetwork?.spec?.driverConfig?.name === "overlay" ? createNetwork : undefined;
+  const refusal =
+    (network?.spec && checkNetworkSpec(network.spec)) ??
+    (createSecret?.spec && checkSecretSpec(createSecret.spec)) ??
+    (createConfig?.spec && checkConfigSpec(createConfig.spec)) ??
+    (createVolume?.spec && checkVolumeSpec(createVolume.spec));
+  return refusal?.message;
+}
+
+function findSubject(stack: Stack, { kind, name }: ObjectChange): Subject {
+  const { networks, secrets, configs, declaredVolumes } = stack;
+  const all = { network: networks, secret: secrets, config: configs, volume: declaredVolumes };
+  const declared = all[kind].find((one) => one.name === name);
+  return { path: `${kind}s.${declared?.key ?? name}`, place: declared?.place };
+}

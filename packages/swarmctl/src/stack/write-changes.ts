@@ -1,0 +1,125 @@
+// Makes one change of a deployment.
+import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { isOutOfSequence, RpcError } from "../client/rpc-error.ts";
+import { changeNewest } from "../commands/change-newest.ts";
+import type { CommandContext } from "../context.ts";
+import { CliError } from "../errors.ts";
+import { awaitGone } from "./await-gone.ts";
+import type { ObjectChange, ServiceChange } from "./list-changes.ts";
+import { nameOf } from "./present.ts";
+import { removeParts } from "./remove-parts.ts";
+
+export interface WriteOptions {
+  readonly isDetached: boolean;
+  readonly isQuiet: boolean;
+}
+
+export async function writeObject(
+  { client }: CommandContext,
+  { request }: ObjectChange,
+): Promise<void> {
+  if (request.removeNetwork) await client.call("RemoveNetwork", request.removeNetwork);
+  if (request.createNetwork) await client.call("CreateNetwork", request.createNetwork);
+  if (request.createSecret) await client.call("CreateSecret", request.createSecret);
+  if (request.updateSecret) await client.call("UpdateSecret", request.updateSecret);
+  if (request.createConfig) await client.call("CreateConfig", request.createConfig);
+  if (request.updateConfig) await client.call("UpdateConfig", request.updateConfig);
+  if (request.createVolume) await client.call("CreateVolume", request.createVolume);
+  if (request.updateVolume) await client.call("UpdateVolume", request.updateVolume);
+}
+
+/** Returns the service as the manager has stored it; undefined after a removal. */
+export async function writeService(
+  context: CommandContext,
+  change: ServiceChange,
+  { isDetached, isQuiet }: WriteOptions,
+): Promise<Service | undefined> {
+  const say = (line: string): void => context.write(isQuiet ? "" : `${line}\n`);
+  const { name } = change.wanted;
+  switch (change.kind) {
+    case "create": {
+      const created = await create(context, change.spec);
+      say(`Creating service ${name}`);
+      return created;
+    }
+    case "update": {
+      const updated = await update(context, change.service, change.spec);
+      say(`Updating service ${name} (id: ${change.service.id})`);
+      return updated;
+    }
+    case "release": {
+      const updated = await update(context, change.service, change.spec);
+      say(`Moving published ports from service ${nameOf(change.service)} to ${name}`);
+      return updated;
+    }
+    case "replace":
+      say(`Replacing service ${name}`);
+      return await replace(context, change.service, change.spec);
+    case "remove": {
+      const { service } = change;
+      const removal = { kind: "service" as const, id: service.id, name: nameOf(service) };
+      await removeParts(context, [removal], { isQuiet, waits: !isDetached });
+      return undefined;
+    }
+  }
+}
+
+async function create({ client }: CommandContext, spec: ServiceSpec): Promise<Service | undefined> {
+  return (await client.call("CreateService", { spec })).service;
+}
+
+/** Managers write a service's status all the time, which is no conflict. A new spec is one, and calls for a new plan. */
+async function update(
+  { client }: CommandContext,
+  planned: Service,
+  spec: ServiceSpec,
+): Promise<Service | undefined> {
+  const { id: serviceId, specVersion } = planned;
+  const { service } = await changeNewest(planned, {
+    look: async () => {
+      const { service: newest } = await client.call("GetService", { serviceId });
+      if (newest !== undefined && newest.specVersion?.index === specVersion?.index) return newest;
+      throw new RpcError("ABORTED", `service ${nameOf(planned)} was changed by someone else`);
+    },
+    write: ({ meta }) =>
+      client.call("UpdateService", { serviceId, serviceVersion: meta.version, spec }),
+  });
+  return service;
+}
+
+/** The old tasks stop first, since they may hold volumes and ports. If the new service is not created, the old one returns. */
+async function replace(
+  context: CommandContext,
+  old: Service,
+  spec: ServiceSpec,
+): Promise<Service | undefined> {
+  await context.client.call("RemoveService", { serviceId: old.id });
+  try {
+    // A timeout here would leave the stack without the service.
+    await awaitGone({ ...context, timeoutMs: undefined }, [old.id]);
+    return await create(context, spec);
+  } catch (error) {
+    const isRefused = error instanceof RpcError && error.status !== "ALREADY_EXISTS";
+    if (isRefused && (await restore(context, old))) throw error;
+    if (!(error instanceof CliError)) throw error;
+    const what = `service ${nameOf(old)} was removed, and its replacement was not created`;
+    const parts = { what, why: error.parts.why, remedy: "deploy again to create it" };
+    throw new CliError(error.kind, parts, { cause: error });
+  }
+}
+
+async function restore(context: CommandContext, { spec }: Service): Promise<boolean> {
+  try {
+    await create(context, spec);
+    return true;
+  } catch (error) {
+    if (error instanceof RpcError) return false;
+    throw error;
+  }
+}
+
+/** Whether another client may have caused the refusal, so that a new plan may succeed. */
+export function isConflict(error: RpcError): boolean {
+  const statuses = ["ABORTED", "ALREADY_EXISTS", "NOT_FOUND", "INVALID_ARGUMENT"];
+  return isOutOfSequence(error) || statuses.includes(error.status);
+}

@@ -1,0 +1,54 @@
+// A manager without a dry run that stores what it is given, and runs nothing: for commands that read their own changes.
+import type { Handlers } from "./fake-client.ts";
+import { fakeCluster, type Objects } from "./fake-cluster.ts";
+
+interface Stored {
+  readonly id?: string | undefined;
+}
+
+export function storingCluster(initial: Objects): Handlers {
+  const { services = [], networks = [], secrets = [], configs = [] } = initial;
+  const tables = {
+    services: [...services],
+    networks: [...networks],
+    secrets: [...secrets],
+    configs: [...configs],
+  };
+  const resources: Stored[] = [];
+  let count = 0;
+  const create = <T extends Stored>(table: T[], object: T): T => {
+    count += 1;
+    const created = { ...object, id: `new-${count}` };
+    table.push(created);
+    return created;
+  };
+  const update = <T extends Stored>(table: T[], id: string, change: T): T => {
+    const index = table.findIndex((object) => object.id === id);
+    table[index] = { ...table[index], ...change };
+    return table[index];
+  };
+  const remove = (table: Stored[], id: string): object => {
+    table.splice(0, Infinity, ...table.filter((object) => object.id !== id));
+    return {};
+  };
+  return {
+    ...fakeCluster({ ...initial, ...tables }),
+    CreateService: ({ spec }) => ({ service: create(tables.services, { spec }) }),
+    UpdateService: ({ serviceId, spec }) => {
+      const previousSpec = tables.services.find(({ id }) => id === serviceId)?.spec;
+      return { service: update(tables.services, serviceId, { spec, previousSpec }) };
+    },
+    RemoveService: ({ serviceId }) => remove(tables.services, serviceId),
+    CreateNetwork: ({ spec }) => ({ network: create(tables.networks, { spec }) }),
+    RemoveNetwork: ({ networkId }) => remove(tables.networks, networkId),
+    CreateSecret: ({ spec }) => ({ secret: create(tables.secrets, { spec }) }),
+    UpdateSecret: ({ secretId, spec }) => ({ secret: update(tables.secrets, secretId, { spec }) }),
+    RemoveSecret: ({ secretId }) => remove(tables.secrets, secretId),
+    CreateConfig: ({ spec }) => ({ config: create(tables.configs, { spec }) }),
+    RemoveConfig: ({ configId }) => remove(tables.configs, configId),
+    CreateExtension: () => ({}),
+    ListResources: () => ({ resources }),
+    CreateResource: (request) => ({ resource: create(resources, request as Stored) }),
+    RemoveResource: ({ resourceId }) => remove(resources, resourceId),
+  };
+}
