@@ -1,0 +1,248 @@
+// The real swarmctl against a real leader, in one process and in virtual time. A seeded scheduler decides whose request
+// is answered next, so concurrent and interrupted commands are reproducible.
+
+import type { MessageName, WatchMessage } from "../../../packages/proto/gen/types.ts";
+import { getCodec } from "../../../packages/proto/src/index.ts";
+import type { ControlClient } from "../../../packages/swarmctl/src/client/control-client.ts";
+import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
+import { fakeClient, type Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
+import { type Run, runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
+import { checkChanges } from "../../../packages/swarmd/src/core/control/check-changes.ts";
+import { controlHandlers } from "../../../packages/swarmd/src/core/control/handlers.ts";
+import { type Outcome, refuse, succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import { createPrng, type Prng } from "../../../packages/swarmd/src/core/lib/prng.ts";
+import {
+  newIngressNetwork,
+  newPredefinedNetworks,
+} from "../../../packages/swarmd/src/core/model/new-networks.ts";
+import type { Commit, ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
+import { compileFilter } from "../../../packages/swarmd/src/core/watch/event-filter.ts";
+import { toWatchMessage } from "../../../packages/swarmd/src/core/watch/watch-message.ts";
+import { aCluster, aNode } from "../../../packages/swarmd/src/testing/builders.ts";
+import { SwarmWorld } from "../../../packages/swarmd/src/testing/swarm-world.ts";
+
+export interface Command {
+  readonly line: string;
+  /** By name, in the project's directory. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** The process is killed when this returns true, which is asked before each request. */
+  readonly isKilled?: (writes: readonly string[], requests: number) => boolean;
+  /** Called before each request is answered. */
+  readonly observe?: () => void;
+  /** The manager is Docker's or an older one. */
+  readonly lacksDryRun?: boolean;
+  readonly startsAfterMs?: number;
+}
+
+export interface Result extends Pick<Run, "stdout" | "stderr"> {
+  /** Undefined when it was killed. */
+  readonly exitCode: number | undefined;
+  /** The requests that changed the store, by method. */
+  readonly writes: readonly string[];
+  readonly elapsedMs: number;
+}
+
+/** A command that has not finished. */
+interface Process {
+  readonly requests: (() => void)[];
+  readonly timers: Map<() => void, number>;
+  result: Result | undefined;
+}
+
+/** A task with this command runs for a moment, and exits with an error. */
+export const crashingCommand = "false";
+const stepMs = 1000;
+const commandMsMax = 3_600_000;
+
+export class DeployWorld {
+  readonly swarm: SwarmWorld;
+  /** While true, tasks with the crashing command keep running. */
+  isCauseFixed = false;
+  /** Called each time the clock moves on. */
+  onStep: () => void = () => undefined;
+  readonly #prng: Prng;
+  readonly #watchers = new Set<(commit: Commit) => void>();
+
+  constructor(seed = 1) {
+    this.#prng = createPrng(seed);
+    this.swarm = new SwarmWorld(createPrng(seed + 1), (commit) => {
+      for (const watcher of this.#watchers) watcher(commit);
+    });
+    this.swarm.changeLeader();
+    this.swarm.write((tx) => {
+      tx.create("cluster", aCluster());
+      const predefined = newPredefinedNetworks(this.swarm.controlContext().ids);
+      for (const network of [newIngressNetwork("ingress"), ...predefined]) {
+        tx.create("network", network);
+      }
+      const plugins = ["overlay", "host", "bridge"].map((name) => ({ type: "Network", name }));
+      for (const id of ["node-1", "node-2"]) {
+        const description = { hostname: id, engine: { plugins } };
+        tx.create("node", aNode({ id, status: { state: "UNKNOWN" }, description }));
+        this.swarm.addAgent(id);
+      }
+      return succeed(undefined);
+    });
+    this.advance(10_000);
+  }
+
+  get view(): ReadView {
+    return this.swarm.view;
+  }
+
+  advance(spanMs: number): void {
+    for (let passed = 0; passed < spanMs; passed += stepMs) {
+      for (const agent of this.isCauseFixed ? [] : this.swarm.agents.values()) {
+        for (const [id, { task, state }] of agent.tasks) {
+          const isBroken = task.spec.container?.args[0] === crashingCommand;
+          if (isBroken && state === "RUNNING") agent.crash(id);
+        }
+      }
+      this.swarm.advance(stepMs);
+      this.onStep();
+    }
+  }
+
+  async run(command: Command): Promise<Result> {
+    const [result] = await this.runTogether([command]);
+    if (result === undefined) throw new Error("the command has no result");
+    return result;
+  }
+
+  /** Time passes only when no request is waiting. */
+  async runTogether(commands: readonly Command[]): Promise<readonly Result[]> {
+    const processes = commands.map((command) => this.#start(command));
+    const endMs = this.swarm.now + commandMsMax;
+    for (;;) {
+      await new Promise(setImmediate);
+      const live = processes.filter(({ result }) => result === undefined);
+      if (live.length === 0) break;
+      // A command that waits for neither is loading its modules.
+      if (live.some(({ requests, timers }) => requests.length + timers.size === 0)) continue;
+      const asking = live.filter(({ requests }) => requests.length > 0);
+      const next = asking[Math.floor(this.#prng() * asking.length)];
+      if (next !== undefined) next.requests.shift()?.();
+      else if (this.swarm.now < endMs) this.#passTime(live);
+      else throw new Error(`a command has not ended within an hour: ${commands[0]?.line}`);
+    }
+    this.#watchers.clear();
+    return processes.flatMap(({ result }) => result ?? []);
+  }
+
+  #passTime(processes: readonly Process[]): void {
+    this.advance(stepMs);
+    for (const { timers } of processes) {
+      for (const [fire, dueMs] of timers) if (dueMs <= this.swarm.now) fire();
+    }
+  }
+
+  #start(command: Command): Process {
+    const process: Process = { requests: [], timers: new Map(), result: undefined };
+    const writes: string[] = [];
+    const startMs = this.swarm.now;
+    const end = (run: Pick<Result, "stdout" | "stderr" | "exitCode">): void => {
+      const { stdout, stderr, exitCode } = run;
+      process.result = { stdout, stderr, exitCode, writes, elapsedMs: this.swarm.now - startMs };
+    };
+    const direct = fakeClient(this.#toHandlers(command, writes));
+    let count = 0;
+    const call: ControlClient["call"] = async (name, request) => {
+      await new Promise<void>((resolve) => {
+        process.requests.push(() => {
+          count += 1;
+          if (command.isKilled?.(writes, count) !== true) resolve();
+          else end({ stdout: "", stderr: "", exitCode: undefined });
+        });
+      });
+      command.observe?.();
+      return await direct.call(name, request);
+    };
+    const files = Object.entries(command.files ?? {});
+    void runSwarmctl(command.line, {
+      files: new Map(files.map(([name, text]) => [`/shop/${name}`, Buffer.from(text)])),
+      world: {
+        now: () => this.swarm.now,
+        pause: (delayMs, signal) => this.#pause(process, delayMs, signal),
+        connect: async () => {
+          const { startsAfterMs: delayMs } = command;
+          if (delayMs !== undefined)
+            await this.#pause(process, delayMs, new AbortController().signal);
+          return { ...direct, call };
+        },
+      },
+    }).then(end);
+    return process;
+  }
+
+  #pause({ timers }: Process, delayMs: number, signal: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      const fire = (): void => {
+        timers.delete(fire);
+        resolve();
+      };
+      timers.set(fire, this.swarm.now + delayMs);
+      signal.addEventListener("abort", fire, { once: true });
+    });
+  }
+
+  #toHandlers({ lacksDryRun = false }: Command, writes: string[]): Handlers {
+    const { swarm } = this;
+    const control = Object.entries(controlHandlers).map(([method, handler]) => {
+      const run = handler.run as (...parts: readonly unknown[]) => Outcome<object>;
+      const answer = (request: object): object => {
+        if (handler.kind === "read")
+          return unwrap(run(request, swarm.view, swarm.controlContext()));
+        const response = unwrap(swarm.write((tx) => run(request, tx, swarm.controlContext())));
+        writes.push(method);
+        swarm.settle();
+        return response;
+      };
+      return [method, answer];
+    });
+    const dryRun: Handlers = { CheckChanges: (request) => this.#checkChanges(request) };
+    return {
+      ...Object.fromEntries(control),
+      ...(lacksDryRun ? {} : dryRun),
+      ResolveImage: ({ image }) => ({ image }),
+      watch: (request) => this.#watch(request),
+      subscribeLogs: async function* () {
+        yield { messages: [{ data: Buffer.from("cannot open \u001b[2Jconfig\n") }] };
+      },
+    };
+  }
+
+  #checkChanges(request: Parameters<typeof checkChanges>[0]): object {
+    let answer: Outcome<object> = refuse("aborted", "dry run");
+    this.swarm.write((tx) => {
+      const discarded = answer;
+      answer = checkChanges(request, tx, {
+        contextOf: () => this.swarm.controlContext(),
+        measure: (service) => getCodec<MessageName>("Service").encode(service).length,
+      });
+      return discarded;
+    });
+    return unwrap(answer);
+  }
+
+  async *#watch({ entries }: Parameters<NonNullable<Handlers["watch"]>>[0]) {
+    const watched = { filter: unwrap(compileFilter(entries)), includeOldObject: false };
+    const queue: WatchMessage[] = [{ events: [] }];
+    let wake = (): void => undefined;
+    this.#watchers.add((commit) => {
+      const message = toWatchMessage(commit, watched);
+      if (message !== undefined) queue.push(message);
+      wake();
+    });
+    for (;;) {
+      const message = queue.shift();
+      if (message !== undefined) yield message;
+      else await new Promise<void>((resolve) => (wake = resolve));
+    }
+  }
+}
+
+function unwrap<T>(outcome: Outcome<T>): T {
+  if (outcome.ok) return outcome.value;
+  const status = outcome.code.toUpperCase().replaceAll("-", "_") as RpcError["status"];
+  throw new RpcError(status, outcome.message);
+}
