@@ -15,6 +15,8 @@ import { TlsContexts } from "./tls-contexts.ts";
 /** For this long new lookups reuse a registry's settings, and idle connections stay open. */
 const reuseMs = 3000;
 const registriesMax = 64;
+/** A TLS handshake costs as much CPU time as several requests. Further requests wait, within the time limit of their lookup. */
+const connectionsPerHostMax = 4;
 /** Where the default registry's images are. */
 const defaultRegistryHost = "registry-1.docker.io";
 
@@ -67,7 +69,7 @@ export class RegistryConnections {
     const host = isDefault ? defaultRegistryHost : registry;
     const { origin } = new URL(`https://${host}`);
     // Idle connections of an agent do not keep the process from exiting.
-    const pooling = { keepAlive: true, timeout: reuseMs };
+    const pooling = { keepAlive: true, maxSockets: connectionsPerHostMax, timeout: reuseMs };
     const plain = new PlainAgent(pooling);
     const secure = new SecureAgent({ ...pooling, secureContext });
     return {

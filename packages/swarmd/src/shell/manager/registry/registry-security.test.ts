@@ -201,6 +201,12 @@ describe("connections", () => {
     expect([registry.seen.length, registry.connectionCount()]).toEqual([2, 1]);
   });
 
+  test("are shared by the lookups of a deployment", async () => {
+    const registry = await serve(() => image, tls);
+    await Promise.all(Array.from({ length: 16 }, () => lookUp(registry.host)));
+    expect([registry.seen.length, registry.connectionCount()]).toEqual([16, 4]);
+  });
+
   test("carry no credentials from one lookup to the next", async () => {
     const { host } = await serve(
       ({ headers }) => (headers.authorization ? image : wantsPassword),
