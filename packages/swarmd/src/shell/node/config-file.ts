@@ -1,8 +1,8 @@
 // Flags from a file, where no list of processes shows them: they count as if they were on the command line, which wins.
 import { readFileSync, statSync } from "node:fs";
+import { type KnownSetting, parseSettings, type Setting } from "@swarmkit/spec/swarmd-settings";
 import type { Command, Option } from "commander";
 import { SwarmdError } from "../base/errors.ts";
-import { type KnownSetting, parseSettings, type Setting } from "./settings.ts";
 
 /** A file with a line for each flag has some 2000. */
 const fileBytesMax = 1_000_000;

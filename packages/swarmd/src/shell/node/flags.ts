@@ -2,9 +2,9 @@
 import { resolve } from "node:path";
 import type { ExternalCA, GenericResource } from "@swarmkit/proto/types";
 import { findLeadingZero } from "@swarmkit/spec";
+import { parseGenericResources } from "@swarmkit/spec/swarmd-settings";
 import { Command, CommanderError, Option } from "commander";
 import { parseRootDigest } from "../../core/ca/join-token.ts";
-import { parseGenericResources } from "../../core/lib/generic-resources.ts";
 import { parseUnlockKey } from "../../core/model/unlock-key.ts";
 import { type HostPort, isUnspecifiedHost } from "../base/address.ts";
 import { SwarmdError } from "../base/errors.ts";

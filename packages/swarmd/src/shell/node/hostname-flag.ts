@@ -1,17 +1,16 @@
 // A node's name ends up on the terminals and command lines of those who operate the swarm.
 import { existsSync } from "node:fs";
+import { unsafeNameCharacter } from "@swarmkit/spec/swarmd-settings";
 import { SwarmdError } from "../base/errors.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
 import { statePaths } from "../identity/state-dir/state-paths.ts";
-
-const unsafeCharacter = /[\p{Cc}\p{Cf}\s!"#$&'()*;<>?[\\\]^`{|}~]/u;
 
 /**
  * Throws `flag-invalid` for a new node's unsafe name. A node that has already joined gets a warning instead, because
  * earlier releases accepted any name and constraints may refer to it.
  */
 export function checkHostname({ hostname = "", stateDir }: SwarmdFlags): string | undefined {
-  const [character] = unsafeCharacter.exec(hostname) ?? [];
+  const [character] = unsafeNameCharacter.exec(hostname) ?? [];
   if (character === undefined) return undefined;
   const code = (character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, "0");
   const shown = /[!-~]/.test(character) ? `the character ${character}` : `the character U+${code}`;

@@ -1,7 +1,7 @@
 // The text of swarmd's settings file: a flag on each line, `NAME = VALUE`, and comments.
 //
 // Refusals never repeat a value, and names only if they are short: a line may be a token that was pasted alone.
-import { suggest } from "@swarmkit/spec/words";
+import { suggest } from "../words/index.ts";
 
 /** A flag that a line may set. */
 export interface KnownSetting {
@@ -65,7 +65,8 @@ function refuseName(name: string, value: string | undefined, names: readonly str
   return `${what}: see swarmd --help, and leave out the hyphens before the name`;
 }
 
-function refuseValue(
+/** Why a line cannot have this value, whatever the flag makes of it. */
+export function refuseValue(
   name: string,
   value: string | undefined,
   kind: KnownSetting["kind"],

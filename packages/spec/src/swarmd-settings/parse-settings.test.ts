@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type KnownSetting, parseSettings } from "./settings.ts";
+import { type KnownSetting, parseSettings } from "./parse-settings.ts";
 
 const known: readonly KnownSetting[] = [
   { name: "hostname", kind: "value" },

@@ -1,0 +1,9 @@
+// swarmd's settings file, which swarmd reads and `swarmctl up` writes.
+export {
+  findSettingsConflict,
+  findValueFault,
+  swarmdSettings,
+  unsafeNameCharacter,
+} from "./definitions.ts";
+export { parseGenericResources } from "./generic-resources.ts";
+export { type KnownSetting, parseSettings, type Setting } from "./parse-settings.ts";
