@@ -114,6 +114,11 @@ export class Manager {
     return this.#parts.core.members();
   }
 
+  /** Before a graceful shutdown: a write that is cut off leaves its client in doubt. */
+  async drain(): Promise<void> {
+    await this.#parts.listeners.drainLocal();
+  }
+
   /** Hands leadership over, ends all sessions and closes the log; what is committed stays so. */
   async stop(): Promise<void> {
     if (this.#isStopped) return;

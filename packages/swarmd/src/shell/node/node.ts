@@ -149,6 +149,7 @@ export class SwarmNode {
   async stop(): Promise<void> {
     this.#parts?.renewer.stop();
     await this.#agent?.stop();
+    await this.#manager?.drain();
     await this.#parts?.supervisor.stop();
     await this.#executor?.close();
     this.#gossip.close();

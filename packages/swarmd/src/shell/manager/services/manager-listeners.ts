@@ -2,6 +2,7 @@
 // users on the control socket.
 import type { Server } from "@grpc/grpc-js";
 import type { Load } from "../../../core/lib/load.ts";
+import type { Millis } from "../../../core/lib/time.ts";
 import type { Logger } from "../../base/log.ts";
 import type { Meter } from "../../base/metrics/meter.ts";
 import { LocalListener } from "../../grpc/listen/local-listener.ts";
@@ -10,6 +11,9 @@ import { createServer, memberLimits, strangerLimits } from "../../grpc/server/cr
 import type { NodeIdentity } from "../../identity/node-identity.ts";
 import { addServices, type ManagerServices } from "./add-services.ts";
 import { HealthService } from "./health-service.ts";
+
+/** Enough for a command's writes. One that follows logs or events would never finish. */
+const drainMsMax: Millis = 1000;
 
 export interface ManagerListenersOptions {
   readonly identity: NodeIdentity;
@@ -79,6 +83,11 @@ export class ManagerListeners {
   /** Ends the connections of some nodes. */
   disconnect(isMeant: (nodeId: string) => boolean): void {
     this.#remote.disconnect(isMeant);
+  }
+
+  /** Takes no new connections on the control socket, and lets the commands that are connected finish. */
+  async drainLocal(): Promise<void> {
+    await this.#local.drain(drainMsMax);
   }
 
   /** Takes no more commands from this machine's users. */
