@@ -61,6 +61,8 @@ export async function makeSshHosts(
     `UserKnownHostsFile ${at("known-hosts")}`,
     "GlobalKnownHostsFile none",
     "StrictHostKeyChecking yes",
+    // As for a user whose logins start tmux: swarmctl has to override it.
+    "RemoteCommand false",
     // A name that is none of these leads nowhere.
     "ProxyCommand false",
   ];

@@ -6,6 +6,8 @@ import { readNodeStatus } from "../client/node-status.ts";
 import { CliError } from "../errors.ts";
 import { describeSshCommand } from "./explain-ssh.ts";
 import type { FarPlace, Tunnel } from "./open-tunnel.ts";
+import { toRemoteCommand } from "./remote-command.ts";
+import { commandOptions, toOptionArguments } from "./ssh-options.ts";
 import { describeTarget, sshArguments } from "./target.ts";
 
 /** A host that answered a moment ago. */
@@ -71,7 +73,8 @@ async function askForSocket({ ssh, socketPath }: FarPlace): Promise<ReturnType<t
     `grep -q "/${basename(socketPath)}$" /proc/net/unix && echo heard`,
     "echo done",
   ];
-  const words = ["-T", "-o", "BatchMode=yes", ...sshArguments(ssh), `sh -c '${tests.join("; ")}'`];
+  const command = toRemoteCommand(tests.join("; "), { asRoot: false });
+  const words = [...toOptionArguments(commandOptions), ...sshArguments(ssh), command];
   const { promise, resolve } = Promise.withResolvers<string>();
   const child = execFile("ssh", words, { timeout: askTimeoutMs }, (_, output) => resolve(output));
   child.stdin?.end();

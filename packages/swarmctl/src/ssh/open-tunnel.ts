@@ -1,10 +1,10 @@
 // ssh leads local sockets to those of a manager's swarmd. One ssh does for all of them, so that its user is asked once,
 // and the other host needs no program for it. Commands start it before all else: this file loads nothing that is slow.
 import type { ChildProcess } from "node:child_process";
-import { existsSync, type FSWatcher, mkdtempSync, readFileSync, watch } from "node:fs";
-import { tmpdir } from "node:os";
+import { existsSync, type FSWatcher, readFileSync, watch } from "node:fs";
 import { join } from "node:path";
 import type { ManagerPlace } from "./manager-place.ts";
+import { createSocketDirectory, toOptionArguments, unattendedOptions } from "./ssh-options.ts";
 import { type SshTarget, sshArguments } from "./target.ts";
 
 /** A manager on another host. */
@@ -47,17 +47,23 @@ export interface TunnelOptions {
 }
 
 export function openTunnel(place: FarPlace, { mayAsk }: TunnelOptions): Tunnel {
-  const folder = mkdtempSync(join(tmpdir(), "swarmctl-"));
+  const folder = createSocketDirectory();
   const socketPath = join(folder, "swarmd.sock");
   const marker = join(folder, "ready");
   const forwards = ["", ...besides].map((end) => `${socketPath}${end}:${place.socketPath}${end}`);
   // ssh makes the sockets one after the other: when this one is there, the others take connections.
   forwards.push(`${marker}:${place.socketPath}`);
-  const settings = ["ConnectTimeout=30", "ServerAliveInterval=15", "ExitOnForwardFailure=no"];
+  const settings = [
+    ...unattendedOptions,
+    "ConnectTimeout=30",
+    "ServerAliveInterval=15",
+    "ExitOnForwardFailure=no",
+    "ClearAllForwardings=no",
+  ];
   if (!mayAsk) settings.push("BatchMode=yes");
   const words = [
     "-N",
-    ...settings.flatMap((setting) => ["-o", setting]),
+    ...toOptionArguments(settings),
     ...forwards.flatMap((forward) => ["-L", forward]),
     ...sshArguments(place.ssh),
   ];

@@ -1,5 +1,8 @@
 // Runs scripts on other hosts by the system's ssh, with the user's own configuration.
 import { spawn } from "node:child_process";
+import { toRemoteCommand } from "./remote-command.ts";
+import { SharedConnections } from "./shared-connections.ts";
+import { commandOptions, toOptionArguments } from "./ssh-options.ts";
 import { type SshTarget, sshArguments } from "./target.ts";
 
 export interface SshAnswer {
@@ -21,23 +24,17 @@ export type RunScript = (target: SshTarget, script: HostScript) => Promise<SshAn
 const outputBytesMax = 16 * 2 ** 20;
 const errorsCharactersMax = 4000;
 
-/** No question in the middle of a hundred hosts, and none that is waited for without end. */
-const options = ["BatchMode=yes", "ConnectTimeout=15", "ServerAliveInterval=15"];
+const connections = new SharedConnections();
 
-/** As root where that needs no password, else as the user. Whatever his shell is, it understands this. */
-const wrapper =
-  'if [ "$(id -u)" != 0 ] && sudo -n true 2>/dev/null; ' +
-  'then exec sudo -n env "SSH_CONNECTION=$SSH_CONNECTION" sh -c "$1"; ' +
-  'else exec sh -c "$1"; fi';
-
-/** Never throws. */
+/** Runs it as root where that needs no password. A failure of ssh or of the script is in the answer. */
 export async function runScript(
   target: SshTarget,
   { script, input }: HostScript,
   signal: AbortSignal,
 ): Promise<SshAnswer> {
-  const command = `exec sh -c ${quote(wrapper)} sh ${quote(script)}`;
-  const words = ["-T", ...options.flatMap((option) => ["-o", option]), ...sshArguments(target)];
+  const command = toRemoteCommand(script, { asRoot: true });
+  const options = [...commandOptions, ...(await connections.optionsFor(target))];
+  const words = [...toOptionArguments(options), ...sshArguments(target)];
   const child = spawn("ssh", [...words, command], { signal, stdio: "pipe" });
   const output: Buffer[] = [];
   let [bytes, errors] = [0, ""];
@@ -61,8 +58,4 @@ export async function runScript(
     });
     child.on("close", (exitCode) => answer(exitCode ?? 255));
   });
-}
-
-function quote(text: string): string {
-  return `'${text.replaceAll("'", "'\\''")}'`;
 }

@@ -16,9 +16,9 @@ const placeFlags: Readonly<Record<string, keyof PlaceFlags | "timeout">> = {
   "--timeout": "timeout",
 };
 
-/** These have no manager to ask. */
+/** These have no manager to ask, or seldom. */
 const commandsAlone =
-  /^(?:__complete|completion|context|help|version|stack config|(?:cluster|swarm) (?:init|join|unlock))\b/;
+  /^(?:__complete|completion|context|help|version|up|down|stack config|(?:cluster|swarm) (?:init|join|unlock))\b/;
 
 /** The tunnel that the command will want; undefined where that is not clear, or where it wants none. */
 export function startEarly(
