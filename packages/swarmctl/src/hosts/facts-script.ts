@@ -44,6 +44,7 @@ tell_system() {
   tell_file hostname /proc/sys/kernel/hostname
   tell_file kernel /proc/sys/kernel/osrelease
   has uname && tell machine "$(uname -m)"
+  has getconf && tell word-bits "$(getconf LONG_BIT)"
   for file in /etc/os-release /usr/lib/os-release; do
     [ -r "$file" ] || continue
     tell_lines os-release <"$file"
@@ -148,6 +149,9 @@ tell_ports() {
   done
   tell ports-seen yes
   tell_firewall
+  for namespace in /run/netns/sk-*; do
+    [ -e "$namespace" ] && tell own-networks yes && break
+  done
   [ -n "$inodes" ] || return 0
   ls -l /proc/[0-9]*/fd 2>/dev/null | grep -E "^/proc/|socket:.(\${inodes#|}).\\$" | while read -r line; do
     case $line in

@@ -69,6 +69,8 @@ export interface HostFacts {
   readonly blockedModules?: readonly string[] | undefined;
   /** Of 4242, 4789, 7946 and 51821. */
   readonly takenPorts?: readonly TakenPort[] | undefined;
+  /** Whether swarmd's network namespaces exist. They outlive swarmd and its state directory. */
+  readonly hasOwnNetworks?: boolean | undefined;
   /** Of a firewall that is on. */
   readonly firewall?: Firewall | undefined;
   readonly addresses?: readonly HostAddress[] | undefined;
@@ -82,7 +84,7 @@ export function readHostFacts(output: string): HostFacts {
   const userId = toNumber(all("user")[0]);
   return {
     hostname: all("hostname")[0] || undefined,
-    architecture: toArchitecture(all("machine")[0]),
+    architecture: toArchitecture(all("machine")[0], all("word-bits")[0]),
     systemName: readSetting(all("os-release"), "PRETTY_NAME"),
     kernel: all("kernel")[0] || undefined,
     clockMs: toNumber(all("clock")[0], 1000),
@@ -99,6 +101,7 @@ export function readHostFacts(output: string): HostFacts {
     missingModules: toWords(all("missing-modules")[0]),
     blockedModules: toWords(all("blocked-modules")[0]),
     takenPorts: all("ports-seen").length === 0 ? undefined : readTakenPorts(all),
+    hasOwnNetworks: toSwitch(all("own-networks")[0]),
     firewall: readFirewall(all),
     addresses: readAddresses(all),
   };
@@ -179,9 +182,11 @@ function readSetting(lines: readonly string[], name: string): string | undefined
   return value?.replace(/^(["'])(.*)\1$/, "$2") || undefined;
 }
 
-function toArchitecture(machine: string | undefined): string | undefined {
-  if (machine === "x86_64") return "amd64";
-  return machine === "aarch64" ? "arm64" : machine || undefined;
+/** A 64-bit kernel may run a 32-bit system, as Raspberry Pi OS does. */
+function toArchitecture(machine: string | undefined, bits: string | undefined): string | undefined {
+  if (machine === "x86_64") return bits === "32" ? "i386" : "amd64";
+  if (machine === "aarch64") return bits === "32" ? "armhf" : "arm64";
+  return machine || undefined;
 }
 
 /** The first thing in a text that is a version, with what it has behind its numbers. */

@@ -159,3 +159,10 @@ test("what is swarmd's own is nobody else's", () => {
 test("a node whose tasks are processes needs no engine", () => {
   expect(judgeHost({ ...well, engineAnswers: false, needsNoEngine: true })).toEqual([]);
 });
+
+test("the VXLAN port of swarmd's leftover networks is not taken, though the state is gone", () => {
+  const takenPorts = [{ port: 4789, protocol: "udp" as const }];
+  const wiped = { ...well, hasIdentity: false, swarmdState: "inactive", takenPorts };
+  const isTaken = (facts: HostFacts) => judgeHost(facts).some(({ subject }) => subject === "ports");
+  expect([isTaken(wiped), isTaken({ ...wiped, hasOwnNetworks: true })]).toEqual([true, false]);
+});

@@ -164,6 +164,9 @@ function judgePorts(facts: HostFacts): readonly Finding[] {
   return (facts.takenPorts ?? []).flatMap(({ port, program, protocol }) => {
     const use = portUses.get(`${port}/${protocol}`);
     if (use === undefined || program === "swarmd" || (program === undefined && isOurs)) return [];
+    // The kernel holds these for swarmd's VXLAN and WireGuard interfaces.
+    const isTunnelPort = port === 4789 || port === 51821;
+    if (program === undefined && isTunnelPort && facts.hasOwnNetworks === true) return [];
     return [
       {
         subject: "ports",
