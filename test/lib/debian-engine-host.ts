@@ -34,21 +34,29 @@ WantedBy=multi-user.target
   "/etc/resolv.conf": "",
 };
 
-/** Leaves a swarm of this one host, with the test image. */
-export async function installSwarm(host: DebianHost): Promise<void> {
-  const write = (path: string, data: string | Uint8Array, mode = 0o644): void => {
-    mkdirSync(dirname(host.pathOf(path)), { recursive: true });
-    writeFileSync(host.pathOf(path), data, { mode });
-  };
+/** Leaves a running engine, with the test image. */
+export async function installEngine(host: DebianHost): Promise<void> {
   for (const program of programs) {
     const { stdout: path } = await runOrThrow("sh", ["-c", 'command -v "$0"', program]);
     copyFileSync(path.trim(), host.pathOf(`/usr/bin/${program}`));
   }
-  for (const [path, text] of Object.entries(files)) write(path, text);
-  const tree = await readTree(process.arch === "arm64" ? "arm64" : "amd64");
-  for (const { path, data, mode } of tree) write(`/usr/${path}`, data, mode);
-  write("/etc/swarmkit/swarmd.conf", `listen-remote-api = ${host.address}:4242\n`, 0o600);
+  for (const [path, text] of Object.entries(files)) write(host, path, text);
   await host.run("systemctl", "daemon-reload");
-  await host.run("systemctl", "enable", "--now", "docker", "swarmd");
+  await host.run("systemctl", "enable", "--now", "docker");
   await ensureTestImage(host.pathOf("/run/docker.sock"));
+}
+
+/** Leaves a swarm of this one host, with the test image. */
+export async function installSwarm(host: DebianHost): Promise<void> {
+  await installEngine(host);
+  const tree = await readTree(process.arch === "arm64" ? "arm64" : "amd64");
+  for (const { path, data, mode } of tree) write(host, `/usr/${path}`, data, mode);
+  write(host, "/etc/swarmkit/swarmd.conf", `listen-remote-api = ${host.address}:4242\n`, 0o600);
+  await host.run("systemctl", "daemon-reload");
+  await host.run("systemctl", "enable", "--now", "swarmd");
+}
+
+function write(host: DebianHost, path: string, data: string | Uint8Array, mode = 0o644): void {
+  mkdirSync(dirname(host.pathOf(path)), { recursive: true });
+  writeFileSync(host.pathOf(path), data, { mode });
 }

@@ -81,6 +81,11 @@ export class DebianHosts {
     return this.#ssh.folder;
   }
 
+  /** Adds text to the configuration of that `ssh`. */
+  configureSsh(text: string): void {
+    this.#ssh.configure(text);
+  }
+
   host(name: string): DebianHost {
     const host = this.#hosts.get(name);
     if (host === undefined) throw new Error(`there is no host ${name}`);

@@ -26,6 +26,11 @@ export class HostsSsh {
     return readFileSync(join(this.folder, "key.pub"), "utf8");
   }
 
+  /** Adds text as a user's ~/.ssh/config has it. It takes precedence over the defaults of these hosts. */
+  configure(text: string): void {
+    appendFileSync(join(this.folder, "hosts"), text);
+  }
+
   /** Makes it known by its name and its address, with a new key that is written to `keyPath`. */
   async addHost(name: string, address: string, keyPath: string): Promise<void> {
     await makeKey(keyPath);

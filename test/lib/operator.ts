@@ -24,10 +24,19 @@ export class Operator {
   static async install({ sshFolder }: DebianHosts, release?: string): Promise<Operator> {
     const folder = mkdtempSync(join(tmpdir(), "swarmkit-operator-"));
     const { PATH } = process.env;
-    const operator = new Operator(folder, { PATH: `${sshFolder}:${PATH}`, HOME: folder });
+    const operator = new Operator(folder, {
+      PATH: `${sshFolder}:${PATH}`,
+      HOME: folder,
+      TMPDIR: folder,
+    });
     if (release === undefined) await operator.#installBuilt();
     else cpSync(release, folder, { recursive: true });
     return operator;
+  }
+
+  /** Where swarmctl keeps its temporary files. */
+  get temporaryDirectory(): string {
+    return this.#folder;
   }
 
   /** Runs a command line of swarmctl; `input` is its standard input. */

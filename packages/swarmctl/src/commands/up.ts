@@ -4,28 +4,30 @@ import type { CommandContext } from "../context.ts";
 import { type AnyCommand, defineCommand } from "../define-command.ts";
 import { CliError } from "../errors.ts";
 import { UpRun } from "../hosts/run/carry-out.ts";
+import { checkResults } from "../hosts/run/check-results.ts";
+import { HostRunner } from "../hosts/run/host-runner.ts";
 import { type InventoryFlag, inventoryFlag, loadWanted } from "../hosts/run/load-wanted.ts";
 import { type PreparedUp, prepareUp } from "../hosts/run/prepare-up.ts";
 import { Progress } from "../hosts/run/progress.ts";
-import { checkInterruption } from "../hosts/run/survey-hosts.ts";
-import { digestsOf, upgradeHosts } from "../hosts/run/upgrade-run.ts";
-import { formatPlan, formatResults } from "../hosts/up/format-up.ts";
-import { addSettings, parseSettings } from "../hosts/up/settings-file.ts";
-import { planUpgrade } from "../hosts/up/upgrade.ts";
-import type { Settings } from "../hosts/up/wanted-host.ts";
+import { formatPlan, formatResults, formatSettingChanges } from "../hosts/up/format-up.ts";
+import { readSettingFlags } from "../hosts/up/setting-flags.ts";
+import type { Role } from "../hosts/up/wanted-host.ts";
 import { describeTarget } from "../ssh/target.ts";
 import { choiceFlag } from "./choice-flag.ts";
 
 interface Flags extends InventoryFlag {
   readonly package: readonly string[];
   readonly managers: number;
-  readonly setting: Settings;
+  readonly role: Role;
+  readonly setting: readonly string[];
+  readonly settingRm: readonly string[];
+  readonly newSwarm: boolean;
   readonly upgrade: boolean;
   readonly dryRun: boolean;
 }
 
 export const upCommand: AnyCommand = defineCommand<Flags>({
-  summary: "Make hosts a swarm, by ssh; run again, it changes what differs",
+  summary: "Create a swarm over ssh, add hosts to it, or change their settings",
   moreArguments: [{ name: "host", isVariadic: true }],
   flags: {
     ...inventoryFlag,
@@ -38,63 +40,82 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
       parse: parseTexts,
     },
     managers: choiceFlag("managers in the swarm; 3 from three hosts on", { 1: 1, 3: 3, 5: 5 }),
+    role: choiceFlag<Role>("role of all these hosts", { manager: "manager", worker: "worker" }),
     setting: {
       kind: "list",
       placeholder: "name=value",
       summary: "flag of swarmd for all hosts, as executor=process",
       commas: noComma,
-      parse: parseSettings,
+      // Validated later: the error of a flag repeats its value, which may be a secret.
+      parse: parseTexts,
     },
+    settingRm: {
+      kind: "list",
+      placeholder: "name",
+      summary: "remove a setting from all hosts",
+      commas: noComma,
+      parse: parseTexts,
+    },
+    newSwarm: { kind: "switch", summary: "create a separate swarm although a context is in use" },
     upgrade: {
       kind: "switch",
       summary: "replace other releases of swarmd, host by host, managers last",
     },
-    dryRun: { kind: "switch", summary: "say what would be done, and do nothing" },
+    dryRun: { kind: "switch", summary: "show the plan, and change nothing" },
   },
   async run(context, { more, flags }) {
-    const hosts = await loadWanted(context, more, flags);
-    const wanted = hosts.map((host) => addSettings(host, flags.setting));
-    const progress = new Progress(context, wanted.length);
-    const upgrades = flags.upgrade === true;
-    const { package: packages = [], managers: managerCount } = flags;
-    const wish = { wanted, managerCount, packages, upgrades };
-    const prepared = await prepareUp(context, wish, progress);
-    if (flags.dryRun === true) {
-      const groups = upgrades ? planUpgrade(prepared.plan, [], digestsOf(prepared.packages)) : [];
-      const names = new Set(groups.flat().map(({ host }) => host.wanted.name));
-      context.write(formatPlan(prepared.plan, context.widthMax, names));
-    } else await carryOut(context, prepared, { progress, upgrades });
+    const { managers: managerCount, package: packages = [], role } = flags;
+    const settings = readSettingFlags(flags.setting ?? [], flags.settingRm ?? []);
+    // The command line takes precedence over the inventory.
+    const wanted = (await loadWanted(context, more, flags)).map((host) => ({
+      ...host,
+      ...(role !== undefined && { role }),
+      settings: new Map([...host.settings, ...settings]),
+    }));
+    const runner = new HostRunner(context, new Progress(context, wanted.length));
+    const prepared = await prepareUp(context, runner, {
+      wanted,
+      managerCount,
+      packages,
+      upgrades: flags.upgrade === true,
+      ignoresContext: flags.newSwarm === true,
+    });
+    const { plan, upgraded } = prepared;
+    if (flags.dryRun === true) context.write(formatPlan(plan, context.widthMax, upgraded));
+    else await carryOut(context, runner, prepared);
   },
 });
 
 async function carryOut(
   context: CommandContext,
-  { plan, packages }: PreparedUp,
-  { progress, upgrades }: { readonly progress: Progress; readonly upgrades: boolean },
+  runner: HostRunner,
+  prepared: PreparedUp,
 ): Promise<void> {
-  const run = new UpRun(context, { plan, packages, progress });
-  await run.run();
-  const failures = [...run.failures];
-  if (upgrades && failures.length === 0) {
-    const helper = run.anchor.host.wanted;
-    failures.push(...(await upgradeHosts(context, { plan, packages, progress, helper })));
+  const { plan, swarm } = prepared;
+  context.tell(formatSettingChanges(plan));
+  const unrestored = await new UpRun(runner, prepared).run();
+  const results = await checkResults(runner, plan, swarm);
+  runner.progress.close();
+  context.write(formatResults(results, context.widthMax));
+  if (runner.hasFailed) {
+    const failed = [...new Set(runner.failures.map(({ host }) => host))].join(", ");
+    const left =
+      unrestored.length === 0 ? "" : `; ${unrestored.join(", ")} may still have the new settings`;
+    throw new CliError("failed", {
+      what: "the swarm is not as requested",
+      why: `the run failed on ${failed}${left}`,
+      remedy: "fix the errors above, then run the command again",
+    });
   }
-  const nodes = await run.findNodes();
-  progress.close();
-  checkInterruption(context);
   const seconds = Math.round((context.now() - context.nowMs) / 1000);
-  context.write(formatResults(run.results, nodes, context.widthMax));
-  const { host, ...target } = run.anchor.host.wanted.target;
+  const count = plan.hosts.length === 1 ? "1 host" : `${plan.hosts.length} hosts`;
+  context.tell(`${count} in ${seconds} s. To go on: ${suggestCommand(prepared)}\n`);
+}
+
+function suggestCommand({ plan }: PreparedUp): string {
+  const manager = plan.hosts.find(({ role }) => role === "manager");
+  if (manager === undefined) return "swarmctl node ls";
+  const { host, ...target } = manager.host.wanted.target;
   const place = describeTarget({ ...target, host: host.includes(":") ? `[${host}]` : host });
-  if (failures.length === 0) {
-    context.tell(
-      `${plan.hosts.length} hosts in ${seconds} s. To go on: swarmctl --host ssh://${place} node ls\n`,
-    );
-    return;
-  }
-  throw new CliError("failed", {
-    what: "the swarm is not complete",
-    why: `${failures.length} of ${plan.hosts.length} hosts failed, as said above`,
-    remedy: "run the same command again: it does what is left",
-  });
+  return `swarmctl --host ssh://${place} node ls`;
 }

@@ -17,7 +17,8 @@ export interface PlaceWorld {
   readonly contexts: ContextStore;
 }
 
-const here: ManagerPlace = { socketPath: defaultSocketPath };
+/** `findPlace` returns this very object when nothing selects a manager, or the context `default` does. */
+export const defaultPlace: ManagerPlace = { socketPath: defaultSocketPath };
 
 /** Throws CliError when that is not clear, or is no place. */
 export function findPlace(flags: PlaceFlags, { environment, contexts }: PlaceWorld): ManagerPlace {
@@ -36,7 +37,7 @@ export function findPlace(flags: PlaceFlags, { environment, contexts }: PlaceWor
 }
 
 function placeOf(name: string, contexts: ContextStore): ManagerPlace {
-  if (name === defaultContext) return here;
+  if (name === defaultContext) return defaultPlace;
   const { host } = contexts.read(name);
   const parsed = parseManagerPlace(host);
   if (parsed.ok) return parsed.value;

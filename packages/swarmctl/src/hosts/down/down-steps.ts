@@ -1,5 +1,4 @@
-import { beginScript, quoteWord, type Step } from "../up/steps.ts";
-import { settingsFile } from "../up/survey.ts";
+import { beginScript, dpkgFunction, quoteWord, type Step } from "../up/steps.ts";
 
 /** Seconds in which a manager that was demoted becomes a worker, which may leave. */
 const demotionPatience = 30;
@@ -39,7 +38,7 @@ export interface LeaveOptions {
  */
 export function leaveStep({ isForced, purges }: LeaveOptions): Step {
   const leave = isForced ? "swarmctl swarm leave --force" : "swarmctl swarm leave";
-  const script = `${beginScript}folder=$(sed -n 's/^state-dir *= *//p' ${settingsFile} 2>/dev/null || true)
+  const script = `${beginScript}${dpkgFunction}folder=$(read_setting state-dir)
 folder=\${folder:-/var/lib/swarmd}
 if [ -e "$folder/certificates/swarm-node.crt" ]; then
   systemctl start swarmd.service
@@ -55,7 +54,7 @@ if [ -e /usr/local/lib/swarmkit/files.txt ]; then
   xargs rm -f <lib/swarmkit/files.txt
   rmdir lib/swarmkit 2>/dev/null || true
 fi
-if dpkg-query --show swarmkit >/dev/null 2>&1; then dpkg --remove swarmkit >&2 </dev/null; fi
+if dpkg-query --show swarmkit >/dev/null 2>&1; then run_dpkg --remove swarmkit || fail "$why"; fi
 systemctl daemon-reload
 rm -rf /etc/swarmkit
 ${purges ? 'rm -rf "$folder"\n' : ""}`;

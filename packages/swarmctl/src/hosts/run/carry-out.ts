@@ -1,207 +1,229 @@
-// Does what a plan says on all hosts at once. Managers start one after the other, so that most of them are always there.
+// Carries out a plan in phases, and stops at the first failure. Members change before new hosts join.
 import type { Node } from "@swarmkit/proto/types";
 import { inTurns } from "../../commands/in-turns.ts";
-import { readCertificate } from "../read-certificate.ts";
-import type { HostResult } from "../up/format-up.ts";
 import type { HostPlan, UpPlan } from "../up/plan.ts";
+import { orderRestarts } from "../up/restart-order.ts";
 import {
-  changeNodesStep,
-  forgetStep,
-  installStep,
-  type NodeChange,
-  type Step,
-  startStep,
-  tokensStep,
-} from "../up/steps.ts";
-import type { WantedHost } from "../up/wanted-host.ts";
-import {
-  awaitNodes,
-  loadNodes,
-  type ManagersContext,
-  untilManagersReach,
-} from "./await-managers.ts";
-import { explainAnswer } from "./explain-answer.ts";
-import { type Failure, HostError } from "./host-error.ts";
-import type { HostPackage } from "./host-package.ts";
-import type { Progress } from "./progress.ts";
-import { checkInterruption, hostsAtOnceMax } from "./survey-hosts.ts";
-
-/** Changes to nodes in one script, which has to fit into an argument. */
-const changesAtOnceMax = 500;
-
-interface Tokens {
-  readonly worker: string;
-  readonly manager: string;
-}
+  formatJoinSettings,
+  formatSettings,
+  readSettings,
+  toJoinAddress,
+} from "../up/settings-file.ts";
+import { installStep, type NodeChange, type Release } from "../up/steps.ts";
+import { isManagerNow } from "../up/survey.ts";
+import { isManager, isReachable } from "../up/swarm-node.ts";
+import { forgetStep, type HealthCheck, settleSeconds, startStep } from "../up/swarmd-steps.ts";
+import { upgradeStep } from "../up/upgrade.ts";
+import type { Role } from "../up/wanted-host.ts";
+import { HostError } from "./host-error.ts";
+import type { HostRunner } from "./host-runner.ts";
+import { Restarts } from "./restarts.ts";
+import { hostsAtOnceMax } from "./survey-hosts.ts";
+import type { SwarmAccess } from "./swarm-access.ts";
 
 export interface UpRunOptions {
   readonly plan: UpPlan;
-  readonly packages: ReadonlyMap<string, HostPackage>;
-  readonly progress: Progress;
+  /** By architecture. */
+  readonly packages: ReadonlyMap<string, Release>;
+  /** The hosts that get another release. */
+  readonly upgraded: readonly HostPlan[];
+  readonly swarm: SwarmAccess;
 }
 
 export class UpRun {
-  readonly #context: ManagersContext;
+  readonly #runner: HostRunner;
   readonly #options: UpRunOptions;
-  /** The manager that is asked for tokens, and told about nodes. */
-  readonly anchor: HostPlan;
-  readonly #nodeIds = new Map<HostPlan, string>();
-  readonly failures: Failure[] = [];
-  /** Ends when the last manager that was to start has. */
-  #managersTurn: Promise<void> = Promise.resolve();
+  readonly #restarts: Restarts;
 
-  constructor(context: ManagersContext, options: UpRunOptions) {
-    this.#context = context;
+  constructor(runner: HostRunner, options: UpRunOptions) {
+    this.#runner = runner;
     this.#options = options;
-    this.anchor = findAnchor(options.plan);
+    this.#restarts = new Restarts(runner, options.swarm);
   }
 
-  async run(): Promise<void> {
-    const { hosts } = this.#options.plan;
-    const { anchor } = this;
-    const tokens = this.#bringUp(anchor, undefined).then(() => this.#loadTokens());
-    // It is looked at by each host that joins, if there is any.
-    tokens.catch(() => undefined);
-    const others = hosts.filter((plan) => plan !== anchor);
-    const sorted = others.toSorted((left, right) => weigh(left) - weigh(right));
-    await Promise.all([
-      this.#guard(anchor, async () => void (await tokens)),
-      inTurns(sorted, hostsAtOnceMax, (plan) =>
-        this.#guard(plan, () => this.#bringUp(plan, tokens)),
-      ),
-    ]);
-    if (!this.failures.some(({ host }) => host === anchor.host.wanted.name)) {
-      await this.#guard(anchor, () => this.#changeNodes());
-    }
-  }
-
-  get results(): readonly HostResult[] {
-    return this.#options.plan.hosts.map((plan) => ({ plan, nodeId: this.#nodeIds.get(plan) }));
-  }
-
-  /** As the swarm has them now; none if it cannot be asked. */
-  findNodes(): Promise<readonly Node[]> {
-    const { wanted } = this.anchor.host;
-    const isLost = this.failures.some(({ host }) => host === wanted.name);
-    return (isLost ? loadNodes : awaitNodes)(this.#context, wanted);
-  }
-
-  async #guard(plan: HostPlan, work: () => Promise<void>): Promise<void> {
-    const { name } = plan.host.wanted;
-    try {
-      await work();
-      this.#options.progress.finish(name);
-    } catch (error) {
-      if (!(error instanceof HostError)) throw error;
-      this.failures.push({ host: name, ...error.trouble });
-      this.#options.progress.say(name, error.message);
-    }
-  }
-
-  async #bringUp(plan: HostPlan, tokens: Promise<Tokens> | undefined): Promise<void> {
-    const { host, installs, membership, role, starts } = plan;
-    const { wanted, facts } = host;
-    const { packages, progress } = this.#options;
-    const release = packages.get(facts.architecture ?? "");
-    if (installs && release !== undefined) {
-      await this.#do(wanted, "install", installStep(release));
-      progress.say(wanted.name, "installed");
-    }
-    if (facts.certificate !== undefined) this.#nodeIds.set(plan, facts.certificate.nodeId);
-    if (starts) {
-      const join = membership === "join" ? await this.#joinBy(tokens, role) : undefined;
-      const start = async (): Promise<void> => {
-        // One that runs is missed while it starts anew.
-        if (role === "manager" && isRunning(plan)) await untilManagersReach(this.#context, wanted);
-        const output = await this.#do(wanted, "start", startStep(plan.settings, join));
-        const certificate = readCertificate(output.split("\n"));
-        if (certificate !== undefined) this.#nodeIds.set(plan, certificate.nodeId);
-      };
-      await (role === "manager" ? this.#inTurn(start) : start());
-      progress.say(wanted.name, describeStart(plan));
-    } else if (host.hasJoinSettings) await this.#do(wanted, "finish", forgetStep);
-  }
-
-  async #joinBy(tokens: Promise<Tokens> | undefined, role: HostPlan["role"]) {
-    const known = await tokens?.catch(() => undefined);
-    if (known === undefined) {
-      throw new HostError({
-        what: "cannot join",
-        why: `${this.anchor.host.wanted.name} leads to no swarm`,
-        remedy: "mend that host first, and run the same command again",
-      });
-    }
-    const managers = this.#options.plan.hosts.filter((plan) => plan.role === "manager");
-    const others = managers.filter((plan) => plan !== this.anchor);
-    const addresses = [this.anchor, ...others].map(({ host }) => host.address);
-    return { addresses, token: known[role] };
-  }
-
-  async #inTurn(start: () => Promise<void>): Promise<void> {
-    const turn = this.#managersTurn.then(start);
-    this.#managersTurn = turn.catch(() => undefined);
-    await turn;
-  }
-
-  async #loadTokens(): Promise<Tokens> {
-    const { wanted } = this.anchor.host;
-    await awaitNodes(this.#context, wanted);
-    const output = await this.#do(wanted, "tell tokens", tokensStep);
-    const [worker = "", manager = ""] = output.split("\n").filter((line) => /^SWMTKN-/.test(line));
-    return { worker, manager };
-  }
-
-  async #changeNodes(): Promise<void> {
-    const { wanted } = this.anchor.host;
-    const changes = this.#options.plan.hosts.flatMap((plan): readonly NodeChange[] => {
-      const nodeId = this.#nodeIds.get(plan);
-      const { changesRole, labels, role } = plan;
-      if (nodeId === undefined || (!changesRole && labels.size === 0)) return [];
-      return [{ nodeId, labels, ...(changesRole && { role }) }];
-    });
-    // New managers first: the swarm is never left with too few.
-    changes.sort((left, right) => Number(left.role === "worker") - Number(right.role === "worker"));
-    for (let index = 0; index < changes.length; index += changesAtOnceMax) {
-      const step = changeNodesStep(changes.slice(index, index + changesAtOnceMax));
-      await this.#do(wanted, "change nodes", step);
-    }
-  }
-
-  async #do(host: WantedHost, name: string, step: Step): Promise<string> {
-    const { hosts } = this.#context;
-    const answer = await this.#options.progress.during(host.name, name, () =>
-      hosts.run(host.target, step),
+  /** Failures are in the runner. Returns the names of the hosts whose old settings could not be restored after one. */
+  async run(): Promise<readonly string[]> {
+    const { plan, upgraded } = this.#options;
+    const { hosts } = plan;
+    const stopped = hosts.filter(
+      ({ isRunning, membership }) => membership === "stay" && !isRunning,
     );
-    checkInterruption(this.#context);
-    if (answer.exitCode === 0) return answer.output;
-    throw new HostError(explainAnswer(host, name, answer));
+    const changing = hosts.filter(({ isRunning, starts }) => isRunning && starts);
+    const start = (host: HostPlan): Promise<void> => this.#start(host, checkOf(host));
+    const upgrade = (host: HostPlan): Promise<void> => this.#upgrade(host);
+    await this.#restarts.inGroups([hosts], (host) => this.#prepare(host));
+    // The others need these for their quorum.
+    const stoppedManagers = stopped.filter(({ host }) => isManagerNow(host));
+    await this.#restarts.inGroups(orderRestarts(stoppedManagers, []), start);
+    await this.#roll(
+      stopped.filter(({ host }) => !isManagerNow(host)),
+      start,
+    );
+    // New settings may need the new release.
+    await this.#roll(
+      upgraded.filter(({ membership }) => membership === "stay"),
+      upgrade,
+    );
+    await this.#roll(changing, start);
+    await this.#addHosts();
+    await this.#roll(
+      upgraded.filter(({ membership }) => membership !== "stay"),
+      upgrade,
+    );
+    await this.#restarts.verify(hosts);
+    if (this.#runner.hasFailed) return await this.#restarts.rollBack();
+    await this.#withNodes((nodes) => this.#changeNodes(nodes));
+    return [];
+  }
+
+  async #prepare(plan: HostPlan): Promise<void> {
+    const { host, installs, starts } = plan;
+    const { progress } = this.#runner;
+    if (installs) {
+      const release = this.#releaseOf(plan);
+      if (release.format === "deb" && host.isDpkgLocked) {
+        progress.say(host.wanted.name, "waiting for another program to release the dpkg lock");
+      }
+      await this.#runner.run(host.wanted, "install", installStep(release));
+      progress.say(host.wanted.name, "installed");
+    }
+    if (starts) return;
+    if (host.hasJoinSettings) await this.#runner.run(host.wanted, "finish", forgetStep);
+    progress.finish(host.wanted.name);
+  }
+
+  async #roll(plans: readonly HostPlan[], work: (plan: HostPlan) => Promise<void>): Promise<void> {
+    if (plans.length === 0) return;
+    await this.#withNodes((nodes) => this.#restarts.inGroups(orderRestarts(plans, nodes), work));
+  }
+
+  /** Does nothing after a failure. */
+  async #withNodes(work: (nodes: readonly Node[]) => Promise<void>): Promise<void> {
+    const { swarm } = this.#options;
+    if (this.#runner.hasFailed) return;
+    await this.#runner.guard(swarm.name, async () =>
+      work(await this.#runner.retry(() => swarm.loadNodes())),
+    );
+  }
+
+  async #start(plan: HostPlan, health: HealthCheck, joinSettings = ""): Promise<void> {
+    const { changesSettings, host, membership, settings } = plan;
+    const isMember = membership === "stay";
+    const writes = changesSettings || host.isUnconfirmed || host.hasJoinSettings || !isMember;
+    const step = startStep({
+      settings: writes ? Buffer.from(formatSettings(settings.lines) + joinSettings) : undefined,
+      replacedDigest: host.settingsDigest,
+      isMember,
+      health,
+    });
+    await this.#restarts.restart(plan, "start", step);
+    this.#runner.progress.say(host.wanted.name, describeStart(plan));
+    this.#runner.progress.finish(host.wanted.name);
+  }
+
+  async #upgrade(plan: HostPlan): Promise<void> {
+    const level = isManagerNow(plan.host) || plan.membership === "found" ? "manager" : "worker";
+    const step = upgradeStep(this.#releaseOf(plan), { level, settles: true });
+    await this.#restarts.restart(plan, "upgrade", step);
+    this.#runner.progress.say(plan.host.wanted.name, "upgraded");
+  }
+
+  /** The first new host is tried alone. The others are watched together. */
+  async #addHosts(): Promise<void> {
+    const { plan, swarm } = this.#options;
+    const founders = plan.hosts.filter(({ membership }) => membership === "found");
+    await this.#restarts.inGroups([founders], (host) =>
+      this.#start(host, { level: "manager", settles: true }),
+    );
+    const joining = plan.hosts.filter(({ membership }) => membership === "join");
+    if (joining.length === 0) return;
+    await this.#withNodes(async (nodes) => {
+      const addresses = this.#findJoinAddresses(nodes);
+      const roles = [...new Set(joining.map(joinsAs))];
+      const tokens = await inTurns(roles, hostsAtOnceMax, (role) => swarm.loadToken(role));
+      const trial = founders.length === 0 ? joining[0] : undefined;
+      const alone = joining.filter((host) => host === trial || joinsAs(host) === "manager");
+      const rest = joining.filter((host) => !alone.includes(host));
+      await this.#restarts.inGroups([...alone.map((host) => [host]), rest], (host) => {
+        const level = joinsAs(host);
+        const token = tokens[roles.indexOf(level)] ?? "";
+        const health = { level, settles: alone.includes(host) };
+        return this.#start(host, health, formatJoinSettings({ addresses, token }));
+      });
+      if (rest.length > 0 && !this.#runner.hasFailed)
+        await this.#runner.pause(settleSeconds * 1000);
+    });
+  }
+
+  /** A host of the plan is reached at its address in the plan, which the inventory may have set. */
+  #findJoinAddresses(nodes: readonly Node[]): readonly string[] {
+    const { hosts } = this.#options.plan;
+    return nodes.filter(isReachable).map(({ id, managerStatus }) => {
+      const advertised = managerStatus?.addr ?? "";
+      const listed = hosts.find((plan) => this.#restarts.nodeIdOf(plan) === id);
+      const port = advertised.split(":").at(-1);
+      return listed === undefined ? advertised : toJoinAddress(listed.host.address, port);
+    });
+  }
+
+  /** Promotions come one at a time and before demotions: the swarm is never left with too few managers. */
+  async #changeNodes(nodes: readonly Node[]): Promise<void> {
+    const { plan, swarm } = this.#options;
+    const members = plan.hosts.flatMap((host) => {
+      const node = nodes.find(({ id }) => id === this.#restarts.nodeIdOf(host));
+      return node === undefined ? [] : [{ ...host, node, nodeId: node.id }];
+    });
+    const labelChanges = members.filter(({ labels }) => labels.size > 0);
+    await swarm.changeNodes(labelChanges.map(({ nodeId, labels }) => ({ nodeId, labels })));
+    const moving = members.filter(({ node, role }) => isManager(node) !== (role === "manager"));
+    const toChange = ({ nodeId, role }: Required<NodeChange>): NodeChange => ({
+      nodeId,
+      role,
+      labels: new Map(),
+    });
+    for (const member of moving.filter(({ role }) => role === "manager")) {
+      const { name } = member.host.wanted;
+      await swarm.changeNodes([toChange(member)]);
+      await this.#runner.guard(name, () => this.#awaitPromotion(member.nodeId));
+      if (this.#runner.hasFailed) return;
+      this.#runner.progress.say(name, "promoted to manager");
+    }
+    await swarm.changeNodes(moving.filter(({ role }) => role === "worker").map(toChange));
+  }
+
+  async #awaitPromotion(nodeId: string): Promise<void> {
+    await this.#runner.retry(async () => {
+      const nodes = await this.#options.swarm.loadNodes();
+      if (nodes.some((node) => node.id === nodeId && isReachable(node))) return;
+      throw new HostError({
+        what: "cannot become a manager",
+        why: "the node is promoted, but the other managers do not reach it",
+        remedy: "'journalctl -u swarmd' on that host shows why",
+      });
+    });
+  }
+
+  #releaseOf({ host }: HostPlan): Release {
+    const release = this.#options.packages.get(host.facts.architecture ?? "");
+    if (release === undefined) throw new Error(`no release for ${host.wanted.name}`);
+    return release;
   }
 }
 
-/** Managers begin, as the others need them: first those that are missing. */
-function weigh(plan: HostPlan): number {
-  if (plan.role === "worker") return 2;
-  return isRunning(plan) ? 1 : 0;
+function checkOf({ host, isRunning }: HostPlan): HealthCheck {
+  if (!isManagerNow(host)) return { level: "worker", settles: true };
+  return { level: isRunning ? "manager" : "process", settles: true };
 }
 
-/** As a member of the swarm. */
-function isRunning({ host: { facts }, membership }: HostPlan): boolean {
-  return membership === "stay" && facts.swarmdState === "active";
+/**
+ * A future manager joins as a worker and is promoted when it has proved healthy: a second manager that crashes would cost
+ * the swarm its quorum. With the setting `manager`, swarmd refuses to be a worker.
+ */
+function joinsAs({ role, settings }: HostPlan): Role {
+  return readSettings(settings.lines).get("manager")?.[0] === "true" ? role : "worker";
 }
 
-/** The founder, or a manager that is there: best one that runs, and stays as it is. */
-export function findAnchor({ hosts }: UpPlan): HostPlan {
-  const members = hosts.filter(({ host }) => host.facts.certificate?.role === "manager");
-  const anchor =
-    hosts.find(({ membership }) => membership === "found") ??
-    members.find(({ starts, role }) => !starts && role === "manager") ??
-    members.find(({ role }) => role === "manager") ??
-    members[0];
-  if (anchor === undefined) throw new Error("a plan without a manager");
-  return anchor;
-}
-
-function describeStart({ membership, role }: HostPlan): string {
-  if (membership === "found") return "founded the swarm";
-  return membership === "join" ? `joined as ${role}` : "started with its settings";
+function describeStart(plan: HostPlan): string {
+  if (plan.membership === "found") return "founded the swarm";
+  return plan.membership === "join" ? `joined as ${joinsAs(plan)}` : "started with its settings";
 }

@@ -13,6 +13,6 @@ export interface Trouble {
 export function explainAnswer({ target }: WantedHost, step: string, answer: SshAnswer): Trouble {
   if (answer.exitCode === 255) return explainSshEnd(answer.errors, target).parts;
   const lines = answer.errors.split(/\r?\n/).filter((line) => line.trim() !== "");
-  const why = lines.at(-1)?.trim() ?? `exit code ${answer.exitCode}, without a word`;
-  return { what: `cannot ${step}`, why, remedy: "mend that, and run the same command again" };
+  const why = lines.at(-1)?.trim() ?? `exit code ${answer.exitCode} and no message`;
+  return { what: `cannot ${step}`, why, remedy: "fix that, then run the command again" };
 }

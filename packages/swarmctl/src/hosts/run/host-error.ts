@@ -1,6 +1,6 @@
 import type { Trouble } from "./explain-answer.ts";
 
-/** Something on a host has failed; the others go on. */
+/** Something on a host has failed. */
 export class HostError extends Error {
   override readonly name = "HostError";
   readonly trouble: Trouble;

@@ -5,15 +5,21 @@ import type { CommandContext } from "../../context.ts";
 import { CliError } from "../../errors.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { findObstacles, findRemoved, judgeSurvey, type Obstacle } from "../up/find-obstacles.ts";
+import { findPackageObstacles } from "../up/package-obstacles.ts";
 import { type HostPlan, planUp, type UpPlan } from "../up/plan.ts";
-import { reachScript, readReach } from "../up/reach.ts";
-import { nodesStep } from "../up/steps.ts";
-import type { SurveyedHost } from "../up/survey.ts";
-import { isManager, readNodes } from "../up/swarm-node.ts";
+import { findSettingObstacles, findUnknownRemovals } from "../up/plan-settings.ts";
+import { type ManagerAddress, reachScript, readReach } from "../up/reach.ts";
+import { isManagerNow, type SurveyedHost } from "../up/survey.ts";
+import { isManager, isReachable } from "../up/swarm-node.ts";
+import { findOutdated } from "../up/upgrade.ts";
 import type { WantedHost } from "../up/wanted-host.ts";
+import type { UpRunOptions } from "./carry-out.ts";
+import { findSwarm } from "./find-swarm.ts";
 import type { HostPackage } from "./host-package.ts";
+import type { HostRunner } from "./host-runner.ts";
 import type { Progress } from "./progress.ts";
-import { hostsAtOnceMax, surveyHosts } from "./survey-hosts.ts";
+import { checkInterruption, hostsAtOnceMax, surveyHosts } from "./survey-hosts.ts";
+import { ManagerHosts, type SwarmAccess } from "./swarm-access.ts";
 
 export interface UpWish {
   readonly wanted: readonly WantedHost[];
@@ -22,72 +28,69 @@ export interface UpWish {
   readonly packages: readonly string[];
   /** Whether every host is to have the same release. */
   readonly upgrades: boolean;
+  /** Whether hosts that are in no swarm create a new one although a context is in use. */
+  readonly ignoresContext: boolean;
 }
 
-export interface PreparedUp {
-  readonly plan: UpPlan;
-  /** By architecture; only those that are needed. */
-  readonly packages: ReadonlyMap<string, HostPackage>;
-}
+export type PreparedUp = UpRunOptions;
 
 /** Throws CliError after it has told everything that keeps the hosts. */
 export async function prepareUp(
   context: CommandContext,
+  runner: HostRunner,
   wish: UpWish,
-  progress: Progress,
 ): Promise<PreparedUp> {
+  const { ignoresContext, upgrades, wanted } = wish;
+  const { progress } = runner;
   // A wrong file is told before a hundred hosts are asked.
   const given = await Promise.all(wish.packages.map((path) => context.hosts.readPackage(path)));
-  const { hosts, unreached } = await surveyHosts(context, wish.wanted, progress);
-  const obstacles = [...unreached, ...findObstacles(hosts)];
-  const nodes = await findNodes(context, hosts, obstacles);
-  obstacles.push(...findRemoved(hosts, nodes));
-  const plan = planUp({ hosts, nodes, managerCount: wish.managerCount });
-  const needsPackage = ({ installs }: HostPlan): boolean => installs || wish.upgrades;
-  const needing = plan.hosts.filter(needsPackage);
+  const { hosts, unreached } = await surveyHosts(context, wanted, progress);
+  const found = await findSwarm(context, runner, { wanted, hosts, ignoresContext });
+  const { nodes } = found;
+  const plan = planUp({ hosts, nodes, managerCount: wish.managerCount, context: found.context });
+  const listed = new Set(hosts.map(({ facts }) => facts.certificate?.nodeId));
+  const others = nodes.filter((node) => isManager(node) && !listed.has(node.id));
+  const managerCount = plan.hosts.filter(({ role }) => role === "manager").length + others.length;
+  const obstacles = [
+    ...unreached,
+    ...findObstacles(hosts, plan.swarmId),
+    ...found.obstacles,
+    ...findRemoved(hosts, nodes, plan.swarmId),
+    ...findUnknownRemovals(hosts),
+    ...plan.hosts.flatMap((host) => findSettingObstacles(host, { upgrades, managerCount })),
+  ];
+  const needing = plan.hosts.filter(({ installs }) => installs || upgrades);
   const packages = await findPackages(context, needing, given, obstacles);
-  if (hosts.length > 1) obstacles.push(...(await findUnreached(context, plan, progress)));
+  const joined = found.context === undefined ? [] : others;
+  obstacles.push(...(await findUnreached(context, { plan, others: joined }, progress)));
+  checkInterruption(context);
   progress.close();
   tellLimits(context, hosts);
-  refuse(context, wish.wanted, obstacles);
-  checkCount(plan, nodes, wish.managerCount);
-  return { plan, packages };
+  refuse(context, wanted, obstacles);
+  checkCount(managerCount, wish.managerCount);
+  const upgraded = upgrades ? findOutdated(plan, packages) : [];
+  return { plan, packages, upgraded, swarm: found.context?.manager ?? toAccess(runner, plan) };
 }
 
-function checkCount({ hosts }: UpPlan, nodes: readonly Node[], count = 0): void {
-  const listed = new Set(hosts.map(({ host }) => host.facts.certificate?.nodeId));
-  const others = nodes.filter((node) => isManager(node) && !listed.has(node.id)).length;
-  const found = hosts.filter(({ role }) => role === "manager").length + others;
+function checkCount(found: number, count = 1): void {
   if (found >= count) return;
   throw new CliError("usage", {
-    what: `there cannot be ${count} managers`,
-    why: `only ${found} of these hosts can be one`,
-    remedy: "name more hosts, or fewer managers",
+    what: count === 1 ? "the swarm would have no manager" : `there cannot be ${count} managers`,
+    why: `${found === 0 ? "none" : `only ${found}`} of these hosts can be one`,
+    remedy: count === 1 ? "give one host the role manager" : "name more hosts, or fewer managers",
   });
 }
 
-/** The nodes of the swarm that some hosts are in, by the first of their managers that answers. */
-async function findNodes(
-  { hosts: { run } }: CommandContext,
-  hosts: readonly SurveyedHost[],
-  obstacles: Obstacle[],
-): Promise<readonly Node[]> {
-  const members = hosts.filter(({ facts }) => facts.certificate !== undefined);
-  const managers = members.filter(({ facts }) => facts.certificate?.role === "manager");
-  for (const { wanted } of managers) {
-    const { exitCode, output } = await run(wanted.target, nodesStep);
-    if (exitCode === 0) return readNodes(output);
-  }
-  const [first] = members;
-  if (managers.length === 0 && first !== undefined) {
-    obstacles.push({
-      host: first.wanted.name,
-      what: "it is in a swarm already, as a worker",
-      why: "only a manager lets others in, and none of that swarm is among these hosts",
-      remedy: `name a manager of swarm ${first.facts.certificate?.swarmId} as well`,
-    });
-  }
-  return [];
+/** Prefers the managers that exist already and stay managers. */
+function toAccess(runner: HostRunner, { hosts }: UpPlan): SwarmAccess {
+  const weigh = ({ host, membership, role }: HostPlan): number =>
+    Number(isManagerNow(host) || membership === "found") * 2 + Number(role === "manager");
+  const [first, ...others] = hosts
+    .filter((plan) => weigh(plan) > 0)
+    .toSorted((left, right) => weigh(right) - weigh(left))
+    .map(({ host }) => host.wanted);
+  if (first === undefined) throw new Error("a plan without a manager");
+  return new ManagerHosts(runner, first, others);
 }
 
 async function findPackages(
@@ -111,17 +114,33 @@ async function findPackages(
       remedy: "give a release's file by --package",
     });
   }
+  for (const { host } of needing) {
+    const release = packages.get(host.facts.architecture ?? "");
+    if (release !== undefined) obstacles.push(...findPackageObstacles(host, release.format));
+  }
   return packages;
 }
 
 async function findUnreached(
   { hosts: { run } }: CommandContext,
-  { hosts }: UpPlan,
+  {
+    plan: { hosts },
+    others: unlisted,
+  }: { readonly plan: UpPlan; readonly others: readonly Node[] },
   progress: Progress,
 ): Promise<readonly Obstacle[]> {
-  const managers = hosts.flatMap(({ host, role }) => (role === "manager" ? host : []));
+  const managers: readonly ManagerAddress[] = [
+    ...hosts
+      .filter(({ role }) => role === "manager")
+      .map(({ host }) => ({ name: host.wanted.name, address: host.address })),
+    ...unlisted.filter(isReachable).flatMap(({ description, id, managerStatus }) => {
+      // The script tries the default port only.
+      const address = /^\[?(.*?)\]?:4242$/.exec(managerStatus?.addr ?? "")?.[1];
+      return address === undefined ? [] : [{ name: description?.hostname ?? id, address }];
+    }),
+  ];
   const found = await inTurns(hosts, hostsAtOnceMax, async ({ host }) => {
-    const others = managers.filter((manager) => manager !== host);
+    const others = managers.filter(({ address }) => address !== host.address);
     if (others.length === 0) return [];
     const script = reachScript(others.map(({ address }) => address));
     const { name, target } = host.wanted;
@@ -131,15 +150,18 @@ async function findUnreached(
   return found.flat();
 }
 
+const ownUnitWarning =
+  "the settings are not applied: its unit swarmd.service does not read /etc/swarmkit/swarmd.conf; change the flags in that unit";
+
 /** What does not keep a host from being a node, each thing once with all hosts that have it. */
 function tellLimits({ tell }: CommandContext, hosts: readonly SurveyedHost[]): void {
   const alike = new Map<string, string[]>();
   for (const host of hosts) {
-    for (const { weight, what, why, remedy } of judgeSurvey(host)) {
-      if (weight !== "limits") continue;
-      const text = `${what}: ${why}; ${remedy}`;
-      alike.set(text, [...(alike.get(text) ?? []), host.wanted.name]);
-    }
+    const texts = judgeSurvey(host)
+      .filter(({ weight }) => weight === "limits")
+      .map(({ what, why, remedy }) => `${what}: ${why}; ${remedy}`);
+    if (host.hasOwnUnit && host.wanted.settings.size > 0) texts.push(ownUnitWarning);
+    for (const text of texts) alike.set(text, [...(alike.get(text) ?? []), host.wanted.name]);
   }
   for (const [text, names] of alike)
     tell(`Warning: ${toPrintable(`${nameHosts(names)}: ${text}`)}\n`);
@@ -170,6 +192,6 @@ function refuse(
   throw new CliError("failed", {
     what: "nothing was changed",
     why: `${kept.length} of ${names.size} hosts cannot be nodes of the swarm yet`,
-    remedy: "mend what is said above, or leave them out",
+    remedy: "fix the errors above, or leave those hosts out",
   });
 }

@@ -43,7 +43,7 @@ export function checkInterruption({ signal }: Pick<CommandContext, "signal">): v
   if (!signal.aborted) return;
   throw new CliError("interrupted", {
     what: "interrupted",
-    why: "what was under way on hosts may be half done",
+    why: "some hosts may have changed and others not; a host that was restarting completes or undoes its change by itself",
     remedy: "run the same command again: it does what is left",
   });
 }

@@ -1,5 +1,6 @@
 // The address at which the other hosts reach a host, if the inventory names none.
 import type { HostAddress } from "../host-facts.ts";
+import { readListenHost } from "./settings-file.ts";
 
 export function isLinkLocal(address: string): boolean {
   return /^(169\.254\.|fe[89ab].:)/i.test(address);
@@ -23,11 +24,11 @@ export function chooseAddress({
   const [reached = "", zone] = server.replace(/^::ffff:/, "").split("%");
   const usable = addresses.filter(({ address }) => !isLinkLocal(address));
   const isUsable = !/^(127\.|::1$|$)/.test(reached) && !isLinkLocal(reached);
-  // A node keeps the IPv6 address by which its swarm knows it.
-  const isInUse = settings.some(
-    (line) => /^\s*listen-remote-api\b/.test(line) && line.includes(`[${reached}]`),
-  );
-  if (isUsable && (isVersion4(reached) || isInUse)) return reached;
+  // A node keeps the address by which its swarm knows it, for as long as it has that address.
+  const listen = readListenHost(settings);
+  if (listen === reached ? isUsable : usable.some(({ address }) => address === listen))
+    return listen;
+  if (isUsable && isVersion4(reached)) return reached;
   const device = zone ?? addresses.find(({ address }) => address === reached)?.interface;
   const onDevice = usable.filter((own) => device !== undefined && own.interface === device);
   const version4 = onDevice.find(({ address }) => isVersion4(address))?.address;

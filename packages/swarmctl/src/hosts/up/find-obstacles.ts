@@ -3,6 +3,7 @@ import type { Node } from "@swarmkit/proto/types";
 import type { Finding } from "../finding.ts";
 import { judgeHost } from "../judge-host.ts";
 import { isLinkLocal } from "./choose-address.ts";
+import { findFutureSettings } from "./plan-settings.ts";
 import type { SurveyedHost } from "./survey.ts";
 
 export interface Obstacle {
@@ -21,19 +22,24 @@ const clockDifferenceMaxMs = 30 * 60_000;
 const withoutEngine: ReadonlySet<string | undefined> = new Set(["process", "fake"]);
 
 /** What is wrong with each host, be it that it blocks or not. */
-export function judgeSurvey({ wanted, facts }: SurveyedHost): readonly Finding[] {
-  const executor = wanted.settings.get("executor")?.at(-1);
+export function judgeSurvey(host: SurveyedHost): readonly Finding[] {
+  const { facts } = host;
+  const executor = findFutureSettings(host).get("executor")?.at(-1);
   const needsNoEngine = facts.needsNoEngine === true || withoutEngine.has(executor);
   return judgeHost({ ...facts, needsNoEngine }).filter(({ subject }) => !ownSubjects.has(subject));
 }
 
-export function findObstacles(hosts: readonly SurveyedHost[]): readonly Obstacle[] {
+/** `swarmId` is the swarm that they are to be in. */
+export function findObstacles(
+  hosts: readonly SurveyedHost[],
+  swarmId: string | undefined = findSwarmId(hosts),
+): readonly Obstacle[] {
   return [
     ...hosts.flatMap(findOwn),
     ...hosts.flatMap(findLinkLocal),
     ...findDoubles(hosts),
     ...findWrongClocks(hosts),
-    ...findForeigners(hosts),
+    ...findForeigners(hosts, swarmId),
   ];
 }
 
@@ -76,8 +82,8 @@ function findDoubles(hosts: readonly SurveyedHost[]): readonly Obstacle[] {
       }),
     },
     {
-      keyOf: ({ facts, wanted }: SurveyedHost) =>
-        wanted.settings.get("hostname")?.at(-1) ?? facts.hostname,
+      keyOf: (host: SurveyedHost) =>
+        findFutureSettings(host).get("hostname")?.at(-1) ?? host.facts.hostname,
       say: (hostname: string, other: string) => ({
         what: `it is called ${hostname}, as ${other} is`,
         why: "lists of nodes and tasks show that name",
@@ -139,9 +145,9 @@ export function findSwarmId(hosts: readonly SurveyedHost[]): string | undefined 
 export function findRemoved(
   hosts: readonly SurveyedHost[],
   nodes: readonly Node[],
+  swarmId: string | undefined = findSwarmId(hosts),
 ): readonly Obstacle[] {
   const known = new Set(nodes.map(({ id }) => id));
-  const swarmId = findSwarmId(hosts);
   const isRemoved = ({ facts: { certificate } }: SurveyedHost): boolean =>
     certificate !== undefined && certificate.swarmId === swarmId && !known.has(certificate.nodeId);
   return (nodes.length === 0 ? [] : hosts).filter(isRemoved).map(({ facts, wanted }) => ({
@@ -152,8 +158,10 @@ export function findRemoved(
   }));
 }
 
-function findForeigners(hosts: readonly SurveyedHost[]): readonly Obstacle[] {
-  const swarmId = findSwarmId(hosts);
+function findForeigners(
+  hosts: readonly SurveyedHost[],
+  swarmId: string | undefined,
+): readonly Obstacle[] {
   return hosts.flatMap(({ facts, wanted }) => {
     const own = facts.certificate?.swarmId;
     if (own === undefined || own === swarmId) return [];
@@ -161,7 +169,7 @@ function findForeigners(hosts: readonly SurveyedHost[]): readonly Obstacle[] {
       {
         host: wanted.name,
         what: `it is in another swarm, ${own}`,
-        why: `the others are in ${swarmId}, and a host is in one`,
+        why: `a host is in one swarm only, and this command is for ${swarmId}`,
         remedy: `leave it out, or take it out of that swarm: swarmctl down ${wanted.name}`,
       },
     ];

@@ -1,25 +1,51 @@
 // What `up` shows: its plan, and how the hosts are in the end.
 import type { Node } from "@swarmkit/proto/types";
+import { toPrintable } from "../../format/printable.ts";
 import { formatTable } from "../../format/table.ts";
 import { type HostPlan, isDone, type UpPlan } from "./plan.ts";
+import { maskSecrets, toJoinAddress } from "./settings-file.ts";
 
-/** `upgraded` are the names of hosts that get another release. */
+/** `upgraded` are the hosts that get another release. */
 export function formatPlan(
-  { hosts, swarmId }: UpPlan,
+  upPlan: UpPlan,
   widthMax: number,
-  upgraded: ReadonlySet<string> = new Set(),
+  upgraded: readonly HostPlan[] = [],
 ): string {
+  const { hosts, swarmId, contextManager } = upPlan;
+  const source = contextManager === undefined ? "" : ` of ${contextManager}`;
   const headline =
-    swarmId === undefined ? "A new swarm would be founded.\n" : `Swarm ${swarmId} is there.\n`;
+    swarmId === undefined
+      ? "A new swarm would be founded.\n"
+      : `Swarm ${swarmId}${source} is there.\n`;
   const rows = hosts.map((plan) => [
     plan.host.wanted.name,
     plan.host.address,
     plan.role,
     plan.host.wanted.zone ?? "",
-    describeSteps(plan, upgraded.has(plan.host.wanted.name)).join(", "),
+    describeSteps(plan, upgraded.includes(plan)).join(", "),
   ]);
   const columns = ["Host", "Address", "Role", "Zone", "To do"];
-  return headline + formatTable({ columns, rows }, widthMax);
+  return headline + formatTable({ columns, rows }, widthMax) + formatSettingChanges(upPlan);
+}
+
+/** The lines that change in settings files, each change once with all hosts that get it. */
+export function formatSettingChanges({ hosts }: UpPlan): string {
+  const namesOf = new Map<string, readonly string[]>();
+  for (const { host, settings } of hosts) {
+    // The address of a new host is in the table, and would give each host a paragraph of its own.
+    const usual =
+      host.settings === undefined && `listen-remote-api = ${toJoinAddress(host.address)}`;
+    const changes = [
+      ...settings.removed.map((line) => `- ${maskSecrets(line)}`),
+      ...settings.added.filter((line) => line !== usual).map((line) => `+ ${maskSecrets(line)}`),
+    ];
+    const text = changes.map((line) => `  ${toPrintable(line)}\n`).join("");
+    if (text !== "") namesOf.set(text, [...(namesOf.get(text) ?? []), host.wanted.name]);
+  }
+  const paragraphs = [...namesOf].map(
+    ([text, names]) => `Settings of ${toPrintable(names.join(", "))}:\n${text}`,
+  );
+  return paragraphs.join("");
 }
 
 /** Empty words for nothing are no help: what is as it should be says so. */
@@ -41,24 +67,21 @@ function describeSteps(plan: HostPlan, isUpgraded: boolean): readonly string[] {
 
 export interface HostResult {
   readonly plan: HostPlan;
-  readonly nodeId: string | undefined;
+  readonly node: Node | undefined;
+  /** The node's state, or why it has none. */
+  readonly status: string;
 }
 
-export function formatResults(
-  results: readonly HostResult[],
-  nodes: readonly Node[],
-  widthMax: number,
-): string {
-  const rows = results.map(({ plan: { host }, nodeId }) => {
-    const node = nodes.find(({ id }) => id === nodeId);
-    const status = node?.managerStatus;
-    const role = status === undefined ? "worker" : status.leader ? "manager, leads" : "manager";
+export function formatResults(results: readonly HostResult[], widthMax: number): string {
+  const rows = results.map(({ plan: { host }, node, status }) => {
+    const manager = node?.managerStatus;
+    const role = manager === undefined ? "worker" : manager.leader ? "manager, leads" : "manager";
     return [
       host.wanted.name,
       host.address,
       node === undefined ? "" : role,
       host.wanted.zone ?? "",
-      node?.status.state ?? "no node",
+      status,
     ];
   });
   return formatTable({ columns: ["Host", "Address", "Role", "Zone", "Status"], rows }, widthMax);

@@ -4,7 +4,7 @@ import { surveyHost } from "../../testing/fake-hosts.ts";
 import { findObstacles, findRemoved } from "./find-obstacles.ts";
 import { formatPlan } from "./format-up.ts";
 import { planUp } from "./plan.ts";
-import { formatJoinSettings, formatSettings } from "./settings-file.ts";
+import { planSettings } from "./plan-settings.ts";
 import type { SurveyedHost } from "./survey.ts";
 
 /** The host as a node of a swarm. */
@@ -18,7 +18,7 @@ function asMember(
     ...{ ...host.facts, certificate, hasIdentity: true },
     ...{ swarmdVersion: "0.1.0", swarmdState: "active" },
   };
-  return { ...host, facts, settings: formatSettings(host).split("\n") };
+  return { ...host, facts, settings: planSettings(host).lines };
 }
 
 function toNode({ facts }: SurveyedHost, labels: Readonly<Record<string, string>> = {}): Node {
@@ -31,7 +31,7 @@ function showPlan(hosts: readonly SurveyedHost[], nodes: readonly Node[] = []): 
   const plan = planUp({ hosts, nodes, managerCount: undefined });
   return formatPlan(plan, Infinity)
     .split("\n")
-    .slice(3, -1)
+    .filter((line) => line.startsWith("host-"))
     .map((line) => line.replace(/ +/g, " "));
 }
 
@@ -67,7 +67,10 @@ describe("a plan", () => {
       asMember(surveyHost(1, zone), { role: "manager" }),
       asMember(surveyHost(2, zone)),
       { ...asMember(surveyHost(3)), hasJoinSettings: true },
-      { ...asMember(surveyHost(4)), settings: ["log-level = debug"] },
+      {
+        ...asMember(surveyHost(4, { settings: new Map([["log-level", ["debug"]]]) })),
+        settings: [],
+      },
       { ...surveyHost(5), isUnfinished: true },
     ];
     const nodes = hosts.slice(0, 4).map((host, index) => toNode(host, index === 0 ? zone : {}));
@@ -129,22 +132,4 @@ test("a host that was removed from the swarm is refused", () => {
 test("a host whose tasks are processes needs no engine", () => {
   const settings = new Map([["executor", ["process"]]]);
   expect(findObstacles([surveyHost(1, { settings }, { engine: "missing" })])).toEqual([]);
-});
-
-test("settings are lines, and IPv6 addresses have brackets", () => {
-  const settings = new Map([
-    ["executor", ["process"]],
-    ["listen-docker-api", ["unix:///a", "unix:///b"]],
-  ]);
-  const host = surveyHost(1, { address: "fd00::1", settings });
-  expect(formatSettings(host).split("\n").slice(1)).toEqual([
-    "listen-remote-api = [fd00::1]:4242",
-    "executor = process",
-    "listen-docker-api = unix:///a",
-    "listen-docker-api = unix:///b",
-    "",
-  ]);
-  expect(formatJoinSettings({ addresses: ["10.0.0.1", "fd00::1"], token: "T" })).toBe(
-    "join-addr = 10.0.0.1:4242,[fd00::1]:4242\njoin-token = T\n",
-  );
 });

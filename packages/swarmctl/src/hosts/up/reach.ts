@@ -23,14 +23,19 @@ wait
 `;
 }
 
+export interface ManagerAddress {
+  readonly name: string;
+  readonly address: string;
+}
+
 export function readReach(
   host: SurveyedHost,
-  managers: readonly SurveyedHost[],
+  managers: readonly ManagerAddress[],
   output: string,
 ): readonly Obstacle[] {
   const lines = [...output.matchAll(/^unreached (\S+) (.+)$/gm)];
   return lines.map(([, address = "", why = ""]) => {
-    const name = managers.find((manager) => manager.address === address)?.wanted.name ?? address;
+    const name = managers.find((manager) => manager.address === address)?.name ?? address;
     return {
       host: host.wanted.name,
       what: `it does not reach ${name} at ${address}, port ${port}/tcp`,

@@ -1,13 +1,14 @@
 import { expect, test } from "vitest";
 import { surveyHost } from "../../testing/fake-hosts.ts";
 import { readReach } from "./reach.ts";
-import { changeNodesStep, quoteWord, startStep } from "./steps.ts";
+import { changeNodesStep, quoteWord } from "./steps.ts";
+import { startStep } from "./swarmd-steps.ts";
 
-test("a token is in what a host reads, and in no script", () => {
-  const { input, script } = startStep("a = b\n", { addresses: ["10.0.0.1"], token: "SWMTKN-1-x" });
-  expect(Buffer.from(input ?? []).toString()).toBe(
-    "a = b\njoin-addr = 10.0.0.1:4242\njoin-token = SWMTKN-1-x\n",
-  );
+test("settings are in what a host reads, and in no script", () => {
+  const settings = Buffer.from("join-token = SWMTKN-1-x\n");
+  const health = { level: "worker", settles: true } as const;
+  const { input, script } = startStep({ settings, replacedDigest: "", isMember: false, health });
+  expect(input).toEqual(settings);
   expect(script).not.toContain("SWMTKN");
 });
 
@@ -35,7 +36,7 @@ test.each([
 
 test("a manager that is out of reach is named as its user does", () => {
   const output = "unreached 10.0.0.2 no answer came in 5 seconds\n";
-  expect(readReach(surveyHost(1), [surveyHost(2)], output)).toMatchObject([
-    { host: "host-1", what: "it does not reach host-2 at 10.0.0.2, port 4242/tcp" },
-  ]);
+  expect(readReach(surveyHost(1), [{ name: "host-2", address: "10.0.0.2" }], output)).toMatchObject(
+    [{ host: "host-1", what: "it does not reach host-2 at 10.0.0.2, port 4242/tcp" }],
+  );
 });

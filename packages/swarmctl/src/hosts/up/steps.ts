@@ -1,18 +1,49 @@
 // What is done on a host, each step as a script for root's `sh` and what it reads. Every step may have been cut off in
 // its middle before, and does the rest then.
-import { formatJoinSettings, type JoinSettings } from "./settings-file.ts";
-import { releaseFile, settingsFile, unfinishedMark } from "./survey.ts";
+import { releaseFile, settingsFile, takeLockScript, unfinishedMark } from "./host-files.ts";
+import type { Role } from "./wanted-host.ts";
 
 export interface Step {
   readonly script: string;
   /** Standard input. Whatever is secret is here, as scripts are seen in lists of processes. */
   readonly input?: Uint8Array | undefined;
+  /** Whether it replaces the settings file. */
+  readonly changesSettings?: boolean;
 }
 
-/** systemd, dpkg and ssh leave some of these out. */
+/** Ensures a full PATH, a umask that lets all users run what is installed, and that `swarmctl` talks to this host's swarmd. */
 export const beginScript: string = `set -eu
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
-export PATH
+umask 022
+read_setting() {
+  sed -n "s/[[:space:]]*\\$//; s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" ${settingsFile} 2>/dev/null | tail -n 1
+}
+fail() {
+  echo "$1" >&2
+  exit 1
+}
+SWARM_SOCKET=$(read_setting listen-control-api)
+SWARM_SOCKET=\${SWARM_SOCKET#unix://}
+SWARM_SOCKET=\${SWARM_SOCKET:-/var/run/swarmd.sock}
+unset SWARM_HOST
+export PATH SWARM_SOCKET
+`;
+
+/** Unattended upgrades hold the lock for minutes on a new host. */
+const dpkgLockSecondsMax = 600;
+
+/** Defines `run_dpkg`, which waits for the lock, and sets `$why` when it fails. */
+export const dpkgFunction: string = `run_dpkg() {
+  end=$(($(date +%s) + ${dpkgLockSecondsMax}))
+  until answer=$(LC_ALL=C DEBIAN_FRONTEND=noninteractive dpkg "$@" 2>&1 </dev/null 9>&-); do
+    why=$(echo "$answer" | grep -A 3 -m 1 '^dpkg' | tr -s '\\n ' ' ')
+    why=\${why:-$answer}
+    case $answer in *"locked by another process"*) ;; *) return 1 ;; esac
+    why="another program has held the dpkg lock for ${dpkgLockSecondsMax / 60} minutes"
+    [ "$(date +%s)" -lt "$end" ] || return 1
+    sleep 1
+  done
+}
 `;
 
 export type PackageFormat = "deb" | "tar.gz";
@@ -26,7 +57,7 @@ export interface Release {
 
 /** Unpacks a release. A swarmd that runs is left alone. */
 export function installStep(release: Release): Step {
-  const script = `${beginScript}mkdir -p /etc/swarmkit
+  const script = `${beginScript}${takeLockScript}mkdir -p /etc/swarmkit
 : >${unfinishedMark}
 ${unpackScript(release, "/usr/local")}systemctl daemon-reload
 swarmd --version >&2 </dev/null
@@ -37,15 +68,19 @@ ${noteScript(release)}rm ${unfinishedMark}
 
 /** Reads the release from standard input. Files that are there are replaced, and never written to while they run. */
 export function unpackScript({ bytes, format }: Release, prefix: string): string {
-  if (format === "tar.gz") return `tar -xzf - -C ${prefix} --no-same-owner\n`;
-  return `file=$(mktemp --suffix=.deb)
+  if (format === "tar.gz") {
+    // Earlier releases created the directory with the host's umask.
+    return `tar -xzf - -C ${prefix} --no-same-owner\nchmod go+rx ${prefix}/lib/swarmkit\n`;
+  }
+  return `${dpkgFunction}file=$(mktemp --suffix=.deb)
 cat >"$file"
-if [ "$(wc -c <"$file")" -eq ${bytes.length} ] &&
-  DEBIAN_FRONTEND=noninteractive dpkg --install "$file" >&2 </dev/null; then rm "$file"
+why="the package arrived incomplete"
+if [ "$(wc -c <"$file")" -eq ${bytes.length} ] && run_dpkg --install "$file"; then rm "$file"
 else
   rm "$file"
-  false
+  fail "$why"
 fi
+why=
 `;
 }
 
@@ -54,47 +89,15 @@ export function noteScript({ digest }: Release): string {
   return `mkdir -p /etc/swarmkit\necho ${digest} >${releaseFile}\n`;
 }
 
-/**
- * Writes the settings and starts swarmd with them; tells the certificate of the node that it is then. How it joined is
- * taken out of the file again: a token that is on no host cannot be read there.
- */
-export function startStep(settings: string, join: JoinSettings | undefined): Step {
-  const input = Buffer.from(settings + (join === undefined ? "" : formatJoinSettings(join)));
-  const script = `${beginScript}umask 077
-mkdir -p /etc/swarmkit
-cat >${settingsFile}.new
-[ "$(wc -c <${settingsFile}.new)" -eq ${input.length} ]
-mv ${settingsFile}.new ${settingsFile}
-systemctl enable swarmd.service >&2
-systemctl reset-failed swarmd.service 2>/dev/null || true
-if ! answer=$(systemctl restart swarmd.service 2>&1); then
-  why=$(journalctl --unit=swarmd.service --lines=100 --output=cat --no-pager --quiet | grep 'swarmd: error: ' | tail -n 1)
-  echo "\${why:-$answer}" | head -n 1 >&2
-  exit 1
-fi
-folder=$(sed -n 's/^state-dir *= *//p' ${settingsFile})
-cat "\${folder:-/var/lib/swarmd}/certificates/swarm-node.crt"
-${forgetJoining}`;
-  return { script, input };
+export function tokenStep(role: Role): Step {
+  return { script: `${beginScript}swarmctl cluster join-token --quiet ${role}\n` };
 }
-
-const forgetJoining = `sed -i '/^join-/d' ${settingsFile}\n`;
-
-/** For a host that joined, and whose run was cut off before its end. */
-export const forgetStep: Step = { script: beginScript + forgetJoining };
-
-/** Tells the tokens for workers and for managers. */
-export const tokensStep: Step = {
-  script: `${beginScript}swarmctl cluster join-token --quiet worker
-swarmctl cluster join-token --quiet manager
-`,
-};
 
 export const nodesStep: Step = { script: `${beginScript}swarmctl node ls --format json\n` };
 
 export interface NodeChange {
   readonly nodeId: string;
-  readonly role?: "manager" | "worker";
+  readonly role?: Role;
   readonly labels: ReadonlyMap<string, string>;
 }
 

@@ -1,27 +1,49 @@
 // What `up` has to know of a host before it changes anything: the facts of any host, and how far an earlier run came.
-import { readFactLines } from "../fact-lines.ts";
+import { decodeText } from "../../args/decode-text.ts";
+import { type FindLines, readFactLines } from "../fact-lines.ts";
 import { type HostFacts, hostFactsScript, readHostFacts } from "../host-facts.ts";
 import { chooseAddress } from "./choose-address.ts";
+import {
+  awaitLockScript,
+  pendingFile,
+  previousFile,
+  releaseFile,
+  settingsFile,
+  unfinishedMark,
+} from "./host-files.ts";
+import { splitLines, withoutJoinLines } from "./settings-file.ts";
 import type { WantedHost } from "./wanted-host.ts";
 
-/** There while a package is being unpacked: what is left of one is no installation. */
-export const unfinishedMark = "/etc/swarmkit/unfinished";
-/** Has the digest of the release that `up` has installed. */
-export const releaseFile = "/etc/swarmkit/release";
-export const settingsFile = "/etc/swarmkit/swarmd.conf";
+/** A swarmd that systemd has restarted repeatedly, and that is younger than this, is in a crash loop. */
+const crashLoopSeconds = 30;
 
-/** Tells no token: the lines by which a host joins stay there. */
-export const surveyScript: string = `${hostFactsScript}
+export const surveyScript: string = `${awaitLockScript}${hostFactsScript}
+exec </dev/null 2>/dev/null
 tell up-connection "\${SSH_CONNECTION:-}"
 [ -e ${unfinishedMark} ] && tell up-unfinished yes
-unit=$(systemctl cat swarmd.service 2>/dev/null) &&
+unit=$(systemctl cat swarmd.service) &&
   case $unit in *${settingsFile}*) ;; *) tell up-own-unit yes ;; esac
 tell_file up-release ${releaseFile}
-if [ -r ${settingsFile} ]; then
-  tell up-settings yes
-  grep -v '^join-' ${settingsFile} | tell_lines up-setting
-  grep -q '^join-' ${settingsFile} && tell up-joining yes
+file=${settingsFile}
+if [ -r $file ]; then
+  digest=$(sha256sum <$file)
+  tell up-digest "$digest"
+  [ -e ${previousFile} ] && grep -qxF "$digest" ${pendingFile} && file=${previousFile}
+  tell up-confirmed-digest "$(sha256sum <$file)"
+  tell up-settings "$(base64 <$file | tr -d '\\n')"
 fi
+[ -e ${pendingFile} ] && tell up-unconfirmed yes
+bounded swarmd --help | sed -n 's/^  \\(-., \\)\\{0,1\\}--\\([a-z0-9-]*\\).*/\\2/p' | tell_lines up-flag
+folder=$(find_setting state-dir)
+grep -q ENCRYPTED "\${folder:-/var/lib/swarmd}/certificates/swarm-node.key" &&
+  case $unit in *SWARMD_UNLOCK_KEY* | *EnvironmentFile* | *--unlock-key*) ;; *) tell up-locked yes ;; esac
+if [ "$(systemctl show -p NRestarts --value swarmd.service)" -ge 2 ]; then
+  started=$(cut -d ' ' -f 22 "/proc/$(systemctl show -p MainPID --value swarmd.service)/stat")
+  [ $(($(cut -d . -f 1 /proc/uptime) - \${started:-0} / 100)) -lt ${crashLoopSeconds} ] && tell up-crashing yes
+fi
+for program in tar gzip; do has $program || tell up-missing $program; done
+tell up-libc "$(getconf GNU_LIBC_VERSION || ls /lib/ld-musl-*)"
+inode=$(stat -c %i /var/lib/dpkg/lock-frontend) && grep -q ":$inode " /proc/locks && tell up-dpkg-locked yes
 true
 `;
 
@@ -30,15 +52,33 @@ export interface SurveyedHost {
   readonly facts: HostFacts;
   /** At which the other hosts reach it. */
   readonly address: string;
-  /** Undefined where there is no file of settings. */
+  /** The lines of its settings, without a change that was never confirmed; undefined where there is no file. */
   readonly settings: readonly string[] | undefined;
+  /** The same as they are on disk, to restore them exactly. */
+  readonly settingsBytes: Uint8Array | undefined;
+  /** Of the settings file; empty where there is none. */
+  readonly settingsDigest: string;
+  /** Of `settingsBytes`. */
+  readonly confirmedDigest: string;
   /** Whether the file still says how to join. */
   readonly hasJoinSettings: boolean;
+  /** Whether a change of settings was cut off: nobody knows with which ones swarmd runs. */
+  readonly isUnconfirmed: boolean;
   readonly isUnfinished: boolean;
+  readonly isCrashing: boolean;
+  /** Whether swarmd needs an unlock key to start, and its unit provides none. */
+  readonly isLocked: boolean;
   /** Whether swarmd's unit is its user's, with flags of its own: it does not read the file of settings. */
   readonly hasOwnUnit: boolean;
   /** The digest of the release that it has; undefined where `up` has not installed it. */
   readonly release: string | undefined;
+  /** The long flags of the installed swarmd; undefined where it does not list them. */
+  readonly swarmdFlags: readonly string[] | undefined;
+  /** Programs that unpack an archive, and are missing. */
+  readonly missingUnpackers: readonly string[];
+  /** As `glibc 2.36`, or the path of musl's loader; empty if unknown. */
+  readonly libc: string;
+  readonly isDpkgLocked: boolean;
   /** How far its clock is before ours. */
   readonly clockAheadMs: number | undefined;
 }
@@ -46,21 +86,49 @@ export interface SurveyedHost {
 /** From what the script has written; `nowMs` is when it had. */
 export function readSurvey(wanted: WantedHost, output: string, nowMs: number): SurveyedHost {
   const all = readFactLines(output);
+  const has = (key: string): boolean => all(key).length > 0;
   const facts = readHostFacts(output);
+  const file = readSettingsFile(all);
   const chosen = chooseAddress({
     addresses: facts.addresses ?? [],
     connection: all("up-connection")[0] ?? "",
-    settings: all("up-setting"),
+    settings: file.settings ?? [],
   });
   return {
     wanted,
     facts,
     address: wanted.address ?? chosen ?? wanted.target.host,
-    settings: all("up-settings").length === 0 ? undefined : all("up-setting"),
-    hasJoinSettings: all("up-joining").length > 0,
-    isUnfinished: all("up-unfinished").length > 0,
-    hasOwnUnit: all("up-own-unit").length > 0,
+    ...file,
+    settingsDigest: all("up-digest")[0] ?? "",
+    confirmedDigest: all("up-confirmed-digest")[0] ?? "",
+    isUnconfirmed: has("up-unconfirmed"),
+    isUnfinished: has("up-unfinished"),
+    isCrashing: has("up-crashing"),
+    isLocked: has("up-locked"),
+    hasOwnUnit: has("up-own-unit"),
     release: all("up-release")[0],
+    swarmdFlags: has("up-flag") ? all("up-flag") : undefined,
+    missingUnpackers: all("up-missing"),
+    libc: all("up-libc")[0] ?? "",
+    isDpkgLocked: has("up-dpkg-locked"),
     clockAheadMs: facts.clockMs === undefined ? undefined : facts.clockMs - nowMs,
   };
+}
+
+function readSettingsFile(
+  all: FindLines,
+): Pick<SurveyedHost, "settings" | "settingsBytes" | "hasJoinSettings"> {
+  const [encoded] = all("up-settings");
+  if (encoded === undefined) {
+    return { settings: undefined, settingsBytes: undefined, hasJoinSettings: false };
+  }
+  const settingsBytes = Buffer.from(encoded, "base64");
+  const lines = splitLines(decodeText(settingsBytes) ?? settingsBytes.toString());
+  const settings = withoutJoinLines(lines);
+  return { settings, settingsBytes, hasJoinSettings: settings.length < lines.length };
+}
+
+/** By its certificate: what it is now, whatever it is to become. */
+export function isManagerNow({ facts }: SurveyedHost): boolean {
+  return facts.certificate?.role === "manager";
 }

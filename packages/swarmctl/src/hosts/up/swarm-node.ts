@@ -11,3 +11,8 @@ export function readNodes(output: string): readonly Node[] {
 export function isManager({ spec }: Node): boolean {
   return spec.desiredRole === "MANAGER";
 }
+
+/** Whether it is a manager that the leader hears from, or did a moment ago. */
+export function isReachable({ managerStatus }: Node): boolean {
+  return managerStatus?.leader === true || managerStatus?.reachability === "REACHABLE";
+}

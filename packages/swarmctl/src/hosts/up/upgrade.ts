@@ -1,42 +1,29 @@
-// Replaces the release on hosts that have one: workers first, a manager at a time, and the leader last.
-import type { Node } from "@swarmkit/proto/types";
+// Replaces the release on hosts that have one.
+import { takeLockScript } from "./host-files.ts";
 import type { HostPlan, UpPlan } from "./plan.ts";
 import { beginScript, noteScript, type Release, type Step, unpackScript } from "./steps.ts";
+import { type HealthCheck, restartFunction, tellStatusScript } from "./swarmd-steps.ts";
 
-/** Workers whose swarmd starts anew together. Their tasks run on, but for that moment no manager hears of them. */
-const workersAtOnceMax = 8;
-
-/** Hosts to upgrade, in groups that go one after the other; the first worker is alone, to see whether all is well. */
-export function planUpgrade(
+/** The hosts that have another release than the one for their architecture. */
+export function findOutdated(
   { hosts }: UpPlan,
-  nodes: readonly Node[],
-  digests: ReadonlyMap<string, string>,
-): readonly (readonly HostPlan[])[] {
-  const isOld = ({ host, installs }: HostPlan): boolean =>
-    !installs && host.release !== digests.get(host.facts.architecture ?? "");
-  const old = hosts.filter(isOld);
-  const leads = ({ host }: HostPlan): boolean =>
-    nodes.find(({ id }) => id === host.facts.certificate?.nodeId)?.managerStatus?.leader === true;
-  const workers = old.filter(({ role }) => role === "worker");
-  const managers = old.filter(({ role }) => role === "manager");
-  const groups = [workers.slice(0, 1)];
-  for (let index = 1; index < workers.length; index += workersAtOnceMax) {
-    groups.push(workers.slice(index, index + workersAtOnceMax));
-  }
-  const sorted = managers.toSorted((left, right) => Number(leads(left)) - Number(leads(right)));
-  return [...groups, ...sorted.map((plan) => [plan])].filter((group) => group.length > 0);
+  releases: ReadonlyMap<string, Release>,
+): readonly HostPlan[] {
+  return hosts.filter(
+    ({ host, installs }) =>
+      !installs && host.release !== releases.get(host.facts.architecture ?? "")?.digest,
+  );
 }
 
 /**
  * Keeps the old files beside the new ones until swarmd has started with these. If it does not, the host puts them back
  * itself, whether or not anybody still reaches it.
  */
-export function upgradeStep(release: Release): Step {
+export function upgradeStep(release: Release, health: HealthCheck): Step {
   // A package of Debian's is in /usr, and what is in /usr/local would hide it.
   const tidy =
     release.format === "deb" ? '[ "$prefix" = /usr ] || xargs rm -f <lib/swarmkit/files.txt\n' : "";
-  const script = `${beginScript}trap '' HUP PIPE
-prefix=$(readlink -f "$(command -v swarmd)")
+  const script = `${beginScript}${takeLockScript}${restartFunction(health)}prefix=$(readlink -f "$(command -v swarmd)")
 prefix=\${prefix%/bin/swarmd}
 old=$prefix/lib/swarmkit.old
 cd "$prefix"
@@ -55,22 +42,19 @@ put_back() {
   if [ -e lib/swarmkit/files.txt ]; then xargs rm -f <lib/swarmkit/files.txt; fi
   cp -a "$old/." "$prefix"
   systemctl daemon-reload
-  if systemctl restart swarmd.service 2>/dev/null; then rm -rf "$old"; fi
-  echo "\${why:-the new release could not be unpacked}; the old one runs again" >&2
-  exit 1
+  reason=\${why:-the new release could not be unpacked}
+  restart_swarmd || fail "$reason; the old release is restored, but fails too: $why"
+  rm -rf "$old"
+  fail "$reason; the old one runs again"
 }
 trap put_back EXIT
 ${unpackScript(release, '"$prefix"')}${tidy}systemctl daemon-reload
-systemctl reenable swarmd.service >&2
+systemctl reenable swarmd.service >/dev/null 2>&1
 # Older releases do not have this command.
-"$prefix/bin/swarmd" prepare-upgrade >/dev/null 2>&1 || true
-if ! answer=$(systemctl restart swarmd.service 2>&1); then
-  why=$(journalctl --unit=swarmd.service --lines=100 --output=cat --no-pager --quiet | grep 'swarmd: error: ' | tail -n 1)
-  why=\${why:-$(echo "$answer" | head -n 1)}
-  exit 1
-fi
+"$prefix/bin/swarmd" prepare-upgrade >/dev/null 2>&1 9>&- || true
+restart_swarmd || exit 1
 trap - EXIT
 ${noteScript(release)}rm -rf "$old"
-`;
+${tellStatusScript}`;
   return { script, input: release.bytes };
 }

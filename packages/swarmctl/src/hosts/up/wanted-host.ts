@@ -2,7 +2,7 @@ import type { SshTarget } from "../../ssh/target.ts";
 
 export type Role = "manager" | "worker";
 
-/** Settings of swarmd on a host, by the long names of its flags. Some may be given several times. */
+/** Settings of swarmd on a host, by the long names of its flags. Some may be given several times; one without values is removed. */
 export type Settings = ReadonlyMap<string, readonly string[]>;
 
 /** A host as its user wants it. */

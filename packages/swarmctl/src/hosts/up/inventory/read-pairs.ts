@@ -54,11 +54,9 @@ function readTree(tree: Tree, context: ValueContext): Pairs {
     for (const [name, { place, value }] of tree.entries) {
       const inner = { ...context, name: `${context.name}.${name}` };
       const items = value.kind === "list" ? value.items : [value];
-      add(
-        name,
-        place,
-        items.map((item) => readValue(item, inner) ?? ""),
-      );
+      const values = items.flatMap((item) => readValue(item, inner) ?? []);
+      // A value that was refused is not reported again as missing.
+      if (values.length === items.length) add(name, place, values);
     }
     return pairs;
   }

@@ -1,0 +1,100 @@
+// Which swarm the hosts of `up` belong in: that of a manager among them, else that of the context in use, else a new one.
+import type { Node } from "@swarmkit/proto/types";
+import type { CommandContext } from "../../context.ts";
+import { defaultPlace } from "../../contexts/find-place.ts";
+import { CliError } from "../../errors.ts";
+import { describeTarget } from "../../ssh/target.ts";
+import type { Obstacle } from "../up/find-obstacles.ts";
+import { isManagerNow, type SurveyedHost } from "../up/survey.ts";
+import type { WantedHost } from "../up/wanted-host.ts";
+import { HostError } from "./host-error.ts";
+import type { HostRunner } from "./host-runner.ts";
+import { ContextManager, ManagerHosts } from "./swarm-access.ts";
+
+export interface FoundSwarm {
+  /** None where there is no swarm yet, or its managers have to be started first. */
+  readonly nodes: readonly Node[];
+  /** Set when the swarm is that of the context. */
+  readonly context?: { readonly manager: ContextManager; readonly swarmId: string } | undefined;
+  readonly obstacles: readonly Obstacle[];
+}
+
+export interface SwarmSearch {
+  readonly wanted: readonly WantedHost[];
+  readonly hosts: readonly SurveyedHost[];
+  readonly ignoresContext: boolean;
+}
+
+/** Throws CliError when the context's manager cannot be asked. */
+export async function findSwarm(
+  context: CommandContext,
+  runner: HostRunner,
+  { hosts, ignoresContext, wanted }: SwarmSearch,
+): Promise<FoundSwarm> {
+  const [first, ...others] = hosts.filter(isManagerNow);
+  if (first !== undefined) return await askManagers(runner, first, others);
+  const manager =
+    ignoresContext || hosts.length === 0 ? undefined : findContextManager(context, wanted);
+  if (manager !== undefined) return await askContext(manager);
+  const member = hosts.find(({ facts }) => facts.certificate !== undefined);
+  if (member === undefined) return { nodes: [], obstacles: [] };
+  const obstacle = {
+    host: member.wanted.name,
+    what: "it is in a swarm already, as a worker",
+    why: "no manager of that swarm is among these hosts",
+    remedy: `name a manager of swarm ${member.facts.certificate?.swarmId} as well, or use its context`,
+  };
+  return { nodes: [], obstacles: [obstacle] };
+}
+
+async function askManagers(
+  runner: HostRunner,
+  first: SurveyedHost,
+  others: readonly SurveyedHost[],
+): Promise<FoundSwarm> {
+  const access = new ManagerHosts(
+    runner,
+    first.wanted,
+    others.map(({ wanted }) => wanted),
+  );
+  try {
+    return { nodes: await access.loadNodes(), obstacles: [] };
+  } catch (error) {
+    if (!(error instanceof HostError)) throw error;
+    // Starting such a manager may bring the quorum back.
+    const isRepairable = [first, ...others].some(
+      ({ facts, isCrashing, isUnconfirmed }) =>
+        facts.swarmdState !== "active" || isCrashing || isUnconfirmed,
+    );
+    return { nodes: [], obstacles: isRepairable ? [] : [{ host: access.name, ...error.trouble }] };
+  }
+}
+
+function findContextManager(
+  context: CommandContext,
+  wanted: readonly WantedHost[],
+): ContextManager | undefined {
+  const place = context.findPlace();
+  const { socketPath, ssh } = place;
+  // A context that was created in advance for one of these hosts has no swarm yet.
+  const isAmongHosts = wanted.some(
+    ({ target }) => target.host === ssh?.host && target.port === ssh.port,
+  );
+  if (place === defaultPlace || isAmongHosts) return undefined;
+  return new ContextManager(context, ssh === undefined ? socketPath : describeTarget(ssh));
+}
+
+async function askContext(manager: ContextManager): Promise<FoundSwarm> {
+  try {
+    const swarmId = await manager.loadSwarmId();
+    return { nodes: await manager.loadNodes(), context: { manager, swarmId }, obstacles: [] };
+  } catch (error) {
+    if (!(error instanceof HostError)) throw error;
+    const { what, why, remedy } = error.trouble;
+    throw new CliError("failed", {
+      what: `cannot add hosts to the swarm of ${manager.name}`,
+      why: `${what}: ${why}`,
+      remedy: `${remedy}; to create a separate swarm, add --new-swarm`,
+    });
+  }
+}

@@ -1,0 +1,74 @@
+import type { CommandContext } from "../../context.ts";
+import type { Step } from "../up/steps.ts";
+import type { WantedHost } from "../up/wanted-host.ts";
+import { explainAnswer } from "./explain-answer.ts";
+import { type Failure, HostError } from "./host-error.ts";
+import type { Progress } from "./progress.ts";
+import { checkInterruption } from "./survey-hosts.ts";
+
+export type RunContext = Pick<CommandContext, "hosts" | "now" | "pause" | "signal">;
+
+/** For a manager to catch up with the others, and for a node to become READY. */
+const waitMsMax = 60_000;
+const lookMs = 500;
+
+/** Runs steps on hosts, shows the progress, and collects the failures. */
+export class HostRunner {
+  readonly #context: RunContext;
+  readonly progress: Progress;
+  readonly failures: Failure[] = [];
+
+  constructor(context: RunContext, progress: Progress) {
+    this.#context = context;
+    this.progress = progress;
+  }
+
+  get hasFailed(): boolean {
+    return this.failures.length > 0;
+  }
+
+  /** Returns the step's output. Throws HostError when it fails, and CliError when the user interrupts. */
+  async run(host: WantedHost, name: string, step: Step): Promise<string> {
+    const answer = await this.progress.during(host.name, name, () =>
+      this.#context.hosts.run(host.target, step),
+    );
+    checkInterruption(this.#context);
+    if (answer.exitCode === 0) return answer.output;
+    throw new HostError(explainAnswer(host, name, answer));
+  }
+
+  /** Reports a HostError of `work` as a failure of the host, and returns undefined then. */
+  async guard<T>(host: string, work: () => Promise<T>): Promise<T | undefined> {
+    try {
+      return await work();
+    } catch (error) {
+      if (!(error instanceof HostError)) throw error;
+      this.fail({ host, ...error.trouble });
+      return undefined;
+    }
+  }
+
+  fail(failure: Failure): void {
+    const { host, what, why, remedy } = failure;
+    this.failures.push(failure);
+    this.progress.say(host, `${what}: ${why}; ${remedy}`);
+  }
+
+  /** Repeats `attempt` while it throws HostError, for a minute at most. */
+  async retry<T>(attempt: () => Promise<T>): Promise<T> {
+    const endMs = this.#context.now() + waitMsMax;
+    for (;;) {
+      try {
+        return await attempt();
+      } catch (error) {
+        if (!(error instanceof HostError) || this.#context.now() >= endMs) throw error;
+      }
+      await this.pause(lookMs);
+    }
+  }
+
+  async pause(delayMs: number): Promise<void> {
+    await this.#context.pause(delayMs, this.#context.signal);
+    checkInterruption(this.#context);
+  }
+}

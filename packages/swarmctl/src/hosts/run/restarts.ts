@@ -1,0 +1,161 @@
+// Restarts swarmd on hosts without costing the swarm its quorum, and undoes changed settings after a failure.
+import { inTurns } from "../../commands/in-turns.ts";
+import type { HostPlan } from "../up/plan.ts";
+import { workersAtOnceMax } from "../up/restart-order.ts";
+import type { Step } from "../up/steps.ts";
+import { isManagerNow } from "../up/survey.ts";
+import { isReachable } from "../up/swarm-node.ts";
+import {
+  handshakeStep,
+  readSilent,
+  readStatus,
+  type SwarmdStatus,
+  startStep,
+  statusStep,
+} from "../up/swarmd-steps.ts";
+import { HostError } from "./host-error.ts";
+import type { HostRunner } from "./host-runner.ts";
+import { hostsAtOnceMax } from "./survey-hosts.ts";
+import type { SwarmAccess } from "./swarm-access.ts";
+
+export class Restarts {
+  readonly #runner: HostRunner;
+  readonly #swarm: SwarmAccess;
+  /** Each host's swarmd as this run has last started it. */
+  readonly #started = new Map<HostPlan, SwarmdStatus>();
+  /** Members that may have new settings, in order. */
+  readonly #changed: HostPlan[] = [];
+
+  constructor(runner: HostRunner, swarm: SwarmAccess) {
+    this.#runner = runner;
+    this.#swarm = swarm;
+  }
+
+  nodeIdOf(plan: HostPlan): string | undefined {
+    return this.#started.get(plan)?.nodeId ?? plan.host.facts.certificate?.nodeId;
+  }
+
+  /** Does `work` for the hosts of one group after the other, and stops at the first failure. */
+  async inGroups(
+    groups: readonly (readonly HostPlan[])[],
+    work: (plan: HostPlan) => Promise<void>,
+  ): Promise<void> {
+    const runner = this.#runner;
+    for (const [index, group] of groups.entries()) {
+      // A setting that makes swarmd crash later shows first on the host that has had it longest.
+      const watched = groups.slice(0, index).flat();
+      await this.verify(watched.filter(({ host }, place) => place === 0 || isManagerNow(host)));
+      await inTurns(group, hostsAtOnceMax, async (plan) => {
+        if (!runner.hasFailed) await runner.guard(plan.host.wanted.name, () => work(plan));
+      });
+    }
+  }
+
+  /** Runs a step that restarts swarmd. A running manager waits until the swarm can do without it. */
+  async restart(plan: HostPlan, name: string, step: Step): Promise<void> {
+    const { host, isRunning, membership } = plan;
+    const isReversible = membership === "stay" && host.settingsBytes !== undefined;
+    if (isRunning && isManagerNow(host)) await this.#awaitOtherManagers(plan);
+    // Noted first: the host completes the change even if its answer is lost.
+    if (isReversible && step.changesSettings === true) this.#changed.push(plan);
+    this.#started.set(plan, readStatus(await this.#runner.run(host.wanted, name, step)));
+  }
+
+  /** Fails each of these hosts whose swarmd is no longer the process that this run has started. */
+  async verify(plans: readonly HostPlan[]): Promise<void> {
+    if (this.#runner.hasFailed) return;
+    const started = plans.filter((plan) => this.#started.has(plan));
+    await inTurns(started, hostsAtOnceMax, (plan) =>
+      this.#runner.guard(plan.host.wanted.name, async () => {
+        if (!this.#hasCrashed(plan, await this.#loadStatus(plan))) return;
+        throw new HostError({
+          what: "swarmd does not keep running",
+          why: "it exited after it had started",
+          remedy: "'journalctl -u swarmd' on that host shows why",
+        });
+      }),
+    );
+  }
+
+  /** Gives every changed host its old settings back. Returns the names of those that may still have the new ones. */
+  async rollBack(): Promise<readonly string[]> {
+    const runner = this.#runner;
+    const left = new Set(this.#changed);
+    const statuses = await inTurns(this.#changed, hostsAtOnceMax, (plan) =>
+      runner.guard(plan.host.wanted.name, () => this.#loadStatus(plan)),
+    );
+    const pending = this.#changed.flatMap((plan, index) => {
+      const status = statuses[index];
+      if (status === undefined) return [];
+      // The host on which the change failed has restored its file itself.
+      if (status.settingsDigest !== plan.host.confirmedDigest) return [{ plan, status }];
+      left.delete(plan);
+      return [];
+    });
+    type Item = (typeof pending)[number];
+    const restore = ({ plan, status }: Item): Promise<unknown> =>
+      runner.guard(plan.host.wanted.name, async () => {
+        await this.#restore(plan, status);
+        left.delete(plan);
+      });
+    const crashed = ({ plan, status }: Item): number => Number(this.#hasCrashed(plan, status));
+    const managers = pending.filter(({ plan }) => isManagerNow(plan.host));
+    // The healthy managers can be restarted only when the crashed ones are back.
+    await inTurns(
+      managers.toSorted((one, other) => crashed(other) - crashed(one)),
+      1,
+      restore,
+    );
+    await inTurns(
+      pending.filter((item) => !managers.includes(item)),
+      workersAtOnceMax,
+      restore,
+    );
+    return [...left].map(({ host }) => host.wanted.name);
+  }
+
+  async #restore(plan: HostPlan, status: SwarmdStatus): Promise<void> {
+    const { host } = plan;
+    const hasCrashed = this.#hasCrashed(plan, status);
+    const isManager = isManagerNow(host);
+    if (isManager && !hasCrashed) await this.#awaitOtherManagers(plan);
+    const level = isManager ? "manager" : "worker";
+    const step = startStep({
+      settings: host.settingsBytes,
+      replacedDigest: status.settingsDigest,
+      isMember: true,
+      health: { level: hasCrashed ? "process" : level, settles: false },
+    });
+    await this.#runner.run(host.wanted, "restore the previous settings", step);
+    this.#runner.progress.say(host.wanted.name, "previous settings restored");
+  }
+
+  #hasCrashed(plan: HostPlan, { pid, state }: SwarmdStatus): boolean {
+    return state !== "active" || pid !== (this.#started.get(plan)?.pid ?? pid);
+  }
+
+  async #loadStatus({ host }: HostPlan): Promise<SwarmdStatus> {
+    return readStatus(await this.#runner.run(host.wanted, "check swarmd", statusStep));
+  }
+
+  /** A manager stays REACHABLE for a while after it has died, so each one is contacted as well. */
+  async #awaitOtherManagers(plan: HostPlan): Promise<void> {
+    await this.#runner.retry(async () => {
+      const others = (await this.#swarm.loadNodes()).filter(
+        ({ id, managerStatus }) => managerStatus !== undefined && id !== this.nodeIdOf(plan),
+      );
+      const step = handshakeStep(others.flatMap(({ managerStatus }) => managerStatus?.addr ?? []));
+      const silent = readSilent(await this.#runner.run(plan.host.wanted, "check managers", step));
+      const away = others.filter(
+        (node) => !isReachable(node) || silent.includes(node.managerStatus?.addr ?? ""),
+      );
+      if (away.length === 0) return;
+      const names = away.map(({ description, id }) => description?.hostname ?? id).join(", ");
+      throw new HostError({
+        what: "cannot restart swarmd",
+        why: `manager ${names} does not answer, so a restart could cost the swarm its quorum`,
+        remedy: "start or demote that manager, then run the same command again",
+      });
+    });
+  }
+}

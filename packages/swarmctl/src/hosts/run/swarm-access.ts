@@ -1,0 +1,124 @@
+// How `up` talks to the swarm: through managers among its hosts, or through the manager of the context in use.
+import type { Node } from "@swarmkit/proto/types";
+import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
+import { findNode } from "../../commands/find-object.ts";
+import { changeNode } from "../../commands/node/change-node.ts";
+import type { CommandContext } from "../../context.ts";
+import { CliError } from "../../errors.ts";
+import { changeNodesStep, type NodeChange, nodesStep, tokenStep } from "../up/steps.ts";
+import { readNodes } from "../up/swarm-node.ts";
+import type { Role, WantedHost } from "../up/wanted-host.ts";
+import { HostError } from "./host-error.ts";
+import type { HostRunner } from "./host-runner.ts";
+
+/** Changes to nodes in one script, which has to fit into an argument. */
+const changesAtOnceMax = 250;
+
+/** Every method throws HostError. */
+export interface SwarmAccess {
+  /** What failures are reported under. */
+  readonly name: string;
+  loadNodes(): Promise<readonly Node[]>;
+  loadToken(role: Role): Promise<string>;
+  changeNodes(changes: readonly NodeChange[]): Promise<void>;
+}
+
+/** Asks the first of these hosts that answers as a manager. */
+export class ManagerHosts implements SwarmAccess {
+  readonly #runner: HostRunner;
+  readonly #hosts: readonly WantedHost[];
+  #current: WantedHost;
+
+  constructor(runner: HostRunner, first: WantedHost, others: readonly WantedHost[]) {
+    this.#runner = runner;
+    this.#hosts = [first, ...others];
+    this.#current = first;
+  }
+
+  get name(): string {
+    return this.#current.name;
+  }
+
+  async loadNodes(): Promise<readonly Node[]> {
+    let firstError: HostError | undefined;
+    for (const host of new Set([this.#current, ...this.#hosts])) {
+      try {
+        const nodes = readNodes(await this.#runner.run(host, "read the nodes", nodesStep));
+        if (nodes.length === 0) continue;
+        this.#current = host;
+        return nodes;
+      } catch (error) {
+        if (!(error instanceof HostError)) throw error;
+        firstError ??= error;
+      }
+    }
+    const remedy = "run 'swarmctl node ls' on that host";
+    throw (
+      firstError ??
+      new HostError({ what: "cannot read the nodes", why: "the list is empty", remedy })
+    );
+  }
+
+  async loadToken(role: Role): Promise<string> {
+    const output = await this.#runner.run(this.#current, "read the join token", tokenStep(role));
+    return /^SWMTKN-.*$/m.exec(output)?.[0] ?? "";
+  }
+
+  async changeNodes(changes: readonly NodeChange[]): Promise<void> {
+    for (let index = 0; index < changes.length; index += changesAtOnceMax) {
+      const step = changeNodesStep(changes.slice(index, index + changesAtOnceMax));
+      await this.#runner.run(this.#current, "change nodes", step);
+    }
+  }
+}
+
+/** Needs no more rights on the manager than any other command. */
+export class ContextManager implements SwarmAccess {
+  readonly name: string;
+  readonly #context: CommandContext;
+
+  constructor(context: CommandContext, name: string) {
+    this.#context = context;
+    this.name = name;
+  }
+
+  async loadSwarmId(): Promise<string> {
+    const { clusters } = await translate(this.#context.client.call("ListClusters", {}));
+    return clusters[0]?.id ?? "";
+  }
+
+  async loadNodes(): Promise<readonly Node[]> {
+    return (await translate(this.#context.client.call("ListNodes", {}))).nodes;
+  }
+
+  async loadToken(role: Role): Promise<string> {
+    const { clusters } = await translate(this.#context.client.call("ListClusters", {}));
+    return clusters[0]?.rootCa.joinTokens[role] ?? "";
+  }
+
+  async changeNodes(changes: readonly NodeChange[]): Promise<void> {
+    for (const { nodeId, role, labels } of changes) {
+      const node = await translate(findNode(this.#context, nodeId));
+      await translate(
+        changeNode(this.#context, node, ({ annotations }) => ({
+          annotations: {
+            ...annotations,
+            labels: { ...annotations.labels, ...Object.fromEntries(labels) },
+          },
+          ...(role !== undefined && { desiredRole: role === "manager" ? "MANAGER" : "WORKER" }),
+        })),
+      );
+    }
+  }
+}
+
+async function translate<T>(call: Promise<T>): Promise<T> {
+  try {
+    return await call;
+  } catch (error) {
+    const known = error instanceof RpcError ? describeRpcError(error, "a request") : error;
+    throw known instanceof CliError && known.kind !== "interrupted"
+      ? new HostError(known.parts)
+      : known;
+  }
+}

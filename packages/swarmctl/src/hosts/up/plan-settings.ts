@@ -1,0 +1,144 @@
+// What becomes of a host's settings file, and what speaks against it.
+import { findSettingsConflict } from "@swarmkit/spec/swarmd-settings";
+import type { Obstacle } from "./find-obstacles.ts";
+import type { HostPlan } from "./plan.ts";
+import {
+  describeUnknownSetting,
+  editSettings,
+  joinNames,
+  readListenHost,
+  readSettings,
+  type SettingsEdit,
+  settingNames,
+  toJoinAddress,
+} from "./settings-file.ts";
+import type { SurveyedHost } from "./survey.ts";
+import type { Settings } from "./wanted-host.ts";
+
+export function planSettings(host: SurveyedHost): SettingsEdit {
+  const { address, facts, hasOwnUnit, settings, wanted } = host;
+  if (hasOwnUnit) return editSettings(settings, new Map());
+  const own = new Map<string, readonly string[]>();
+  if (needsListenAddress(host)) own.set("listen-remote-api", [toJoinAddress(address)]);
+  // They would contradict those that `up` adds.
+  if (facts.certificate === undefined) for (const name of joinNames) own.set(name, []);
+  return editSettings(settings, new Map([...own, ...wanted.settings]));
+}
+
+/** An address in the file stays, unless the inventory names another or the host no longer has it. */
+function needsListenAddress({ address, facts, settings, wanted }: SurveyedHost): boolean {
+  const host = readListenHost(settings);
+  if (host === undefined) return settings === undefined || facts.certificate === undefined;
+  const isSpecific = /^[\d.]+$|:/.test(host) && /[1-9a-f]/i.test(host);
+  if (!isSpecific || host === address) return false;
+  // With an advertised address, the two differ on purpose.
+  if (wanted.address !== undefined) return !readSettings(settings).has("advertise-remote-api");
+  return !/^(127\.|::1$)/.test(host) && facts.addresses !== undefined;
+}
+
+/** The settings that swarmd will run with. */
+export function findFutureSettings(host: SurveyedHost): Settings {
+  return readSettings(planSettings(host).lines);
+}
+
+/** Names to remove that are neither settings nor in any host's file, where a misspelled line may be the very problem. */
+export function findUnknownRemovals(hosts: readonly SurveyedHost[]): readonly Obstacle[] {
+  const known = new Set([
+    ...settingNames,
+    ...hosts.flatMap(({ settings, swarmdFlags = [] }) => [
+      ...swarmdFlags,
+      ...readSettings(settings).keys(),
+    ]),
+  ]);
+  return hosts.flatMap(({ wanted }) =>
+    [...wanted.settings]
+      .filter(([name, values]) => values.length === 0 && !known.has(name))
+      .map(([name]) => ({
+        host: wanted.name,
+        what: "cannot remove a setting",
+        why: describeUnknownSetting(name),
+        remedy: "'swarmd --help' lists the settings",
+      })),
+  );
+}
+
+export interface SettingsCircumstances {
+  /** Whether running nodes get another release before their settings change. */
+  readonly upgrades: boolean;
+  readonly managerCount: number;
+}
+
+type Fault = Omit<Obstacle, "host">;
+
+export function findSettingObstacles(
+  plan: HostPlan,
+  { managerCount, upgrades }: SettingsCircumstances,
+): readonly Obstacle[] {
+  const { host, installs, isRunning, settings, starts } = plan;
+  const future = readSettings(settings.lines);
+  const isReplaced = installs || (upgrades && isRunning);
+  const faults = [
+    ...findUnknownNames(plan, isReplaced ? undefined : host.swarmdFlags),
+    ...(starts ? findConflicts(host, future) : []),
+    ...(isRunning && (starts || upgrades) ? findLock(host, future) : []),
+  ];
+  if (managerCount > 1 && future.get("force-new-cluster")?.[0]?.toLowerCase() === "true") {
+    faults.push({
+      what: "its settings would contain force-new-cluster",
+      why: "each start with it removes the other managers from the swarm",
+      remedy: "use it on a single manager only, then remove it: --setting-rm force-new-cluster",
+    });
+  }
+  return faults.map((fault) => ({ host: host.wanted.name, ...fault }));
+}
+
+/** `installed`: the flags of the swarmd that will read the file; undefined for a release that is yet to be installed. */
+function findUnknownNames(
+  { host, settings }: HostPlan,
+  installed: readonly string[] | undefined,
+): readonly Fault[] {
+  const names = [...readSettings(settings.added).keys()];
+  return names
+    .filter((name) => !(installed ?? settingNames).includes(name))
+    .map((name) => {
+      const isNewer = settingNames.includes(name);
+      return {
+        what: "invalid setting",
+        why: isNewer
+          ? `the installed swarmd ${host.facts.swarmdVersion} does not have ${name} yet`
+          : describeUnknownSetting(name),
+        remedy: isNewer ? "add --upgrade" : "'swarmd --help' lists the settings",
+      };
+    });
+}
+
+function findConflicts({ facts, settings }: SurveyedHost, future: Settings): readonly Fault[] {
+  const why = findSettingsConflict(future);
+  if (why !== undefined) {
+    return [
+      { what: "invalid settings", why, remedy: "change one, or remove it with --setting-rm" },
+    ];
+  }
+  const [before, after] = [readSettings(settings), future].map((all) =>
+    (all.get("state-dir")?.at(-1) ?? "/var/lib/swarmd").replace(/\/+$/, ""),
+  );
+  if (facts.certificate === undefined || before === after) return [];
+  return [
+    {
+      what: `state-dir cannot change from ${before} to ${after}`,
+      why: "swarmd would lose the node's identity and create a new swarm",
+      remedy: "stop swarmd there, move the directory, and edit /etc/swarmkit/swarmd.conf",
+    },
+  ];
+}
+
+function findLock({ isLocked }: SurveyedHost, future: Settings): readonly Fault[] {
+  if (!isLocked || future.has("unlock-key") || future.has("unlock-key-file")) return [];
+  return [
+    {
+      what: "swarmd cannot be restarted",
+      why: "this manager is locked, and its settings would have no unlock key",
+      remedy: "put the key in a file there, and add --setting unlock-key-file=PATH",
+    },
+  ];
+}

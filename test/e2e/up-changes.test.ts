@@ -1,0 +1,238 @@
+// `swarmctl up` changes a swarm that is in use: Debian hosts with systemd, sshd and an engine, whose logins differ.
+import { once } from "node:events";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { type RunResult, say, waitUntil } from "../../scripts/lib/run.ts";
+import { makeDebianPackage } from "../../scripts/release/debian-package.ts";
+import { ownArchitecture } from "../../scripts/release/pinned-node.ts";
+import { readTree } from "../../scripts/release/read-tree.ts";
+import { installEngine } from "../lib/debian-engine-host.ts";
+import { DebianHosts, hasDebianHostsFor } from "../lib/debian-hosts.ts";
+import { hasGoEngine } from "../lib/go-engine.ts";
+import { useLoginShell } from "../lib/login-shells.ts";
+import { Operator } from "../lib/operator.ts";
+import { SteadyCaller } from "../lib/steady-caller.ts";
+import { SteadyWriter } from "../lib/steady-writer.ts";
+
+const title = "up on hosts that are in use";
+const isPossible = hasGoEngine("up-changes.test.ts") && (await hasDebianHostsFor(title));
+
+const managers = ["host-1", "host-2", "host-3"];
+const up = ["up", ...managers];
+const settingsFile = "/etc/swarmkit/swarmd.conf";
+
+const sshSettings = `Host host-1 host-2
+  User debian
+Host *
+  RemoteCommand tmux attach
+  RequestTTY force
+  StdinNull yes
+  SessionType none
+  ForkAfterAuthentication yes
+  LocalForward 18080 localhost:80
+  ExitOnForwardFailure yes
+`;
+
+let hosts: DebianHosts;
+let operator: Operator;
+
+const sh = async (name: string, script: string) =>
+  (await hosts.host(name).run("sh", "-ec", `PATH=$PATH:/usr/local/bin\n${script}`)).trim();
+const onManagers = (script: string) => Promise.all(managers.map((name) => sh(name, script)));
+const readFiles = () =>
+  onManagers(`ls /etc/swarmkit; sha256sum ${settingsFile}; cat ${settingsFile}`);
+const readPids = () => onManagers("systemctl show --value -p MainPID swarmd");
+const countLogins = () => onManagers("journalctl --sync; journalctl -u ssh | grep -c Accepted");
+
+async function prepareHosts(): Promise<void> {
+  hosts.configureSsh(sshSettings);
+  operator = await Operator.install(hosts);
+  await Promise.all(managers.map((name) => installEngine(hosts.host(name))));
+  await useLoginShell(hosts.host("host-1"), "tcsh");
+  await useLoginShell(hosts.host("host-2"), "fish");
+  await sh("host-3", "sed -i '1i umask 077; printf welcome' ~/.bashrc");
+}
+
+describe.runIf(isPossible)(title, { timeout: 300_000 }, () => {
+  beforeAll(async () => {
+    hosts = await DebianHosts.start([...managers, "host-4"]);
+    return async () => {
+      operator?.remove();
+      await hosts.destroy();
+    };
+  }, 300_000);
+  beforeAll(prepareHosts, 300_000);
+
+  test("creates a swarm over one connection per host, whatever the login is like", createSwarm);
+  test("restores every host when swarmd cannot start, and no request fails", failUnderLoad);
+  test("notices a swarmd that crashes after it has started", crashAfterStart);
+  test("adds a host to the swarm of the context, when dpkg is free", addHost);
+  test("keeps the settings that it is not asked to remove", keepSettings);
+  test("recovers from a run that was killed during a restart", killDuringRestart);
+  test("does not mistake swarmd's leftover networks for another program", wipeState);
+});
+
+async function createSwarm(): Promise<void> {
+  const label = "it's a \\ test!";
+  const inventory = JSON.stringify({
+    labels: { note: label },
+    hosts: Object.fromEntries(managers.map((name) => [name, {}])),
+  });
+  const setting = ["--setting", "listen-docker-api=unix:///run/swarmd-docker.sock"];
+  const result = await operator.run(["up", "--inventory", "-", ...setting], inventory);
+  expect(result).toMatchObject({ status: 0 });
+  expect(result.stdout.match(/manager.*READY$/gm)).toHaveLength(3);
+  expect(await countLogins()).toEqual(["1", "1", "1"]);
+  const node = JSON.parse(await sh("host-1", "swarmctl node ls --format json | head -n 1"));
+  expect(node.spec.annotations.labels).toEqual({ note: label });
+  expect(await sh("host-3", "runuser -u debian -- /usr/local/bin/swarmctl --version")).not.toBe("");
+  const watchDirectory = operator.temporaryDirectory;
+  const isTidy = () => readdirSync(watchDirectory).every((name) => !name.startsWith("swarmctl-"));
+  const what = "the connections to be closed";
+  await waitUntil(() => isTidy() || undefined, { what, timeoutMs: 15_000, watchDirectory });
+}
+
+/** Runs `up` while one client writes through the managers and another calls a published service on each. */
+async function runUnderLoad(words: readonly string[], name: string): Promise<RunResult> {
+  const all = managers.map((manager) => hosts.host(manager));
+  const writer = new SteadyWriter(
+    all.map((host) => host.pathOf("/run/swarmd.sock")),
+    name,
+  );
+  const caller = new SteadyCaller(
+    hosts.launcher,
+    all.map(({ address }) => `http://${address}:8080/`),
+  );
+  const result = await operator.run(words);
+  const [writes, calls] = await Promise.all([writer.stop(), caller.stop()]);
+  say(`${name}: ${writes.done} writes and ${calls.done} requests answered`);
+  expect([...writes.failures, ...calls.failures], result.stderr).toEqual([]);
+  expect(Math.min(writes.done, calls.done)).toBeGreaterThan(0);
+  return result;
+}
+
+async function failUnderLoad(): Promise<void> {
+  await sh(
+    "host-1",
+    `swarmctl service create --name web --replicas 2 --publish 8080:80 --no-resolve-image \\
+      swarmkit-test:latest`,
+  );
+  await onManagers(`printf '# By hand.\\n  log-level=info' >>${settingsFile}`);
+  const before = await readFiles();
+  // The leader changes last. Only there is the port taken, so the two others have changed by then.
+  const leader = await sh("host-1", "swarmctl node ls | grep LEADER | grep -o 'host-.'");
+  await sh(leader, "systemd-run --unit=squatter --socket-property=ListenStream=9323 true");
+  const result = await runUnderLoad(
+    [...up, "--setting", "listen-metrics=0.0.0.0:9323"],
+    "port-taken",
+  );
+  expect(result.status).toBe(1);
+  expect(result.stderr).toContain(
+    "Settings of host-1, host-2, host-3:\n  + listen-metrics = 0.0.0.0:9323\n",
+  );
+  expect(result.stderr).toMatch(
+    new RegExp(`^${leader}: cannot start: .*9323.*previous settings again`, "m"),
+  );
+  expect(result.stderr.match(/: previous settings restored$/gm)).toHaveLength(2);
+  expect(result.stdout.match(/manager.*READY$/gm)).toHaveLength(3);
+  expect(await readFiles()).toEqual(before);
+}
+
+async function crashAfterStart(): Promise<void> {
+  const unit = "/etc/systemd/system/swarmd.service.d";
+  const crash = `grep -q debug ${settingsFile} || exit 0; systemd-run --on-active=2 --timer-property=AccuracySec=1ms kill -9 $MAINPID`;
+  await onManagers(`mkdir -p ${unit}; cat >${unit}/crash.conf <<'END'
+[Service]
+ExecStartPost=sh -c '${crash}'
+END
+systemctl daemon-reload`);
+  onTestFinished(async () => void (await onManagers(`rm -r ${unit}; systemctl daemon-reload`)));
+  const [files, pids] = await Promise.all([readFiles(), readPids()]);
+  const result = await operator.run([...up, "--setting", "log-level=debug"]);
+  expect(result.status).toBe(1);
+  expect(result.stderr).toContain("swarmd exited shortly after it started");
+  expect(await readFiles()).toEqual(files);
+  expect((await readPids()).filter((pid, index) => pid !== pids[index])).toHaveLength(1);
+}
+
+/** Holds dpkg's lock until dpkg has been refused once. */
+async function holdDpkgLock(name: string): Promise<void> {
+  const holder = `use Fcntl;
+pipe R, W;
+if (fork) { close W; <R>; exit }
+open F, ">>", "/var/lib/dpkg/lock-frontend";
+fcntl F, F_SETLK, $lock = pack "s x62", F_WRLCK or die;
+close W;
+sleep;`;
+  writeFileSync(hosts.host(name).pathOf("/run/hold.pl"), holder);
+  const wrapper =
+    '#!/bin/sh\n/usr/bin/dpkg "$@" && exit\ntouch /run/refused\nsystemctl stop hold\nexit 2\n';
+  writeFileSync(hosts.host(name).pathOf("/usr/local/sbin/dpkg"), wrapper, { mode: 0o755 });
+  await sh(name, "systemd-run --unit=hold --service-type=forking perl /run/hold.pl");
+}
+
+async function addHost(): Promise<void> {
+  const architecture = ownArchitecture();
+  const path = join(operator.temporaryDirectory, `swarmkit_0.1.0_${architecture}.deb`);
+  const tree = await readTree(architecture);
+  writeFileSync(
+    path,
+    await makeDebianPackage({ version: "0.1.0", architecture, tree, timeSeconds: 1 }),
+  );
+  await holdDpkgLock("host-4");
+  await operator.run(["context", "create", "shop", "--host", "ssh://root@host-1"]);
+  await operator.run(["context", "use", "shop"]);
+  const words = ["up", "host-4", "--package", path, "--setting", "executor=process"];
+  const separate = await operator.run([...words, "--new-swarm", "--dry-run"]);
+  expect(separate.stdout).toContain("A new swarm would be founded");
+  const result = await operator.run(words);
+  expect(result).toMatchObject({ status: 0 });
+  expect(result.stderr).toContain("host-4: waiting for another program to release the dpkg lock");
+  expect(await sh("host-4", "ls /run/refused")).toBe("/run/refused");
+  expect(result.stdout).toMatch(/^host-4 .* worker +READY$/m);
+  expect(await sh("host-1", "swarmctl node ls")).toMatch(/host-4.*READY/);
+  expect((await operator.run(["up", "host-4", "--dry-run"])).stdout).toMatch(/worker +nothing$/m);
+}
+
+async function keepSettings(): Promise<void> {
+  const before = await Promise.all([readFiles(), readPids()]);
+  expect(before[0].join("")).toContain("listen-docker-api");
+  expect(await operator.run([...up, "host-4"])).toMatchObject({ status: 0 });
+  expect(await Promise.all([readFiles(), readPids()])).toEqual(before);
+  const kept = await sh("host-2", `grep -v listen-docker-api ${settingsFile}`);
+  expect(kept).toContain("# By hand.\n  log-level=info");
+  const result = await operator.run(["up", "host-2", "--setting-rm", "listen-docker-api"]);
+  expect(result).toMatchObject({ status: 0 });
+  expect(await sh("host-2", `cat ${settingsFile}`)).toBe(kept);
+}
+
+async function killDuringRestart(): Promise<void> {
+  const host = hosts.host("host-4");
+  const read = () => readFileSync(host.pathOf(settingsFile), "utf8");
+  const before = read();
+  const killed = operator.start(["up", "host-4", "--setting", "log-level=debug"]);
+  const watchDirectory = host.pathOf("/etc/swarmkit");
+  const what = "the new settings";
+  await waitUntil(() => read().includes("debug") || undefined, {
+    what,
+    timeoutMs: 60_000,
+    watchDirectory,
+  });
+  killed.kill("SIGKILL");
+  await once(killed, "exit");
+  // The host's own script dies too, so nothing confirms or undoes the change.
+  await sh("host-4", "systemctl kill --signal=KILL ssh; systemctl restart ssh");
+  expect(read()).toContain("debug");
+  expect(await operator.run(["up", "host-4"])).toMatchObject({ status: 0 });
+  expect(read()).toBe(before);
+  expect(readdirSync(watchDirectory).sort()).toEqual(["release", "swarmd.conf"]);
+}
+
+async function wipeState(): Promise<void> {
+  await sh("host-3", "systemctl stop swarmd; rm -r /var/lib/swarmd");
+  expect(await sh("host-3", "ss -Hlnu sport = :4789")).not.toBe("");
+  const { status, stderr } = await operator.run(["up", "host-3", "--dry-run"]);
+  expect(stderr).not.toContain("4789");
+  expect(status).toBe(0);
+}
