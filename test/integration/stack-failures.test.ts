@@ -144,6 +144,14 @@ describe.runIf(isPossible).concurrent("a deployment", { timeout }, () => {
     );
   });
 
+  test("runs its job right after a removal that was not waited for", async () => {
+    const slow = `slow: {${web}, command: [sleep, "9999"], stop_grace_period: 8s, deploy: {mode: global}}`;
+    const job = `job: {${web}, command: ["true"], restart: "no", deploy: {mode: global-job}}`;
+    await mustDeploy("again", `services: {${slow}, ${job}}`);
+    await hosts.local.mustCtl("stack", "rm", "-d", "again");
+    await mustDeploy("again", `services: {${slow}, ${job}}`);
+  });
+
   test("beside another succeeds, or says that the other has taken over", async () => {
     const file = (version: number) =>
       `services: {a: {${web}, configs: [c]}, b: {${web}, configs: [c]}}\n` +

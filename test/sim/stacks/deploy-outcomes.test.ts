@@ -80,6 +80,42 @@ test("a task that has failed for good runs again", async () => {
   expect((await world.run(once)).exitCode).toBe(0);
 });
 
+test.each(["global", "replicated"])(
+  "a drained node is no failure of a %s service",
+  async (mode) => {
+    const world = new DeployWorld();
+    const command = deploy(`{web: {image: box, restart: on-failure, deploy: {mode: ${mode}}}}`);
+    await world.run(command);
+    for (const node of ["node-1", "node-2"]) {
+      await world.run({ line: `node update --availability drain ${node}` });
+      world.advance(20_000);
+      const { exitCode, stderr } = await world.run(command);
+      expect(exitCode, stderr).toBe(0);
+      expect(listRunning(world)).toEqual(["shop_web box"]);
+      await world.run({ line: `node update --availability active ${node}` });
+    }
+  },
+);
+
+test("a service that waits for its next scheduled run is ready", async () => {
+  const world = new DeployWorld();
+  const command = deploy("{backup: {image: box, deploy: {restart_policy: {delay: 24h}}}}");
+  await world.run(command);
+  for (const agent of world.swarm.agents.values()) {
+    for (const id of agent.tasks.keys()) agent.exit(id, "COMPLETE");
+  }
+  world.advance(10_000);
+  expect(await world.run(command)).toMatchObject({ exitCode: 0, writes: [] });
+});
+
+test("a chain of 5,000 dependencies is planned", async () => {
+  const services = Array.from({ length: 5000 }, (_, index) => {
+    return `s${index}: {image: box, depends_on: [${index === 4999 ? "" : `s${index + 1}`}]}`;
+  });
+  const { exitCode, stdout } = await new DeployWorld().run(deploy(`{${services}}`, "--dry-run"));
+  expect([exitCode, stdout.split("\n")[1]]).toEqual([0, "+ service shop_s4999    box"]);
+});
+
 test("an unchanged dependency that does not run holds back its dependents", async () => {
   const world = new DeployWorld();
   await world.run(deploy(`{db: {${crashing}}}`, "-d"));

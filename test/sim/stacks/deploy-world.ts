@@ -95,7 +95,7 @@ export class DeployWorld {
       for (const agent of this.isCauseFixed ? [] : this.swarm.agents.values()) {
         for (const [id, { task, state }] of agent.tasks) {
           const isBroken = task.spec.container?.args[0] === crashingCommand;
-          if (isBroken && state === "RUNNING") agent.crash(id);
+          if (isBroken && state === "RUNNING") agent.exit(id, "FAILED");
         }
       }
       this.swarm.advance(stepMs);

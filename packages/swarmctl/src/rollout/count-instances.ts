@@ -57,7 +57,9 @@ function judgePlace(
   }
   const { state } = newest.status;
   const isOver = isTerminal(state) && view.isUpToDate(newest) && !isAlwaysRestarted(newest);
-  if (!isOver) return "none";
+  // A global service's task is stopped when its node is drained or lost, and the node no longer needs one.
+  const hasLeft = isGlobal(service.spec) && (state === "SHUTDOWN" || state === "ORPHANED");
+  if (!isOver || hasLeft) return "none";
   return state === "COMPLETE" ? "ready" : "failed";
 }
 

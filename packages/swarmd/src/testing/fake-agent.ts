@@ -87,11 +87,11 @@ export class FakeAgent {
     for (const held of this.#tasks.values()) this.#move(held, prng());
   }
 
-  /** The task's process exits with an error. */
-  crash(taskId: string): void {
+  /** The task's process exits. */
+  exit(taskId: string, state: "COMPLETE" | "FAILED"): void {
     const held = this.#tasks.get(taskId);
     if (held === undefined || isTerminal(held.state)) return;
-    held.state = "FAILED";
+    held.state = state;
     held.isReported = false;
   }
 
