@@ -108,6 +108,15 @@ test("a service that waits for its next scheduled run is ready", async () => {
   expect(await world.run(command)).toMatchObject({ exitCode: 0, writes: [] });
 });
 
+test("more services than one watch can name are waited for, and removed", async () => {
+  const world = new DeployWorld();
+  const services = Array.from({ length: 110 }, (_, index) => `s${index}: {image: box}`);
+  expect((await world.run(deploy(`{${services}}`))).exitCode).toBe(0);
+  expect(listRunning(world)).toHaveLength(110);
+  const { exitCode, stderr } = await world.run({ line: "stack rm shop" });
+  expect([exitCode, stderr, world.view.count("task")]).toEqual([0, "", 0]);
+});
+
 test("a chain of 5,000 dependencies is planned", async () => {
   const services = Array.from({ length: 5000 }, (_, index) => {
     return `s${index}: {image: box, depends_on: [${index === 4999 ? "" : `s${index + 1}`}]}`;

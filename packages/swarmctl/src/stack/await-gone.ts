@@ -1,9 +1,11 @@
 // Waits until nothing runs any more of services that were removed.
-import type { Task } from "@swarmkit/proto/types";
 import { Patience } from "../commands/patience.ts";
 import type { CommandContext } from "../context.ts";
 import { CliError } from "../errors.ts";
 import { TimedIterator } from "../timed-iterator.ts";
+
+/** The bits of a watch's actions. It takes only 100 entries, so it is not filtered by service. */
+const [updated, removed] = [2, 4];
 
 /** Throws CliError when the user's time is over. Tasks of nodes that are down are not waited for. */
 export async function awaitGone(
@@ -28,37 +30,38 @@ async function watch(
   deadlineMs: number,
 ): Promise<void> {
   const { client, now, pause } = context;
-  const entries = serviceIds.map((serviceId) => ({
-    kind: "task",
-    action: 7,
-    filters: [{ serviceId }],
-  }));
+  const entries = [
+    { kind: "task", action: removed },
+    { kind: "node", action: updated | removed },
+  ];
   const messages = new TimedIterator(client.watch({ entries }), pause);
   try {
     // The first says that nothing is missed from now on.
     await messages.next(Infinity);
-    for (;;) {
-      const left = await listTasks(context, serviceIds);
-      if (left.length === 0) return;
+    let left = await listTaskIds(context, serviceIds);
+    while (left.size > 0) {
       const result = await messages.next(deadlineMs - now());
-      if (result === undefined) throw timeout(left.length);
+      if (result === undefined) throw timeout(left.size);
       if (result.done === true) return await watch(context, serviceIds, deadlineMs);
+      const objects = result.value.events.map(({ object }) => object);
+      for (const object of objects) left.delete(object?.task?.id ?? "");
+      if (objects.some((object) => object?.node)) left = await listTaskIds(context, serviceIds);
     }
   } finally {
     messages.close();
   }
 }
 
-async function listTasks(
+async function listTaskIds(
   { client }: CommandContext,
   serviceIds: readonly string[],
-): Promise<readonly Task[]> {
+): Promise<Set<string>> {
   const [{ tasks }, { nodes }] = await Promise.all([
     client.call("ListTasks", { filters: { serviceIds } }),
     client.call("ListNodes", {}),
   ]);
   const lost = new Set(nodes.filter(({ status }) => status.state === "DOWN").map(({ id }) => id));
-  return tasks.filter(({ nodeId }) => !lost.has(nodeId));
+  return new Set(tasks.filter(({ nodeId }) => !lost.has(nodeId)).map(({ id }) => id));
 }
 
 function timeout(count: number): CliError {
