@@ -173,7 +173,7 @@ export interface Services {
   /** For users; answered by the leader. */
   readonly DryRun: {
     /**
-     * Runs the changes in order, by the rules of the Control API, in a transaction that is discarded. Each change sees
+     * Runs the changes in order, by the rules of the Control API, on a scratch copy of the store. Each change sees
      * the accepted changes before it. Versions in the requests are ignored. INVALID_ARGUMENT for more than 20,000 changes.
      */
     readonly CheckChanges: Method<"CheckChangesRequest", "CheckChangesResponse">;

@@ -1,15 +1,20 @@
 // The real swarmctl against a real leader, in one process and in virtual time. A seeded scheduler decides whose request
 // is answered next, so concurrent and interrupted commands are reproducible.
 
-import type { MessageName, WatchMessage } from "../../../packages/proto/gen/types.ts";
+import type {
+  CheckChangesRequest,
+  CheckChangesResponse,
+  Service,
+  WatchMessage,
+} from "../../../packages/proto/gen/types.ts";
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import type { ControlClient } from "../../../packages/swarmctl/src/client/control-client.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import { fakeClient, type Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { type Run, runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
-import { checkChanges } from "../../../packages/swarmd/src/core/control/check-changes.ts";
+import { checkChange } from "../../../packages/swarmd/src/core/control/check-change.ts";
 import { controlHandlers } from "../../../packages/swarmd/src/core/control/handlers.ts";
-import { type Outcome, refuse, succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
+import { type Outcome, succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { createPrng, type Prng } from "../../../packages/swarmd/src/core/lib/prng.ts";
 import {
   newIngressNetwork,
@@ -211,17 +216,15 @@ export class DeployWorld {
     };
   }
 
-  #checkChanges(request: Parameters<typeof checkChanges>[0]): object {
-    let answer: Outcome<object> = refuse("aborted", "dry run");
-    this.swarm.write((tx) => {
-      const discarded = answer;
-      answer = checkChanges(request, tx, {
-        contextOf: () => this.swarm.controlContext(),
-        measure: (service) => getCodec<MessageName>("Service").encode(service).length,
-      });
-      return discarded;
+  #checkChanges({ changes }: CheckChangesRequest): CheckChangesResponse {
+    const scratch = this.swarm.scratch();
+    const measure = (service: Service): number => getCodec("Service").encode(service).length;
+    const context = { ...this.swarm.controlContext(), measure };
+    const refusals = changes.flatMap((change, index) => {
+      const refusal = scratch((tx) => checkChange(change, tx, context));
+      return refusal === undefined ? [] : [{ ...refusal, index }];
     });
-    return unwrap(answer);
+    return { refusals };
   }
 
   async *#watch({ entries }: Parameters<NonNullable<Handlers["watch"]>>[0]) {

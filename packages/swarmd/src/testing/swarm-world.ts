@@ -13,7 +13,14 @@ import type { Prng } from "../core/lib/prng.ts";
 import { earliest, type Millis } from "../core/lib/time.ts";
 import type { Component } from "../core/store/component.ts";
 import { MemoryStore } from "../core/store/memory-store.ts";
-import type { Batch, Commit, Proposal, ReadView, WriteTransaction } from "../core/store/types.ts";
+import type {
+  Batch,
+  Commit,
+  Proposal,
+  ReadView,
+  Scratch,
+  WriteTransaction,
+} from "../core/store/types.ts";
 import { testEpoch } from "./builders.ts";
 import { FakeAgent } from "./fake-agent.ts";
 
@@ -47,6 +54,10 @@ export class SwarmWorld {
   /** The newest state, proposals included. */
   get latest(): ReadView {
     return this.#store.latest();
+  }
+
+  scratch(): Scratch {
+    return this.#store.scratch(this.now);
   }
 
   get inFlightCount(): number {

@@ -8,7 +8,14 @@ import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import type { DroppedUpdate } from "../store/batch-writer.ts";
 import { MemoryStore, type Transacted } from "../store/memory-store.ts";
-import type { Batch, Commit, Proposal, ReadView, WriteTransaction } from "../store/types.ts";
+import type {
+  Batch,
+  Commit,
+  Proposal,
+  ReadView,
+  Scratch,
+  WriteTransaction,
+} from "../store/types.ts";
 import type { EntryCodec } from "./codec.ts";
 import { FreshReads } from "./fresh-reads.ts";
 import type { Replica, ReplicaProposal } from "./replica.ts";
@@ -103,6 +110,10 @@ export class ReplicatedStore {
   /** The committed state, as far as this member knows it. */
   view(): ReadView {
     return this.#memory.view();
+  }
+
+  scratch(now: Millis): Scratch {
+    return this.#memory.scratch(now);
   }
 
   /** Calls `listener` for each commit, in order, until the returned function is called. */

@@ -21,7 +21,15 @@ import { Draft } from "./draft.ts";
 import { droppedUpdatesMax, requestIdBytesMax, transactionBytesMax } from "./limits.ts";
 import { createRoot, type Root, RootView } from "./root.ts";
 import { fromSnapshot, toSnapshot } from "./snapshot.ts";
-import type { Batch, Commit, Proposal, ReadView, StoreEvent, WriteTransaction } from "./types.ts";
+import type {
+  Batch,
+  Commit,
+  Proposal,
+  ReadView,
+  Scratch,
+  StoreEvent,
+  WriteTransaction,
+} from "./types.ts";
 
 /** What a transaction came to. `proposal` is undefined when nothing is to be committed. */
 export type Transacted<R> =
@@ -52,6 +60,12 @@ export class MemoryStore {
   /** The committed state with everything in flight done to it. */
   latest(): ReadView {
     return new RootView(this.#speculative);
+  }
+
+  /** A copy of the committed state. It costs nothing until it is written to, and later commits do not show in it. */
+  scratch(now: Millis): Scratch {
+    const draft = new Draft(this.#committed, { index: this.#committedIndex + 1, now });
+    return (change) => draft.run(change);
   }
 
   /** Proposals that wait for their commit. */

@@ -122,3 +122,6 @@ export interface Proposal {
   /** The actions' encodings, in order: what the entry will carry. */
   readonly encodedActions: readonly Uint8Array[];
 }
+
+/** Runs a transaction on a private copy of the state. Each sees the writes of the earlier ones; none is ever committed. */
+export type Scratch = <R>(change: (transaction: WriteTransaction) => R) => R;

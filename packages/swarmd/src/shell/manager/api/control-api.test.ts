@@ -104,3 +104,31 @@ test("the root certificate is prepared before an update of the cluster", async (
   expect(answer).toEqual(refuse("internal", "no root can be made here"));
   expect(asked).toEqual(["root"]);
 });
+
+test("a dry run reports each refusal, and stores nothing", async () => {
+  const secret = (spec: object) => ({ createdId: "id", createSecret: { spec } });
+  const annotations = { name: "password" };
+  const changes = [
+    secret({ annotations, driver: { name: "vault" } }),
+    secret({ annotations, data: Buffer.from("secret") }),
+  ];
+  const answer = await outcomeOf(
+    api.checkChanges(getCodec("CheckChangesRequest").create({ changes })),
+  );
+  const refusals = [{ index: 0, message: "there is no driver vault here", field: "" }];
+  expect(answer).toEqual({ ok: true, value: { refusals } });
+  expect(store.view().count("secret")).toBe(0);
+});
+
+test("a long dry run lets writes through, and one past the limit is refused", async () => {
+  const request = (count: number) =>
+    getCodec("CheckChangesRequest").create({ changes: Array(count).fill({}) });
+  const order: string[] = [];
+  const dryRun = api.checkChanges(request(1000)).then(() => order.push("dry run"));
+  log.confirmRead(store);
+  await outcomeOf(api.call("RemoveNode", { nodeId: "worker1", force: true }));
+  order.push("write");
+  await dryRun;
+  expect(order).toEqual(["write", "dry run"]);
+  expect(await api.checkChanges(request(20_001))).toMatchObject({ code: "invalid-argument" });
+});

@@ -1,7 +1,13 @@
 // The Control API as a function: runs the core's rules on the replicated store. It knows no protocol.
+import { setImmediate } from "node:timers/promises";
 import { getCodec } from "@swarmkit/proto";
-import type { CheckChangesRequest, CheckChangesResponse } from "@swarmkit/proto/types";
-import { checkChanges, type DryRunContext } from "../../../core/control/check-changes.ts";
+import type {
+  CheckChangesRequest,
+  CheckChangesResponse,
+  RefusedChange,
+  Service,
+} from "@swarmkit/proto/types";
+import { checkChange } from "../../../core/control/check-change.ts";
 import type { ControlContext, Need, Prepared } from "../../../core/control/context.ts";
 import {
   type ControlHandler,
@@ -10,7 +16,7 @@ import {
   type ControlResponse,
   controlHandlers,
 } from "../../../core/control/handlers.ts";
-import { type Outcome, refuse } from "../../../core/lib/outcome.ts";
+import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { SecretProvider } from "../../plugins/secret-provider.ts";
 import type { RootChanges } from "../ca/root-changes.ts";
 import type { StoreClient } from "../store/store-client.ts";
@@ -23,8 +29,13 @@ export interface ControlApiOptions {
   context(): ControlContext;
 }
 
-/** The store keeps nothing of a transaction that returns a refusal. */
-const discarded = refuse("aborted", "dry run");
+const plannedChangesMax = 20_000;
+/** A change may look at every service, and Raft's heartbeats must not wait for thousands of them. */
+const changesPerTurn = 10;
+
+function measure(service: Service): number {
+  return getCodec("Service").encode(service).length;
+}
 
 export class ControlApi {
   readonly #options: ControlApiOptions;
@@ -55,25 +66,23 @@ export class ControlApi {
   }
 
   /** Says which of the changes would be refused, and makes none of them. */
-  async checkChanges(request: CheckChangesRequest): Promise<Outcome<CheckChangesResponse>> {
-    const { context, store } = this.#options;
-    const prepared = new Map<number, Prepared>();
-    for (const [index, { createSecret }] of request.changes.entries()) {
-      const driver = createSecret?.spec?.driver;
-      if (driver !== undefined)
-        prepared.set(index, await this.#prepare({ kind: "driver", driver }));
+  async checkChanges({ changes }: CheckChangesRequest): Promise<Outcome<CheckChangesResponse>> {
+    if (changes.length > plannedChangesMax) {
+      const limit = `at most ${plannedChangesMax} can be checked at once`;
+      return refuse("invalid-argument", `the request has ${changes.length} changes, and ${limit}`);
     }
-    let answer: Outcome<CheckChangesResponse> = discarded;
-    const outcome = await store.write<never>((transaction) => {
-      const common = context();
-      const dryRun: DryRunContext = {
-        contextOf: (index) => ({ ...common, ...prepared.get(index) }),
-        measure: (service) => getCodec("Service").encode(service).length,
-      };
-      answer = checkChanges(request, transaction, dryRun);
-      return discarded;
-    });
-    return outcome === discarded ? answer : outcome;
+    const scratch = await this.#options.store.scratch();
+    if (!scratch.ok) return scratch;
+    const common = { ...this.#options.context(), measure };
+    const refusals: RefusedChange[] = [];
+    for (const [index, change] of changes.entries()) {
+      const driver = change.createSecret?.spec?.driver;
+      const prepared = driver && (await this.#prepare({ kind: "driver", driver }));
+      const refusal = scratch.value((tx) => checkChange(change, tx, { ...common, ...prepared }));
+      if (refusal !== undefined) refusals.push({ ...refusal, index });
+      if ((index + 1) % changesPerTurn === 0) await setImmediate();
+    }
+    return succeed({ refusals });
   }
 
   async #prepare(need: Need): Promise<Prepared> {

@@ -1,8 +1,8 @@
 // The core's store as the services use it: promises, and the clock's time.
-import type { Outcome } from "../../../core/lib/outcome.ts";
+import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { ReplicatedStore } from "../../../core/replica/replicated-store.ts";
-import type { Batch, ReadView, WriteTransaction } from "../../../core/store/types.ts";
+import type { Batch, ReadView, Scratch, WriteTransaction } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
 import { idleMeter, type Meter, type Timed } from "../../base/metrics/meter.ts";
 
@@ -25,6 +25,12 @@ export class StoreClient {
   /** A view that holds all that was acknowledged before the call. */
   readFresh(): Promise<Outcome<ReadView>> {
     return this.#time(["store_read_tx_latency"], (done) => this.#store.readFresh(done));
+  }
+
+  /** A private copy that holds all that was acknowledged before the call. */
+  async scratch(): Promise<Outcome<Scratch>> {
+    const fresh = await this.readFresh();
+    return fresh.ok ? succeed(this.#store.scratch(this.#clock.now())) : fresh;
   }
 
   /** Runs a transaction and answers when it is committed; a refused one leaves nothing behind. */

@@ -1,15 +1,14 @@
-// A dry run of the Control API: the same rules that would make the changes, on a transaction that the caller discards.
+// A dry run of the Control API: the same rules that would make the changes, on a scratch copy of the store.
 import type {
-  CheckChangesRequest,
-  CheckChangesResponse,
   PlannedChange,
+  RefusedChange,
   Service,
   ServiceSpec,
   UpdateServiceRequest,
   Version,
 } from "@swarmkit/proto/types";
 import { findRefusedField } from "@swarmkit/spec/stack";
-import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
+import { type Outcome, refuse } from "../lib/outcome.ts";
 import { transactionBytesMax } from "../store/limits.ts";
 import type { ReadView, TableName, WriteResult, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
@@ -19,33 +18,22 @@ import { createConfig, createSecret, updateConfig, updateSecret } from "./secret
 import { createService, removeService, updateService } from "./services.ts";
 import { createVolume, updateVolume } from "./volumes.ts";
 
-/** Changes in one request. All of them run in one turn of the leader's main thread. */
-export const plannedChangesMax = 20_000;
-
-export interface DryRunContext {
-  /** The context of the change at this position. */
-  readonly contextOf: (index: number) => ControlContext;
+export interface DryRunContext extends ControlContext {
   /** The size of a service in the log, in bytes. */
   readonly measure: (service: Service) => number;
 }
 
-export function checkChanges(
-  { changes }: CheckChangesRequest,
+/** Makes the change in `tx`, for later changes to see, or says why it is refused. */
+export function checkChange(
+  change: PlannedChange,
   tx: WriteTransaction,
-  { contextOf, measure }: DryRunContext,
-): Outcome<CheckChangesResponse> {
-  if (changes.length > plannedChangesMax) {
-    const limit = `at most ${plannedChangesMax} can be checked at once`;
-    return refuse("invalid-argument", `the request has ${changes.length} changes, and ${limit}`);
-  }
-  const refusals = changes.flatMap((change, index) => {
-    const context = { ...contextOf(index), ids: () => change.createdId };
-    const outcome = checkSize(runChange(change, tx, context), measure);
-    if (outcome.ok) return [];
-    const { message } = outcome;
-    return [{ index, message, field: findField(change, message, tx, context) }];
-  });
-  return succeed({ refusals });
+  given: DryRunContext,
+): Omit<RefusedChange, "index"> | undefined {
+  const context = { ...given, ids: () => change.createdId };
+  const outcome = checkSize(runChange(change, tx, context), given.measure);
+  if (outcome.ok) return undefined;
+  const { message } = outcome;
+  return { message, field: findField(change, message, tx, context) };
 }
 
 function runChange(

@@ -3,18 +3,16 @@ import type { DeepPartial, PlannedChange, ServiceSpec } from "@swarmkit/proto/ty
 import { expect, test } from "vitest";
 import { aService } from "../../testing/builders.ts";
 import { aControlContext, ControlCaller } from "../../testing/control-caller.ts";
-import { checkChanges, plannedChangesMax } from "./check-changes.ts";
+import { checkChange } from "./check-change.ts";
 
 function check(changes: readonly DeepPartial<PlannedChange>[], api = new ControlCaller()) {
-  const request = getCodec("CheckChangesRequest").create({ changes });
-  const context = { contextOf: () => aControlContext(), measure: () => 0 };
-  const done = api.store.transact(
-    { index: 100, now: 0 },
-    (tx) => checkChanges(request, tx, context),
-    () => false,
-  );
-  if (!done.ok) throw new Error(done.message);
-  return done.value.ok ? done.value.value.refusals : done.value;
+  const scratch = api.store.scratch(0);
+  const context = { ...aControlContext(), measure: () => 0 };
+  return changes.flatMap((parts, index) => {
+    const change = getCodec("PlannedChange").create(parts);
+    const refusal = scratch((tx) => checkChange(change, tx, context));
+    return refusal === undefined ? [] : [{ ...refusal, index }];
+  });
 }
 
 function specOf(name: string, parts: DeepPartial<ServiceSpec> = {}): ServiceSpec {
@@ -54,8 +52,4 @@ test("an update frees the ports that it gives up, whatever version it names", ()
   const release = { updateService: { serviceId: "old", spec: specOf("old") } };
   expect(check([create("new", { endpoint })], api)).toMatchObject([{ field: "endpoint" }]);
   expect(check([release, create("new", { endpoint })], api)).toEqual([]);
-});
-
-test("too many changes are refused as a whole", () => {
-  expect(check(Array(plannedChangesMax + 1).fill({}))).toMatchObject({ code: "invalid-argument" });
 });
