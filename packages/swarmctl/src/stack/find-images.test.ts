@@ -5,11 +5,11 @@ import { fakeCluster } from "../testing/fake-cluster.ts";
 import { type Run, runSwarmctl } from "../testing/run-swarmctl.ts";
 
 /** The database runs a version that its registry has resolved; the file has a typo in the tag. */
-async function run(words: string, more = ""): Promise<Run> {
+async function run(words: string, more = "", key = "db"): Promise<Run> {
   const labels = { "com.docker.stack.namespace": "shop" };
   const container = { image: `r.example/postgres:15@sha256:${"1".repeat(64)}` };
   const spec = { annotations: { name: "shop_db", labels }, task: { container } };
-  const file = `services:\n  db: {image: "r.example/postgres:51"${more}}\n`;
+  const file = `services:\n  ${key}: {image: "r.example/postgres:51"${more}}\n`;
   return await runSwarmctl(`stack ${words} -c compose.yaml shop`, {
     files: new Map([["/shop/compose.yaml", Buffer.from(file)]]),
     handlers: {
@@ -31,6 +31,13 @@ describe("a new tag that the registry does not have", () => {
       expect(calls.filter(({ method }) => /^(Create|Update|Remove)/.test(method))).toEqual([]);
     },
   );
+
+  test("stops a deployment that renames the service", async () => {
+    expect(await run("deploy -d --prune", "", "postgres")).toMatchObject({
+      exitCode: 3,
+      stdout: "",
+    });
+  });
 
   test.each([
     ["--no-resolve-image", ""],

@@ -1,6 +1,6 @@
 // Which version of its image each service of a stack gets, and with whose credentials nodes pull it.
 import type { Platform, Service, ServiceSpec } from "@swarmkit/proto/types";
-import { defaultPlacement } from "@swarmkit/spec";
+import { defaultPlacement, parseImageName } from "@swarmkit/spec";
 import type { StackService } from "@swarmkit/spec/compose";
 import { imageLabel } from "@swarmkit/spec/stack";
 import { findImageChange, type ImageChange } from "../commands/service/find-image-change.ts";
@@ -16,6 +16,13 @@ export interface ImageFlags {
   readonly withRegistryAuth?: boolean | undefined;
 }
 
+interface Lookup {
+  readonly when: ImageLookup;
+  readonly withRegistryAuth: boolean;
+  /** Those from which the stack's services have resolved images. */
+  readonly repositories: ReadonlySet<string>;
+}
+
 /** A registry that is far away answers one call as quickly as several. */
 const lookupsMax = 8;
 
@@ -28,7 +35,12 @@ export async function findImages(
     present,
   }: { readonly flags: ImageFlags; readonly present: ReadonlyMap<string, Service> },
 ): Promise<ReadonlyMap<string, ImageChange["apply"]>> {
-  const lookup = { when: chooseLookup(flags), withRegistryAuth: flags.withRegistryAuth === true };
+  const images = [...present.values()].map(({ spec }) => spec.task.container?.image ?? "");
+  const lookup: Lookup = {
+    when: chooseLookup(flags),
+    withRegistryAuth: flags.withRegistryAuth === true,
+    repositories: new Set(images.filter((image) => image.includes("@")).map(repositoryOf)),
+  };
   const found = new Map<string, ImageChange["apply"]>();
   const waiting = [...services];
   const work = async (): Promise<void> => {
@@ -48,6 +60,11 @@ export async function findImages(
   return found;
 }
 
+function repositoryOf(image: string): string {
+  const name = parseImageName(image);
+  return name === undefined ? image : `${name.registry}/${name.repository}`;
+}
+
 function chooseLookup({ noResolveImage, resolveImage }: ImageFlags): ImageLookup {
   if (noResolveImage !== true) return resolveImage ?? "always";
   if (resolveImage === undefined || resolveImage === "never") return "never";
@@ -59,7 +76,7 @@ async function findImage(
   context: CommandContext,
   { spec, isAlwaysPulled }: StackService,
   service: Service | undefined,
-  { when, withRegistryAuth }: { readonly when: ImageLookup; readonly withRegistryAuth: boolean },
+  { when, withRegistryAuth, repositories }: Lookup,
 ): Promise<ImageChange["apply"]> {
   const name = spec.task?.container?.image ?? "";
   const known = service?.spec;
@@ -70,7 +87,14 @@ async function findImage(
   const image = keeps ? {} : { image: name };
   const change = await findImageChange(
     context,
-    { ...image, noResolveImage: !isLookedUp, withRegistryAuth, mayBeMissing: when === "never" },
+    {
+      ...image,
+      noResolveImage: !isLookedUp,
+      withRegistryAuth,
+      mayBeMissing: when === "never",
+      // A renamed service is a new one, and --prune may remove the old one for it.
+      isKnownRepository: service === undefined && repositories.has(repositoryOf(name)),
+    },
     known?.task.container,
   );
   context.tell(change.warning);

@@ -13,6 +13,8 @@ interface ImageValues {
   readonly withRegistryAuth?: boolean;
   /** An image that its registry does not have is only a warning. */
   readonly mayBeMissing?: boolean;
+  /** The registry has resolved another tag of the repository, so the image is not one that only the nodes have. */
+  readonly isKnownRepository?: boolean;
 }
 
 /** What the flags make of a service's image. */
@@ -37,7 +39,8 @@ export async function findImageChange(
     flags.withRegistryAuth === true
       ? await findLogin(context, given ?? present?.image ?? "")
       : noLogin;
-  const known = { present, auth: login.auth, mayBeMissing: flags.mayBeMissing === true };
+  const isFromRegistry = flags.isKnownRepository === true || wasResolvedThere(given ?? "", present);
+  const known = { present, auth: login.auth, mustExist: isFromRegistry && !flags.mayBeMissing };
   const version =
     given === undefined || noResolveImage === true
       ? { image: given, platforms: isKept(given, present) ? undefined : [] }
@@ -89,13 +92,13 @@ interface Version {
 interface Known {
   readonly present: ContainerSpec | undefined;
   readonly auth: string | undefined;
-  readonly mayBeMissing: boolean;
+  readonly mustExist: boolean;
 }
 
 async function findVersion(
   { client }: CommandContext,
   image: string,
-  { auth, mayBeMissing, present }: Known,
+  { auth, mustExist, present }: Known,
 ): Promise<Version> {
   // The manager says what is wrong with a name when it is to keep it.
   if (parseImageName(image) === undefined) return { image, platforms: [] };
@@ -107,9 +110,7 @@ async function findVersion(
     // Nodes would no longer agree on one version, and nobody knows of a newer one.
     const isKnown = present !== undefined && isPinnedVersionOf(present.image, image);
     const isMissing = error instanceof RpcError && error.status === "NOT_FOUND";
-    if (isMissing && !isKnown && !mayBeMissing && wasResolvedThere(image, present)) {
-      throw missingImage(image, why);
-    }
+    if (isMissing && !isKnown && mustExist) throw missingImage(image, why);
     const result = isKnown
       ? "the service keeps the version that it has"
       : "each node runs what it has or finds by that name, which may be different versions";
