@@ -27,6 +27,7 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
     const prepared = await prepareStack(context, flags, name);
     const { plan } = prepared;
     if (flags.quiet !== true || flags.dryRun === true) context.write(formatPlan(plan));
+    if (flags.detach === true) warnOfUnorderedUpdates(context, plan);
     if (flags.dryRun === true) return;
     if (flags.yes !== true) await askFirst(context, plan);
     await applyPlan(context, prepared, {
@@ -35,6 +36,23 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
     });
   },
 });
+
+/** Managers hold back only a service that does not run yet. The order of updates depends on this command's waiting. */
+function warnOfUnorderedUpdates({ tell }: CommandContext, { services }: StackPlan): void {
+  const changed = new Set(
+    services.flatMap(({ kind, wanted }) => (kind === "keep" ? [] : [wanted.name])),
+  );
+  for (const step of services) {
+    if (step.kind !== "update" || !step.changes.replacesTasks) continue;
+    const { name, dependencies } = step.wanted;
+    const awaited = [...dependencies].find(
+      ([other, { condition }]) => condition !== "started" && changed.has(other),
+    );
+    if (awaited === undefined) continue;
+    const remedy = "omit --detach to keep the order of depends_on";
+    tell(`Warning: ${name} is updated without waiting for ${awaited[0]}; ${remedy}\n`);
+  }
+}
 
 /** Whoever sits there is asked before anything goes that does not come back by itself. */
 async function askFirst(
