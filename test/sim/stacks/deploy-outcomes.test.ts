@@ -183,6 +183,15 @@ describe("--prune", () => {
     expect(listRunning(world)).toContain("shop_web box:1");
   });
 
+  test("keeps one with a reservation while a migration fails", async () => {
+    const world = new DeployWorld();
+    const reserving = "image: box:1, deploy: {resources: {reservations: {cpus: '0.001'}}}";
+    await world.run(deploy(`{old: {${reserving}}}`));
+    const worker = `worker: {${reserving}, depends_on: {db: {condition: service_healthy}}}`;
+    expect((await world.run(deploy(`{db: {${crashing}}, ${worker}}`, "--prune"))).exitCode).toBe(7);
+    expect(listRunning(world)).toContain("shop_old box:1");
+  });
+
   test("removes it first when both would write to one volume", async () => {
     const world = new DeployWorld();
     const using = (key: string) => `{${key}: {image: db, volumes: ['data:/d']}}\nvolumes: {data: }`;
@@ -225,7 +234,8 @@ describe("a secret", () => {
 
   test("keeps only its current version and the one for a rollback", async () => {
     const world = new DeployWorld();
-    for (const password of ["1", "2", "3"]) await world.run(using(password));
+    for (const password of ["1", "2"]) await world.run(using(password));
+    expect((await world.run(using("3"))).stdout).toMatch(/^- secret +shop_key +an old version$/m);
     expect(listData(world)).toEqual(["2", "3"]);
     expect((await world.run(using("3"))).writes).toEqual([]);
   });

@@ -188,6 +188,37 @@ describe("an object of another stack", () => {
   });
 });
 
+describe("a constraint that no node meets", () => {
+  const typo = (mode: string) =>
+    `    deploy: {mode: ${mode}, placement: {constraints: [node.rol==manager]}}`;
+
+  test.each(["global", "replicated"])("does not stop the tasks of a %s service", async (mode) => {
+    const world = await aWorldWith(deploy(`${web}    deploy: {mode: ${mode}}`));
+    expect(await refusalOf(world, deploy(`${web}${typo(mode)}`))).toMatch(
+      /compose\.yaml:4:\d+: services.web.deploy.placement matches no node: .* running tasks would stop/,
+    );
+  });
+
+  test("does not let a migration count as completed", async () => {
+    const app =
+      "\n  app: {image: box, depends_on: {web: {condition: service_completed_successfully}}}";
+    const message = await refusalOf(new DeployWorld(), deploy(`${web}${typo("global-job")}${app}`));
+    expect(message).toContain("it would count as completed without running");
+  });
+
+  test("is a warning for a new global service", async () => {
+    const { exitCode, stderr } = await new DeployWorld().run(deploy(`${web}${typo("global")}`));
+    expect([exitCode, stderr]).toEqual([0, expect.stringContaining("so it has no tasks")]);
+  });
+});
+
+test("a mistyped profile is named", async () => {
+  const command = deploy(`${web}  debug: {image: box, profiles: [debug]}`, "--profile degub shop");
+  expect((await new DeployWorld().run(command)).stderr).toContain(
+    "profile degub selects nothing: no service has it; the files have debug",
+  );
+});
+
 test("a renamed service needs --prune to get its port", async () => {
   const publishing = (key: string) => `services: {${key}: {image: box, ports: ['80:80']}}`;
   const world = await aWorldWith(deploy(publishing("web")));

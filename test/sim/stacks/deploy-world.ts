@@ -82,7 +82,7 @@ export class DeployWorld {
       }
       const plugins = ["overlay", "host", "bridge"].map((name) => ({ type: "Network", name }));
       for (const id of ["node-1", "node-2"]) {
-        const description = { hostname: id, engine: { plugins } };
+        const description = { hostname: id, resources: { nanoCpus: 1e9 }, engine: { plugins } };
         tx.create("node", aNode({ id, status: { state: "UNKNOWN" }, description }));
         this.swarm.addAgent(id);
       }

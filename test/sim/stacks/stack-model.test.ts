@@ -134,7 +134,7 @@ async function runSteps(seed: number, first: FileModel, steps: readonly Step[]):
 }
 
 test("deployments do what their files say, or say that they did not", async () => {
-  const { SWARMKIT_MODEL_SEED = "1", SWARMKIT_MODEL_RUNS = "60" } = process.env;
+  const { SWARMKIT_MODEL_SEED = "1", SWARMKIT_MODEL_RUNS = "80" } = process.env;
   const steps = fc.array(aStep, { maxLength: 8, size: "max" });
   await fc.assert(fc.asyncProperty(fc.nat(), aFile, steps, runSteps), {
     seed: Number(SWARMKIT_MODEL_SEED),
@@ -142,6 +142,6 @@ test("deployments do what their files say, or say that they did not", async () =
   });
   const outcomes = ["exit 0", "exit 1", "exit 7", "exit 8", "race 0", "race 5"];
   for (const outcome of [...outcomes, "empty diff", "interrupted partway"]) {
-    expect(seen.get(outcome), outcome).toBeGreaterThan(0);
+    expect(seen.get(outcome) ?? 0, outcome).toBeGreaterThan(0);
   }
 }, 900_000);

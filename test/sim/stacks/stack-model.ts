@@ -43,7 +43,7 @@ const aService: fc.Arbitrary<ServiceModel> = fc.record({
   port: rarely<number | undefined>(undefined, fc.constantFrom(8080, 8081), 1),
   network: fc.constantFrom("front", "back"),
   hasSecret: fc.boolean(),
-  crashes: rarely(false, fc.constant(true), 7),
+  crashes: rarely(false, fc.constant(true), 5),
   rollsBack: fc.boolean(),
   typo: rarely<ServiceModel["typo"]>(undefined, fc.constantFrom(...keysOf(typos)), 12),
 });

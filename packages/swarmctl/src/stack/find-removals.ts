@@ -5,6 +5,7 @@ import { type DataKind, type DataObject, isVersionOf } from "./data-plan.ts";
 import { findNetworkUsers } from "./network-plan.ts";
 import type { PlanInput, StackPlan } from "./plan.ts";
 import { nameOf, ofStack } from "./present.ts";
+import type { ServiceStep } from "./service-plan.ts";
 
 export type RemovedKind = "service" | "network" | DataKind;
 
@@ -52,7 +53,7 @@ function findUnusedData(input: Input, steps: Steps): readonly Removal[] {
     return ofStack(objects, stack.name).flatMap((object) => {
       const name = nameOf(object);
       if (used.has(object.id) || external.has(name)) return [];
-      const isOldVersion = declared.some((one) => isVersionOf(one.name, object));
+      const isOldVersion = declared.some((one) => one.spec && isVersionOf(one.name, object));
       return isOldVersion || prunes ? [{ kind, id: object.id, name, isOldVersion }] : [];
     });
   };
@@ -65,11 +66,21 @@ function findUsedData({ present }: Input, { data, services }: Steps): ReadonlySe
     const { secrets = [], configs = [] } = spec?.task.container ?? {};
     return [...secrets.map(({ secretId }) => secretId), ...configs.map(({ configId }) => configId)];
   };
-  const remaining = new Set(present.services.map(({ id }) => id));
+  const idsOf = (kind: ServiceStep["kind"]): ReadonlySet<string> =>
+    new Set(
+      services.flatMap((step) =>
+        step.kind === kind && "service" in step ? [step.service.id] : [],
+      ),
+    );
+  const [updated, replaced] = [idsOf("update"), idsOf("replace")];
+  const kept = present.services.filter(({ id }) => !replaced.has(id));
+  const remaining = new Set(kept.map(({ id }) => id));
   return new Set([
     ...data.flatMap((step) => (step.kind === "create" ? [] : [step.object.id])),
     ...services.flatMap((step) => (step.kind === "keep" ? [] : idsIn(step.spec))),
-    ...present.services.flatMap(({ spec, previousSpec }) => [spec, previousSpec].flatMap(idsIn)),
+    ...kept.flatMap(({ spec }) => idsIn(spec)),
+    // An update replaces the previous spec. Removals follow the plan that is made after it, which knows for certain.
+    ...kept.flatMap(({ id, previousSpec }) => (updated.has(id) ? [] : idsIn(previousSpec))),
     ...present.tasks
       .filter((task) => isWanted(task) && remaining.has(task.serviceId))
       .flatMap((task) => idsIn({ task: task.spec })),

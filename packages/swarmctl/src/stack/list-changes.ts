@@ -139,23 +139,24 @@ function findLeavingPorts(steps: readonly ServiceStep[]): ReadonlyMap<string, Re
 function competes(old: Service, spec: ServiceSpec, hostId: string | undefined): boolean {
   const isOnHost = (one: ServiceSpec): boolean =>
     wantedNetworks(one.task, one).some(({ target }) => target === hostId);
+  const listens = (one: ServiceSpec): boolean => isOnHost(one) || portKeys(one).length > 0;
   const held = new Set(heldPortKeys(old));
-  const {
-    nanoCpus = 0,
-    memoryBytes = 0,
-    generic = [],
-  } = old.spec.task.resources?.reservations ?? {};
   const mounts = spec.task.container?.mounts ?? [];
   return (
     nameOf(old).toLowerCase() === spec.annotations.name.toLowerCase() ||
     portKeys(spec).some((key) => held.has(key)) ||
-    nanoCpus + memoryBytes + generic.length > 0 ||
-    isOnHost(old.spec) ||
-    isOnHost(spec) ||
+    (reserves(old.spec) && reserves(spec)) ||
+    (isOnHost(old.spec) && listens(spec)) ||
+    (isOnHost(spec) && listens(old.spec)) ||
     (old.spec.task.container?.mounts ?? []).some(({ source, readonly }) =>
       mounts.some((one) => source !== "" && one.source === source && !(readonly && one.readonly)),
     )
   );
+}
+
+function reserves({ task }: ServiceSpec): boolean {
+  const { nanoCpus = 0, memoryBytes = 0, generic = [] } = task.resources?.reservations ?? {};
+  return nanoCpus + memoryBytes + generic.length > 0;
 }
 
 function portKeys({ endpoint }: Pick<ServiceSpec, "endpoint"> | Service): readonly string[] {

@@ -3,6 +3,7 @@ import type { Problems } from "@swarmkit/spec/compose";
 import type { CommandContext } from "../context.ts";
 import { CliError } from "../errors.ts";
 import { checkOwners } from "./check-owners.ts";
+import { checkPlacement } from "./check-placement.ts";
 import { checkAliases, checkBinds, checkPlan, checkPorts } from "./check-plan.ts";
 import { checkVolumes } from "./check-volumes.ts";
 import { type Changes, listChanges } from "./list-changes.ts";
@@ -68,6 +69,7 @@ async function findProblems(
   checkAliases(stack, present, problems);
   await checkBinds(context, stack, present, problems);
   if (problems.count("error") === 0) await validateChanges(context, changes, input, problems);
+  if (problems.count("error") === 0) checkPlacement(plan, present, problems);
 }
 
 function listVersions(present: Present, stack: string): string {

@@ -13,6 +13,14 @@ export function selectServices(
   const isActive = ({ profiles: own = [] }: ComposeService): boolean =>
     own.length === 0 || profiles.includes("*") || own.some((profile) => profiles.includes(profile));
   const { services: all } = project;
+  const known = new Set([...all.values()].flatMap(({ profiles: own = [] }) => own));
+  for (const profile of profiles.filter((one) => one !== "" && one !== "*" && !known.has(one))) {
+    problems.warn(undefined, {
+      what: `profile ${profile} selects nothing`,
+      why: "no service has it",
+      remedy: known.size === 0 ? "leave it out" : `the files have ${[...known].join(", ")}`,
+    });
+  }
   const active = new Map([...all].filter(([, service]) => isActive(service)));
   const services = new Map<string, ComposeService>();
   for (const [name, service] of active) {

@@ -1,0 +1,44 @@
+// A typo in a constraint is valid for the managers. It stops every task of a service, and "0/0 tasks" looks like success.
+import { isGlobal, isWanted, meetsConstraints } from "@swarmkit/spec";
+import type { Problems } from "@swarmkit/spec/compose";
+import type { StackPlan } from "./plan.ts";
+import type { Present } from "./present.ts";
+
+export function checkPlacement(
+  { services }: StackPlan,
+  { nodes, tasks }: Present,
+  problems: Pick<Problems, "cannot" | "warn">,
+): void {
+  const members = nodes.filter(({ spec }) => spec.membership !== "PENDING");
+  const running = new Set(
+    tasks
+      .filter((task) => isWanted(task) && task.status.state === "RUNNING")
+      .map(({ serviceId }) => serviceId),
+  );
+  for (const step of services) {
+    const { spec } = step.kind === "keep" ? step.service : step;
+    const constraints = spec.task.placement?.constraints ?? [];
+    if (constraints.length === 0 || spec.replicated?.replicas === 0) continue;
+    if (members.some((node) => meetsConstraints(spec.task, node))) continue;
+    const { key, isAwaited, keyPlaces, place } = step.wanted;
+    const at = keyPlaces.get("deploy.placement") ?? place;
+    const what = `services.${key}.deploy.placement matches no node`;
+    const none = `no node meets ${constraints.join(", ")}`;
+    const remedy = "correct the constraints, or label a node";
+    const stopsTasks =
+      step.kind !== "create" && step.kind !== "keep" && running.has(step.service.id);
+    if (stopsTasks || (isAwaited && isGlobal(spec))) {
+      const result = stopsTasks
+        ? "its running tasks would stop"
+        : "it would count as completed without running";
+      problems.cannot(at, {
+        what,
+        why: `${none}, so ${result}`,
+        remedy: `${remedy}; --lenient deploys anyway`,
+      });
+    } else if (isGlobal(spec)) {
+      // Nodes may be labelled later. A replicated service says by itself what its tasks wait for.
+      problems.warn(at, { what, why: `${none}, so it has no tasks`, remedy });
+    }
+  }
+}
