@@ -7,4 +7,5 @@ export { formatDuration } from "./format-duration.ts";
 export { accept, type Parsed, parseEach, refuse } from "./parsed.ts";
 export { parseShellWords } from "./shell-words.ts";
 export { suggest } from "./suggest.ts";
+export { parseUlimit } from "./ulimit.ts";
 export { parseVariableLines } from "./variable-lines.ts";

@@ -1,11 +1,16 @@
-import { formatDuration, parseBytes, parseCpus, parseDuration } from "@swarmkit/spec/words";
+import {
+  formatDuration,
+  parseBytes,
+  parseCpus,
+  parseDuration,
+  parseUlimit,
+} from "@swarmkit/spec/words";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { splitList } from "./csv.ts";
 import { parseGenericResources } from "./generic-resources.ts";
 import { parsePort } from "./port.ts";
 import { parseTmpfsList } from "./tmpfs.ts";
-import { parseUlimit } from "./ulimit.ts";
 import { parseWholeNumber } from "./whole-number.ts";
 
 test("a list that is written with quotes is read back", () => {

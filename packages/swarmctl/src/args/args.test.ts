@@ -1,5 +1,5 @@
 import type { Parsed } from "@swarmkit/spec/words";
-import { parseBytes, parseCpus, parseDuration } from "@swarmkit/spec/words";
+import { parseBytes, parseCpus, parseDuration, parseUlimit } from "@swarmkit/spec/words";
 import { describe, expect, test } from "vitest";
 import { splitList } from "./csv.ts";
 import { parseFileReferences } from "./file-reference.ts";
@@ -12,7 +12,6 @@ import { parseSocketPath } from "./socket-path.ts";
 import { expandSwitches } from "./switches.ts";
 import { parseTail } from "./tail.ts";
 import { parseTmpfsList } from "./tmpfs.ts";
-import { parseUlimit } from "./ulimit.ts";
 import { parseWholeNumber } from "./whole-number.ts";
 
 /** The value, or why there is none. */

@@ -7,6 +7,7 @@ import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
 import type { Place } from "../source/place.ts";
 import { convertContainer } from "./container.ts";
+import { checkEngineValues } from "./engine-values.ts";
 import { convertMode, convertRestart, convertRollout } from "./lifecycle.ts";
 import { convertMounts } from "./mounts.ts";
 import { toServiceName, withStackLabel } from "./names.ts";
@@ -28,6 +29,7 @@ export function convertService(input: ServiceInput): StackService | undefined {
   reportUnsupported(service, report);
   if (!checkImage(service, report)) return undefined;
   checkLabels(service, report);
+  checkEngineValues(service, report);
   const name = toServiceName(project.name, key);
   if (name.length > nameLengthMax) {
     const why = `the service would be called ${name}, and a name has ${nameLengthMax} characters at most`;

@@ -1,9 +1,8 @@
 // What a task needs, which the scheduler counts, and what it may use, which its node sees to.
 import type { ContainerSpecUlimit, GenericResource } from "@swarmkit/proto/types";
-import { accept, type Parsed, parseBytes, parseCpus } from "@swarmkit/spec/words";
+import { accept, type Parsed, parseBytes, parseCpus, parseUlimit } from "@swarmkit/spec/words";
 import { everyComma } from "../../../args/commas.ts";
 import { parseGenericResources } from "../../../args/generic-resources.ts";
-import { parseUlimit } from "../../../args/ulimit.ts";
 import { parseNumberWithin, parseWholeNumber } from "../../../args/whole-number.ts";
 import { usageError } from "../../../errors.ts";
 import { detail } from "../../../format/details.ts";

@@ -1,5 +1,5 @@
 import type { ContainerSpecUlimit } from "@swarmkit/proto/types";
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse } from "./parsed.ts";
 
 const remedy = "write NAME=SOFT[:HARD], for example nofile=1024:4096; -1 means no limit";
 
