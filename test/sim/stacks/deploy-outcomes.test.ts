@@ -175,6 +175,22 @@ test("a restart that an interrupted deployment owes is made by the next, once", 
   expect(config).not.toContain("swarmkit.ts");
 });
 
+test("a migration that is still running is waited for, and not started again", async () => {
+  const world = new DeployWorld();
+  const web =
+    "web: {image: box, depends_on: {migrate: {condition: service_completed_successfully}}}";
+  const command = deploy(`{migrate: {image: box}, ${web}}`);
+  await world.run(command);
+  const agents = [...world.swarm.agents.values()];
+  for (const { conduct } of agents) conduct.ailing = new Set(["shop_migrate"]);
+  await world.run({ ...command, isKilled: (writes) => writes.includes("UpdateService") });
+  world.onStep = () => {
+    for (const { conduct } of agents) conduct.ailing = new Set();
+  };
+  expect(await world.run(command)).toMatchObject({ exitCode: 0, writes: [] });
+  expect((await world.run(command)).writes).toEqual(["UpdateService"]);
+});
+
 describe("--prune", () => {
   test("keeps a renamed service until its successor runs", async () => {
     const world = new DeployWorld();

@@ -212,6 +212,11 @@ describe("a constraint that no node meets", () => {
   });
 });
 
+test("the advice for a mistyped volume is not to declare it", async () => {
+  const command = deploy(`${web}    volumes: ['dta:/data']\nvolumes: {data: }`);
+  expect(await refusalOf(new DeployWorld(), command)).toContain("did you mean data?");
+});
+
 test("a mistyped profile is named", async () => {
   const command = deploy(`${web}  debug: {image: box, profiles: [debug]}`, "--profile degub shop");
   expect((await new DeployWorld().run(command)).stderr).toContain(

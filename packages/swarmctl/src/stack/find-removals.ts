@@ -1,6 +1,6 @@
 // What a deployment removes: old versions of secrets and configs, and with --prune what the files no longer name.
 import type { ServiceSpec } from "@swarmkit/proto/types";
-import { isWanted } from "@swarmkit/spec";
+import { isCurrent } from "@swarmkit/spec";
 import { type DataKind, type DataObject, isVersionOf } from "./data-plan.ts";
 import { findNetworkUsers } from "./network-plan.ts";
 import type { PlanInput, StackPlan } from "./plan.ts";
@@ -82,7 +82,7 @@ function findUsedData({ present }: Input, { data, services }: Steps): ReadonlySe
     // An update replaces the previous spec. Removals follow the plan that is made after it, which knows for certain.
     ...kept.flatMap(({ id, previousSpec }) => (updated.has(id) ? [] : idsIn(previousSpec))),
     ...present.tasks
-      .filter((task) => isWanted(task) && remaining.has(task.serviceId))
+      .filter((task) => isCurrent(task) && remaining.has(task.serviceId))
       .flatMap((task) => idsIn({ task: task.spec })),
     ...present.volumes.flatMap(({ spec }) => spec.secrets.map(({ secret }) => secret)),
   ]);

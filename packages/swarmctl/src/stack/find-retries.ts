@@ -1,14 +1,14 @@
-// Unchanged services whose last deployment failed, and that can be tried again without making things worse.
+// Services whose last deployment has not finished, and how to go on without making things worse.
 import type { Service, Task } from "@swarmkit/proto/types";
-import { isUpdatePaused, isWanted } from "@swarmkit/spec";
+import { isCurrent, isJob, isUpdatePaused, isWanted } from "@swarmkit/spec";
 import { toMs } from "../format/time.ts";
 import { countInstances } from "../rollout/count-instances.ts";
 import { monitorMs } from "../rollout/judge.ts";
 import { ServiceView } from "../rollout/service-view.ts";
 import type { Present } from "./present.ts";
 
-/** `resume` continues a paused update; `rerun` replaces tasks that have failed for good. */
-export type Retry = "resume" | "rerun";
+/** `resume` continues a paused update; `rerun` replaces tasks that have failed for good; `await` lets a job finish. */
+export type Retry = "resume" | "rerun" | "await";
 
 /** By service ID. */
 export function findRetries(
@@ -20,6 +20,7 @@ export function findRetries(
   for (const service of services) {
     const own = tasksByService.get(service.id) ?? [];
     if (hasFailedForGood(service, own)) retries.set(service.id, "rerun");
+    else if (isJob(service.spec) && own.some(isCurrent)) retries.set(service.id, "await");
     else if (isUpdatePaused(service) && isAtFullStrength(service, own, nowMs)) {
       retries.set(service.id, "resume");
     }
@@ -29,7 +30,7 @@ export function findRetries(
 
 /** No task runs or will run, so new tasks disturb nothing. */
 function hasFailedForGood(service: Service, tasks: readonly Task[]): boolean {
-  if (tasks.some(isWanted)) return false;
+  if (tasks.some(isCurrent)) return false;
   const upToDateIds = new Set(tasks.map(({ id }) => id));
   const view = new ServiceView({ service, tasks, upToDateIds });
   return countInstances(view, service).failed.length > 0;

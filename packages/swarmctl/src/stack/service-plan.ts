@@ -110,6 +110,7 @@ function planService(
       return update(forceUpdate + 1);
     case "resume":
       return { ...step, changes: { fields: ["resumes the paused update"], replacesTasks: false } };
+    case "await":
     case undefined:
       return { wanted, kind: "keep", service };
   }
@@ -119,11 +120,13 @@ function planService(
 function findForceUpdate(
   { name, dependencies, isAwaited }: StackService,
   service: Service,
-  { present, initial }: ServiceFacts,
+  { present, initial, retries }: ServiceFacts,
   changed: ReadonlySet<string>,
 ): number {
   const followed = [...dependencies].flatMap(([other, { restarts }]) => (restarts ? [other] : []));
-  const runsAgain = (isAwaited && isJob(service.spec)) || followed.some((one) => changed.has(one));
+  // A migration that an interrupted or concurrent deployment has started must not be killed halfway.
+  const isDue = isAwaited && isJob(service.spec) && retries.get(service.id) !== "await";
+  const runsAgain = isDue || followed.some((one) => changed.has(one));
   const before = initial.get(name);
   return Math.max(
     service.spec.task.forceUpdate,

@@ -1,4 +1,5 @@
 // Whether the parts of a project go together: what they name must be there.
+import { suggest } from "../../words/index.ts";
 import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
 import type { Place } from "../source/place.ts";
@@ -117,10 +118,12 @@ class ServiceChecker {
   ): void {
     if (this.#project[section].has(name)) return;
     const why = `"${name}" is not among the ${section} of the file`;
+    // Declaring a mistyped name would give the service an empty volume, or a network of its own.
+    const similar = suggest(name, [...this.#project[section].keys()]);
+    const declare =
+      similar === undefined ? `add ${name} below ${section}:` : `did you mean ${similar}?`;
     // Without a dot before it a path is the name of a volume.
-    const remedy = name.includes("/")
-      ? `write ./${name} for a folder`
-      : `add ${name} below ${section}:`;
+    const remedy = name.includes("/") ? `write ./${name} for a folder` : declare;
     this.#refuse(place, section, why, remedy);
   }
 
