@@ -217,6 +217,13 @@ test("the advice for a mistyped volume is not to declare it", async () => {
   expect(await refusalOf(new DeployWorld(), command)).toContain("did you mean data?");
 });
 
+test.each(["!Passw0rd", "&Passw0rd"])("%s without quotes is not emptied silently", async (word) => {
+  const command = deploy(`${web}    environment:\n      KEY: ${word}\n`, "--dry-run shop");
+  const { stderr } = await new DeployWorld().run(command);
+  expect(stderr).toMatch(/^Warning: compose\.yaml:5:\d+: the value is empty: .* in quotes$/m);
+  expect(stderr).not.toContain("Passw0rd");
+});
+
 test("a mistyped profile is named", async () => {
   const command = deploy(`${web}  debug: {image: box, profiles: [debug]}`, "--profile degub shop");
   expect((await new DeployWorld().run(command)).stderr).toContain(

@@ -68,7 +68,8 @@ function checkLocal(
   const text = cannotChange(volume, fields, remove);
   if (fields.some((field) => !field.startsWith("labels."))) problems.refuse(volume.place, text);
   else {
-    const remedy = "use --lenient to deploy with the old labels, or give the volume a new name";
+    const remedy =
+      "an existing volume keeps its labels: --lenient accepts that, and a new name gives a new volume";
     problems.cannot(volume.place, { ...text, remedy });
   }
 }
@@ -122,7 +123,7 @@ function cannotChange(
 ): Parameters<Noting["refuse"]>[1] {
   return {
     what: `volumes.${key} cannot be changed`,
-    why: `volume ${name} already exists with different settings (${fields.join(", ")})`,
+    why: `volume ${name} was deployed with different settings (${fields.join(", ")})`,
     remedy: `give it a new name to use a new volume, or, if its data may be deleted, ${remove}`,
   };
 }

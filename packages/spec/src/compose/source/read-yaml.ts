@@ -1,10 +1,10 @@
 // From the text of a YAML file to trees. Values stay as they were written; aliases and merge keys are resolved.
 
-import type { Alias, Node, Pair, YAMLMap } from "yaml";
+import type { Alias, Node, Pair, Scalar, YAMLMap } from "yaml";
 import { isAlias, isMap, isScalar, isSeq, LineCounter } from "yaml";
 import { parseYaml } from "./parse-yaml.ts";
 import type { Place } from "./place.ts";
-import type { Problems } from "./problems.ts";
+import type { Problems, ProblemText } from "./problems.ts";
 import { readScalar, readScalarText, type YamlSource } from "./read-scalar.ts";
 import { Budget, LimitExceeded, type Size } from "./size.ts";
 import type { Entry, Mark, Tree } from "./tree.ts";
@@ -50,6 +50,18 @@ export function readYaml(file: YamlFile, problems: Problems): readonly Tree[] {
 }
 
 const marks: Readonly<Record<string, Mark>> = { "!reset": "reset", "!override": "override" };
+
+/** The message does not repeat the text, which is usually a password. */
+const swallowedValue: ProblemText = {
+  what: "the value is empty",
+  why: "YAML reads a word that begins with ! or & as a tag or an anchor",
+  remedy: "put the value in quotes",
+};
+
+function isSwallowed({ anchor, range, tag = "" }: Scalar): boolean {
+  const isUnknownTag = tag.startsWith("!") && !Object.hasOwn(marks, tag);
+  return range?.[0] === range?.[1] && (isUnknownTag || anchor !== undefined);
+}
 
 /** What an alias stands for. */
 interface Anchored extends Size {
@@ -130,7 +142,10 @@ class TreeReader {
 
   #readContent(node: Node): Tree {
     const place = this.#placeOf(node);
-    if (isScalar(node)) return readScalar(node, this.#source);
+    if (isScalar(node)) {
+      if (isSwallowed(node)) this.#problems.warn(place, swallowedValue);
+      return readScalar(node, this.#source);
+    }
     if (isSeq(node)) {
       // In a list `!reset` takes away only the item itself.
       const items = (node.items as readonly Node[]).filter(({ tag }) => tag !== "!reset");
