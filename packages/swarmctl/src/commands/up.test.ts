@@ -71,9 +71,21 @@ describe("invalid settings", () => {
     expect([exitCode, swarm.restarts]).toEqual([1, []]);
   });
 
+  test.each([
+    ["log-levle = info", "did you mean log-level?"],
+    ["autolock = yes", "autolock is a switch"],
+  ])("the line %j, added by hand since swarmd started, changes no host", async (line, text) => {
+    const swarm = new FakeSwarmHosts(3, 0);
+    swarm.member("m1").settings += `${line}\n`;
+    const { exitCode, stderr } = await up(swarm, debug);
+    expect(stderr).toContain("m1: /etc/swarmkit/swarmd.conf has an invalid line");
+    expect(stderr).toContain(text);
+    expect([exitCode, swarm.restarts]).toEqual([1, []]);
+  });
+
   test("a setting that only the host's newer swarmd has is accepted", async () => {
     const swarm = new FakeSwarmHosts(1, 0);
-    swarm.member("m1").facts = { "up-flag": "frobnicate" };
+    swarm.member("m1").facts = { "up-flag": "listen-remote-api\nfrobnicate" };
     expect(await up(swarm, "--setting frobnicate=1")).toMatchObject({ exitCode: 0 });
   });
 });

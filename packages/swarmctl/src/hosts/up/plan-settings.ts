@@ -1,6 +1,7 @@
 // What becomes of a host's settings file, and what speaks against it.
-import { findSettingsConflict } from "@swarmkit/spec/swarmd-settings";
+import { findSettingsConflict, findValueFault } from "@swarmkit/spec/swarmd-settings";
 import type { Obstacle } from "./find-obstacles.ts";
+import { settingsFile } from "./host-files.ts";
 import type { HostPlan } from "./plan.ts";
 import {
   describeUnknownSetting,
@@ -68,6 +69,8 @@ export interface SettingsCircumstances {
   readonly managerCount: number;
 }
 
+const knownFlags: readonly string[] = [...settingNames, "config-file", "help", "version"];
+
 type Fault = Omit<Obstacle, "host">;
 
 export function findSettingObstacles(
@@ -79,6 +82,7 @@ export function findSettingObstacles(
   const isReplaced = installs || (upgrades && isRunning);
   const faults = [
     ...findUnknownNames(plan, isReplaced ? undefined : host.swarmdFlags),
+    ...(starts || upgrades ? findBrokenLines(plan) : []),
     ...(starts ? findConflicts(host, future) : []),
     ...(isRunning && (starts || upgrades) ? findLock(host, future) : []),
   ];
@@ -110,6 +114,23 @@ function findUnknownNames(
         remedy: isNewer ? "add --upgrade" : "'swarmd --help' lists the settings",
       };
     });
+}
+
+/** A line that was added by hand after swarmd started would make the restart fail, and the restored file as well. */
+function findBrokenLines({ host, settings }: HostPlan): readonly Fault[] {
+  const { hasOwnUnit, swarmdFlags = settingNames } = host;
+  if (hasOwnUnit) return [];
+  const isNewer = swarmdFlags.some((name) => !knownFlags.includes(name));
+  const kept = readSettings(settings.lines.filter((line) => !settings.added.includes(line)));
+  return [...kept].flatMap(([name, values]) => {
+    // A newer swarmd may take more values, and a member may keep any host name.
+    const checked = isNewer || name === "hostname" ? [] : values;
+    const why = swarmdFlags.includes(name)
+      ? checked.map((value) => findValueFault(name, value)).find(Boolean)
+      : describeUnknownSetting(name);
+    const remedy = "correct that line, or remove it with --setting-rm";
+    return why === undefined ? [] : [{ what: `${settingsFile} has an invalid line`, why, remedy }];
+  });
 }
 
 function findConflicts({ facts, settings }: SurveyedHost, future: Settings): readonly Fault[] {
