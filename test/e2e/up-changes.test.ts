@@ -58,8 +58,10 @@ describe.runIf(isPossible)(title, { timeout: 300_000 }, () => {
   beforeAll(async () => {
     hosts = await DebianHosts.start([...managers, "host-4"]);
     return async () => {
-      operator?.remove();
       await hosts.destroy();
+      if (operator === undefined) return;
+      await untilDisconnected();
+      operator.remove();
     };
   }, 300_000);
   beforeAll(prepareHosts, 300_000);
@@ -87,6 +89,11 @@ async function createSwarm(): Promise<void> {
   const node = JSON.parse(await sh("host-1", "swarmctl node ls --format json | head -n 1"));
   expect(node.spec.annotations.labels).toEqual({ note: label });
   expect(await sh("host-3", "runuser -u debian -- /usr/local/bin/swarmctl --version")).not.toBe("");
+  await untilDisconnected();
+}
+
+/** The shared connections and their directory are removed just after swarmctl has exited. */
+async function untilDisconnected(): Promise<void> {
   const watchDirectory = operator.temporaryDirectory;
   const isTidy = () => readdirSync(watchDirectory).every((name) => !name.startsWith("swarmctl-"));
   const what = "the connections to be closed";
