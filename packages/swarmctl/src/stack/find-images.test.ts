@@ -26,7 +26,7 @@ describe("a new tag that the registry does not have", () => {
     "stops stack %s before any change",
     async (words) => {
       const { calls, exitCode, stderr } = await run(words);
-      expect(stderr).toContain("cannot update to image r.example/postgres:51");
+      expect(stderr).toContain("compose.yaml:2:8: cannot update to image r.example/postgres:51");
       expect(exitCode).toBe(3);
       expect(calls.filter(({ method }) => /^(Create|Update|Remove)/.test(method))).toEqual([]);
     },

@@ -5,7 +5,7 @@ import type { StackService } from "@swarmkit/spec/compose";
 import { imageLabel } from "@swarmkit/spec/stack";
 import { findImageChange, type ImageChange } from "../commands/service/find-image-change.ts";
 import type { CommandContext } from "../context.ts";
-import { usageError } from "../errors.ts";
+import { CliError, usageError } from "../errors.ts";
 
 /** When the version behind a tag is looked up: at each deploy, when the file names another image, or never. */
 export type ImageLookup = "always" | "changed" | "never";
@@ -49,7 +49,7 @@ export async function findImages(
         found.set(next.name, await findImage(context, next, present.get(next.name), lookup));
       } catch (error) {
         waiting.length = 0;
-        throw error;
+        throw withPlace(error, next);
       }
     }
   };
@@ -58,6 +58,14 @@ export async function findImages(
   const failure = results.find((result) => result.status === "rejected");
   if (failure !== undefined) throw failure.reason;
   return found;
+}
+
+function withPlace(error: unknown, { keyPlaces }: StackService): unknown {
+  const place = keyPlaces.get("image");
+  if (!(error instanceof CliError) || error.kind !== "not-found" || place === undefined)
+    return error;
+  const what = `${place.file}:${place.line}:${place.column}: ${error.parts.what}`;
+  return new CliError(error.kind, { ...error.parts, what }, { cause: error });
 }
 
 function repositoryOf(image: string): string {

@@ -62,7 +62,7 @@ export class StackWait {
       const failure = await this.#findFailure(names);
       if (failure === undefined) return;
       const { name, lastCrash } = failure.watched;
-      const error = endOf(failure.verdict, name);
+      const error = endOf(failure.verdict, name, "a deployment of corrected files");
       if (!isTolerated(name) || error.kind !== "not-converged") {
         if (lastCrash !== undefined) await showLastLines(this.#context, lastCrash);
         throw error;

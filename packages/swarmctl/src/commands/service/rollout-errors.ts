@@ -3,10 +3,13 @@ import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
 import { CliError } from "../../errors.ts";
 import type { Verdict } from "../../rollout/judge.ts";
 
-/** The error for a wait that did not succeed. */
-export function endOf(verdict: Exclude<Verdict, { kind: "done" }>, name: string): CliError {
+/** The error for a wait that did not succeed. `update` is how the user changes the service. */
+export function endOf(
+  verdict: Exclude<Verdict, { kind: "done" }>,
+  name: string,
+  update = `'swarmctl service update ${name}'`,
+): CliError {
   const see = `'swarmctl service ps ${name}' shows its tasks`;
-  const update = `'swarmctl service update ${name}'`;
   switch (verdict.kind) {
     case "under-way": {
       const why = "the time is over, and it goes on in the swarm";
