@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { runSwarmctl, transcribe } from "../testing/run-swarmctl.ts";
 import { smallSwarm } from "../testing/small-swarm.ts";
+import { storingCluster } from "../testing/storing-cluster.ts";
 
 const files = new Map([
   ["./key.pem", Buffer.from("hush")],
@@ -38,7 +39,6 @@ const lines = [
   "service create -d --restart-condition on-failure shop:1",
   "swarm join-token --rotate worker",
   "service scale -d web 5",
-  "stack deploy -d -c compose.yaml shop",
   "--version",
 ];
 
@@ -49,6 +49,12 @@ test("each habit does what Docker does", { timeout }, async () => {
   const transcript = await transcribe(lines, options);
   expect(transcript).not.toContain("exit code");
   await expect(transcript).toMatchFileSnapshot("../../testdata/missing-habits.txt");
+});
+
+test("stack deploy takes its file after -c", { timeout }, async () => {
+  const line = "stack deploy -d -c compose.yaml shop";
+  const { exitCode, stdout } = await runSwarmctl(line, { files, handlers: storingCluster({}) });
+  expect([exitCode, stdout]).toEqual([0, expect.stringContaining("Creating service shop_web")]);
 });
 
 test("a volume of one node is answered with what makes it", async () => {
