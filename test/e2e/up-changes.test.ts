@@ -69,6 +69,7 @@ describe.runIf(isPossible)(title, { timeout: 300_000 }, () => {
   test("creates a swarm over one connection per host, whatever the login is like", createSwarm);
   test("restores every host when swarmd cannot start, and no request fails", failUnderLoad);
   test("notices a swarmd that crashes after it has started", crashAfterStart);
+  test("restarts one manager at a time, also in two runs at once", runTwice);
   test("adds a host to the swarm of the context, when dpkg is free", addHost);
   test("keeps the settings that it is not asked to remove", keepSettings);
   test("recovers from a run that was killed during a restart", killDuringRestart);
@@ -161,6 +162,20 @@ systemctl daemon-reload`);
   expect(result.stderr).toContain("swarmd exited shortly after it started");
   expect(await readFiles()).toEqual(files);
   expect((await readPids()).filter((pid, index) => pid !== pids[index])).toHaveLength(1);
+}
+
+async function runTwice(): Promise<void> {
+  const names = ["host-2", "host-3"];
+  const setting = ["--setting", "listen-metrics=127.0.0.1:9324"];
+  const results = await Promise.all(names.map((name) => operator.run(["up", name, ...setting])));
+  expect(results).toMatchObject([{ status: 0 }, { status: 0 }]);
+  // The hosts share one kernel, and so one monotonic clock.
+  const readTime = async (name: string, property: string) =>
+    Number(await sh(name, `systemctl show --value -p ${property}TimestampMonotonic swarmd`));
+  const stops = await Promise.all(names.map((name) => readTime(name, "ActiveExit")));
+  const starts = await Promise.all(names.map((name) => readTime(name, "ActiveEnter")));
+  expect(Math.max(...stops)).toBeGreaterThan(Math.min(...starts));
+  expect(await sh("host-1", "swarmctl config ls -q -f name=swarmctl-up")).toBe("");
 }
 
 /** Holds dpkg's lock until dpkg has been refused once. */

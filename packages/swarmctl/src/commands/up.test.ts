@@ -74,6 +74,7 @@ describe("invalid settings", () => {
   test.each([
     ["log-levle = info", "did you mean log-level?"],
     ["autolock = yes", "autolock is a switch"],
+    ["a pasted word", "swarmd has no setting"],
   ])("the line %j, added by hand since swarmd started, changes no host", async (line, text) => {
     const swarm = new FakeSwarmHosts(3, 0);
     swarm.member("m1").settings += `${line}\n`;
@@ -143,6 +144,17 @@ describe("a change of settings", () => {
     };
     expect(await up(swarm, debug)).toMatchObject({ exitCode: 1 });
     expect(settingsOf(swarm)).toEqual(before);
+  });
+
+  test("is not undone where another run has changed the file", async () => {
+    const swarm = new FakeSwarmHosts(1, 2);
+    swarm.onRestart = ({ name }) => {
+      if (name === "w1") return undefined;
+      for (const other of ["w1", "w2"]) swarm.member(other).settings = "log-level = warn\n";
+      return { ...cannotStart, errors: "the file was changed while this command ran" };
+    };
+    expect(await up(swarm, debug)).toMatchObject({ exitCode: 1 });
+    expect(settingsOf(swarm).slice(1)).toEqual(Array(2).fill("log-level = warn\n"));
   });
 
   test("is undone first on a manager that has crashed with it later", async () => {

@@ -34,7 +34,7 @@ export class HostRunner {
     );
     checkInterruption(this.#context);
     if (answer.exitCode === 0) return answer.output;
-    throw new HostError(explainAnswer(host, name, answer));
+    throw new HostError(explainAnswer(host, name, answer), answer.exitCode === 1);
   }
 
   /** Reports a HostError of `work` as a failure of the host, and returns undefined then. */

@@ -1,6 +1,7 @@
 // Restarts swarmd on hosts without costing the swarm its quorum, and undoes changed settings after a failure.
 import { inTurns } from "../../commands/in-turns.ts";
 import type { HostPlan } from "../up/plan.ts";
+import { withRestartLock } from "../up/restart-lock.ts";
 import { workersAtOnceMax } from "../up/restart-order.ts";
 import type { Step } from "../up/steps.ts";
 import { isManagerNow } from "../up/survey.ts";
@@ -55,10 +56,17 @@ export class Restarts {
   async restart(plan: HostPlan, name: string, step: Step): Promise<void> {
     const { host, isRunning, membership } = plan;
     const isReversible = membership === "stay" && host.settingsBytes !== undefined;
-    if (isRunning && isManagerNow(host)) await this.#awaitOtherManagers(plan);
-    // Noted first: the host completes the change even if its answer is lost.
-    if (isReversible && step.changesSettings === true) this.#changed.push(plan);
-    this.#started.set(plan, readStatus(await this.#runner.run(host.wanted, name, step)));
+    const others = isRunning && isManagerNow(host) ? await this.#awaitOtherManagers(plan) : [];
+    const mayChange = isReversible && step.changesSettings === true;
+    try {
+      const output = await this.#runner.run(host.wanted, name, withRestartLock(step, others));
+      this.#started.set(plan, readStatus(output));
+      if (mayChange) this.#changed.push(plan);
+    } catch (error) {
+      // A host that reports a failure has undone its change. One whose answer is lost completes it.
+      if (mayChange && !(error instanceof HostError && error.isReported)) this.#changed.push(plan);
+      throw error;
+    }
   }
 
   /** Fails each of these hosts whose swarmd is no longer the process that this run has started. */
@@ -87,7 +95,9 @@ export class Restarts {
     const pending = this.#changed.flatMap((plan, index) => {
       const status = statuses[index];
       if (status === undefined) return [];
-      // The host on which the change failed has restored its file itself.
+      // Somebody else has changed the file since, and that change is not ours to undo.
+      const written = this.#started.get(plan)?.settingsDigest ?? status.settingsDigest;
+      if (status.settingsDigest !== written) return [];
       if (status.settingsDigest !== plan.host.confirmedDigest) return [{ plan, status }];
       left.delete(plan);
       return [];
@@ -118,7 +128,7 @@ export class Restarts {
     const { host } = plan;
     const hasCrashed = this.#hasCrashed(plan, status);
     const isManager = isManagerNow(host);
-    if (isManager && !hasCrashed) await this.#awaitOtherManagers(plan);
+    const others = isManager && !hasCrashed ? await this.#awaitOtherManagers(plan) : [];
     const level = isManager ? "manager" : "worker";
     const step = startStep({
       settings: host.settingsBytes,
@@ -126,7 +136,11 @@ export class Restarts {
       isMember: true,
       health: { level: hasCrashed ? "process" : level, settles: false },
     });
-    await this.#runner.run(host.wanted, "restore the previous settings", step);
+    await this.#runner.run(
+      host.wanted,
+      "restore the previous settings",
+      withRestartLock(step, others),
+    );
     this.#runner.progress.say(host.wanted.name, "previous settings restored");
   }
 
@@ -138,18 +152,19 @@ export class Restarts {
     return readStatus(await this.#runner.run(host.wanted, "check swarmd", statusStep));
   }
 
-  /** A manager stays REACHABLE for a while after it has died, so each one is contacted as well. */
-  async #awaitOtherManagers(plan: HostPlan): Promise<void> {
-    await this.#runner.retry(async () => {
+  /** A manager stays REACHABLE for a while after it has died, so each one is contacted as well. Returns their addresses. */
+  async #awaitOtherManagers(plan: HostPlan): Promise<readonly string[]> {
+    return await this.#runner.retry(async () => {
       const others = (await this.#swarm.loadNodes()).filter(
         ({ id, managerStatus }) => managerStatus !== undefined && id !== this.nodeIdOf(plan),
       );
-      const step = handshakeStep(others.flatMap(({ managerStatus }) => managerStatus?.addr ?? []));
+      const addresses = others.flatMap(({ managerStatus }) => managerStatus?.addr ?? []);
+      const step = handshakeStep(addresses);
       const silent = readSilent(await this.#runner.run(plan.host.wanted, "check managers", step));
       const away = others.filter(
         (node) => !isReachable(node) || silent.includes(node.managerStatus?.addr ?? ""),
       );
-      if (away.length === 0) return;
+      if (away.length === 0) return addresses;
       const names = away.map(({ description, id }) => description?.hostname ?? id).join(", ");
       throw new HostError({
         what: "cannot restart swarmd",

@@ -94,8 +94,9 @@ function findDoubles(hosts: readonly SurveyedHost[]): readonly Obstacle[] {
       keyOf: ({ facts }: SurveyedHost) => facts.certificate?.nodeId,
       say: (nodeId: string, other: string) => ({
         what: `it has the identity of ${other}, node ${nodeId}`,
-        why: "one was copied from the other",
-        remedy: "stop swarmd on the copy, and empty its /var/lib/swarmd",
+        why: "they are one host, or one was copied from the other",
+        remedy:
+          "name each host once; only on a separate, copied machine, stop swarmd and empty /var/lib/swarmd",
       }),
     },
   ];

@@ -26,7 +26,7 @@ export interface HealthCheck {
 }
 
 /** Hosts have no other program for sockets and TLS. Succeeds silently where swarmd is a single executable. */
-const nodeFunctions = `main_pid() {
+export const nodeFunctions: string = `main_pid() {
   systemctl show -p MainPID --value swarmd.service
 }
 run_node() {
@@ -154,6 +154,7 @@ ${tellStatusScript}`;
 /** Keeps the last confirmed file, and replaces the current one with standard input. */
 function replaceScript(bytes: number, replacedDigest: string): string {
   return `mkdir -p /etc/swarmkit
+[ ! -L ${settingsFile} ] || fail "${settingsFile} is a symbolic link, so something else manages it"
 umask 077
 new=${settingsFile}.new
 trap 'rm -f $new' EXIT
@@ -181,8 +182,12 @@ const handshakeProgram = `for (const address of process.argv.slice(1)) {
 
 /** Tries a TLS handshake with each manager at these `host:port` addresses. */
 export function handshakeStep(addresses: readonly string[]): Step {
-  const words = [handshakeProgram, ...addresses].map(quoteWord).join(" ");
-  return { script: `${beginScript}${nodeFunctions}run_node ${words}\n` };
+  return { script: `${beginScript}${nodeFunctions}${handshakeCommand(addresses)}\n` };
+}
+
+/** Prints a line for each address that does not answer. Needs `nodeFunctions`. */
+export function handshakeCommand(addresses: readonly string[]): string {
+  return `run_node ${[handshakeProgram, ...addresses].map(quoteWord).join(" ")}`;
 }
 
 /** The addresses at which `handshakeStep` got no answer. */
