@@ -2,7 +2,7 @@ import type { Node } from "@swarmkit/proto/types";
 import type { CommandContext } from "../context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../define-command.ts";
 import { CliError, usageError } from "../errors.ts";
-import { describeDown, planDown } from "../hosts/down/plan-down.ts";
+import { describeDown, findObstacle, planDown } from "../hosts/down/plan-down.ts";
 import { DownRun } from "../hosts/run/down-run.ts";
 import { type InventoryFlag, inventoryFlag, loadWanted } from "../hosts/run/load-wanted.ts";
 import { Progress } from "../hosts/run/progress.ts";
@@ -30,7 +30,10 @@ export const downCommand: AnyCommand = defineCommand<Flags>({
     const { wanted, others } = await loadChosen(context, more, flags);
     const progress = new Progress(context, wanted.length);
     const { hosts, unreached } = await surveyHosts(context, wanted, progress);
-    const { helper, nodes } = await findHelper(context, hosts, others);
+    const { helper, nodes } = await findHelper(context, hosts, [
+      ...others,
+      ...findContextHost(context, wanted),
+    ]);
     progress.close();
     for (const { host, what, why, remedy } of unreached) {
       context.tell(`${host}: ${what}: ${why}; ${remedy}\n`);
@@ -43,6 +46,9 @@ export const downCommand: AnyCommand = defineCommand<Flags>({
       });
     }
     const plan = planDown(hosts, nodes);
+    const obstacle = findObstacle(plan);
+    if (obstacle !== undefined)
+      throw new CliError("failed", { what: "nothing was changed", ...obstacle });
     if (flags.yes !== true) await askFirst(context, describeDown(plan));
     const run = new DownRun(context, { plan, helper, purges: flags.purge === true, progress });
     await run.run();
@@ -68,6 +74,16 @@ async function loadChosen(
   }
   const isWanted = ({ name }: WantedHost): boolean => words.includes(name);
   return { wanted: all.filter(isWanted), others: all.filter((host) => !isWanted(host)) };
+}
+
+/** The manager of the context in use, if it is reached by ssh and stays. */
+function findContextHost(
+  context: CommandContext,
+  leaving: readonly WantedHost[],
+): readonly WantedHost[] {
+  const { ssh } = context.findPlace();
+  if (ssh === undefined || leaving.some(({ target }) => target.host === ssh.host)) return [];
+  return [{ name: ssh.host, target: ssh, labels: new Map(), settings: new Map() }];
 }
 
 /** A manager of the hosts' swarm, best one that stays, with the nodes that it knows. */

@@ -57,6 +57,8 @@ export class FakeSwarmHosts {
   readonly members: readonly FakeMember[];
   /** The hosts on which swarmd was restarted, in order. */
   readonly restarts: string[] = [];
+  /** Every script that was run, with its host. */
+  readonly scripts: (readonly [host: string, script: string])[] = [];
   /** Called for each restart. May return the answer, which then replaces the change. */
   onRestart: (member: FakeMember, settings: string) => SshAnswer | undefined = () => undefined;
   canListNodes: () => boolean = () => true;
@@ -84,6 +86,7 @@ export class FakeSwarmHosts {
   }
 
   #answer(member: FakeMember, step: Step): SshAnswer {
+    this.scripts.push([member.name, step.script]);
     if (step.script === surveyScript) return succeed(tellSurvey(member));
     if (step === statusStep) return succeed(tellStatus(member));
     if (step === nodesStep) return this.#listNodes(member);
@@ -110,7 +113,11 @@ export class FakeSwarmHosts {
       spec: { annotations: { labels: {} }, desiredRole: role.toUpperCase() },
       status: { state },
       ...(role === "manager" && {
-        managerStatus: { addr: `${address}:4242`, leader: index === 0, reachability: "REACHABLE" },
+        managerStatus: {
+          addr: `${address}:4242`,
+          leader: index === 0,
+          reachability: state === "DOWN" ? "UNREACHABLE" : "REACHABLE",
+        },
       }),
     }));
     return succeed(nodes.map((node) => `${JSON.stringify(node)}\n`).join(""));

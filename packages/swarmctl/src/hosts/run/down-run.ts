@@ -61,7 +61,8 @@ export class DownRun {
     for (const wave of waves) await inTurns(wave, hostsAtOnceMax, (host) => this.#leave(host));
     const last = plan.hosts.find(({ wanted }) => wanted === helper);
     if (!plan.endsSwarm) await this.#forget(helper, members, last);
-    if (last !== undefined) await this.#leave(last);
+    const hasFailed = this.failures.some(({ host }) => host === last?.wanted.name);
+    if (last !== undefined && !hasFailed) await this.#leave(last);
   }
 
   /** Moves tasks, and makes managers workers. */
@@ -100,8 +101,8 @@ export class DownRun {
     if (last === undefined) return;
     await this.#runner.guard(last.wanted.name, async () => {
       await this.#runner.run(last.wanted, "demote", demoteStep(nodeIdOf(last)));
+      this.listed.push(nodeIdOf(last));
     });
-    this.listed.push(nodeIdOf(last));
   }
 
   async #leave(host: SurveyedHost): Promise<void> {

@@ -1,0 +1,37 @@
+import { expect, test } from "vitest";
+import { FakeSwarmHosts } from "../testing/fake-swarm-hosts.ts";
+import { runSwarmctl } from "../testing/run-swarmctl.ts";
+
+function listChanges({ scripts }: FakeSwarmHosts): readonly string[] {
+  const change = /swarmctl (node update --\S+ \S+|node remove|swarm leave)/;
+  return scripts.flatMap(([host, script]) => {
+    const [, words] = change.exec(script) ?? [];
+    return words === undefined ? [] : [`${host}: ${words}`];
+  });
+}
+
+test("the manager of the context drains a worker and removes its node", async () => {
+  const swarm = new FakeSwarmHosts(1, 1);
+  const options = { hosts: swarm.access, environment: { SWARM_HOST: "ssh://m1" } };
+  expect(await runSwarmctl("down w1 --yes", options)).toMatchObject({ exitCode: 0 });
+  expect(listChanges(swarm)).toEqual([
+    "m1: node update --availability drain",
+    "w1: swarm leave",
+    "m1: node remove",
+  ]);
+});
+
+test("a manager that the quorum needs is not even drained", async () => {
+  const swarm = new FakeSwarmHosts(3, 0);
+  swarm.member("m3").state = "DOWN";
+  const { exitCode, stderr } = await runSwarmctl("down m1 --yes", { hosts: swarm.access });
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("manager m3 does not answer")]);
+  expect(listChanges(swarm)).toEqual([]);
+});
+
+test("the last managers stay while there are other nodes", async () => {
+  const swarm = new FakeSwarmHosts(2, 2);
+  const { exitCode, stderr } = await runSwarmctl("down m1 m2 --yes", { hosts: swarm.access });
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("would be left for w1, w2")]);
+  expect(listChanges(swarm)).toEqual([]);
+});
