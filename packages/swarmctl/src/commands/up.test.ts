@@ -243,6 +243,31 @@ test.each<readonly [string, Readonly<Record<string, string>>, string]>([
   expect(exitCode).toBe(1);
 });
 
+describe("a demotion", () => {
+  test("needs a manager that stays one", async () => {
+    const hosts = new FakeSwarmHosts(3, 0).access;
+    const { exitCode, stderr } = await runSwarmctl("up m3 --role worker", { hosts });
+    expect([exitCode, stderr]).toEqual([1, expect.stringContaining("m3: it cannot be demoted")]);
+  });
+
+  test("goes through the context, and not while the host has the setting manager", async () => {
+    const swarm = new FakeSwarmHosts(3, 0);
+    const nodes = ["m1", "m3"].map((id) => ({ id, spec: { desiredRole: "MANAGER" as const } }));
+    const options: RunOptions = {
+      hosts: swarm.access,
+      environment: { SWARM_HOST: "ssh://m1" },
+      handlers: {
+        ListClusters: () => ({ clusters: [{ id: "swarm" }] }),
+        ListNodes: () => ({ nodes }),
+      },
+    };
+    const line = "up m3 --role worker --dry-run";
+    expect((await runSwarmctl(line, options)).stdout).toContain("Swarm swarm of m1");
+    swarm.member("m3").settings += "manager = true\n";
+    expect((await runSwarmctl(line, options)).stderr).toContain("add --setting-rm manager");
+  });
+});
+
 describe("with a context in use", () => {
   const options: RunOptions = {
     hosts: freshHosts(),

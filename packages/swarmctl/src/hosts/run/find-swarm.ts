@@ -32,10 +32,21 @@ export async function findSwarm(
   { hosts, ignoresContext, wanted }: SwarmSearch,
 ): Promise<FoundSwarm> {
   const [first, ...others] = hosts.filter(isManagerNow);
-  if (first !== undefined) return await askManagers(runner, first, others);
+  // A manager that is demoted cannot report the result.
+  const demotesAll = wanted.every(({ role }) => role === "worker");
+  if (first !== undefined && !demotesAll) return await askManagers(runner, first, others);
   const manager =
     ignoresContext || hosts.length === 0 ? undefined : findContextManager(context, wanted);
   if (manager !== undefined) return await askContext(manager);
+  if (first !== undefined) {
+    const obstacle = {
+      host: first.wanted.name,
+      what: "it cannot be demoted",
+      why: "no manager that stays one is among these hosts",
+      remedy: "use the context of another manager, or run 'swarmctl node demote' there",
+    };
+    return { nodes: [], obstacles: [obstacle] };
+  }
   const member = hosts.find(({ facts }) => facts.certificate !== undefined);
   if (member === undefined) return { nodes: [], obstacles: [] };
   const obstacle = {

@@ -86,6 +86,13 @@ export function findSettingObstacles(
     ...(starts ? findConflicts(host, future) : []),
     ...(isRunning && (starts || upgrades) ? findLock(host, future) : []),
   ];
+  if (plan.role === "worker" && future.get("manager")?.[0]?.toLowerCase() === "true") {
+    faults.push({
+      what: "it cannot be a worker with the setting manager",
+      why: "swarmd would refuse to start",
+      remedy: "add --setting-rm manager",
+    });
+  }
   if (managerCount > 1 && future.get("force-new-cluster")?.[0]?.toLowerCase() === "true") {
     faults.push({
       what: "its settings would contain force-new-cluster",
