@@ -270,6 +270,28 @@ describe("a secret", () => {
   );
 });
 
+test("new registry credentials are stored without replacing tasks", async () => {
+  const world = new DeployWorld();
+  const withLogin = (token: string, replicas: number): Command => ({
+    ...deploy(
+      `{web: {image: r.example/box, deploy: {replicas: ${replicas}}}}`,
+      "--with-registry-auth",
+    ),
+    logins: { "r.example": token },
+  });
+  await world.run(withLogin("first", 1));
+  for (const [token, replicas] of [
+    ["second", 1],
+    ["third", 2],
+  ] as const) {
+    const { exitCode, stderr } = await world.run(withLogin(token, replicas));
+    expect(exitCode, stderr).toBe(0);
+    const [service] = world.view.find("service", { by: "all" });
+    expect(service?.spec.task.container?.pullOptions?.registryAuth).toBe(token);
+    expect(world.view.count("task")).toBe(replicas);
+  }
+});
+
 test("network_mode: host puts the task on the host network", async () => {
   const world = new DeployWorld();
   const command = deploy("{web: {image: box, network_mode: host}}");

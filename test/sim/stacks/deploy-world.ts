@@ -37,6 +37,8 @@ export interface Command {
   /** The manager is Docker's or an older one. */
   readonly lacksDryRun?: boolean;
   readonly startsAfterMs?: number;
+  /** What `docker login` has stored, by registry. */
+  readonly logins?: Readonly<Record<string, string>>;
 }
 
 export interface Result extends Pick<Run, "stdout" | "stderr"> {
@@ -165,6 +167,7 @@ export class DeployWorld {
     const files = Object.entries(command.files ?? {});
     void runSwarmctl(command.line, {
       files: new Map(files.map(([name, text]) => [`/shop/${name}`, Buffer.from(text)])),
+      logins: command.logins ?? {},
       world: {
         now: () => this.swarm.now,
         pause: (delayMs, signal) => this.#pause(process, delayMs, signal),

@@ -91,7 +91,7 @@ function planService(
   if (modeOf(spec) !== modeOf(service.spec)) return { wanted, kind: "replace", service, spec };
   const update = (forceUpdate: number): Extract<ServiceStep, { kind: "update" }> => {
     const forced = { ...spec, task: { ...spec.task, forceUpdate } };
-    const next = { ...forced, task: keepLetters(service.spec, forced) };
+    const next = { ...forced, task: withCredentials(keepLetters(service.spec, forced), spec) };
     return {
       wanted,
       kind: "update",
@@ -141,16 +141,19 @@ function planCredentials(
   facts: ServiceFacts,
 ): ServiceStep {
   const { spec } = step.service;
-  const { container } = spec.task;
-  const pullOptions = toSpec(step.wanted, facts).task.container?.pullOptions;
-  if (container === undefined || pullOptions === undefined || isJob(spec)) return step;
-  if (pullOptions.registryAuth === container.pullOptions?.registryAuth) return step;
-  return {
-    ...step,
-    kind: "update",
-    spec: { ...spec, task: { ...spec.task, container: { ...container, pullOptions } } },
-    changes: { fields: ["registry credentials"], replacesTasks: false },
-  };
+  const task = withCredentials(spec.task, toSpec(step.wanted, facts));
+  if (task === spec.task || isJob(spec)) return step;
+  const changes = { fields: ["registry credentials"], replacesTasks: false };
+  return { ...step, kind: "update", spec: { ...spec, task }, changes };
+}
+
+/** The same object unless the wanted spec has other credentials. */
+function withCredentials(task: TaskSpec, wanted: ServiceSpec): TaskSpec {
+  const { container } = task;
+  const pullOptions = wanted.task.container?.pullOptions;
+  if (container === undefined || pullOptions === undefined) return task;
+  if (pullOptions.registryAuth === container.pullOptions?.registryAuth) return task;
+  return { ...task, container: { ...container, pullOptions } };
 }
 
 function toSpec({ name, spec }: StackService, facts: ServiceFacts): ServiceSpec {
