@@ -10,7 +10,10 @@ const versionName = /^(?=.*_|.{64}$)(.+-)[0-9a-f]{12}$/;
 
 /** A name, path or message with a placeholder for the digest in each version's name. */
 export function hideDigests(text: string): string {
-  return text.replace(/[\w.-]*\w/g, (word) => word.replace(versionName, `$1${placeholder}`));
+  // Without the lookbehind, a client's long run of hyphens would take quadratic time.
+  return text.replace(/(?<![\w.-])[\w.-]*\w/g, (word) =>
+    word.replace(versionName, `$1${placeholder}`),
+  );
 }
 
 export function withoutDigests(annotations: Annotations): Annotations {
