@@ -80,14 +80,15 @@ describe.runIf(hasEngineFor(title) && hasRegistryFor(title))(title, () => {
       const service = services.find(({ spec }) => spec.annotations.name === "data_db");
       return service?.spec.task.container?.image;
     };
-    await stack("15", "deploy", "--with-registry-auth");
+    expect(await stack("15", "deploy", "--with-registry-auth")).toMatchObject({ status: 0 });
     const typo = `${registry.address}/team/db:51`;
     for (const refused of [
       await swarm.ctl("service", "update", "data_db", "--image", typo),
       await stack("51", "deploy"),
       await stack("51", "diff"),
     ]) {
-      expect(refused.stderr).toContain(`Error: cannot update to image ${typo}`);
+      expect(refused.stderr).toContain(`: cannot update to image ${typo}`);
+      expect(refused.status).toBe(3);
     }
     expect(await imageOfService()).toBe(pinned);
     await stack("51", "deploy", "--no-resolve-image");
