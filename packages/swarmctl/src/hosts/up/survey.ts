@@ -56,7 +56,7 @@ export interface SurveyedHost {
   readonly settings: readonly string[] | undefined;
   /** The same as they are on disk, to restore them exactly. */
   readonly settingsBytes: Uint8Array | undefined;
-  /** Of the settings file; empty where there is none. */
+  /** The digest of the settings file; empty if the file does not exist. */
   readonly settingsDigest: string;
   /** Of `settingsBytes`. */
   readonly confirmedDigest: string;

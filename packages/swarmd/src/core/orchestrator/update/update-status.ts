@@ -51,7 +51,7 @@ export function writePaused(
 }
 
 /**
- * Brings the previous spec back. The update pauses when there is none, or when its tasks could not start.
+ * Restores the previous spec. The update pauses if the service has no previous spec, or if its tasks could not start.
  */
 export function writeRolledBack(
   transaction: WriteTransaction,
