@@ -2,7 +2,7 @@
 #
 #   docker build -t swarmkit .        builds the programs too, on Docker's own Node image
 #   docker run -d --name swarmd -v /var/run/docker.sock:/var/run/docker.sock -p 4242:4242 \
-#     swarmkit swarmd --listen-remote-api 0.0.0.0:4242          without networks between hosts: docs/install.md has both
+#     swarmkit swarmd --listen-remote-api 0.0.0.0:4242          without networks between hosts: docs/how-to/install.md has both
 #   docker exec swarmd swarmctl node ls
 #
 # Where no registry can be reached, scripts/build-image.ts makes a base on the spot and builds the

@@ -1,4 +1,4 @@
-// The procedures of docs/operations.md, each carried out as it stands there, on real processes. A tidy test
+// The procedures of docs/how-to/high-availability.md, each carried out as it stands there, on real processes. A tidy test
 // holds the page and this file together: every section there names its rehearsal here.
 import { closeSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";

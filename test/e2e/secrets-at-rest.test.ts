@@ -27,7 +27,7 @@ const meant: readonly RegExp[] = [
   // How users get them.
   /^(worker|manager) join token in swarmctl cluster inspect/,
   /^unlock key in swarmctl cluster unlock-key/,
-  // Flags are visible to the host's other users, as docs/security.md says.
+  // Flags are visible to the host's other users, as docs/reference/security.md says.
   /^worker join token in command line of worker-1$/,
   /^unlock key in command line of manager-1$/,
   // A spec is shown as it was given, and the task has to have it.

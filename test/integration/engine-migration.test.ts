@@ -1,4 +1,4 @@
-// A swarm of Docker's moves to ours, node by node, and back (docs/operations.md), while its containers call each other.
+// A swarm of Docker's moves to ours, node by node, and back (docs/how-to/high-availability.md), while its containers call each other.
 // Services have no addresses of their own, as Docker's nodes need IPVS for these.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { LocalNode } from "../../scripts/lib/local-node.ts";

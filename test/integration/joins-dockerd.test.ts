@@ -47,7 +47,7 @@ describe.runIf(isPossible)(title, () => {
   test("is drained, and can be removed once it is down", testRemoval);
 });
 
-/** As Docker's own agent is the reference, each difference to its containers needs a reason; docs/containers.md has them. */
+/** As Docker's own agent is the reference, each difference to its containers needs a reason; docs/reference/containers.md has them. */
 async function testDescription(): Promise<void> {
   const { tasks, differences } = await compareContainers(world);
   expect(tasks).toBeGreaterThan(15);

@@ -1,4 +1,4 @@
-// Why our containers differ from Docker's where they do. docs/containers.md has the same, and a tidy test holds it to that.
+// Why our containers differ from Docker's where they do. docs/reference/containers.md has the same, and a tidy test holds it to that.
 import type { Difference } from "./container-differences.ts";
 
 export interface Reason {

@@ -1,4 +1,4 @@
-// Why our Docker API answers Docker's client in another way than a stock dockerd where it does. docs/docker-api.md has the
+// Why our Docker API answers Docker's client in another way than a stock dockerd where it does. docs/reference/docker-api.md has the
 // same.
 import type { AnswerDifference } from "./docker-api-comparison.ts";
 
@@ -46,7 +46,7 @@ export const apiReasons: readonly ApiReason[] = [
   },
   {
     what: "Networks with a driver of the engine's, as `bridge`",
-    why: "They belong to the swarm, and [each node has one of its own](networks.md), with a subnet of its own.",
+    why: "They belong to the swarm, and [each node has one of its own](networking.md), with a subnet of its own.",
     line: /^docker network (create|inspect) local$/,
   },
   {

@@ -8,7 +8,7 @@ import { firstCode, readTable } from "./markdown.ts";
 import { readText } from "./repository.ts";
 
 const fields = readFields(readText("packages/proto/gen/types.ts"), "ContainerSpec");
-const pages = ["docs/inside/executors.md", "docs/processes.md"];
+const pages = ["docs/inside/executors.md", "docs/reference/process-executor.md"];
 /** Files of tests, with the column of docs/inside/executors.md that names their tests. */
 const testsPaths = [
   ["test/integration/container-fields.test.ts", 2],
@@ -44,8 +44,11 @@ test.each(testsPaths)(
   },
 );
 
-test("docs/containers.md says why containers differ from Docker's", () => {
-  const rows = readTable(readText("docs/containers.md"), "Differences to Docker's own containers");
+test("docs/reference/containers.md says why containers differ from Docker's", () => {
+  const rows = readTable(
+    readText("docs/reference/containers.md"),
+    "Differences to Docker's own containers",
+  );
   expect(rows).toEqual(reasons.map(({ what, why }) => [what, why]));
 });
 
@@ -54,14 +57,14 @@ test("docs/docker-commands.md says why swarmctl differs from Docker's client", (
   expect(rows).toEqual(commandReasons.map(({ what, why }) => [what, why]));
 });
 
-test("docs/docker-api.md says why our Docker API differs from an engine's", () => {
-  const rows = readTable(readText("docs/docker-api.md"), "What differs");
+test("docs/reference/docker-api.md says why our Docker API differs from an engine's", () => {
+  const rows = readTable(readText("docs/reference/docker-api.md"), "What differs");
   const reasons = new Map(apiReasons.map(({ what, why }) => [what, why]));
   expect(rows).toEqual([...reasons]);
 });
 
-test("docs/dns.md says why our DNS differs from Docker's", () => {
-  const rows = readTable(readText("docs/dns.md"), "DNS differences from Docker");
+test("docs/reference/dns.md says why our DNS differs from Docker's", () => {
+  const rows = readTable(readText("docs/reference/dns.md"), "DNS differences from Docker");
   expect(rows).toEqual(differences.map(({ what, why }) => [what, why]));
 });
 

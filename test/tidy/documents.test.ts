@@ -112,7 +112,7 @@ test("every link in a document leads somewhere", () => {
 test("a link to nowhere is found", () => {
   const page = {
     path: "docs/x.md",
-    text: "See [a](gone.md), [b](flags.md) and [c](https://a.b).",
+    text: "See [a](gone.md), [b](benchmarks.md) and [c](https://a.b).",
   };
   expect(findDeadLinks(page)).toEqual(["docs/x.md: the link to gone.md leads nowhere"]);
 });
@@ -135,7 +135,8 @@ test("every path that a document names exists", () => {
 });
 
 test("a path that does not exist is found, whichever way it is written", () => {
-  const text = "`core/gone.ts` `shell/` `scripts/*.gone` `gone.ts` `docs/flags.md` `a/b` `x.id`";
+  const text =
+    "`core/gone.ts` `shell/` `scripts/*.gone` `gone.ts` `docs/reference/swarmd.md` `a/b` `x.id`";
   const found = findMissingPaths({ path: "docs/x.md", text }, isInRepository);
   expect(found.map((line) => line.replace(/.* no /, ""))).toEqual([
     "core/gone.ts",

@@ -1,4 +1,4 @@
-// docs/errors.md lists exactly the codes that the programs have, and none is declared without being used.
+// docs/reference/errors.md lists exactly the codes that the programs have, and none is declared without being used.
 import { expect, test } from "vitest";
 import { exitCodes } from "../../packages/swarmctl/src/errors.ts";
 import type { ApiCode } from "../../packages/swarmd/src/core/lib/outcome.ts";
@@ -6,7 +6,7 @@ import { toStatus } from "../../packages/swarmd/src/shell/grpc/rpc-error.ts";
 import { firstCode, readTable } from "./markdown.ts";
 import { readFiles, readText } from "./repository.ts";
 
-const page = readText("docs/errors.md");
+const page = readText("docs/reference/errors.md");
 const shell = "packages/swarmd/src/shell";
 
 /** The members of a union of string literals, by the type's name. */
@@ -32,13 +32,13 @@ function compare(inCode: readonly string[], inPage: readonly string[]): readonly
   ];
 }
 
-test("docs/errors.md lists swarmd's codes", () => {
+test("docs/reference/errors.md lists swarmd's codes", () => {
   const codes = readUnion(readText(`${shell}/base/errors.ts`), "SwarmdErrorCode");
   expect(codes.length).toBeGreaterThan(10);
   expect(compare(codes, listed("swarmd"))).toEqual([]);
 });
 
-test("docs/errors.md lists the API's codes, each with its gRPC status", () => {
+test("docs/reference/errors.md lists the API's codes, each with its gRPC status", () => {
   const codes = readUnion(readText("packages/swarmd/src/core/lib/outcome.ts"), "ApiCode");
   expect(codes.length).toBeGreaterThan(5);
   expect(compare(codes, listed("API refusals"))).toEqual([]);
@@ -49,13 +49,13 @@ test("docs/errors.md lists the API's codes, each with its gRPC status", () => {
   }
 });
 
-test("docs/errors.md lists the wire's codes", () => {
+test("docs/reference/errors.md lists the wire's codes", () => {
   const codes = readCodes(readText("packages/proto/src/errors.ts"));
   expect(codes.length).toBeGreaterThan(0);
   expect(compare(codes, listed("Wire"))).toEqual([]);
 });
 
-test("docs/errors.md lists swarmctl's kinds of errors with their exit statuses", () => {
+test("docs/reference/errors.md lists swarmctl's kinds of errors with their exit statuses", () => {
   const rows = readTable(page, "swarmctl").map(([kind, status]) => [
     firstCode(kind),
     Number(status),

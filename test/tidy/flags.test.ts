@@ -1,4 +1,4 @@
-// docs/flags.md lists exactly the flags of swarmd, with their defaults.
+// docs/reference/swarmd.md lists exactly the flags of swarmd, with their defaults.
 import { expect, test } from "vitest";
 import { parseFlags } from "../../packages/swarmd/src/shell/node/flags.ts";
 import { findCode, firstCode, readTable } from "./markdown.ts";
@@ -25,16 +25,16 @@ function readShortForms(help: string): readonly string[] {
 
 const command = parseFlags(["--help"]);
 const help = command.kind === "print" ? command.text : "";
-const rows = readTable(readText("docs/flags.md"), "Flags of swarmd");
+const rows = readTable(readText("docs/reference/swarmd.md"), "Flags of swarmd");
 
-test("docs/flags.md lists swarmd's flags with their defaults", () => {
+test("docs/reference/swarmd.md lists swarmd's flags with their defaults", () => {
   const flags = readHelp(help);
   expect(Object.keys(flags).length).toBeGreaterThan(10);
   const listed = rows.map(([flag, fallback]) => [firstCode(flag), firstCode(fallback)]);
   expect(Object.fromEntries(listed)).toEqual(flags);
 });
 
-test("docs/flags.md lists swarmd's short forms", () => {
+test("docs/reference/swarmd.md lists swarmd's short forms", () => {
   const listed = rows
     .map(([cell = ""]) => findCode(cell))
     .filter(({ length }) => length > 1)

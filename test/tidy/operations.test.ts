@@ -1,4 +1,4 @@
-// docs/operations.md and its rehearsals: every procedure there is carried out by a test, and every such test
+// docs/how-to/high-availability.md and its rehearsals: every procedure there is carried out by a test, and every such test
 // belongs to one. docs/inside/testing.md says which.
 import { expect, test } from "vitest";
 import { findCode, readTable } from "./markdown.ts";
@@ -28,8 +28,8 @@ function readTitles(source: string): readonly string[] {
 const rehearsals = readRehearsals(readText("docs/inside/testing.md"));
 const titles = rehearsalsPaths.flatMap((path) => readTitles(readText(path)));
 
-test("every procedure of docs/operations.md has a rehearsal that is there", () => {
-  const sections = readSections(readText("docs/operations.md"));
+test("every procedure of docs/how-to/high-availability.md has a rehearsal that is there", () => {
+  const sections = readSections(readText("docs/how-to/high-availability.md"));
   expect(sections.length).toBeGreaterThan(5);
   expect([...rehearsals.keys()]).toEqual(sections);
   for (const [section, names] of rehearsals) {

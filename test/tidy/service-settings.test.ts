@@ -1,4 +1,4 @@
-// docs/service-settings.md has every setting of the table that swarmctl's flags are made from. To write it anew: -u.
+// docs/reference/service-options.md has every setting of the table that swarmctl's flags are made from. To write it anew: -u.
 import { expect, test } from "vitest";
 import type {
   Setting,
@@ -10,7 +10,7 @@ import { topics } from "../../packages/swarmctl/src/commands/service/settings/ta
 import { flagName } from "../../packages/swarmctl/src/define-command.ts";
 import { readText } from "./repository.ts";
 
-const page = "docs/service-settings.md";
+const page = "docs/reference/service-options.md";
 const lastByHand = "## All settings";
 
 function toCell(spellings: readonly Spelling[]): string {
@@ -38,7 +38,7 @@ function toSection({ heading, settings }: Topic): string {
   return `\n### ${heading.replace(":", "")}\n\n${head}${settings.map(toRow).join("")}`;
 }
 
-test("docs/service-settings.md has all settings", async () => {
+test("docs/reference/service-options.md has all settings", async () => {
   const text = readText(page);
   const place = text.indexOf(lastByHand);
   expect(place).toBeGreaterThan(0);

@@ -1,5 +1,5 @@
 // The intended differences between our DNS and Docker's. Each one says what we answer instead, so that the test also notices
-// where one is missing. docs/dns.md has the same list, and a tidy test holds it to that.
+// where one is missing. docs/reference/dns.md has the same list, and a tidy test holds it to that.
 import { type Response, resolvers } from "./clients.ts";
 import type { Cell } from "./compare.ts";
 import { type Workload, workloads } from "./workloads.ts";

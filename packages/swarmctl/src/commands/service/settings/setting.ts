@@ -1,5 +1,5 @@
 // What a service can be told is a table: one record for each setting. The flags of `service create` and `service
-// update`, their help and completion, what `service inspect` shows, and docs/service-settings.md come from it.
+// update`, their help and completion, what `service inspect` shows, and docs/reference/service-options.md come from it.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import type { CommandContext } from "../../../context.ts";
 import type { AnyFlag, FlagRecord } from "../../../define-command.ts";

@@ -27,7 +27,7 @@ export interface EngineCaller extends Origin {
 /** HTTP's request, as the caller would send it to the engine. */
 export interface EngineCall {
   readonly method: string;
-  /** With the query, and the engine's version of the API if it matters. Paths that nodes let through: docs/engines.md. */
+  /** With the query, and the engine's version of the API if it matters. Paths that nodes let through: docs/how-to/inspect-containers.md. */
   readonly path: string;
   /**
    * Names in lower case. A body needs `content-length` or `transfer-encoding`, as in HTTP. `upgrade` asks for a

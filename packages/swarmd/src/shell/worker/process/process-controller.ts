@@ -166,7 +166,8 @@ export class ProcessController implements Controller {
   }
 
   #restoreLimits(): void {
-    const remedy = "give swarmd's unit a control group of its own, as docs/install.md has it";
+    const remedy =
+      "give swarmd's unit a control group of its own, as docs/how-to/install.md has it";
     const task = this.#task.id;
     try {
       const limits = this.#processes.restoreLimits(this.#limits);
