@@ -98,7 +98,7 @@ export const commandReasons: readonly CommandReason[] = [
   },
   {
     what: "`--args` of an update",
-    why: "SwarmKit cuts it at commas, Docker [at blanks](service-options.md#where-docker-and-swarmkit-differ).",
+    why: "SwarmKit cuts it at commas, Docker [at blanks](reference/service-options.md#where-docker-and-swarmkit-differ).",
     setting: /\.(Args|Cmd)$/,
     subject: /^shop\b/,
   },
@@ -110,7 +110,7 @@ export const commandReasons: readonly CommandReason[] = [
   },
   {
     what: "Published ports without a mode",
-    why: "They go to the nodes of the tasks while [no node has the routing mesh](networking.md).",
+    why: "They go to the nodes of the tasks while [no node has the routing mesh](reference/networking.md).",
     kind: "service",
     setting: /^EndpointSpec\.Ports\[\d+\]\.PublishMode$/,
     ours: /^"host"$/,
