@@ -1,5 +1,5 @@
-// Why swarmctl answers a line of Docker's manual in another way than Docker's client where it does, or makes another
-// service of it. docs/docker-commands.md has the same, and a tidy test holds it to that.
+// The intended differences between swarmctl and Docker's CLI, in output and in the services that they create.
+// A tidy test checks that docs/reference/differences-from-docker.md has the same list.
 import type { CommandDifference } from "./command-comparison.ts";
 import { findReason } from "./container-reasons.ts";
 
@@ -18,99 +18,99 @@ export interface CommandReason {
 
 export const commandReasons: readonly CommandReason[] = [
   {
-    what: "Tables without a template",
-    why: "They have SwarmKit's columns. `--format 'table {{.Name}}'` has Docker's.",
+    what: "Table columns",
+    why: "Lists have SwarmKit's columns. A template such as `--format 'table {{.Name}}'` uses Docker's.",
     kind: "answer",
     subject: /^docker \w+ (ls|ps)\b(?!.* (-q|--quiet|--format)\b)/,
     setting: /^output$/,
   },
   {
     what: "`inspect` without a template",
-    why: "It prints a text for people. `--format '{{json .}}'` prints Docker's JSON.",
+    why: "Prints human-readable text. Use `--format '{{json .}}'` for Docker's JSON.",
     kind: "answer",
     subject: /^docker \w+ inspect (?!.*\{\{)/,
     setting: /^output$/,
   },
   {
     what: "`--format json`",
-    why: "It prints SwarmKit's objects, which scripts read. `--format '{{json .}}'` prints Docker's.",
+    why: "Prints the objects of the SwarmKit API. Use `--format '{{json .}}'` for Docker's JSON.",
     kind: "answer",
     subject: / --format json\b/,
     setting: /^output$/,
   },
   {
-    what: "Secrets and configs in lists",
-    why: "The newest comes first, as with SwarmKit. Docker sorts them by name.",
+    what: "Order of secrets and configs",
+    why: "Lists show the newest first, as in SwarmKit. Docker sorts by name.",
     kind: "answer",
     subject: /^docker (secret|config) ls\b/,
     setting: /^output$/,
   },
   {
-    what: "What `service create` prints",
-    why: "The id alone; progress goes to standard error. Docker mixes them.",
+    what: "Output of `service create`",
+    why: "Only the service ID goes to standard output, and progress goes to standard error. Docker prints both to standard output.",
     kind: "answer",
     subject: /^docker service create (?!.*(-d|--detach)\b)/,
     setting: /^output$/,
   },
   {
-    what: "What `service update`, `scale` and `rollback` print",
-    why: "The service's id, as with SwarmKit. Docker prints its name, or a sentence.",
+    what: "Output of `service update`, `scale` and `rollback`",
+    why: "Prints the service ID, as in SwarmKit. Docker prints the name or a sentence.",
     kind: "answer",
     subject: /^docker service (update|scale|rollback)\b/,
     setting: /^output$/,
     ours: /^"<id>/,
   },
   {
-    what: "A change that changes nothing",
-    why: "It is refused with status 1, as with SwarmKit, so that a script hears of it.",
+    what: "Updates that change nothing",
+    why: "The command exits with code 1, as in SwarmKit, so that scripts can detect this case.",
     kind: "answer",
     subject: /^docker (node promote host-1|service update -d --isolation=default shop)$/,
   },
   {
-    what: "A node's description",
-    why: "It has labels for the version of `swarmd`, and for what SwarmKit has no field for.",
+    what: "Node description",
+    why: "Has additional labels for the `swarmd` version and for properties that SwarmKit has no field for.",
     kind: "answer",
     subject: /^docker node inspect -f '\{\{json \.Description\}\}'/,
   },
   {
-    what: "Settings that Docker's engine does not know yet",
-    why: "An old engine's client refuses them. Ours leaves it to the nodes.",
+    what: "Options that an older engine does not support",
+    why: "Docker's client rejects them. `swarmctl` accepts them and leaves the decision to the nodes.",
     subject: /--(health-start-interval|oom-score-adj)\b|^(early|oom|newer)$/,
   },
   {
-    what: "An image without a tag",
-    why: "Its name stays as it was typed while no registry says which version it is. Both mean `latest`.",
+    what: "Image without a tag",
+    why: "The name is stored as typed unless a registry resolves it. Both forms mean `latest`.",
     subject: /^private\b/,
     setting: /\.Image$/,
   },
   {
-    what: "A variable of `--env-file` that `--env` has too",
-    why: "The service has it once. Docker's has both, of which the last counts.",
+    what: "Variable set by both `--env-file` and `--env`",
+    why: "The service stores the variable once. Docker stores both values, and the last one takes effect.",
     subject: /^env\b/,
     setting: /\.Env$/,
   },
   {
     what: "Jobs",
-    why: "They have no settings for updates, which do not concern them.",
+    why: "Jobs have no update configuration, because rolling updates do not apply to them.",
     kind: "service",
     subject: /job|throttled/,
     setting: /^UpdateConfig$/,
   },
   {
-    what: "`--args` of an update",
-    why: "SwarmKit cuts it at commas, Docker [at blanks](reference/service-options.md#where-docker-and-swarmkit-differ).",
+    what: "`service update --args`",
+    why: "The value is [split at commas](#flags-with-multiple-values), as in SwarmKit. Docker splits it at spaces.",
     setting: /\.(Args|Cmd)$/,
     subject: /^shop\b/,
   },
   {
-    what: "`--max-concurrent` of an update",
-    why: "It counts. Docker's client drops it.",
+    what: "`service update --max-concurrent`",
+    why: "The flag takes effect. Docker's client ignores it.",
     kind: "service",
     setting: /\.MaxConcurrent$/,
   },
   {
     what: "Published ports without a mode",
-    why: "They go to the nodes of the tasks while [no node has the routing mesh](reference/networking.md).",
+    why: "If no node supports the [routing mesh](networking.md#published-ports-and-the-routing-mesh), the port is published in host mode.",
     kind: "service",
     setting: /^EndpointSpec\.Ports\[\d+\]\.PublishMode$/,
     ours: /^"host"$/,

@@ -49,5 +49,5 @@ test("a difference is named by its setting, and one that nobody has thought of h
     { setting: "Mounts[/b]", left: undefined, right: { Destination: "/b" } },
   ]);
   const whats = differences.map((difference) => findReason(difference)?.what);
-  expect(whats).toEqual([undefined, "Volumes without a name", undefined, undefined]);
+  expect(whats).toEqual([undefined, "Anonymous volumes", undefined, undefined]);
 });

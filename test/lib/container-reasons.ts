@@ -1,4 +1,5 @@
-// Why our containers differ from Docker's where they do. docs/reference/containers.md has the same, and a tidy test holds it to that.
+// The intended differences between the containers of swarmd and those of Docker's swarm mode.
+// A tidy test checks that docs/reference/differences-from-docker.md has the same list.
 import type { Difference } from "./container-differences.ts";
 
 export interface Reason {
@@ -12,51 +13,51 @@ export interface Reason {
 
 export const reasons: readonly Reason[] = [
   {
-    what: "Grace period",
-    why: "The engine knows it too, for `docker stop` and for a swarmd that has lost the task.",
+    what: "Stop grace period",
+    why: "It is also set on the container, so it applies to `docker stop` and when `swarmd` has lost track of the task.",
     setting: /^Config\.StopTimeout$/,
   },
   {
     what: "Secrets and configs",
-    why: "They are binds of files in the host's memory. Docker mounts them in a way that its API does not offer.",
+    why: "They are bind mounts of in-memory files on the host. Docker uses an internal mechanism that its API does not expose.",
     setting: /^(HostConfig\.)?Mounts\b/,
     ours: /"\/dev\/shm\/swarmkit-<node>\/<task>\//,
   },
   {
-    what: "Volumes without a name",
-    why: "They get one, `swarmkit.<node>.<task>.<attempt>-<number>`, also those that an image declares.",
+    what: "Anonymous volumes",
+    why: "They are named `swarmkit.<node>.<task>.<attempt>-<number>`, including those that the image declares, so that `swarmd` can remove them even after an engine crash.",
     setting: /^(HostConfig\.)?Mounts\b/,
     ours: /\bswarmkit\.<node>\.<task>\./,
   },
   {
-    what: "Volumes of an image",
-    why: "The engine notes `z` for a volume that it was asked for. Either kind gets its SELinux label.",
+    what: "Volumes that the image declares",
+    why: "The engine reports the mode `z`, because `swarmd` requests them explicitly. They get an SELinux label in both cases.",
     setting: /^Mounts\[.*\]\.Mode$/,
     ours: /^"z"$/,
   },
   {
-    what: "Options of a tmpfs, in words",
-    why: "They count, for which they have to be in `HostConfig.Tmpfs`. Docker drops them.",
+    what: "Named tmpfs options, such as `exec`",
+    why: "They take effect and appear in `HostConfig.Tmpfs`. Docker ignores them.",
     setting: /^(HostConfig\.Tmpfs|(HostConfig\.)?Mounts\[\/programs\])$/,
   },
   {
-    what: "Consistency of a bind",
-    why: "The engine hears of it. Docker drops it.",
+    what: "Bind mount consistency",
+    why: "It is passed to the engine. Docker ignores it.",
     setting: /^HostConfig\.Mounts\[.*\]\.Consistency$/,
   },
   {
-    what: "Several host ports for one of the container's",
-    why: "All of them are published. Docker 20.10 publishes the last.",
+    what: "Several host ports for one container port",
+    why: "All of them are published. Docker 20.10 publishes only the last.",
     setting: /^(HostConfig\.PortBindings|NetworkSettings\.Ports)\./,
   },
   {
-    what: "Swap",
-    why: "Its limit and the swappiness count. Docker 20.10 drops them.",
+    what: "Swap limit and swappiness",
+    why: "Both take effect. Docker 20.10 ignores them.",
     setting: /^HostConfig\.MemorySwap(piness)?$/,
   },
   {
-    what: "Networks of the nodes' own",
-    why: "The container's settings name the first, and aliases count. Docker drops them there.",
+    what: "Node-local networks",
+    why: "The container's network mode is its first network, and aliases take effect. Docker ignores aliases on these networks.",
     setting: /^(HostConfig\.NetworkMode|NetworkSettings\.Networks\.[^.]+\.(Aliases|DNSNames))$/,
     ours: /on-each-node|"other"/,
   },

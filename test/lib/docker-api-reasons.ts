@@ -1,5 +1,5 @@
-// Why our Docker API answers Docker's client in another way than a stock dockerd where it does. docs/reference/docker-api.md has the
-// same.
+// The intended differences between the Docker API of swarmd and that of a stock dockerd.
+// A tidy test checks that docs/reference/differences-from-docker.md has the same list.
 import type { AnswerDifference } from "./docker-api-comparison.ts";
 
 export interface ApiReason {
@@ -18,76 +18,76 @@ export const needsNewerEngine: RegExp = /"--[\w-]+" requires API version/;
 export const apiReasons: readonly ApiReason[] = [
   {
     what: "`docker version` and `docker info`",
-    why: "They tell of the swarm as of one engine. What only a single engine has, as a storage driver or `runc`, is left out.",
+    why: "They describe the swarm as a single engine, and omit per-host details such as the storage driver and `runc`.",
     line: /^docker (version|info)\b/,
     setting: /^(output$|\.(?!Swarm|Cluster))/,
   },
   {
-    what: "The swarm's pool of subnets",
-    why: "It is also shown when it is the usual one.",
+    what: "Default address pool",
+    why: "It is always shown. Docker omits it unless it was customized.",
     setting: /\.DefaultAddrPool\b/,
   },
   {
-    what: "Who is in a network",
-    why: "Docker shows the containers of the node that is asked. `swarmctl network inspect` shows those of all.",
+    what: "Containers in `docker network inspect`",
+    why: "Docker lists the containers on the node that serves the request. Use `swarmctl network inspect` to list those on all nodes.",
     line: /^docker network inspect/,
     setting: /\.(Containers|Peers)\b/,
   },
   {
     what: "`docker network ls --filter name=`",
-    why: "A part of the name is enough, as Docker's manual has it. Its engines find swarm networks by the whole name only.",
+    why: "Matches part of a name, as Docker's documentation describes. Docker Engine matches swarm networks only by their full name.",
     line: /^docker network ls .*--filter name=/,
   },
   {
-    what: "The network `ingress` has no labels",
-    why: "That is `null`, as with other networks. Docker has `{}` for this one.",
+    what: "Labels of the `ingress` network",
+    why: "Empty labels are `null`, as for other networks. Docker returns `{}` for this network.",
     line: /^docker network inspect ingress/,
     setting: /\.Labels$/,
   },
   {
-    what: "Networks with a driver of the engine's, as `bridge`",
-    why: "They belong to the swarm, and [each node has one of its own](networking.md), with a subnet of its own.",
+    what: "Networks with a local driver, such as `bridge`",
+    why: "They are swarm-scoped, and [each node creates its own instance](networking.md#node-local-networks) with its own subnet.",
     line: /^docker network (create|inspect) local$/,
   },
   {
-    what: "A new service's endpoint",
-    why: "The manager writes down how it is reached, also without ports, which is one more event.",
+    what: "Endpoint of a new service",
+    why: "The manager records the endpoint even if the service publishes no ports, which produces one additional event.",
     line: /^docker (service inspect|events .*type=service)/,
     setting: /^(\[0\]\.Endpoint\.Spec|output$)/,
   },
   {
-    what: "A node's labels and plug-ins",
-    why: "`swarmd` adds its version and what other nodes need for networks.",
+    what: "Node labels and plugins",
+    why: "`swarmd` adds its version and the information that other nodes need for overlay networks.",
     line: /^docker node inspect/,
     setting: /^output$|\.Engine\.(Labels|Plugins)/,
   },
   {
-    what: "Texts of some refusals",
-    why: "They name objects in place of ids, and say what to do. Those that programs look for are Docker's.",
+    what: "Error messages",
+    why: "Some use object names instead of IDs and suggest a fix. Messages that clients depend on are the same as Docker's.",
     setting: /^(errors|\.message)$/,
     ours: /is in use by service|invalid subnet|install it on every manager|is not \{|invalid value for since|at least one of|into Go struct field|illegal base64|name must be provided|only a configuration|^"registry |is not an image's name/,
   },
   {
-    what: "Wrong parameters",
-    why: "They are status 400 everywhere. Docker has 403 or 500 for some.",
+    what: "Invalid parameters",
+    why: "The status is always 400. Docker returns 403 or 500 in some cases.",
     line: /^(GET \/events|GET \/services\/shop\/logs|POST \/networks\/create)/,
     setting: /^status$/,
     ours: /^400$/,
   },
   {
-    what: "Refusals of versions that are too old",
-    why: "They are JSON, as all others. Docker has plain text.",
+    what: "Unsupported old API versions",
+    why: "The error is JSON, like all other errors. Docker returns plain text.",
     line: /^GET \/v1\.23/,
   },
   {
     what: "Engines before version 28",
-    why: "What they do not know yet is missing in their answers, and some texts are other ones.",
+    why: "Their responses lack newer fields, and some of their messages are worded differently.",
     setting: /^(swarm|errors|\.message|\.Warnings|.*\.(EnableIPv4|Volumes))$/,
     ours: /^(active\/manager|null|true)$|Maximum supported|invalid filter '|EOF|after JSON|mismatched Runtime/,
   },
   {
     what: "Engines before version 28",
-    why: "What they do not know yet is missing in their answers, and some texts are other ones.",
+    why: "Their responses lack newer fields, and some of their messages are worded differently.",
     docker: needsNewerEngine,
   },
 ];

@@ -1,9 +1,5 @@
 // The pages of executors list every field of a container's specification, one of them beside the tests that show it.
 import { expect, test } from "vitest";
-import { commandReasons } from "../lib/command-reasons.ts";
-import { reasons } from "../lib/container-reasons.ts";
-import { differences } from "../lib/dns/differences.ts";
-import { apiReasons } from "../lib/docker-api-reasons.ts";
 import { firstCode, readTable } from "./markdown.ts";
 import { readText } from "./repository.ts";
 
@@ -43,30 +39,6 @@ test.each(testsPaths)(
     expect(names.filter((name) => !hasTest(tests, name))).toEqual([]);
   },
 );
-
-test("docs/reference/containers.md says why containers differ from Docker's", () => {
-  const rows = readTable(
-    readText("docs/reference/containers.md"),
-    "Differences to Docker's own containers",
-  );
-  expect(rows).toEqual(reasons.map(({ what, why }) => [what, why]));
-});
-
-test("docs/docker-commands.md says why swarmctl differs from Docker's client", () => {
-  const rows = readTable(readText("docs/docker-commands.md"), "Differences");
-  expect(rows).toEqual(commandReasons.map(({ what, why }) => [what, why]));
-});
-
-test("docs/reference/docker-api.md says why our Docker API differs from an engine's", () => {
-  const rows = readTable(readText("docs/reference/docker-api.md"), "What differs");
-  const reasons = new Map(apiReasons.map(({ what, why }) => [what, why]));
-  expect(rows).toEqual([...reasons]);
-});
-
-test("docs/reference/dns.md says why our DNS differs from Docker's", () => {
-  const rows = readTable(readText("docs/reference/dns.md"), "DNS differences from Docker");
-  expect(rows).toEqual(differences.map(({ what, why }) => [what, why]));
-});
 
 test("fields are read from a type, and tests found by name or key", () => {
   const types =

@@ -41,8 +41,8 @@ test("docs/reference/errors.md lists swarmd's codes", () => {
 test("docs/reference/errors.md lists the API's codes, each with its gRPC status", () => {
   const codes = readUnion(readText("packages/swarmd/src/core/lib/outcome.ts"), "ApiCode");
   expect(codes.length).toBeGreaterThan(5);
-  expect(compare(codes, listed("API refusals"))).toEqual([]);
-  for (const [code = "", status = ""] of readTable(page, "API refusals")) {
+  expect(compare(codes, listed("API errors"))).toEqual([]);
+  for (const [code = "", status = ""] of readTable(page, "API errors")) {
     const named = status.toLowerCase().replaceAll("_", "-") as ApiCode;
     expect(toStatus(named), status).toBeTypeOf("number");
     expect(toStatus(firstCode(code) as ApiCode)).toBe(toStatus(named));
@@ -52,7 +52,7 @@ test("docs/reference/errors.md lists the API's codes, each with its gRPC status"
 test("docs/reference/errors.md lists the wire's codes", () => {
   const codes = readCodes(readText("packages/proto/src/errors.ts"));
   expect(codes.length).toBeGreaterThan(0);
-  expect(compare(codes, listed("Wire"))).toEqual([]);
+  expect(compare(codes, listed("Codec errors"))).toEqual([]);
 });
 
 test("docs/reference/errors.md lists swarmctl's kinds of errors with their exit statuses", () => {

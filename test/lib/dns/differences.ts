@@ -1,5 +1,6 @@
-// The intended differences between our DNS and Docker's. Each one says what we answer instead, so that the test also notices
-// where one is missing. docs/reference/dns.md has the same list, and a tidy test holds it to that.
+// The intended differences between the DNS of swarmd and Docker's. Each entry computes the expected answer, so the test also
+// detects a difference that no longer occurs.
+// A tidy test checks that docs/reference/differences-from-docker.md has the same list.
 import { type Response, resolvers } from "./clients.ts";
 import type { Cell } from "./compare.ts";
 import { type Workload, workloads } from "./workloads.ts";
@@ -20,8 +21,8 @@ const containerForms = ["TASK", "ID", "HOSTNAME"];
 /** The first that applies to a cell counts. */
 export const differences: readonly Difference[] = [
   {
-    what: "A service without a healthy task resolves to its virtual IP, and `tasks.SERVICE` to an empty answer",
-    why: "Programs that resolve a name only at startup, such as nginx, can start before the service is healthy. Of services that share an alias, only those with a healthy task count, if any has one.",
+    what: "A service without a healthy task resolves to its virtual IP, and `tasks.SERVICE` returns an empty answer",
+    why: "Programs that resolve a name only at startup, such as nginx, can start before the service is healthy. A shared alias resolves only to the services with a healthy task, if there are any.",
     answer: (cell) => {
       const service = cell.target === "standby" ? "idle" : cell.target;
       if (!["idle", "starting"].includes(service) || !isVisible(cell, "front")) return undefined;
@@ -34,8 +35,8 @@ export const differences: readonly Difference[] = [
     answer: (cell) => (cell.form === "SERVICE.SLOT" ? findContainer(cell) : undefined),
   },
   {
-    what: "A task's name and hostname resolve from its start until it has stopped, healthy or not",
-    why: "Members of a cluster must find each other to become healthy. Other nodes learn its container id only once it is healthy.",
+    what: "A task's name and hostname resolve for as long as it runs, even if it is not healthy",
+    why: "Members of a cluster must find each other to become healthy. On other nodes, the container ID resolves only once the task is healthy.",
     answer: (cell) => {
       const isStarting = cell.target.startsWith("starting@");
       if (!isStarting && !cell.target.startsWith("ailing@two")) return undefined;
@@ -44,7 +45,7 @@ export const differences: readonly Difference[] = [
     },
   },
   {
-    what: "A service's name wins over an equal hostname",
+    what: "A service name takes precedence over an identical hostname",
     why: "Docker returns both addresses, so some connections bypass load balancing.",
     answer: (cell) => {
       const isNamed = ["SERVICE blue", "HOSTNAME blue@one"].includes(`${cell.form} ${cell.target}`);
@@ -52,8 +53,8 @@ export const differences: readonly Difference[] = [
     },
   },
   {
-    what: "When services of several stacks have the same name, the client's own stack wins",
-    why: "Docker mixes them on a shared network, so `db` can be another stack's database.",
+    what: "If services in several stacks have the same name, the client's own stack takes precedence",
+    why: "Docker returns all of them on a shared network, so `db` can resolve to another stack's database.",
     answer: (cell) => {
       if (cell.target !== "api" || cell.asker !== "zeta_client@one") return undefined;
       const records = cell.docker.records.filter((record) => record.includes("zeta_api"));
@@ -86,14 +87,14 @@ export const differences: readonly Difference[] = [
   },
   {
     what: "The network in `NAME.NETWORK` is case-insensitive",
-    why: "So is the rest of the name.",
+    why: "This is consistent with the rest of the name.",
     answer: (cell) =>
       cell.target === "web.FRONT" && isVisible(cell, "front")
         ? found(cell, ["vip:web/front"])
         : undefined,
   },
   {
-    what: "Other record types of a swarm name, such as TXT, get an empty answer",
+    what: "Queries for other record types of a swarm name, such as TXT, return an empty answer",
     why: "Docker forwards these queries, and an upstream NXDOMAIN makes caches treat the whole name as missing.",
     answer: (cell) =>
       cell.type === "TXT" && cell.target === "www" && isVisible(cell, "front")
@@ -102,7 +103,7 @@ export const differences: readonly Difference[] = [
   },
   {
     what: "A task with only internal networks and no `--dns` gets NXDOMAIN for external names",
-    why: "Docker answers SERVFAIL, which clients retry. Older engines forward the query to a resolver on the host's loopback interface.",
+    why: "Docker returns SERVFAIL, which clients retry. Older engines forward the query to a resolver on the host's loopback interface.",
     answer: ({ asker, client, docker }) => {
       if (asker !== "internal-only@one") return undefined;
       if (docker.records.some((record) => record.endsWith("backend"))) return undefined;
@@ -113,7 +114,7 @@ export const differences: readonly Difference[] = [
     },
   },
   {
-    what: "More addresses fit into a UDP answer than with Docker 23 and older",
+    what: "A UDP response holds more addresses than with Docker 23 and older",
     why: "Names are compressed, as in newer engines. Clients that never retry over TCP see only these addresses.",
     untilEngine: 24,
     answer: (cell) => {
