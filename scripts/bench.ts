@@ -24,7 +24,7 @@ import { measureScaleFailover } from "./bench/scale-failover.ts";
 import { measureScheduling } from "./bench/scheduling.ts";
 import { type World, withWorld } from "./bench/world.ts";
 import { buildPrograms } from "./build.ts";
-import { describeError, say } from "./lib/run.ts";
+import { describeError, say } from "./lib/base/run.ts";
 
 const roundsDefault = 5;
 const roundsMax = 1000;

@@ -7,12 +7,12 @@ import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { builtFiles } from "./build.ts";
-import { findBaseContent } from "./lib/base-content.ts";
-import { callEngine, findEngine } from "./lib/engine-api.ts";
-import { importPrograms, withFolders } from "./lib/program-image.ts";
-import { describeError, say } from "./lib/run.ts";
-import { packTar, type TarEntry } from "./lib/tar.ts";
-import { readProgress } from "./lib/test-image.ts";
+import { describeError, say } from "./lib/base/run.ts";
+import { packTar, type TarEntry } from "./lib/base/tar.ts";
+import { callEngine, findEngine } from "./lib/engine/engine-api.ts";
+import { findBaseContent } from "./lib/images/base-content.ts";
+import { importPrograms, withFolders } from "./lib/images/program-image.ts";
+import { readProgress } from "./lib/images/test-image.ts";
 
 export interface BuildImageOptions {
   readonly socketPath: string;

@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { chmodSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { type BuildOptions, build, type Metafile, type Plugin } from "esbuild";
-import { keepCompiled, swarmctlOptions, swarmdOptions } from "./lib/node-options.ts";
+import { keepCompiled, swarmctlOptions, swarmdOptions } from "./lib/base/node-options.ts";
 
 /**
  * Modules that a dependency loads and this project never uses, replaced by nothing: docker over SSH

@@ -8,9 +8,9 @@ import { join, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { parse } from "yaml";
 import { buildPrograms } from "./build.ts";
-import { isOnPath } from "./lib/debian-packages.ts";
-import { LocalSwarm } from "./lib/local-swarm.ts";
-import { describeError, type RunResult, run, say } from "./lib/run.ts";
+import { describeError, type RunResult, run, say } from "./lib/base/run.ts";
+import { isOnPath } from "./lib/debian/debian-packages.ts";
+import { LocalSwarm } from "./lib/swarm/local-swarm.ts";
 
 const usage = "Usage: pnpm compare-compose FOLDER [WORD], where WORD is in the names of the cases";
 const swarmctl = resolve("packages/swarmctl/dist/swarmctl.cjs");

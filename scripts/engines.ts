@@ -5,9 +5,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buildPrograms } from "./build.ts";
-import { newerSuites, type UnpackedEngine, unpackEngine } from "./lib/debian-engine.ts";
-import { listEngineTests, testWithEngine } from "./lib/engine-tests.ts";
-import { describeError, say } from "./lib/run.ts";
+import { describeError, say } from "./lib/base/run.ts";
+import { newerSuites, type UnpackedEngine, unpackEngine } from "./lib/debian/debian-engine.ts";
+import { listEngineTests, testWithEngine } from "./test/engine-tests.ts";
 
 const installed = "installed";
 /** Runs tests with the dockerd that is first in the PATH; for the child processes below. */

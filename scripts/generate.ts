@@ -2,10 +2,10 @@
 // generated file is not what the .proto files say.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { formatDescriptor } from "./lib/generate-descriptor.ts";
-import { readSchema } from "./lib/generate-schema.ts";
-import { formatServices } from "./lib/generate-services.ts";
-import { formatTypes } from "./lib/generate-types.ts";
+import { formatDescriptor } from "./generate/proto-descriptor.ts";
+import { readSchema } from "./generate/proto-schema.ts";
+import { formatServices } from "./generate/proto-services.ts";
+import { formatTypes } from "./generate/proto-types.ts";
 
 const HEADER = `// Generated from packages/proto/proto by scripts/generate.ts. Do not edit: change the .proto
 // files, then run \`pnpm generate\`.

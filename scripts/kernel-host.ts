@@ -1,7 +1,7 @@
 // Runs a command on Debian's own kernel, in an emulated machine: for what this machine's kernel lacks.
 import { parseArgs } from "node:util";
-import { quote, runInMachine } from "./lib/emulated-machine.ts";
-import { describeError, say } from "./lib/run.ts";
+import { describeError, say } from "./lib/base/run.ts";
+import { quote, runInMachine } from "./lib/debian/emulated-machine.ts";
 
 const usage = `Usage: pnpm kernel-host [OPTIONS] -- COMMAND [ARGUMENT ...]
 

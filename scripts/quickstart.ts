@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { buildPrograms } from "./build.ts";
-import { findEngine } from "./lib/engine-api.ts";
-import { LocalSwarm } from "./lib/local-swarm.ts";
-import { describeError, say, waitUntil } from "./lib/run.ts";
-import { ensureTestImage } from "./lib/test-image.ts";
+import { describeError, say, waitUntil } from "./lib/base/run.ts";
+import { findEngine } from "./lib/engine/engine-api.ts";
+import { ensureTestImage } from "./lib/images/test-image.ts";
+import { LocalSwarm } from "./lib/swarm/local-swarm.ts";
 
 const usage = `Usage: npm run quickstart [-- --once]
 

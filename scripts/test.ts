@@ -4,7 +4,7 @@ import { setPriority } from "node:os";
 import { buildPrograms } from "./build.ts";
 import { check } from "./check.ts";
 import { testNewestEngine } from "./engines.ts";
-import { testWithEngine } from "./lib/engine-tests.ts";
+import { testWithEngine } from "./test/engine-tests.ts";
 
 const isCi = process.env["CI"] === "true";
 /** What has to hold on the newest engine too; the others of its tests take longer than CI has (`pnpm engines`). */

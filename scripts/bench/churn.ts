@@ -1,9 +1,9 @@
 // An hour in which services come, change and go, on real processes: whether their swarm needs more and more memory.
 import { setTimeout as pause } from "node:timers/promises";
-import { seededRandom } from "../../test/lib/random.ts";
-import type { LocalNode } from "../lib/local-node.ts";
-import type { LocalSwarm } from "../lib/local-swarm.ts";
-import { say, waitUntil } from "../lib/run.ts";
+import { seededRandom } from "../lib/base/random.ts";
+import { say, waitUntil } from "../lib/base/run.ts";
+import type { LocalNode } from "../lib/swarm/local-node.ts";
+import type { LocalSwarm } from "../lib/swarm/local-swarm.ts";
 import { type Heap, readHeap } from "./inspector.ts";
 import { type Managers, type Place, withManagers } from "./managers.ts";
 import type { Figure } from "./report.ts";

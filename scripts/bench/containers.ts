@@ -1,6 +1,7 @@
 // Containers made without a swarm: the price of the engine alone.
-import { callEngine, requestEngine } from "../lib/engine-api.ts";
-import { run, runOrThrow } from "../lib/run.ts";
+
+import { run, runOrThrow } from "../lib/base/run.ts";
+import { callEngine, requestEngine } from "../lib/engine/engine-api.ts";
 
 export const benchImage = "swarmkit-test:latest";
 /** What every container of the bench runs, whoever makes it. */

@@ -1,7 +1,7 @@
 // How long one caller waits for one small write: CreateService of no replicas, one after the other,
 // beside appends of the same size to the same disk. Blocks of both alternate.
 import { join } from "node:path";
-import { say } from "../lib/run.ts";
+import { say } from "../lib/base/run.ts";
 import { benchImage } from "./containers.ts";
 import { AppendFile } from "./disk-append.ts";
 import { usedLogBytes } from "./managers.ts";

@@ -1,7 +1,7 @@
 // From CreateService with 50 replicas to 50 running containers, beside 50 times `docker run -d` on the
 // same engine. Rounds alternate, and each begins with another contender.
 import { setTimeout as pause } from "node:timers/promises";
-import { say, waitUntil } from "../lib/run.ts";
+import { say, waitUntil } from "../lib/base/run.ts";
 import {
   benchCommand,
   benchImage,

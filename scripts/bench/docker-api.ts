@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { type ClientRequest, request } from "node:http";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { say, waitUntil } from "../lib/run.ts";
+import { say, waitUntil } from "../lib/base/run.ts";
 import type { Control } from "./control.ts";
 import { withDockerManager } from "./docker-manager.ts";
 import { connect, type Place, withManagers } from "./managers.ts";

@@ -1,7 +1,8 @@
 // The manager in a stock dockerd, whose swarm mode is SwarmKit in Go, for comparison with ours: an engine of its own,
 // with nothing to do but this.
-import { ControlCaller } from "../../test/lib/control-caller.ts";
-import { GoEngine } from "../../test/lib/go-engine.ts";
+
+import { GoEngine } from "../lib/hosts/go-engine.ts";
+import { ControlCaller } from "../lib/swarm/control-caller.ts";
 import { Control, type ControlClient } from "./control.ts";
 import type { Entrance } from "./crowd.ts";
 import type { Place } from "./managers.ts";

@@ -1,8 +1,8 @@
 // How long writes stand still when the leader of three managers goes: killed, and stopped in order. They
 // are made by gRPC on another manager's control socket, which passes them on to whoever leads.
 import { setTimeout as pause } from "node:timers/promises";
-import type { LocalNode } from "../lib/local-swarm.ts";
-import { say } from "../lib/run.ts";
+import { say } from "../lib/base/run.ts";
+import type { LocalNode } from "../lib/swarm/local-swarm.ts";
 import type { Control } from "./control.ts";
 import { connect, type Managers, type Place, withManagers, writeOnce } from "./managers.ts";
 import type { Figure } from "./report.ts";

@@ -1,6 +1,6 @@
 // One manager with many services, made through the control API. Their tasks fit on no node, so they are made and stay
 // PENDING.
-import { say, waitUntil } from "../lib/run.ts";
+import { say, waitUntil } from "../lib/base/run.ts";
 import type { Control } from "./control.ts";
 import { connect, type Managers } from "./managers.ts";
 

@@ -10,7 +10,7 @@ import {
   startMockServer,
 } from "../../packages/swarmd/src/shell/manager/registry/testing/mock-registry.ts";
 import { createRootAuthority } from "../../packages/swarmd/src/shell/tls/x509.ts";
-import { freePort, LocalSwarm } from "../lib/local-swarm.ts";
+import { freePort, LocalSwarm } from "../lib/swarm/local-swarm.ts";
 import type { Figure } from "./report.ts";
 import { ratios, summarize } from "./statistics.ts";
 import type { World } from "./world.ts";

@@ -1,6 +1,7 @@
 // A look into a running Node process through its inspector, which a signal opens.
-import type { LocalNode } from "../lib/local-node.ts";
-import { waitUntil } from "../lib/run.ts";
+
+import { waitUntil } from "../lib/base/run.ts";
+import type { LocalNode } from "../lib/swarm/local-node.ts";
 
 const openTimeoutMs = 10_000;
 

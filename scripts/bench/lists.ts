@@ -2,7 +2,7 @@
 // line.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { type LocalNode, toNodeCommand } from "../lib/local-swarm.ts";
+import { type LocalNode, toNodeCommand } from "../lib/swarm/local-swarm.ts";
 import { fillStore, services, tasks } from "./full-store.ts";
 import { type Place, withManagers } from "./managers.ts";
 import type { Figure } from "./report.ts";

@@ -2,7 +2,7 @@
 // that would be nothing but numbers.
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { type LocalNode, LocalSwarm } from "../lib/local-swarm.ts";
+import { type LocalNode, LocalSwarm } from "../lib/swarm/local-swarm.ts";
 import { Control } from "./control.ts";
 import type { Entrance } from "./crowd.ts";
 

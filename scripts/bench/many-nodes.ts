@@ -20,7 +20,7 @@ import { tuneCollector } from "../../packages/swarmd/src/shell/node/tune-collect
 import { Agent } from "../../packages/swarmd/src/shell/worker/agent/agent.ts";
 import type { AgentJournal } from "../../packages/swarmd/src/shell/worker/agent/journal.ts";
 import { FakeExecutor, FakeHost } from "../../packages/swarmd/src/shell/worker/executor/fake.ts";
-import { describeError, say } from "../lib/run.ts";
+import { describeError, say } from "../lib/base/run.ts";
 
 /** What the process is asked for. */
 export interface ManyNodes {

@@ -1,7 +1,7 @@
 // A whole data centre comes up: many nodes join one manager at once. How long until all are READY, and what it
 // costs the manager; and what a certificate alone costs it. The nodes are in processes beside it
 // (many-nodes.ts).
-import { say } from "../lib/run.ts";
+import { say } from "../lib/base/run.ts";
 import { type Crowd, cpuMsOf, startNodes, waitForWorkers } from "./crowd.ts";
 import { connect, entranceOf, type Managers, type Place, withManagers } from "./managers.ts";
 import type { ManyNodes } from "./many-nodes.ts";

@@ -3,9 +3,9 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
-import { whyNoNetworkLab } from "../../test/lib/network-lab.ts";
-import { previousCommit } from "../lib/previous-release.ts";
-import { describeError, say } from "../lib/run.ts";
+import { describeError, say } from "../lib/base/run.ts";
+import { whyNoNetworkLab } from "../lib/hosts/network-lab.ts";
+import { previousCommit } from "../lib/swarm/previous-release.ts";
 import type { Place } from "./managers.ts";
 import { compareWithRelease } from "./networks/before-after.ts";
 import { TwoHosts, type Way } from "./networks/two-hosts.ts";

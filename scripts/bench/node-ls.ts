@@ -1,5 +1,5 @@
 // What a person waits for: `swarmctl node ls` from start to end, beside a Node that runs nothing.
-import { runOrThrow } from "../lib/run.ts";
+import { runOrThrow } from "../lib/base/run.ts";
 import type { Figure } from "./report.ts";
 import { ratios, summarize } from "./statistics.ts";
 import type { World } from "./world.ts";

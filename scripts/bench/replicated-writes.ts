@@ -1,6 +1,6 @@
 // Writes of three managers on this machine, through the control API: one caller, one call after the other,
 // and 64 callers at once, beside a raw three-way append of as many bytes. All alternate.
-import { say } from "../lib/run.ts";
+import { say } from "../lib/base/run.ts";
 import type { Control } from "./control.ts";
 import {
   connect,

@@ -1,8 +1,8 @@
 // A manager with a large store is killed and started again: how long until it answers calls, and what a
 // task costs in memory.
 import { readFileSync } from "node:fs";
-import type { LocalNode } from "../lib/local-node.ts";
-import { say, waitUntil } from "../lib/run.ts";
+import { say, waitUntil } from "../lib/base/run.ts";
+import type { LocalNode } from "../lib/swarm/local-node.ts";
 import { fillStore, services, tasks } from "./full-store.ts";
 import { readHeap } from "./inspector.ts";
 import { connect, type Managers, type Place, withManagers } from "./managers.ts";

@@ -2,8 +2,8 @@
 // its agents look for another manager, and until all of them are back. Agents as in the part `scale`.
 import { readFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
-import type { LocalNode } from "../lib/local-swarm.ts";
-import { say, waitUntil } from "../lib/run.ts";
+import { say, waitUntil } from "../lib/base/run.ts";
+import type { LocalNode } from "../lib/swarm/local-swarm.ts";
 import type { Control } from "./control.ts";
 import { type Crowd, startNodes, waitForWorkers } from "./crowd.ts";
 import { writeUntilDone } from "./failover.ts";

@@ -1,7 +1,7 @@
 // Many nodes and many tasks: what agents that have nothing to do cost their manager, how long a service of many
 // replicas takes from its creation until all of them run, and what each task costs. The agents are real ones
 // with a fake executor, in a process beside the manager. Docker's manager is measured after ours, in the same way.
-import { describeError, say, waitUntil } from "../lib/run.ts";
+import { describeError, say, waitUntil } from "../lib/base/run.ts";
 import type { Control } from "./control.ts";
 import {
   type Crowd,

@@ -2,10 +2,10 @@
 // where there is one.
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { type Engine, ensureEngine } from "../lib/engine.ts";
-import { LocalSwarm } from "../lib/local-swarm.ts";
-import { describeError, say, waitUntil } from "../lib/run.ts";
-import { ensureTestImage } from "../lib/test-image.ts";
+import { describeError, say, waitUntil } from "../lib/base/run.ts";
+import { type Engine, ensureEngine } from "../lib/engine/engine.ts";
+import { ensureTestImage } from "../lib/images/test-image.ts";
+import { LocalSwarm } from "../lib/swarm/local-swarm.ts";
 import { benchImage, removeContainers } from "./containers.ts";
 import { Control } from "./control.ts";
 

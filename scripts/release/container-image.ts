@@ -3,9 +3,9 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { builtFiles } from "../build.ts";
-import { findBaseContent } from "../lib/base-content.ts";
-import { collectPrograms, searchPath } from "../lib/program-image.ts";
-import { packTar, type TarEntry } from "../lib/tar.ts";
+import { packTar, type TarEntry } from "../lib/base/tar.ts";
+import { findBaseContent } from "../lib/images/base-content.ts";
+import { collectPrograms, searchPath } from "../lib/images/program-image.ts";
 import { compress } from "./compress.ts";
 import type { Architecture } from "./install-tree.ts";
 

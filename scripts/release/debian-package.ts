@@ -1,7 +1,7 @@
 // A Debian package of the install tree. It is written here and not by dpkg-deb, so that its bytes depend on the pinned
 // Node alone, and any system can make it.
 import { createHash } from "node:crypto";
-import { packTar, type TarEntry } from "../lib/tar.ts";
+import { packTar, type TarEntry } from "../lib/base/tar.ts";
 import { compress } from "./compress.ts";
 import { type Architecture, findFolders, type TreeFile } from "./install-tree.ts";
 

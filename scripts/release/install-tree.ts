@@ -1,5 +1,5 @@
 // What is installed on a host, below a prefix such as /usr: the programs with their own Node.
-import { keepCompiled, swarmctlOptions, swarmdOptions } from "../lib/node-options.ts";
+import { keepCompiled, swarmctlOptions, swarmdOptions } from "../lib/base/node-options.ts";
 
 /** A file by its path below the prefix. */
 export interface TreeFile {

@@ -2,7 +2,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { runOrThrow } from "../lib/run.ts";
+import { runOrThrow } from "../lib/base/run.ts";
 import { type TreeFile, textFile } from "./install-tree.ts";
 import { manifestFile } from "./npm-package.ts";
 

@@ -1,5 +1,5 @@
 // Packages for npm, as files that it installs without a registry of ours.
-import { packTar, type TarEntry } from "../lib/tar.ts";
+import { packTar, type TarEntry } from "../lib/base/tar.ts";
 import { compress } from "./compress.ts";
 import {
   type Architecture,

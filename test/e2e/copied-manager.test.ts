@@ -1,7 +1,7 @@
 // Two machines that are one manager, since one has a copy of the other's state directory.
 import { cpSync } from "node:fs";
 import { expect, test } from "vitest";
-import { startManagers } from "../lib/own-world.ts";
+import { startManagers } from "../lib/swarm/own-world.ts";
 
 test("of two machines that are one manager one takes part, and the others say so", async () => {
   const world = await startManagers(3);

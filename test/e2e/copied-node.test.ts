@@ -1,9 +1,9 @@
 // Two machines that are one node, since one has a copy of the other's state directory.
 import { cpSync } from "node:fs";
 import { expect, test } from "vitest";
-import { endWithTest } from "../lib/own-world.ts";
-import { TestSwarm } from "../lib/test-swarm.ts";
-import { processWorkload } from "../lib/workload.ts";
+import { endWithTest } from "../lib/swarm/own-world.ts";
+import { TestSwarm } from "../lib/swarm/test-swarm.ts";
+import { processWorkload } from "../lib/swarm/workload.ts";
 
 test("of two machines with one state directory one runs the tasks, and managers say so", async () => {
   const swarm = await TestSwarm.start(processWorkload, 1);

@@ -12,9 +12,14 @@ import {
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Service } from "../../packages/proto/gen/types.ts";
-import { type LocalNode, LocalSwarm } from "../../scripts/lib/local-swarm.ts";
-import { runOrThrow } from "../../scripts/lib/run.ts";
-import { makeTestFolder, runSwarmd, swarmdRefusal, type TestFolder } from "../lib/swarmd-run.ts";
+import { runOrThrow } from "../../scripts/lib/base/run.ts";
+import { type LocalNode, LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
+import {
+  makeTestFolder,
+  runSwarmd,
+  swarmdRefusal,
+  type TestFolder,
+} from "../../scripts/lib/swarm/swarmd-run.ts";
 
 const flags = ["--listen-remote-api", "127.0.0.1:0", "--executor", "fake"] as const;
 const names = ["alpha", "beta", "delta", "gamma"] as const;

@@ -1,11 +1,11 @@
 // A release's Debian package on bare hosts: what a new user does first, with the unit that it brings along.
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { runOrThrow, waitUntil } from "../../scripts/lib/run.ts";
+import { runOrThrow, waitUntil } from "../../scripts/lib/base/run.ts";
 import { makeDebianPackage } from "../../scripts/release/debian-package.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
 import { readTree } from "../../scripts/release/read-tree.ts";
-import { DebianHosts, hasDebianHostsFor } from "../lib/debian-hosts.ts";
+import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 
 const isPossible = await hasDebianHostsFor("the Debian package on bare hosts");
 const architecture = process.arch === "arm64" ? "arm64" : "amd64";

@@ -4,9 +4,9 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { createPrivateKey, issueLeaf } from "../../packages/swarmd/src/shell/tls/x509.ts";
-import { LocalSwarm } from "../../scripts/lib/local-swarm.ts";
-import { CfsslSigner } from "../lib/cfssl-signer.ts";
-import { makeTestFolder } from "../lib/swarmd-run.ts";
+import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
+import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { CfsslSigner } from "../lib/servers/cfssl-signer.ts";
 
 test("nodes get certificates from an external CA, wait while it is away, and leave it", async () => {
   const folder = makeTestFolder();

@@ -1,8 +1,8 @@
 // A host on which everything goes wrong that can, and then comes to run what it should. Minutes say more than CI's
 // seconds: SWARMKIT_TEST_CHAOS_MS=600000.
 import { expect, test } from "vitest";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { HostChaos } from "../lib/host-chaos.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { HostChaos } from "../lib/chaos/host-chaos.ts";
 
 const seed = Number(process.env["SWARMKIT_TEST_SEED"] ?? 20_260_101);
 const durationMs = Number(process.env["SWARMKIT_TEST_CHAOS_MS"] ?? 0);

@@ -4,12 +4,12 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { buildImage } from "../../scripts/build-image.ts";
-import { runOrThrow, waitUntil } from "../../scripts/lib/run.ts";
+import { runOrThrow, waitUntil } from "../../scripts/lib/base/run.ts";
+import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
 import { makeContainerImage } from "../../scripts/release/container-image.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
 import { ownArchitecture } from "../../scripts/release/pinned-node.ts";
-import { makeTestFolder } from "../lib/swarmd-run.ts";
-import { hasEngineFor, testEngine } from "../lib/test-engine.ts";
+import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
 
 const tag = "swarmkit:test";
 

@@ -3,14 +3,14 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Service } from "../../packages/proto/gen/types.ts";
+import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
 import {
   type DockerRegistry,
   hasRegistryFor,
   startDockerRegistry,
-} from "../lib/docker-registry.ts";
-import { hasEngineFor, testEngine } from "../lib/test-engine.ts";
-import { TestSwarm } from "../lib/test-swarm.ts";
-import { dockerWorkload, lasting, listContainers } from "../lib/workload.ts";
+} from "../lib/servers/docker-registry.ts";
+import { TestSwarm } from "../lib/swarm/test-swarm.ts";
+import { dockerWorkload, lasting, listContainers } from "../lib/swarm/workload.ts";
 
 const title = "images of a private registry";
 

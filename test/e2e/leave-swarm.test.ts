@@ -1,10 +1,10 @@
 // Nodes that leave their swarm at the word of their own machine.
 import { existsSync } from "node:fs";
 import { expect, test } from "vitest";
-import type { LocalNode } from "../../scripts/lib/local-swarm.ts";
-import { endWithTest } from "../lib/own-world.ts";
-import { TestSwarm } from "../lib/test-swarm.ts";
-import { processWorkload } from "../lib/workload.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
+import { endWithTest } from "../lib/swarm/own-world.ts";
+import { TestSwarm } from "../lib/swarm/test-swarm.ts";
+import { processWorkload } from "../lib/swarm/workload.ts";
 
 /** Each node of the list, by its id. */
 async function statesOf(swarm: TestSwarm): Promise<ReadonlyMap<string, string>> {

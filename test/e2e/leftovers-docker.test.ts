@@ -3,13 +3,13 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { callEngine } from "../../scripts/lib/engine-api.ts";
-import type { LocalNode } from "../../scripts/lib/local-swarm.ts";
-import { runOrThrow } from "../../scripts/lib/run.ts";
-import { endWithTest } from "../lib/own-world.ts";
-import { hasEngineFor, testEngine } from "../lib/test-engine.ts";
-import { TestSwarm } from "../lib/test-swarm.ts";
-import { type Container, dockerWorkload } from "../lib/workload.ts";
+import { runOrThrow } from "../../scripts/lib/base/run.ts";
+import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
+import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
+import { endWithTest } from "../lib/swarm/own-world.ts";
+import { TestSwarm } from "../lib/swarm/test-swarm.ts";
+import { type Container, dockerWorkload } from "../lib/swarm/workload.ts";
 
 const isPossible = hasEngineFor("what nodes leave behind on a Docker engine");
 

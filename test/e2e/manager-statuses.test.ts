@@ -1,7 +1,7 @@
 // What managers say of each other while one of them is away and when it is back.
 import { expect, test } from "vitest";
-import type { LocalNode } from "../../scripts/lib/local-swarm.ts";
-import { startManagers } from "../lib/own-world.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
+import { startManagers } from "../lib/swarm/own-world.ts";
 
 test("every manager shows which of them are there, whoever leads", async () => {
   const world = await startManagers(3);

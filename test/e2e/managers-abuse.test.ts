@@ -7,9 +7,9 @@ import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/s
 import { openRaftLog } from "../../packages/swarmd/src/shell/manager/raft/raft-log.ts";
 import { segmentBytesDefault } from "../../packages/swarmd/src/shell/manager/raft/wal/wal.ts";
 import { systemWalFiles } from "../../packages/swarmd/src/shell/manager/raft/wal/wal-files.ts";
-import type { LocalNode } from "../../scripts/lib/local-swarm.ts";
-import type { ManagersWorld } from "../lib/managers-world.ts";
-import { startManagers } from "../lib/own-world.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
+import type { ManagersWorld } from "../lib/swarm/managers-world.ts";
+import { startManagers } from "../lib/swarm/own-world.ts";
 
 /** An orderly stop waits for a successor, and for what was sent to leave; no longer, in milliseconds. */
 const stopMaxMs = 5000;

@@ -1,8 +1,8 @@
 // Real managers, each in a network of its own, under random faults: what clients are told stays true.
 import { describe, expect, test } from "vitest";
-import { ChaosRun } from "../lib/chaos-run.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
-import { startManagers } from "../lib/own-world.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { ChaosRun } from "../lib/chaos/chaos-run.ts";
+import { startManagers } from "../lib/swarm/own-world.ts";
 
 /** Another seed gives other faults at other moments; a failure tells which seed it was. */
 const seed = Number(process.env["SWARMKIT_TEST_SEED"] ?? 20_260_101);

@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { LocalNode } from "../../scripts/lib/local-swarm.ts";
-import type { ManagersWorld } from "../lib/managers-world.ts";
-import { startManagers } from "../lib/own-world.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
+import type { ManagersWorld } from "../lib/swarm/managers-world.ts";
+import { startManagers } from "../lib/swarm/own-world.ts";
 
 test("locked managers start again with their key only, and a new one is locked from its first day", async () => {
   const swarm = await startManagers(3);

@@ -2,9 +2,9 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { LocalNode } from "../../scripts/lib/local-swarm.ts";
-import type { ManagersWorld } from "../lib/managers-world.ts";
-import { startManagers } from "../lib/own-world.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
+import type { ManagersWorld } from "../lib/swarm/managers-world.ts";
+import { startManagers } from "../lib/swarm/own-world.ts";
 
 /** A call that cannot be served is to be refused within this time, in milliseconds. */
 const refusalMaxMs = 5000;

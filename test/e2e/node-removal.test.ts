@@ -2,10 +2,10 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import type { LocalNode } from "../../scripts/lib/local-swarm.ts";
-import { endWithTest } from "../lib/own-world.ts";
-import { TestSwarm } from "../lib/test-swarm.ts";
-import { processWorkload } from "../lib/workload.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
+import { endWithTest } from "../lib/swarm/own-world.ts";
+import { TestSwarm } from "../lib/swarm/test-swarm.ts";
+import { processWorkload } from "../lib/swarm/workload.ts";
 
 interface World {
   readonly swarm: TestSwarm;

@@ -11,13 +11,13 @@ import {
   numbersOf,
   type TableObject,
 } from "../../packages/swarmd/src/testing/network-numbers.ts";
-import { callEngine } from "../../scripts/lib/engine-api.ts";
-import type { LocalNode } from "../../scripts/lib/local-node.ts";
-import { ensureTestImage } from "../../scripts/lib/test-image.ts";
-import { ConfigWriter } from "../lib/config-writer.ts";
-import { type GoEngine, hasGoEngine } from "../lib/go-engine.ts";
-import { type Member, MixedSwarm } from "../lib/mixed-swarm.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
+import { type GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
+import { ConfigWriter } from "../lib/docker/config-writer.ts";
+import { type Member, MixedSwarm } from "../lib/docker/mixed-swarm.ts";
 
 const isPossible =
   hasGoEngine("operations-docker.test.ts") &&

@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { Node } from "../../packages/proto/gen/types.ts";
 import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
-import { freePort, type LocalNode } from "../../scripts/lib/local-swarm.ts";
-import { letExpire } from "../lib/expired-certificate.ts";
-import type { ManagersWorld } from "../lib/managers-world.ts";
-import { startManagers } from "../lib/own-world.ts";
+import { freePort, type LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
+import { letExpire } from "../lib/swarm/expired-certificate.ts";
+import type { ManagersWorld } from "../lib/swarm/managers-world.ts";
+import { startManagers } from "../lib/swarm/own-world.ts";
 
 test("a manager is added, the lead is moved, and a manager is removed", async () => {
   const swarm = await startManagers(1);

@@ -1,10 +1,10 @@
 // The command that a newcomer types first.
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { callEngine } from "../../scripts/lib/engine-api.ts";
-import { type RunResult, run } from "../../scripts/lib/run.ts";
-import { makeTestFolder, type TestFolder } from "../lib/swarmd-run.ts";
-import { hasEngineFor, testEngine } from "../lib/test-engine.ts";
+import { type RunResult, run } from "../../scripts/lib/base/run.ts";
+import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
+import { makeTestFolder, type TestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
 
 const quickstartTimeoutMs = 100_000;
 

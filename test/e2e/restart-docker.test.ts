@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, describe } from "vitest";
-import { testRestarts } from "../lib/restart-suite.ts";
-import { hasEngineFor, testEngine } from "../lib/test-engine.ts";
-import { TestSwarm } from "../lib/test-swarm.ts";
-import { dockerWorkload } from "../lib/workload.ts";
+import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
+import { testRestarts } from "../lib/chaos/restart-suite.ts";
+import { TestSwarm } from "../lib/swarm/test-swarm.ts";
+import { dockerWorkload } from "../lib/swarm/workload.ts";
 
 describe.runIf(hasEngineFor("restarts on a Docker engine"))("on a Docker engine", () => {
   let swarm: TestSwarm;

@@ -1,7 +1,7 @@
 import { afterAll, afterEach, beforeAll } from "vitest";
-import { testRestarts } from "../lib/restart-suite.ts";
-import { TestSwarm } from "../lib/test-swarm.ts";
-import { processWorkload } from "../lib/workload.ts";
+import { testRestarts } from "../lib/chaos/restart-suite.ts";
+import { TestSwarm } from "../lib/swarm/test-swarm.ts";
+import { processWorkload } from "../lib/swarm/workload.ts";
 
 let swarm: TestSwarm;
 beforeAll(async () => {

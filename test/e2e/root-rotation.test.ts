@@ -4,10 +4,10 @@ import { join } from "node:path";
 import { connect } from "node:tls";
 import { expect, onTestFinished, test } from "vitest";
 import type { Cluster, Node, Task } from "../../packages/proto/gen/types.ts";
-import type { LocalNode } from "../../scripts/lib/local-swarm.ts";
-import { AgentCrowd } from "../lib/agent-crowd.ts";
-import type { ManagersWorld } from "../lib/managers-world.ts";
-import { startManagers } from "../lib/own-world.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
+import { AgentCrowd } from "../lib/swarm/agent-crowd.ts";
+import type { ManagersWorld } from "../lib/swarm/managers-world.ts";
+import { startManagers } from "../lib/swarm/own-world.ts";
 
 const agents = Number(process.env["SWARMKIT_TEST_AGENTS"] ?? 24);
 const rotationTimeoutMs = 60_000;

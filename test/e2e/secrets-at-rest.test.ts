@@ -8,13 +8,13 @@ import { parseUnlockKey } from "../../packages/swarmd/src/core/model/unlock-key.
 import { findCluster } from "../../packages/swarmd/src/core/store/find-cluster.ts";
 import { KeyStore } from "../../packages/swarmd/src/shell/identity/keys/key-store.ts";
 import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
-import type { LocalNode } from "../../scripts/lib/local-swarm.ts";
-import { ControlCaller } from "../lib/control-caller.ts";
-import { endWithTest } from "../lib/own-world.ts";
-import { findSecrets, type Place, readPlaces, type Secret } from "../lib/secret-search.ts";
-import { openStore } from "../lib/stored-store.ts";
-import { TestSwarm } from "../lib/test-swarm.ts";
-import { lasting, processWorkload } from "../lib/workload.ts";
+import { ControlCaller } from "../../scripts/lib/swarm/control-caller.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
+import { findSecrets, type Place, readPlaces, type Secret } from "../lib/base/secret-search.ts";
+import { endWithTest } from "../lib/swarm/own-world.ts";
+import { openStore } from "../lib/swarm/stored-store.ts";
+import { TestSwarm } from "../lib/swarm/test-swarm.ts";
+import { lasting, processWorkload } from "../lib/swarm/workload.ts";
 
 const password = "password-of-a-task-5d0c7a";
 const secretData = "data-of-a-secret-97be20";

@@ -1,12 +1,12 @@
 import { mkdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
-import { callEngine, requestEngine } from "../../scripts/lib/engine-api.ts";
-import { testSecrets } from "../lib/secret-case.ts";
-import { serviceTests } from "../lib/service-suite.ts";
-import { hasEngineFor, testEngine } from "../lib/test-engine.ts";
-import { TestSwarm } from "../lib/test-swarm.ts";
-import { dockerWorkload, listContainers } from "../lib/workload.ts";
+import { callEngine, requestEngine } from "../../scripts/lib/engine/engine-api.ts";
+import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
+import { testSecrets } from "../lib/swarm/secret-case.ts";
+import { serviceTests } from "../lib/swarm/service-suite.ts";
+import { TestSwarm } from "../lib/swarm/test-swarm.ts";
+import { dockerWorkload, listContainers } from "../lib/swarm/workload.ts";
 
 describe.runIf(hasEngineFor("services on a Docker engine"))("on a Docker engine", () => {
   let swarm: TestSwarm;

@@ -1,8 +1,8 @@
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import type { LocalNode } from "../../scripts/lib/local-node.ts";
-import { CountingReader, createCounting } from "../lib/counting-service.ts";
-import { TestSwarm } from "../lib/test-swarm.ts";
-import { processWorkload } from "../lib/workload.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
+import { CountingReader, createCounting } from "../lib/swarm/counting-service.ts";
+import { TestSwarm } from "../lib/swarm/test-swarm.ts";
+import { processWorkload } from "../lib/swarm/workload.ts";
 
 /** One task on each of the three nodes. */
 const spread = ["--replicas-max-per-node", "1"];

@@ -2,10 +2,10 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { ControlCaller } from "../lib/control-caller.ts";
-import { serviceTests } from "../lib/service-suite.ts";
-import { TestSwarm } from "../lib/test-swarm.ts";
-import { processWorkload } from "../lib/workload.ts";
+import { ControlCaller } from "../../scripts/lib/swarm/control-caller.ts";
+import { serviceTests } from "../lib/swarm/service-suite.ts";
+import { TestSwarm } from "../lib/swarm/test-swarm.ts";
+import { processWorkload } from "../lib/swarm/workload.ts";
 
 /** Runs tasks of kind `wasm`: says what it was given. */
 const runtime = `#!/bin/sh

@@ -2,10 +2,10 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { ensureTestImage } from "../../scripts/lib/test-image.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { MixedSwarm } from "../lib/mixed-swarm.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
+import { MixedSwarm } from "../lib/docker/mixed-swarm.ts";
 
 const isPossible =
   hasGoEngine("stack-deploy.test.ts") && hasNetworkLabFor("a Docker host that joins ours");

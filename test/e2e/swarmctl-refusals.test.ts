@@ -2,9 +2,9 @@
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { LocalSwarm } from "../../scripts/lib/local-swarm.ts";
-import { run } from "../../scripts/lib/run.ts";
-import { makeTestFolder, type TestFolder } from "../lib/swarmd-run.ts";
+import { run } from "../../scripts/lib/base/run.ts";
+import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
+import { makeTestFolder, type TestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
 
 const swarmctlPath = resolve("packages/swarmctl/dist/swarmctl.cjs");
 

@@ -3,10 +3,10 @@ import { spawn } from "node:child_process";
 import { mkdirSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { LocalSwarm } from "../../scripts/lib/local-swarm.ts";
-import { type RunResult, run, waitUntil } from "../../scripts/lib/run.ts";
-import { hasSshdFor, makeSshHosts } from "../lib/own-ssh.ts";
-import { makeTestFolder } from "../lib/swarmd-run.ts";
+import { type RunResult, run, waitUntil } from "../../scripts/lib/base/run.ts";
+import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
+import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { hasSshdFor, makeSshHosts } from "../lib/servers/own-ssh.ts";
 
 const swarmctlPath = resolve("packages/swarmctl/dist/swarmctl.cjs");
 const endTimeoutMs = 15_000;

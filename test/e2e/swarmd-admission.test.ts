@@ -3,8 +3,8 @@ import { existsSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Cluster, Node } from "../../packages/proto/gen/types.ts";
 import { statePaths } from "../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
-import { type LocalNode, LocalSwarm } from "../../scripts/lib/local-swarm.ts";
-import { makeTestFolder, runSwarmd, type TestFolder } from "../lib/swarmd-run.ts";
+import { type LocalNode, LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
+import { makeTestFolder, runSwarmd, type TestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
 
 let folder: TestFolder;
 let swarm: LocalSwarm;

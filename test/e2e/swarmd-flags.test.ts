@@ -1,14 +1,14 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { LocalSwarm } from "../../scripts/lib/local-swarm.ts";
+import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
 import {
   flagsIn,
   makeTestFolder,
   runSwarmd,
   swarmdRefusal,
   type TestFolder,
-} from "../lib/swarmd-run.ts";
+} from "../../scripts/lib/swarm/swarmd-run.ts";
 
 let folder: TestFolder;
 beforeAll(() => {

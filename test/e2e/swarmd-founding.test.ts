@@ -1,8 +1,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { LocalSwarm } from "../../scripts/lib/local-swarm.ts";
-import { seededRandom } from "../lib/random.ts";
-import { makeTestFolder, type TestFolder } from "../lib/swarmd-run.ts";
+import { seededRandom } from "../../scripts/lib/base/random.ts";
+import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
+import { makeTestFolder, type TestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
 
 const seed = Number(process.env["SWARMKIT_TEST_SEED"] ?? 20_260_101);
 /** A first start takes about this long, and is killed somewhere on the way. */

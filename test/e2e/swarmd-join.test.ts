@@ -2,15 +2,15 @@
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { freePort, LocalSwarm } from "../../scripts/lib/local-swarm.ts";
-import type { RunResult } from "../../scripts/lib/run.ts";
+import type { RunResult } from "../../scripts/lib/base/run.ts";
+import { freePort, LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
 import {
   flagsIn,
   makeTestFolder,
   runSwarmd,
   swarmdRefusal,
   type TestFolder,
-} from "../lib/swarmd-run.ts";
+} from "../../scripts/lib/swarm/swarmd-run.ts";
 
 const fake = ["--executor", "fake"] as const;
 

@@ -1,8 +1,8 @@
 // The built program loads what it needs for metrics and profiles only when it is asked to.
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { LocalSwarm } from "../../scripts/lib/local-swarm.ts";
-import { makeTestFolder, type TestFolder } from "../lib/swarmd-run.ts";
+import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
+import { makeTestFolder, type TestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
 
 let folder: TestFolder;
 let swarm: LocalSwarm;

@@ -10,7 +10,7 @@ import {
 import { createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { freePort, type LocalNode, LocalSwarm } from "../../scripts/lib/local-swarm.ts";
+import { freePort, type LocalNode, LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
 import {
   flagsIn,
   makeTestFolder,
@@ -18,7 +18,7 @@ import {
   runSwarmdUnprivileged,
   swarmdRefusal,
   type TestFolder,
-} from "../lib/swarmd-run.ts";
+} from "../../scripts/lib/swarm/swarmd-run.ts";
 
 const fake = ["--executor", "fake"] as const;
 

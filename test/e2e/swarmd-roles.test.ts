@@ -4,10 +4,10 @@ import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import type { Node } from "../../packages/proto/gen/types.ts";
-import type { LocalNode } from "../../scripts/lib/local-swarm.ts";
-import { endWithTest, startManagers } from "../lib/own-world.ts";
-import { TestSwarm } from "../lib/test-swarm.ts";
-import { processWorkload } from "../lib/workload.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
+import { endWithTest, startManagers } from "../lib/swarm/own-world.ts";
+import { TestSwarm } from "../lib/swarm/test-swarm.ts";
+import { processWorkload } from "../lib/swarm/workload.ts";
 
 async function startSwarm(managers: number, workers: number): Promise<TestSwarm> {
   const swarm = await TestSwarm.startMany(processWorkload, { managers, workers });

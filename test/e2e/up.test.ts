@@ -2,10 +2,10 @@
 // SWARMKIT_TEST_RELEASE, the folder of an unpacked archive, which release they have before the upgrade.
 import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { say } from "../../scripts/lib/run.ts";
-import { DebianHosts } from "../lib/debian-hosts.ts";
-import { Operator } from "../lib/operator.ts";
-import { SteadyCaller } from "../lib/steady-caller.ts";
+import { say } from "../../scripts/lib/base/run.ts";
+import { SteadyCaller } from "../lib/apps/steady-caller.ts";
+import { DebianHosts } from "../lib/hosts/debian-hosts.ts";
+import { Operator } from "../lib/hosts/operator.ts";
 
 const count = Number(process.env["SWARMKIT_TEST_HOSTS"] ?? 20);
 const timeoutMs = 900_000;

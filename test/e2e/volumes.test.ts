@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Volume } from "../../packages/proto/gen/types.ts";
 import { FakeStoragePlugin } from "../../packages/swarmd/src/testing/fake-storage-plugin.ts";
-import { makeTestFolder } from "../lib/swarmd-run.ts";
-import { hasEngineFor, testEngine } from "../lib/test-engine.ts";
-import { TestSwarm } from "../lib/test-swarm.ts";
-import { dockerWorkload } from "../lib/workload.ts";
+import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
+import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
+import { TestSwarm } from "../lib/swarm/test-swarm.ts";
+import { dockerWorkload } from "../lib/swarm/workload.ts";
 
 describe.runIf(hasEngineFor("cluster volumes"))("volumes of the cluster", () => {
   const folder = makeTestFolder();

@@ -8,8 +8,8 @@ import { findFile } from "../../packages/swarmctl/src/find-file.ts";
 import { loadVariableFiles } from "../../packages/swarmctl/src/hosts/up/inventory/load-variable-files.ts";
 import { readInventory } from "../../packages/swarmctl/src/hosts/up/inventory/read-inventory.ts";
 import { Problems, readYaml } from "../../packages/swarmctl/src/stack/compose.ts";
-import { isOnPath } from "../../scripts/lib/debian-packages.ts";
-import { run } from "../../scripts/lib/run.ts";
+import { run } from "../../scripts/lib/base/run.ts";
+import { isOnPath } from "../../scripts/lib/debian/debian-packages.ts";
 
 const hasAnsible = isOnPath("ansible-inventory");
 if (!hasAnsible) {

@@ -1,11 +1,11 @@
 // An application on three hosts, called without a pause while its swarm is worked on.
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { ContainerHosts } from "../lib/container-hosts.ts";
-import { counterPort, startCounterApp } from "../lib/counter-app.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasTimeFor } from "../lib/long-tests.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
-import { type CallCounts, SteadyCaller } from "../lib/steady-caller.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { counterPort, startCounterApp } from "../lib/apps/counter-app.ts";
+import { type CallCounts, SteadyCaller } from "../lib/apps/steady-caller.ts";
+import { hasTimeFor } from "../lib/base/long-tests.ts";
 
 const isPossible = hasGoEngine("application.test.ts") && hasNetworkLabFor("an application");
 const names = ["one", "two", "three"] as const;

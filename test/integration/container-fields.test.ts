@@ -7,12 +7,12 @@ import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";
 import { DockerExecutor } from "../../packages/swarmd/src/shell/worker/docker/docker-executor.ts";
 import type { Controller, TaskFile } from "../../packages/swarmd/src/shell/worker/executor/port.ts";
 import { aNode } from "../../packages/swarmd/src/testing/builders.ts";
-import { callEngine } from "../../scripts/lib/engine-api.ts";
-import { ensureTestImage } from "../../scripts/lib/test-image.ts";
-import { anEngineTask } from "../lib/engine-task.ts";
-import { type ContainerField, everyField } from "../lib/every-field.ts";
-import { PrivateRegistry } from "../lib/private-registry.ts";
-import { hasEngineFor, testEngine } from "../lib/test-engine.ts";
+import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
+import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
+import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
+import { PrivateRegistry } from "../lib/servers/private-registry.ts";
+import { anEngineTask } from "../lib/specs/engine-task.ts";
+import { type ContainerField, everyField } from "../lib/specs/every-field.ts";
 
 const title = "a container's fields";
 const nodeId = "node-fields-test";

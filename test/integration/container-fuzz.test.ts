@@ -1,10 +1,10 @@
 // Whatever a container's specification says, it runs or is refused with a reason, and the agent lives. For more than CI
 // does: SWARMKIT_TEST_SPECS=2000 and any SWARMKIT_TEST_SEED.
 import { expect, test } from "vitest";
-import { ensureTestImage } from "../../scripts/lib/test-image.ts";
-import { ExecutorAgent } from "../lib/executor-agent.ts";
-import { randomContainers } from "../lib/random-containers.ts";
-import { hasEngineFor, testEngine } from "../lib/test-engine.ts";
+import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
+import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
+import { randomContainers } from "../lib/specs/random-containers.ts";
+import { ExecutorAgent } from "../lib/swarm/executor-agent.ts";
 
 const seed = Number(process.env["SWARMKIT_TEST_SEED"] ?? 20_260_101);
 const count = Number(process.env["SWARMKIT_TEST_SPECS"] ?? 30);

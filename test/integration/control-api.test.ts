@@ -2,9 +2,9 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { getCodec, services } from "../../packages/proto/src/index.ts";
 import { RpcClient } from "../../packages/swarmd/src/shell/grpc/client/client.ts";
 import { RealManagers } from "../../packages/swarmd/src/shell/manager/testing/real-managers.ts";
-import { compareAnswers } from "../lib/control-comparison.ts";
-import { controlReasons, findControlReason } from "../lib/control-reasons.ts";
-import { GoEngine, hasGoEngine } from "../lib/go-engine.ts";
+import { GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { compareAnswers } from "../lib/compare/control-comparison.ts";
+import { controlReasons, findControlReason } from "../lib/compare/control-reasons.ts";
 
 const title = "a manager's API, beside that of SwarmKit";
 /** Some 290 calls on each side. */

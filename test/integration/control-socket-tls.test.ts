@@ -4,8 +4,8 @@ import { type ClientHttp2Session, connect } from "node:http2";
 import { connect as connectTls } from "node:tls";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { getCodec, services } from "../../packages/proto/src/index.ts";
-import { LocalSwarm } from "../../scripts/lib/local-swarm.ts";
-import { makeTestFolder, type TestFolder } from "../lib/swarmd-run.ts";
+import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
+import { makeTestFolder, type TestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
 
 const method = services.Control.ListNodes;
 const requestTimeoutMs = 10_000;

@@ -2,14 +2,14 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { beforeAll, describe, expect, test } from "vitest";
-import { ensurePrograms } from "../../scripts/lib/debian-packages.ts";
-import type { LocalNode } from "../../scripts/lib/local-node.ts";
-import { run } from "../../scripts/lib/run.ts";
-import { ContainerHosts } from "../lib/container-hosts.ts";
+import { run } from "../../scripts/lib/base/run.ts";
+import { ensurePrograms } from "../../scripts/lib/debian/debian-packages.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { startUpstream } from "../../scripts/lib/hosts/dns-upstream.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
 import { OneSocketClient } from "../lib/dns/one-socket-client.ts";
-import { startUpstream } from "../lib/dns/upstream.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
 
 const isPossible = hasGoEngine("dns-restarts.test.ts") && hasNetworkLabFor("DNS across restarts");
 const image = "swarmkit-test:latest";

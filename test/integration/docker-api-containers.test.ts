@@ -3,10 +3,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { ask } from "../../packages/swarmd/src/shell/docker-api/testing/docker-api-world.ts";
-import { run } from "../../scripts/lib/run.ts";
-import { ContainerHosts } from "../lib/container-hosts.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { run } from "../../scripts/lib/base/run.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 
 const title = "containers of a swarm, by Docker's client";
 const isPossible = hasGoEngine("docker-api-containers.test.ts") && hasNetworkLabFor(title);

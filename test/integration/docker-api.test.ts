@@ -1,12 +1,12 @@
 // Docker's own client at our Docker API and at a stock dockerd: here a part, all of it by `pnpm compare-docker-api`.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { files, pages } from "../lib/docker-api-commands.ts";
-import { compareAnswers } from "../lib/docker-api-comparison.ts";
-import { findApiReason } from "../lib/docker-api-reasons.ts";
-import { DockerApiTwins } from "../lib/docker-api-twins.ts";
-import { everyField } from "../lib/every-field.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { files, pages } from "../lib/compare/docker-api-commands.ts";
+import { compareAnswers } from "../lib/compare/docker-api-comparison.ts";
+import { findApiReason } from "../lib/compare/docker-api-reasons.ts";
+import { DockerApiTwins } from "../lib/docker/docker-api-twins.ts";
+import { everyField } from "../lib/specs/every-field.ts";
 
 const title = "Docker's client at the Docker API";
 const isPossible = hasGoEngine("docker-api.test.ts") && hasNetworkLabFor(title);

@@ -10,9 +10,9 @@ import { DockerExecutor } from "../../packages/swarmd/src/shell/worker/docker/do
 import type { Controller } from "../../packages/swarmd/src/shell/worker/executor/port.ts";
 import { aNode } from "../../packages/swarmd/src/testing/builders.ts";
 import { executorContract } from "../../packages/swarmd/src/testing/executor-contract.ts";
-import { callEngine } from "../../scripts/lib/engine-api.ts";
-import { ensureTestImage } from "../../scripts/lib/test-image.ts";
-import { anEngineTask } from "../lib/engine-task.ts";
+import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
+import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
+import { anEngineTask } from "../lib/specs/engine-task.ts";
 
 const { SWARMKIT_TEST_ENGINE: socketPath = "" } = process.env;
 const image = "swarmkit-test:latest";

@@ -1,11 +1,11 @@
 // What Docker's manual shows, typed at Docker's client and at swarmctl: here a part, all of it by `pnpm compare-commands`.
 import { spawnSync } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { comparePage } from "../lib/command-comparison.ts";
-import { findCommandReason } from "../lib/command-reasons.ts";
-import { files, linesOf, type Page, pages } from "../lib/docker-manual.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { TwinSwarms } from "../lib/twin-swarms.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { comparePage } from "../lib/compare/command-comparison.ts";
+import { findCommandReason } from "../lib/compare/command-reasons.ts";
+import { files, linesOf, type Page, pages } from "../lib/compare/docker-manual.ts";
+import { TwinSwarms } from "../lib/docker/twin-swarms.ts";
 
 /** Some twenty commands each, one after the other. */
 const timeoutMs = 120_000;

@@ -2,11 +2,11 @@
 // only its manager is a fake one.
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import type { DeepPartial, TaskSpec } from "../../packages/proto/gen/types.ts";
-import { callEngine } from "../../scripts/lib/engine-api.ts";
-import { waitUntil } from "../../scripts/lib/run.ts";
-import { ensureTestImage } from "../../scripts/lib/test-image.ts";
-import { ExecutorAgent } from "../lib/executor-agent.ts";
-import { hasEngineFor, testEngine } from "../lib/test-engine.ts";
+import { waitUntil } from "../../scripts/lib/base/run.ts";
+import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
+import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
+import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
+import { ExecutorAgent } from "../lib/swarm/executor-agent.ts";
 
 const title = "a task's container";
 const lasting = "trap 'exit 143' TERM; while :; do sleep 1000 & wait; done";

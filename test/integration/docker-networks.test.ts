@@ -8,10 +8,10 @@ import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";
 import { DockerExecutor } from "../../packages/swarmd/src/shell/worker/docker/docker-executor.ts";
 import type { Controller } from "../../packages/swarmd/src/shell/worker/executor/port.ts";
 import { aNode } from "../../packages/swarmd/src/testing/builders.ts";
-import { callEngine, requestEngine } from "../../scripts/lib/engine-api.ts";
-import { ensureTestImage } from "../../scripts/lib/test-image.ts";
-import { anEngineTask } from "../lib/engine-task.ts";
-import { hasEngineFor, testEngine } from "../lib/test-engine.ts";
+import { callEngine, requestEngine } from "../../scripts/lib/engine/engine-api.ts";
+import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
+import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
+import { anEngineTask } from "../lib/specs/engine-task.ts";
 
 interface Network {
   readonly Id: string;

@@ -13,11 +13,11 @@ import {
 } from "../../packages/spec/src/docker/index.ts";
 import { insertDefaults, isJob } from "../../packages/spec/src/index.ts";
 import { type TemplateValue, writeJson } from "../../packages/spec/src/template/index.ts";
-import { callEngine } from "../../scripts/lib/engine-api.ts";
-import { waitUntil } from "../../scripts/lib/run.ts";
-import { type CallEnd, ControlCaller } from "../lib/control-caller.ts";
-import { everyField } from "../lib/every-field.ts";
-import { GoEngine, hasGoEngine } from "../lib/go-engine.ts";
+import { waitUntil } from "../../scripts/lib/base/run.ts";
+import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
+import { GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { type CallEnd, ControlCaller } from "../../scripts/lib/swarm/control-caller.ts";
+import { everyField } from "../lib/specs/every-field.ts";
 
 const second = { seconds: 1, nanos: 500_000_000 };
 const update = {

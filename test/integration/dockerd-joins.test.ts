@@ -2,13 +2,13 @@
 // line, and does as it is told. Both have machines of their own in a network lab.
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import type { Node, NodeStatusState, Task } from "../../packages/proto/gen/types.ts";
-import { callEngine } from "../../scripts/lib/engine-api.ts";
-import { CountingReader, createCounting } from "../lib/counting-service.ts";
-import { GoEngine, hasGoEngine } from "../lib/go-engine.ts";
-import { between, hasNetworkLabFor, NetworkLab } from "../lib/network-lab.ts";
-import { createFrom } from "../lib/secret-case.ts";
-import { TestSwarm } from "../lib/test-swarm.ts";
-import { dockerWorkload, listContainers } from "../lib/workload.ts";
+import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
+import { GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { between, hasNetworkLabFor, NetworkLab } from "../../scripts/lib/hosts/network-lab.ts";
+import { CountingReader, createCounting } from "../lib/swarm/counting-service.ts";
+import { createFrom } from "../lib/swarm/secret-case.ts";
+import { TestSwarm } from "../lib/swarm/test-swarm.ts";
+import { dockerWorkload, listContainers } from "../lib/swarm/workload.ts";
 
 const title = "a stock dockerd that joins as a worker";
 const isPossible = hasGoEngine("dockerd-joins.test.ts") && hasNetworkLabFor(title);

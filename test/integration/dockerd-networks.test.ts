@@ -4,11 +4,11 @@
 // By a task's name and not by the service's, which stands for its virtual address and needs IPVS in the kernel.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Task } from "../../packages/proto/gen/types.ts";
-import { ensureTestImage } from "../../scripts/lib/test-image.ts";
-import { GoEngine, hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor, NetworkLab } from "../lib/network-lab.ts";
-import { TestSwarm } from "../lib/test-swarm.ts";
-import { processWorkload } from "../lib/workload.ts";
+import { GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor, NetworkLab } from "../../scripts/lib/hosts/network-lab.ts";
+import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
+import { TestSwarm } from "../lib/swarm/test-swarm.ts";
+import { processWorkload } from "../lib/swarm/workload.ts";
 
 const title = "stock dockerds on a network of our managers";
 const isPossible = hasGoEngine("dockerd-networks.test.ts") && hasNetworkLabFor(title);

@@ -3,10 +3,10 @@
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { run, waitUntil } from "../../scripts/lib/run.ts";
-import { ensureTestImage } from "../../scripts/lib/test-image.ts";
-import { GoEngine, hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor, NetworkLab } from "../lib/network-lab.ts";
+import { run, waitUntil } from "../../scripts/lib/base/run.ts";
+import { GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor, NetworkLab } from "../../scripts/lib/hosts/network-lab.ts";
+import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
 
 const title = "a stack on a stock dockerd";
 const isPossible = hasGoEngine("dockerd-stacks.test.ts") && hasNetworkLabFor(title);

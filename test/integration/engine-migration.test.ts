@@ -1,12 +1,12 @@
 // A swarm of Docker's moves to ours, node by node, and back (docs/how-to/high-availability.md), while its containers call each other.
 // Services have no addresses of their own, as Docker's nodes need IPVS for these.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { LocalNode } from "../../scripts/lib/local-node.ts";
-import { ContainerCaller } from "../lib/container-caller.ts";
-import { ContainerHosts } from "../lib/container-hosts.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasTimeFor } from "../lib/long-tests.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
+import { ContainerCaller } from "../lib/apps/container-caller.ts";
+import { hasTimeFor } from "../lib/base/long-tests.ts";
 
 const title = "a swarm that moves from Docker and back";
 const isPossible =

@@ -2,11 +2,11 @@
 // addresses of services and for the mesh, and ESP for encrypted networks: `pnpm kernel-host` has both.
 import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { run } from "../../scripts/lib/run.ts";
-import { ContainerCaller } from "../lib/container-caller.ts";
-import { ContainerHosts } from "../lib/container-hosts.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { run } from "../../scripts/lib/base/run.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { ContainerCaller } from "../lib/apps/container-caller.ts";
 
 const title = "an overlay of Docker's nodes and ours";
 const isPossible = hasGoEngine("engine-overlays.test.ts") && hasNetworkLabFor(title);

@@ -25,8 +25,8 @@ import {
 } from "../../packages/swarmd/src/shell/manager/raft/raft-log.ts";
 import { segmentBytesDefault } from "../../packages/swarmd/src/shell/manager/raft/wal/wal.ts";
 import { systemWalFiles } from "../../packages/swarmd/src/shell/manager/raft/wal/wal-files.ts";
-import { GoEngine, hasGoEngine } from "../lib/go-engine.ts";
-import { openStore } from "../lib/stored-store.ts";
+import { GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { openStore } from "../lib/swarm/stored-store.ts";
 
 const isRunnable = hasGoEngine("go-recovery.test.ts");
 const names = ["kept0", "kept1", "kept2"] as const;

@@ -16,7 +16,7 @@ import {
   openLeader,
   RecordingHost,
 } from "../../packages/swarmd/src/shell/manager/raft/testing/recording-host.ts";
-import { GoEngine, hasGoEngine } from "../lib/go-engine.ts";
+import { GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 
 const isRunnable = hasGoEngine("go-state-dir.test.ts");
 

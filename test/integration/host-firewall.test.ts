@@ -1,9 +1,9 @@
 // The routing mesh next to the administrator's firewall and routing rules. The hosts start on the previous release.
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { buildRelease, hasReleaseFor } from "../../scripts/lib/previous-release.ts";
-import { ContainerHosts } from "../lib/container-hosts.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { buildRelease, hasReleaseFor } from "../../scripts/lib/swarm/previous-release.ts";
 
 const isPossible =
   hasGoEngine("host-firewall.test.ts") &&

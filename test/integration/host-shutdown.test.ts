@@ -1,10 +1,10 @@
 // swarmd's units and a Docker engine under a real systemd: the engine never waits for a network driver that is stopped.
 import { beforeAll, describe, expect, test } from "vitest";
-import { waitUntil } from "../../scripts/lib/run.ts";
-import { installSwarm } from "../lib/debian-engine-host.ts";
-import type { DebianHost } from "../lib/debian-host.ts";
-import { DebianHosts, hasDebianHostsFor } from "../lib/debian-hosts.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
+import { waitUntil } from "../../scripts/lib/base/run.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { installSwarm } from "../lib/hosts/debian-engine-host.ts";
+import type { DebianHost } from "../lib/hosts/debian-host.ts";
+import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 
 const title = "a host with systemd and a task on an overlay network";
 const isPossible = hasGoEngine("host-shutdown.test.ts") && (await hasDebianHostsFor(title));

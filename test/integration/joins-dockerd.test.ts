@@ -3,12 +3,12 @@
 import { readFileSync } from "node:fs";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { version } from "../../packages/swarmd/src/shell/base/version.ts";
-import { run } from "../../scripts/lib/run.ts";
-import { compareContainers } from "../lib/container-comparison.ts";
-import { findReason } from "../lib/container-reasons.ts";
-import { type ContainerInfo, DockerWorld, images } from "../lib/docker-world.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { run } from "../../scripts/lib/base/run.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { compareContainers } from "../lib/compare/container-comparison.ts";
+import { findReason } from "../lib/compare/container-reasons.ts";
+import { type ContainerInfo, DockerWorld, images } from "../lib/docker/docker-world.ts";
 
 const title = "our swarmd as a worker of Docker's swarm";
 const isPossible = hasGoEngine("joins-dockerd.test.ts") && hasNetworkLabFor(title);

@@ -1,13 +1,13 @@
 // A differential test of DNS: the same services run on a stock Docker swarm and on ours, and every asker looks up every name.
 import { isDeepStrictEqual } from "node:util";
 import { beforeAll, describe, expect, test } from "vitest";
-import { runOrThrow } from "../../scripts/lib/run.ts";
+import { runOrThrow } from "../../scripts/lib/base/run.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { buildClients, hasClientsFor } from "../lib/dns/clients.ts";
 import { type Cell, describeCells, toCells } from "../lib/dns/compare.ts";
 import { type Difference, expectedIn, listDifferences } from "../lib/dns/differences.ts";
 import { survey } from "../lib/dns/survey.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
 
 const title = "name resolution beside Docker's";
 const isPossible =

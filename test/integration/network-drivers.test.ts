@@ -1,9 +1,9 @@
 // Networks as people ask for them, on real engines: drivers with options, several at once, and what they hear when
 // something keeps their hosts from each other.
 import { beforeAll, describe, expect, test } from "vitest";
-import { ContainerHosts } from "../lib/container-hosts.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 
 const isPossible = hasGoEngine("network-drivers.test.ts") && hasNetworkLabFor("network drivers");
 const image = "swarmkit-test:latest";

@@ -1,9 +1,9 @@
 // Overlay networks with IPv6, and encrypted ones, between two hosts.
 import { beforeAll, describe, expect, test } from "vitest";
 import { buildImage } from "../../scripts/build-image.ts";
-import { ContainerHosts } from "../lib/container-hosts.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 
 const isPossible = hasGoEngine("network-kinds.test.ts") && hasNetworkLabFor("overlay networks");
 const image = "swarmkit-test:latest";

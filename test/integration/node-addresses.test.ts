@@ -1,8 +1,8 @@
 // Overlay networks over a second interface of two hosts, by IPv4 and by IPv6, and subnets that are full or taken.
 import { beforeAll, describe, expect, test } from "vitest";
-import { ContainerHosts } from "../lib/container-hosts.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 
 const isPossible = hasGoEngine("node-addresses.test.ts") && hasNetworkLabFor("node addresses");
 const image = "swarmkit-test:latest";

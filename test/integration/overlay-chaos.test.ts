@@ -1,10 +1,10 @@
 // Overlay networks on hosts on which everything goes wrong that can. Minutes say more than CI's seconds:
 // SWARMKIT_TEST_CHAOS_MS=600000.
 import { expect, test } from "vitest";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasTimeFor } from "../lib/long-tests.ts";
-import { NetworkChaos } from "../lib/network-chaos.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { hasTimeFor } from "../lib/base/long-tests.ts";
+import { NetworkChaos } from "../lib/chaos/network-chaos.ts";
 
 const seed = Number(process.env["SWARMKIT_TEST_SEED"] ?? 20_260_101);
 const durationMs = Number(process.env["SWARMKIT_TEST_CHAOS_MS"] ?? 0);

@@ -1,10 +1,10 @@
 // Overlay networks while things break on their hosts, on real kernels and engines.
 import { beforeAll, describe, expect, test } from "vitest";
-import { runOrThrow } from "../../scripts/lib/run.ts";
-import { ContainerHosts } from "../lib/container-hosts.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasTimeFor } from "../lib/long-tests.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { runOrThrow } from "../../scripts/lib/base/run.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { hasTimeFor } from "../lib/base/long-tests.ts";
 
 const isPossible =
   hasTimeFor("faults of overlay networks") &&

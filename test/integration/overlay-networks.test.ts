@@ -1,9 +1,9 @@
 // Overlay networks between hosts, on real kernels and engines.
 import { spawn } from "node:child_process";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { ContainerHosts } from "../lib/container-hosts.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 
 const isPossible = hasGoEngine("overlay-networks.test.ts") && hasNetworkLabFor("overlay networks");
 const names = ["one", "two", "three"] as const;

@@ -16,7 +16,7 @@ import { getPriority, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { goFirst } from "../../packages/swarmd/src/shell/base/priority.ts";
-import { TaskHost } from "../lib/task-host.ts";
+import { TaskHost } from "../lib/swarm/task-host.ts";
 
 const unaborted = new AbortController().signal;
 const isRoot = process.getuid?.() === 0;

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ContainerSpec, DeepPartial } from "../../packages/proto/gen/types.ts";
-import { TaskHost } from "../lib/task-host.ts";
+import { TaskHost } from "../lib/swarm/task-host.ts";
 
 const unaborted = new AbortController().signal;
 const isRoot = process.getuid?.() === 0;

@@ -1,10 +1,10 @@
 // What containers and the engine see when swarmd or the host restarts, on a real engine.
 import { beforeAll, describe, expect, test } from "vitest";
-import type { LocalNode } from "../../scripts/lib/local-node.ts";
-import { buildRelease, hasReleaseFor } from "../../scripts/lib/previous-release.ts";
-import { ContainerHosts } from "../lib/container-hosts.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
+import { buildRelease, hasReleaseFor } from "../../scripts/lib/swarm/previous-release.ts";
 
 const title = "restarts of swarmd and of its host";
 const isPossible =

@@ -8,8 +8,8 @@ import { completionScripts } from "../../packages/swarmctl/src/completion/script
 import { aNode } from "../../packages/swarmctl/src/testing/builders.ts";
 import { fakeCluster } from "../../packages/swarmctl/src/testing/fake-cluster.ts";
 import { runSwarmctl } from "../../packages/swarmctl/src/testing/run-swarmctl.ts";
-import { isOnPath } from "../../scripts/lib/debian-packages.ts";
-import { makeTestFolder } from "../lib/swarmd-run.ts";
+import { isOnPath } from "../../scripts/lib/debian/debian-packages.ts";
+import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
 
 const names = [
   "a b;$(touch ran)",

@@ -1,15 +1,15 @@
 // The reference application of examples/shop on three hosts, from the previous release on. The tests run in order, and
 // each leaves the application running for the next.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { LocalNode } from "../../scripts/lib/local-node.ts";
-import { buildRelease, hasReleaseFor } from "../../scripts/lib/previous-release.ts";
-import { say } from "../../scripts/lib/run.ts";
-import { buildDebianImage } from "../lib/debian-image.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
-import { hasTraefikFor } from "../lib/shop-images.ts";
-import { databaseHost, external, ports, ShopLab } from "../lib/shop-lab.ts";
-import { type Lookup, listSeries, readLookups } from "../lib/shop-probes.ts";
+import { say } from "../../scripts/lib/base/run.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
+import { buildRelease, hasReleaseFor } from "../../scripts/lib/swarm/previous-release.ts";
+import { buildDebianImage } from "../lib/apps/debian-image.ts";
+import { hasTraefikFor } from "../lib/apps/shop-images.ts";
+import { databaseHost, external, ports, ShopLab } from "../lib/apps/shop-lab.ts";
+import { type Lookup, listSeries, readLookups } from "../lib/apps/shop-probes.ts";
 
 const what = "the reference application";
 const isPossible = hasGoEngine("shop.test.ts") && hasNetworkLabFor(what) && hasTraefikFor(what);

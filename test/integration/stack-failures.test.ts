@@ -4,10 +4,10 @@ import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type RunResult, run } from "../../scripts/lib/run.ts";
-import { ContainerHosts } from "../lib/container-hosts.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { type RunResult, run } from "../../scripts/lib/base/run.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 
 const isPossible = hasGoEngine("stack-failures.test.ts") && hasNetworkLabFor("failed deployments");
 const timeout = 300_000;

@@ -1,9 +1,9 @@
 // Applications as people deploy them: a Compose file each, on three hosts.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { ContainerHosts } from "../lib/container-hosts.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
-import { deployTimeoutMs, hostNames, StackHosts } from "../lib/stack-hosts.ts";
+import type { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { deployTimeoutMs, hostNames, StackHosts } from "../lib/apps/stack-hosts.ts";
 
 const isPossible = hasGoEngine("stacks.test.ts") && hasNetworkLabFor("stacks");
 const timeout = deployTimeoutMs + 60_000;

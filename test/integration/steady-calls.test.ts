@@ -1,10 +1,10 @@
 // Clients call without a pause while tasks come and go, and none of them notices.
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { ContainerHosts } from "../lib/container-hosts.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasTimeFor } from "../lib/long-tests.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
-import { SteadyCaller } from "../lib/steady-caller.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { SteadyCaller } from "../lib/apps/steady-caller.ts";
+import { hasTimeFor } from "../lib/base/long-tests.ts";
 
 const isPossible =
   hasTimeFor("steady calls") &&

@@ -5,11 +5,11 @@ import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
-import type { LocalNode } from "../../scripts/lib/local-node.ts";
-import { type RunResult, run } from "../../scripts/lib/run.ts";
-import { ContainerHosts } from "../lib/container-hosts.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { type RunResult, run } from "../../scripts/lib/base/run.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
 
 const isPossible = hasGoEngine("task-exec.test.ts") && hasNetworkLabFor("task exec");
 const swarmctl = [process.execPath, resolve("packages/swarmctl/dist/swarmctl.cjs")];

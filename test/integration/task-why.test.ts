@@ -1,8 +1,8 @@
 // What `task why` advises, and which task a slot's name means, after real failures.
 import { beforeAll, describe, expect, test } from "vitest";
-import { ContainerHosts } from "../lib/container-hosts.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 
 const isPossible = hasGoEngine("task-why.test.ts") && hasNetworkLabFor("task why");
 const image = "swarmkit-test:latest";

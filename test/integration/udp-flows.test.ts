@@ -2,10 +2,10 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { beforeAll, describe, expect, test } from "vitest";
-import { runOrThrow } from "../../scripts/lib/run.ts";
-import { ContainerHosts } from "../lib/container-hosts.ts";
-import { hasGoEngine } from "../lib/go-engine.ts";
-import { hasNetworkLabFor } from "../lib/network-lab.ts";
+import { runOrThrow } from "../../scripts/lib/base/run.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 
 const isPossible = hasGoEngine("udp-flows.test.ts") && hasNetworkLabFor("UDP flows");
 const names = ["one", "two"] as const;

@@ -1,6 +1,6 @@
 // What a run is made of. Each seed draws its own: which faults there are and how often, so that rare
 // combinations are not buried under all faults at once.
-import { searchStepsMax } from "../lib/linearizability.ts";
+import { searchStepsMax } from "../lib/linearizability/linearizability.ts";
 import { Random } from "./engine/random.ts";
 
 /** The faults, by name; each has a mean pause between two of its kind. */

@@ -1,9 +1,9 @@
 // The page of differences from Docker lists exactly the differences that the comparison tests accept.
 import { expect, test } from "vitest";
-import { commandReasons } from "../lib/command-reasons.ts";
-import { reasons } from "../lib/container-reasons.ts";
+import { commandReasons } from "../lib/compare/command-reasons.ts";
+import { reasons } from "../lib/compare/container-reasons.ts";
+import { apiReasons } from "../lib/compare/docker-api-reasons.ts";
 import { differences } from "../lib/dns/differences.ts";
-import { apiReasons } from "../lib/docker-api-reasons.ts";
 import { readTable } from "./markdown.ts";
 import { readText } from "./repository.ts";
 

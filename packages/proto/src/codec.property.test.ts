@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import fc from "fast-check";
 import protobuf from "protobufjs";
 import { expect, test } from "vitest";
-import { messageArbitrary } from "../../../test/lib/random-message.ts";
+import { messageArbitrary } from "../../../test/lib/specs/random-message.ts";
 import { messages } from "../gen/descriptor.ts";
 import type { MessageName } from "../gen/types.ts";
 import { type Codec, getCodec } from "./codec.ts";

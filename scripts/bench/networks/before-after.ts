@@ -1,7 +1,7 @@
 // Compares the working tree with an earlier commit. Each has two hosts of its own, and they are measured in turns.
 import { setTimeout as pause } from "node:timers/promises";
-import { buildRelease, hasReleaseFor } from "../../lib/previous-release.ts";
-import { runOrThrow } from "../../lib/run.ts";
+import { runOrThrow } from "../../lib/base/run.ts";
+import { buildRelease, hasReleaseFor } from "../../lib/swarm/previous-release.ts";
 import type { Figure } from "../report.ts";
 import { ratios, summarize } from "../statistics.ts";
 import type { Memory } from "./swarmd-memory.ts";

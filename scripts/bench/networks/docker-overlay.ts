@@ -1,5 +1,5 @@
 // Docker's own overlay between two engines, to compare ours with: it leads from container to container just as ours does.
-import type { ContainerHosts } from "../../../test/lib/container-hosts.ts";
+import type { ContainerHosts } from "../../lib/hosts/container-hosts.ts";
 
 /** Ours has the usual port and addresses on the same hosts. */
 const dataPathPort = "4790";

@@ -8,7 +8,7 @@ import { createLogger } from "../../../packages/swarmd/src/shell/base/log.ts";
 import { SwarmGossip } from "../../../packages/swarmd/src/shell/gossip/swarm-gossip.ts";
 import { OverlayNetworks } from "../../../packages/swarmd/src/shell/worker/network/overlay-networks.ts";
 import { EndpointCrowd } from "../../../packages/swarmd/src/testing/endpoint-crowd.ts";
-import { runOrThrow } from "../../lib/run.ts";
+import { runOrThrow } from "../../lib/base/run.ts";
 
 const askingMs = 1000;
 const [endpointCount = 5000, changeCount = 20] = process.argv.slice(2).map(Number);

@@ -3,9 +3,9 @@ import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
 import type { Timestamp } from "../../../packages/proto/gen/types.ts";
-import { ContainerHosts } from "../../../test/lib/container-hosts.ts";
-import { startUpstream } from "../../../test/lib/dns/upstream.ts";
-import { run, runOrThrow, say } from "../../lib/run.ts";
+import { run, runOrThrow, say } from "../../lib/base/run.ts";
+import { ContainerHosts } from "../../lib/hosts/container-hosts.ts";
+import { startUpstream } from "../../lib/hosts/dns-upstream.ts";
 import { dockerCaller, dockerServer, startDockerOverlay } from "./docker-overlay.ts";
 import { type Memory, readSwarmdMemory } from "./swarmd-memory.ts";
 

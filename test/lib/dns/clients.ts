@@ -1,10 +1,10 @@
 // The DNS clients of the name resolution test: the image that has them, and how their output is read.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { isOnPath } from "../../../scripts/lib/debian-packages.ts";
-import { runOrThrow, say } from "../../../scripts/lib/run.ts";
-import type { TarEntry } from "../../../scripts/lib/tar.ts";
-import { makeTestFolder } from "../swarmd-run.ts";
+import { runOrThrow, say } from "../../../scripts/lib/base/run.ts";
+import type { TarEntry } from "../../../scripts/lib/base/tar.ts";
+import { isOnPath } from "../../../scripts/lib/debian/debian-packages.ts";
+import { makeTestFolder } from "../../../scripts/lib/swarm/swarmd-run.ts";
 
 /** The clients that read resolv.conf, search domains and retry. */
 export const resolvers = ["glibc", "musl", "busybox-nslookup"] as const;

@@ -1,7 +1,7 @@
 // What a swarm has made of the workloads, and symbols for it that are equal in both swarms. Ids, addresses and the slot
 // that a host gets are not.
-import type { ContainerHosts } from "../container-hosts.ts";
-import type { ControlCaller } from "../control-caller.ts";
+import type { ContainerHosts } from "../../../scripts/lib/hosts/container-hosts.ts";
+import type { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
 import type { Response } from "./clients.ts";
 import { type Host, hostNames, upstreams } from "./workloads.ts";
 

@@ -2,11 +2,12 @@
 import type { ChildProcess } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { describeError, waitUntil } from "../../../scripts/lib/run.ts";
-import type { TarEntry } from "../../../scripts/lib/tar.ts";
-import { importImage, listTestImageFiles } from "../../../scripts/lib/test-image.ts";
-import { ContainerHosts } from "../container-hosts.ts";
-import { ControlCaller } from "../control-caller.ts";
+import { describeError, waitUntil } from "../../../scripts/lib/base/run.ts";
+import type { TarEntry } from "../../../scripts/lib/base/tar.ts";
+import { ContainerHosts } from "../../../scripts/lib/hosts/container-hosts.ts";
+import { startUpstream } from "../../../scripts/lib/hosts/dns-upstream.ts";
+import { importImage, listTestImageFiles } from "../../../scripts/lib/images/test-image.ts";
+import { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
 import { type Lookup, type Response, readResponses, toCommand } from "./clients.ts";
 import { idle, image, toComposeFile, toRun, toServiceCreate } from "./deploy.ts";
 import {
@@ -17,7 +18,6 @@ import {
   makeNormalizer,
 } from "./inventory.ts";
 import { firstQuestions, listQuestions, type Question } from "./questions.ts";
-import { startUpstream } from "./upstream.ts";
 import {
   hostFiles,
   hostNames,

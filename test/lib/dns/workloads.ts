@@ -1,5 +1,5 @@
 // What runs in both swarms of the name resolution test: hosts, networks, and the containers that ask and are asked for.
-import type { HostFiles } from "../go-engine.ts";
+import type { HostFiles } from "../../../scripts/lib/hosts/go-engine.ts";
 
 export type Host = "one" | "two";
 export const hostNames: readonly Host[] = ["one", "two"];

@@ -1,12 +1,15 @@
 // What clients did and saw. Beside the full check at the end there is a cheap one at each answer.
-import { checkLinearizability, type LinearizabilityResult } from "../../lib/linearizability.ts";
+import {
+  checkLinearizability,
+  type LinearizabilityResult,
+} from "../../lib/linearizability/linearizability.ts";
 import {
   createStoreModel,
   describeFailure,
   type StoreInput,
   type StoreOperation,
   type StoreOutput,
-} from "../../lib/linearizability-store.ts";
+} from "../../lib/linearizability/linearizability-store.ts";
 import { Violation } from "../engine/world.ts";
 import type { StoreCheck } from "./store-check.ts";
 

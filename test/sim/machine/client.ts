@@ -5,7 +5,7 @@ import type {
   WriteResult,
   WriteTransaction,
 } from "../../../packages/swarmd/src/core/store/types.ts";
-import type { StoreInput, StoreOutput } from "../../lib/linearizability-store.ts";
+import type { StoreInput, StoreOutput } from "../../lib/linearizability/linearizability-store.ts";
 import type { History } from "../check/history.ts";
 import type { Endpoint, Network } from "../engine/network.ts";
 import { Random } from "../engine/random.ts";

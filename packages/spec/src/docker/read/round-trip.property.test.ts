@@ -3,7 +3,7 @@ import { getCodec } from "@swarmkit/proto";
 import type { DeepPartial, MessageTypes, Mount, ServiceSpec } from "@swarmkit/proto/types";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { messageArbitrary } from "../../../../../test/lib/random-message.ts";
+import { messageArbitrary } from "../../../../../test/lib/specs/random-message.ts";
 import type { Parsed } from "../../template/parsed.ts";
 import type { TemplateFields } from "../../template/template-values.ts";
 import { writeJson } from "../../template/write-json.ts";

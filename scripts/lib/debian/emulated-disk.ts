@@ -1,0 +1,146 @@
+// The disk of an emulated machine: Debian with its own kernel, Docker's engine and what tests need. It is made once from
+// Debian's packages and kept; a machine that runs from it writes elsewhere.
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { dirname, join } from "node:path";
+import { runOrThrow, say } from "../base/run.ts";
+import { environment } from "../base/search-path.ts";
+import { ensurePrograms, findKept, readMirror, unpackPackages } from "./debian-packages.ts";
+
+/** What a machine boots from. */
+export interface MachineDisk {
+  readonly kernel: string;
+  readonly ramdisk: string;
+  readonly disk: string;
+}
+
+const suite = "bookworm";
+const firstPath = "usr/local/sbin/first";
+const packages = [
+  ...[
+    "kmod",
+    "procps",
+    "docker.io",
+    "iproute2",
+    "iptables",
+    "nftables",
+    "conntrack",
+    "busybox-static",
+  ],
+  ...["docker-registry", "nginx", "redis-server"],
+  // To look into networks by hand, and for what this project does not use yet.
+  ...["wireguard-tools", "ipvsadm", "tcpdump", "curl"],
+];
+const packageOfProgram: Readonly<Record<string, string>> = {
+  debootstrap: "debootstrap",
+  mke2fs: "e2fsprogs",
+  "qemu-system-x86_64": "qemu-system-x86",
+};
+/** A disk takes as much of ours as is written to it. */
+const diskSize = "16G";
+const timeoutMs = 20 * 60_000;
+const diskModules = ["virtio_pci", "virtio_blk", "crc32c_generic", "ext4"];
+
+const ramdiskProgram = `#!/busybox sh
+/busybox mount -t devtmpfs dev /dev
+for module in /modules/*; do /busybox insmod "$module"; done
+/busybox mount -t ext4 -o noinit_itable /dev/vda /root
+exec /busybox switch_root /root /${firstPath}
+`;
+
+/** All that the disk's first program does for a command; the folder `/job` has it, and hears how it ended. */
+const firstProgram = `#!/bin/sh
+export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root
+mount -t proc proc /proc
+mount -t sysfs sysfs /sys
+mount -t tmpfs run /run
+mount -t devtmpfs dev /dev
+mkdir -p /dev/pts /dev/shm /job
+mount -t devpts devpts /dev/pts
+mount -t tmpfs shm /dev/shm
+mount -t cgroup2 cgroup2 /sys/fs/cgroup
+mount -t 9p -o trans=virtio,version=9p2000.L job /job
+hostname kernel-host
+ip link set lo up
+ulimit -n 1048576
+modprobe virtio_console
+output=$(echo /dev/vport*p1)
+sh /job/command 2>&1 | cat > "$output"
+sync
+echo o > /proc/sysrq-trigger
+sleep 60
+`;
+
+/** Makes the disk unless it is there; as root, on Debian. */
+export async function ensureMachineDisk(): Promise<MachineDisk> {
+  await ensurePrograms(packageOfProgram);
+  const folder = findKept("kernel-host", [suite, packages, diskSize, firstProgram]);
+  if (!existsSync(folder)) {
+    const parent = dirname(folder);
+    mkdirSync(parent, { recursive: true });
+    const work = mkdtempSync(join(parent, "making-"));
+    try {
+      await makeDisk(work);
+      renameSync(work, folder);
+    } finally {
+      rmSync(work, { recursive: true, force: true });
+    }
+  }
+  return {
+    kernel: join(folder, "kernel"),
+    ramdisk: join(folder, "ramdisk"),
+    disk: join(folder, "disk"),
+  };
+}
+
+async function makeDisk(folder: string): Promise<void> {
+  say(`Making the disk of an emulated machine from Debian's ${suite}, once: some minutes ...`);
+  const root = join(folder, "root");
+  const include = `--include=${packages.join(",")}`;
+  const bootstrap = ["debootstrap", "--variant=minbase", include, suite, root, readMirror()];
+  // What it mounts goes with it.
+  await runOrThrow("unshare", ["--mount", ...bootstrap], { environment, timeoutMs });
+  writeFileSync(join(root, firstPath), firstProgram, { mode: 0o755 });
+  await addKernel(root, folder);
+  rmSync(join(root, "var/cache/apt"), { recursive: true });
+  const words = ["-q", "-t", "ext4", "-d", root, join(folder, "disk"), diskSize];
+  await runOrThrow("mke2fs", words, { environment, timeoutMs });
+  rmSync(root, { recursive: true });
+}
+
+/** Not by installing it: that makes a ramdisk for whatever machine there is, which takes long, and longer to boot from. */
+async function addKernel(root: string, folder: string): Promise<void> {
+  const unpacked = join(folder, "unpacked");
+  await unpackPackages(suite, ["linux-image-amd64"], unpacked, { follow: true });
+  const [version = ""] = readdirSync(join(unpacked, "lib/modules"));
+  renameSync(join(unpacked, "lib/modules"), join(root, "usr/lib/modules"));
+  renameSync(join(unpacked, `boot/vmlinuz-${version}`), join(folder, "kernel"));
+  rmSync(unpacked, { recursive: true });
+  await runOrThrow("chroot", [root, "depmod", version], { environment });
+  await makeRamdisk(root, version, join(folder, "ramdisk"));
+}
+
+/** It has the modules by which the kernel finds its disk, and goes on there. */
+async function makeRamdisk(root: string, version: string, path: string): Promise<void> {
+  const files = `${path}-files`;
+  for (const name of ["dev", "root", "modules"]) mkdirSync(join(files, name), { recursive: true });
+  const show = ["modprobe", "--all", "--set-version", version, "--show-depends", ...diskModules];
+  const { stdout } = await runOrThrow("chroot", [root, ...show], { environment });
+  const modules = new Set([...stdout.matchAll(/^insmod (\S+)/gm)].map(([, module = ""]) => module));
+  for (const [index, module] of [...modules].entries()) {
+    copyFileSync(join(root, module), join(files, "modules", String(index + 10)));
+  }
+  copyFileSync(join(root, "bin/busybox"), join(files, "busybox"));
+  writeFileSync(join(files, "init"), ramdiskProgram, { mode: 0o755 });
+  const pack = 'cd "$0" && find . | ./busybox cpio -o -H newc > "$1"';
+  await runOrThrow("sh", ["-c", pack, files, path]);
+  rmSync(files, { recursive: true });
+}

@@ -1,0 +1,278 @@
+// Several machines with an engine and a node of ours each, as people have them: dockerd at its usual places, a firewall
+// that forwards nothing by itself, and one network between them.
+import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { run, runOrThrow, waitUntil } from "../base/run.ts";
+import { ensureTestImage } from "../images/test-image.ts";
+import { LocalNode, type NodePlace } from "../swarm/local-node.ts";
+import { LocalSwarm } from "../swarm/local-swarm.ts";
+import { makeTestFolder, type TestFolder } from "../swarm/swarmd-run.ts";
+import { GoEngine, type HostFiles } from "./go-engine.ts";
+import { NetworkLab } from "./network-lab.ts";
+
+const waitTimeoutMs = 60_000;
+/** The same on each host, where it is another engine's. */
+const engineSocket = "/run/docker/engine.sock";
+
+/**
+ * A program that sees a machine's processes has to be among them, and so is not the one that was started: this one hands
+ * its signals on, and takes it along when it is killed.
+ */
+const enterAndWait = `
+setpriv --pdeathsig KILL nsenter --target "$(cat "$0")" --mount --net --pid -- \
+  setpriv --pdeathsig KILL "$@" &
+entered=$!
+trap 'pkill -TERM -P $entered' TERM INT
+while ! wait $entered && kill -0 $entered 2> /dev/null; do :; done
+`;
+
+export interface HostsOptions {
+  /** How many of the first hosts are managers; one by default. The others are workers. */
+  readonly managers?: number;
+  /** For every swarmd. */
+  readonly flags?: readonly string[];
+  /** The swarmd of another release, which each node runs until its `upgrade`. */
+  readonly swarmd?: string | undefined;
+  /** By the name of the host. */
+  readonly files?: Readonly<Record<string, HostFiles>>;
+}
+
+export class ContainerHosts {
+  readonly local: LocalSwarm;
+  readonly engines = new Map<string, GoEngine>();
+  /** Nodes of ours in a swarm of Docker's. */
+  readonly #joined: LocalNode[] = [];
+  readonly #lab: NetworkLab;
+  readonly #folder: TestFolder;
+  readonly #files: HostsOptions["files"];
+  #outside: NodePlace | undefined;
+
+  private constructor(lab: NetworkLab, folder: TestFolder, options: HostsOptions) {
+    const { flags = [], swarmd, files } = options;
+    this.#files = files;
+    this.#lab = lab;
+    this.#folder = folder;
+    this.local = new LocalSwarm({
+      directory: folder.path,
+      flags: ["--engine-addr", `unix://${engineSocket}`, ...flags],
+      swarmd,
+      place: (name) => this.#place(name),
+    });
+  }
+
+  static async start(
+    tag: string,
+    names: readonly string[],
+    options: HostsOptions = {},
+  ): Promise<ContainerHosts> {
+    const { managers = 1 } = options;
+    const hosts = new ContainerHosts(await NetworkLab.create(tag), makeTestFolder(), options);
+    try {
+      for (const name of names.slice(0, managers)) await hosts.local.startManager(name);
+      for (const name of names.slice(managers)) await hosts.local.startWorker(name);
+      return hosts;
+    } catch (error) {
+      await hosts.destroy();
+      throw error;
+    }
+  }
+
+  /** A swarm that `docker swarm init` has made on the first of these hosts, with the others as managers. */
+  static async startDocker(
+    tag: string,
+    names: readonly string[],
+    options: Pick<HostsOptions, "files"> = {},
+  ): Promise<ContainerHosts> {
+    const hosts = new ContainerHosts(await NetworkLab.create(tag), makeTestFolder(), options);
+    try {
+      const [first = "", ...others] = names;
+      const founder = await hosts.#startEngine(first);
+      await founder.initSwarm();
+      for (const name of others) {
+        const engine = await hosts.#startEngine(name);
+        await engine.joinSwarm(`${founder.address}:2377`, await founder.joinToken("manager"));
+      }
+      return hosts;
+    } catch (error) {
+      await hosts.destroy();
+      throw error;
+    }
+  }
+
+  /** One more host with a node of ours, in such a swarm. */
+  async joinDocker(name: string, role: "worker" | "manager" = "worker"): Promise<LocalNode> {
+    const { address, token } = await this.#findEntrance(role);
+    const place = await this.#place(name);
+    const joining = ["--join-addr", `${address}:2377`, "--join-token", token];
+    const serving = role === "manager" ? ["--listen-remote-api", place.address] : [];
+    const flags = [...joining, ...serving, "--engine-addr", `unix://${engineSocket}`];
+    const node = new LocalNode({ name, directory: this.#folder.path, place, flags });
+    this.#joined.push(node);
+    node.start();
+    return node;
+  }
+
+  /** One more host, whose engine is a worker by itself, without a node of ours. */
+  async addDocker(name: string): Promise<GoEngine> {
+    const engine = await this.#startEngine(name);
+    await engine.joinSwarm(this.local.managerAddress, await this.local.joinToken("worker"));
+    return engine;
+  }
+
+  async destroy(): Promise<void> {
+    await Promise.all(this.#joined.map((node) => node.stop()));
+    await this.local.stopAll();
+    for (const engine of this.engines.values()) await engine.destroy();
+    await this.#lab.destroy();
+    this.#folder.remove();
+  }
+
+  engine(name: string): GoEngine {
+    const engine = this.engines.get(name);
+    if (engine === undefined) throw new Error(`there is no host ${name}`);
+    return engine;
+  }
+
+  /** Runs a program in the container of a task, on whichever host it is. */
+  async exec(task: string, ...command: readonly string[]): Promise<string> {
+    const { container, engine } = await this.#find(task);
+    return await engine.docker("exec", container, ...command);
+  }
+
+  /** Words that start a program of the host's in the network of a task. */
+  async launcherOf(task: string): Promise<readonly string[]> {
+    const { container, engine } = await this.#find(task);
+    const pid = await engine.docker("inspect", "--format", "{{.State.Pid}}", container);
+    const onHost = ["nsenter", "--target", String(engine.pid), "--mount", "--pid", "--"];
+    return [...onHost, "nsenter", "--target", pid.trim(), "--net", "--"];
+  }
+
+  /** The address of a task in a network, which has to be said if the task is in several. */
+  async addressOf(task: string, network?: string): Promise<string> {
+    const { container, engine } = await this.#find(task);
+    const networks = ".NetworkSettings.Networks";
+    const format =
+      network === undefined
+        ? `{{range ${networks}}}{{.IPAddress}}{{end}}`
+        : `{{(index ${networks} "${network}").IPAddress}}`;
+    return (await engine.docker("inspect", "--format", format, container)).trim();
+  }
+
+  /** How many containers of a service run on all hosts together, as a text. */
+  async countContainers(service: string): Promise<string> {
+    const running = [...this.engines.values()].filter(({ pid }) => pid > 0);
+    const words = ["ps", "--quiet", "--filter", `name=^${service}\\.`];
+    const found = await Promise.all(running.map((engine) => engine.docker(...words)));
+    return String(found.join("").split("\n").length - 1);
+  }
+
+  /** Runs a program on a host itself. */
+  async runOn(name: string, ...command: readonly string[]): Promise<string> {
+    const where = ["--target", String(this.engine(name).pid), "--mount", "--net", "--"];
+    return (await runOrThrow("nsenter", [...where, ...command])).stdout;
+  }
+
+  /** Runs a program on one more machine, which is none of the hosts. */
+  async runOutside(...command: readonly string[]): Promise<string> {
+    const [program = "", ...words] = [...(await this.launcherOutside()), ...command];
+    return (await runOrThrow(program, words)).stdout.trim();
+  }
+
+  /** Words that start a program on that machine. */
+  async launcherOutside(): Promise<readonly string[]> {
+    this.#outside ??= await this.#lab.add("outside");
+    return this.#outside.launcher;
+  }
+
+  /** The names of the network namespaces that a host has. */
+  async listNamespaces(name: string): Promise<string> {
+    return (await this.runOn(name, "ls", "/run/netns")).trim();
+  }
+
+  /** Waits until a command says what it has to say. */
+  async until(what: string, ask: () => Promise<string>, wanted: RegExp): Promise<string> {
+    let last = "";
+    const check = async (): Promise<string | undefined> => {
+      last = await ask().catch(String);
+      return wanted.test(last) ? last : undefined;
+    };
+    return await waitUntil(check, { what, timeoutMs: waitTimeoutMs }).catch((error) => {
+      throw new Error(`${error}; last: ${last}`);
+    });
+  }
+
+  /** Ends all that runs on a host at once and starts it again, as a power cut does. */
+  async restart(name: string): Promise<void> {
+    const { node, engine } = await this.#end(name);
+    await this.#boot(name, engine);
+    node?.start();
+  }
+
+  /** Ends all that runs on a host at once, and has nothing there answer any more. */
+  async lose(name: string): Promise<void> {
+    await this.runOn(name, "ip", "link", "set", "eth0", "down");
+    await this.#end(name);
+  }
+
+  async #end(name: string): Promise<{ readonly node?: LocalNode; readonly engine: GoEngine }> {
+    const node = this.local.nodes.find((other) => other.name === name);
+    const engine = this.engine(name);
+    await engine.kill();
+    await node?.stop("SIGKILL");
+    return { engine, ...(node && { node }) };
+  }
+
+  async #find(task: string): Promise<{ readonly engine: GoEngine; readonly container: string }> {
+    for (const engine of this.engines.values()) {
+      const found = await engine.docker("ps", "--quiet", "--filter", `name=^${task}\\.`);
+      if (found.trim() !== "") return { engine, container: found.trim() };
+    }
+    throw new Error(`there is no container of ${task}`);
+  }
+
+  /** Some of Docker's may be managers no more. */
+  async #findEntrance(
+    role: "worker" | "manager",
+  ): Promise<{ readonly address: string; readonly token: string }> {
+    for (const engine of this.engines.values()) {
+      const token = await engine.joinToken(role).catch(() => undefined);
+      if (token !== undefined) return { address: engine.address, token };
+    }
+    throw new Error("no manager of Docker's is left");
+  }
+
+  async #place(name: string): Promise<NodePlace> {
+    const engine = this.engines.get(name) ?? (await this.#startEngine(name));
+    const launcher = ["sh", "-c", enterAndWait, hostFileOf(engine)];
+    return { address: `${engine.address}:4242`, launcher };
+  }
+
+  async #startEngine(name: string): Promise<GoEngine> {
+    const place = await this.#lab.add(name);
+    const engine = new GoEngine({ name, place, files: this.#files?.[name] });
+    this.engines.set(name, engine);
+    await this.#boot(name, engine);
+    return engine;
+  }
+
+  async #boot(name: string, engine: GoEngine): Promise<void> {
+    await engine.start();
+    writeFileSync(hostFileOf(engine), String(engine.pid));
+    symlinkSync(engine.socketPath, join(engine.path, "run", "engine.sock"));
+    await ensureTestImage(engine.socketPath);
+    await this.runOn(name, "iptables", "-P", "FORWARD", "DROP");
+    // Networks by name are each machine's own, and so are tunnels.
+    const within = ["--target", String(engine.pid), "--mount", "--"];
+    for (const folder of ["/run/netns", "/run/wireguard"]) {
+      mkdirSync(folder, { recursive: true });
+      // What this machine has there would show through, and an engine looks at the first that it finds.
+      await run("nsenter", ["--pid", ...within, "umount", "--recursive", folder]);
+      await runOrThrow("nsenter", [...within, "mount", "-t", "tmpfs", "tmpfs", folder]);
+    }
+  }
+}
+
+/** Has the id of the host's first process, which is another after each start. */
+function hostFileOf({ path }: GoEngine): string {
+  return join(path, "host.pid");
+}

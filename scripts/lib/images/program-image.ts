@@ -1,0 +1,75 @@
+// Images of programs that this machine has installed, each with the libraries that it is linked with.
+import { readFileSync, realpathSync } from "node:fs";
+import { dirname } from "node:path";
+import { runOrThrow } from "../base/run.ts";
+import type { TarEntry } from "../base/tar.ts";
+import { importImage } from "./test-image.ts";
+
+export interface ImageContent {
+  /** Where a program is in the image, and where it is here. `sh` and `env` are there in any case. */
+  readonly programs: Readonly<Record<string, string>>;
+  readonly entries?: readonly TarEntry[];
+}
+
+export interface ProgramImage extends ImageContent {
+  /** With its tag, as `name:tag`. */
+  readonly name: string;
+}
+
+const always = { "/usr/bin/env": "/usr/bin/env", "/bin/sh": "/bin/sh" };
+export const searchPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+/** Imports an image unless the engine has the very same under this name; returns its id. */
+export async function importPrograms(socketPath: string, image: ProgramImage): Promise<string> {
+  const { name } = image;
+  const entries = await collectPrograms(image);
+  return await importImage(socketPath, { name, entries, changes: [`ENV ${searchPath}`] });
+}
+
+/** All files of such an image. */
+export async function collectPrograms(image: ImageContent): Promise<readonly TarEntry[]> {
+  const programs = Object.entries({ ...image.programs, ...always });
+  const libraries = new Set(
+    (await Promise.all(programs.map(([, from]) => listLibraries(from)))).flat(),
+  );
+  return withFolders([
+    ...programs.map(([path, from]) => readProgram(path, realpathSync(from))),
+    ...[...libraries].sort().map((path) => readProgram(path, path)),
+    textEntry("etc/passwd", "root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534::/:/bin/sh\n"),
+    textEntry("etc/group", "root:x:0:\nnogroup:x:65534:\n"),
+    textEntry("etc/nsswitch.conf", "hosts: files dns\n"),
+    { type: "directory", path: "root", mode: 0o700 },
+    { type: "directory", path: "tmp", mode: 0o1777 },
+    { type: "directory", path: "run" },
+    { type: "directory", path: "var" },
+    { type: "link", path: "var/run", target: "/run" },
+    ...(image.entries ?? []),
+  ]);
+}
+
+/** Puts the folders of all entries before them: an engine gives those it must invent odd modes. */
+export function withFolders(entries: readonly TarEntry[]): TarEntry[] {
+  const folders = new Set<string>();
+  for (const { path } of entries) {
+    for (let folder = dirname(path); folder !== "."; folder = dirname(folder)) folders.add(folder);
+  }
+  const known = new Set(entries.map(({ path }) => path));
+  const added = [...folders].filter((path) => !known.has(path)).sort();
+  return [...added.map((path): TarEntry => ({ type: "directory", path })), ...entries];
+}
+
+/** The shared libraries that a program is linked with, and the loader, as ldd names them. */
+async function listLibraries(program: string): Promise<string[]> {
+  const { stdout } = await runOrThrow("ldd", [program]);
+  if (stdout.includes("not found")) throw new Error(`${program} misses a library:\n${stdout}`);
+  // "libc.so.6 => /lib/libc.so.6 (0x…)" or, for the loader, "/lib64/ld-linux-x86-64.so.2 (0x…)".
+  return [...stdout.matchAll(/(\/\S+) \(0x[0-9a-f]+\)$/gm)].flatMap(([, path]) => path ?? []);
+}
+
+function readProgram(path: string, from: string): TarEntry {
+  return { type: "file", path: path.slice(1), data: readFileSync(from), mode: 0o755 };
+}
+
+function textEntry(path: string, text: string): TarEntry {
+  return { type: "file", path, data: Buffer.from(text) };
+}

@@ -1,0 +1,48 @@
+import type { GoEngine } from "../../../scripts/lib/hosts/go-engine.ts";
+
+/** Calls a service by its name until there is a file, and writes a line for each call. Then they can be read. */
+const program = `until [ -e /tmp/end ]; do
+  wget -q -O /dev/null "http://$0/" && echo >> /tmp/done || date >> /tmp/missed
+done
+exec sleep 3600`;
+
+/** A container that calls a service one time after the other. */
+export class ContainerCaller {
+  readonly #engine: GoEngine;
+  readonly #name: string;
+
+  private constructor(engine: GoEngine, name: string) {
+    this.#engine = engine;
+    this.#name = name;
+  }
+
+  /** On a network that lets containers join. */
+  static async start(
+    engine: GoEngine,
+    { image, network, service }: Readonly<Record<"image" | "network" | "service", string>>,
+  ): Promise<ContainerCaller> {
+    const name = `calls-${service}`;
+    const run = ["run", "--detach", "--name", name, "--network", network, image];
+    await engine.docker(...run, "sh", "-c", program, service);
+    return new ContainerCaller(engine, name);
+  }
+
+  async count(): Promise<number> {
+    return Number(await this.#run("cat /tmp/done 2> /dev/null | wc -l"));
+  }
+
+  /** What was missed before its service could be reached does not count. */
+  async forget(): Promise<void> {
+    await this.#run("rm -f /tmp/missed");
+  }
+
+  /** When calls were missed. */
+  async stop(): Promise<readonly string[]> {
+    const told = await this.#run("touch /tmp/end; cat /tmp/missed 2> /dev/null || true");
+    return told.split("\n").filter((line) => line !== "");
+  }
+
+  async #run(script: string): Promise<string> {
+    return await this.#engine.docker("exec", this.#name, "sh", "-c", script);
+  }
+}

@@ -1,0 +1,117 @@
+// An application as people run it, from Debian's packages: nginx in front on a published port, servers of ours behind it,
+// and Redis behind those, on a network that leads nowhere else and with a secret for its password.
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import type { ContainerHosts } from "../../../scripts/lib/hosts/container-hosts.ts";
+import { importPrograms } from "../../../scripts/lib/images/program-image.ts";
+
+export const counterPort = 8080;
+
+/** A task gets its first request after so long at least. */
+const healthInterval = ["--health-interval", "2s"];
+
+const images = [
+  { name: "counter-web:1", programs: { "/usr/sbin/nginx": "/usr/sbin/nginx" } },
+  { name: "counter-server:1", programs: { "/usr/local/bin/node": process.execPath } },
+  { name: "counter-store:1", programs: { "/usr/bin/redis-server": "/usr/bin/redis-server" } },
+];
+
+const webSettings = `daemon off;
+user nobody nogroup;
+pid /run/nginx.pid;
+error_log stderr;
+events {}
+http {
+  access_log /dev/stdout;
+  client_body_temp_path /tmp/body;
+  proxy_temp_path /tmp/proxy;
+  fastcgi_temp_path /tmp/fastcgi;
+  uwsgi_temp_path /tmp/uwsgi;
+  scgi_temp_path /tmp/scgi;
+  upstream counter {
+    server counter:8080;
+    keepalive 8;
+  }
+  server {
+    listen 80;
+    location / {
+      proxy_pass http://counter;
+      proxy_http_version 1.1;
+      proxy_set_header Connection "";
+      proxy_set_header X-Forwarded-For $remote_addr;
+    }
+  }
+}
+`;
+
+/** A template: the swarm puts the secret in. */
+const storeSettings = `protected-mode no
+save ""
+requirepass {{ secret "store-password" }}
+`;
+
+const files = {
+  "store-password": "correct-horse-battery",
+  "store-settings": storeSettings,
+  "web-settings": webSettings,
+  "counter-program": readFileSync("test/lib/apps/counter-server.ts", "utf8"),
+};
+
+/** Starts it; `storeHost` has the store, whose data is in memory. */
+export async function startCounterApp(hosts: ContainerHosts, storeHost: string): Promise<void> {
+  const ctl = (...words: readonly string[]) => hosts.local.mustCtl(...words);
+  // The images are on the hosts, and no registry is to be asked for them.
+  const create = (...words: readonly string[]) =>
+    ctl("service", "create", "--no-resolve-image", "--name", ...words);
+  for (const engine of hosts.engines.values()) {
+    await Promise.all(images.map((image) => importPrograms(engine.socketPath, image)));
+  }
+  const pathOf = (name: string): string => join(hosts.local.directory, name);
+  for (const [name, text] of Object.entries(files)) writeFileSync(pathOf(name), text);
+  await ctl("network", "create", "front");
+  await ctl("network", "create", "--internal", "back");
+  await ctl("secret", "create", "store-password", pathOf("store-password"));
+  await ctl(
+    "config",
+    "create",
+    "--template-driver",
+    "golang",
+    "store-settings",
+    pathOf("store-settings"),
+  );
+  for (const name of ["web-settings", "counter-program"])
+    await ctl("config", "create", name, pathOf(name));
+  await create(
+    ...["store", "--network", "back", "--constraint", `node.hostname==${storeHost}`],
+    ...["--secret", "store-password", "--config", "source=store-settings,target=/etc/redis.conf"],
+    ...["counter-store:1", "redis-server", "/etc/redis.conf"],
+  );
+  await create(
+    ...[
+      "counter",
+      "--network",
+      "front",
+      "--network",
+      "back",
+      "--replicas",
+      "3",
+      "--env",
+      "VERSION=1",
+    ],
+    ...[
+      "--secret",
+      "store-password",
+      "--config",
+      "source=counter-program,target=/counter/server.mts",
+    ],
+    ...["--health-cmd", "test -e /run/ready", ...healthInterval],
+    ...["--update-monitor", "1s", "counter-server:1", "node", "/counter/server.mts"],
+  );
+  await create(
+    ...["web", "--mode", "global", "--network", "front", "--publish", `${counterPort}:80`],
+    ...["--config", "source=web-settings,target=/etc/nginx/nginx.conf"],
+    ...["--health-cmd", "test -s /run/nginx.pid", ...healthInterval],
+    // nginx ends the requests that it has begun after this signal, and not after the usual one.
+    ...["--stop-signal", "SIGQUIT", "counter-web:1", "nginx"],
+  );
+}

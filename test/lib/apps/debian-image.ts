@@ -1,0 +1,68 @@
+// Images of Debian's packages with their dependencies, for software that needs more than one binary and its libraries.
+// Nothing is installed on this machine, and the packages' scripts do not run.
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { runOrThrow, say } from "../../../scripts/lib/base/run.ts";
+import type { TarEntry } from "../../../scripts/lib/base/tar.ts";
+import { findKept, unpackPackages } from "../../../scripts/lib/debian/debian-packages.ts";
+import { searchPath, withFolders } from "../../../scripts/lib/images/program-image.ts";
+import type { ImportOptions } from "../../../scripts/lib/images/test-image.ts";
+
+export interface DebianImage {
+  /** With its tag, as `name:tag`. */
+  readonly name: string;
+  readonly packages: readonly string[];
+  /** Shell commands that run once in the unpacked packages, in place of the packages' scripts. */
+  readonly setup?: string;
+  /** More files, by their absolute paths in the image. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** Dockerfile instructions, as far as `docker import --change` takes them. */
+  readonly changes: readonly string[];
+}
+
+const suite = "bookworm";
+const basePackages = ["dash", "coreutils"];
+const baseSetup = `
+mkdir -p -m 1777 /tmp
+printf 'root:x:0:0::/root:/bin/sh\\nnobody:x:65534:65534::/:/bin/sh\\n' > /etc/passwd
+printf 'root:x:0:\\nnogroup:x:65534:\\n' > /etc/group
+rm -rf /usr/share/doc /usr/share/man /usr/share/locale
+`;
+
+/** What `importImage` takes. The packages are downloaded once and cached. */
+export async function buildDebianImage(image: DebianImage): Promise<ImportOptions> {
+  const { name, files = {}, setup = "" } = image;
+  const packages = [...basePackages, ...image.packages];
+  const script = `${baseSetup}${setup}`;
+  const archive = `${findKept("debian-image", [suite, packages, script])}.tar`;
+  if (!existsSync(archive)) await packArchive(archive, packages, script);
+  const entries = Object.entries(files).map(
+    ([path, text]): TarEntry => ({ type: "file", path: path.slice(1), data: Buffer.from(text) }),
+  );
+  return {
+    name,
+    entries: withFolders(entries),
+    archive: readFileSync(archive),
+    changes: [`ENV ${searchPath}`, ...image.changes],
+  };
+}
+
+async function packArchive(
+  archive: string,
+  packages: readonly string[],
+  script: string,
+): Promise<void> {
+  say(`Unpacking ${packages.join(", ")} for an image, once ...`);
+  mkdirSync(dirname(archive), { recursive: true });
+  const work = mkdtempSync(`${archive}-`);
+  try {
+    const root = join(work, "root");
+    await unpackPackages(suite, packages, root, { withDependencies: true });
+    await runOrThrow("chroot", [root, "/bin/sh", "-euc", script]);
+    const packed = join(work, "root.tar");
+    await runOrThrow("tar", ["--create", "--file", packed, "--directory", root, "."]);
+    renameSync(packed, archive);
+  } finally {
+    rmSync(work, { recursive: true, force: true });
+  }
+}

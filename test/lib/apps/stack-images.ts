@@ -1,0 +1,91 @@
+// Images for the stacks of tests, made of programs and files that this machine has from Debian's packages.
+import { existsSync, globSync, mkdirSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { basename, join, relative } from "node:path";
+import { runOrThrow } from "../../../scripts/lib/base/run.ts";
+import type { TarEntry } from "../../../scripts/lib/base/tar.ts";
+import { unpackPackages } from "../../../scripts/lib/debian/debian-packages.ts";
+import { importPrograms, type ProgramImage } from "../../../scripts/lib/images/program-image.ts";
+
+/** Brings the images to engines, as no registry can be reached. */
+export async function importStackImages(
+  socketPaths: readonly string[],
+  folder: string,
+): Promise<void> {
+  const images = [...programImages(), ...(await pressImages(folder))];
+  for (const image of images) {
+    await Promise.all(socketPaths.map((socketPath) => importPrograms(socketPath, image)));
+  }
+}
+
+function programImages(): readonly ProgramImage[] {
+  const node = { "/usr/local/bin/node": process.execPath, "/usr/bin/test": "/usr/bin/test" };
+  const swarmctl = readEntry("packages/swarmctl/dist/swarmctl.cjs", "app/swarmctl.cjs");
+  const programs = ["programs:1", "programs:2"].map((name) => ({
+    name,
+    programs: node,
+    entries: [swarmctl, { type: "file", path: "etc/image", data: Buffer.from(name) } as const],
+  }));
+  const queue = { name: "queue:1", programs: { "/usr/bin/redis-server": "/usr/bin/redis-server" } };
+  return [...programs, queue];
+}
+
+const packages = ["wordpress", "libphp-phpmailer", "php-getid3"];
+
+/** WordPress with PHP, and its database. */
+async function pressImages(folder: string): Promise<readonly ProgramImage[]> {
+  const root = join(folder, "wordpress");
+  mkdirSync(root, { recursive: true });
+  await unpackPackages("bookworm", packages, root);
+  const askPhp = async (value: string): Promise<string> =>
+    (await runOrThrow("php", ["-r", `echo ${value};`])).stdout;
+  const [extensions, iniFile] = [
+    await askPhp("PHP_EXTENSION_DIR"),
+    await askPhp("php_ini_loaded_file()"),
+  ];
+  // In the order in which they need each other.
+  const needed = ["ctype", "tokenizer", "mysqlnd", "mysqli"];
+  const modules = needed.map((name) => join(extensions, `${name}.so`)).filter(existsSync);
+  const share = join(root, "usr/share");
+  const settings = modules.map((path) => `extension=${basename(path)}`);
+  // Debian's PHP has no times without them.
+  const zones = globSync("/usr/share/zoneinfo/{UTC,zone.tab,Etc/UTC}");
+  const tables = globSync(
+    "/usr/share/mysql/{mysql_system_tables*.sql,errmsg*,english/*,charsets/*}",
+  );
+  return [
+    {
+      name: "press:1",
+      programs: {
+        "/usr/bin/php": realpathSync("/usr/bin/php"),
+        ...Object.fromEntries(modules.map((path) => [path, path])),
+      },
+      entries: [
+        ...readFolder(join(share, "wordpress"), "www"),
+        ...readFolder(join(share, "php"), "usr/share/php"),
+        ...zones.map((path) => readEntry(path, path.slice(1))),
+        { type: "file", path: iniFile.slice(1), data: Buffer.from(settings.join("\n")) },
+      ],
+    },
+    {
+      name: "press-db:1",
+      programs: {
+        "/usr/sbin/mariadbd": "/usr/sbin/mariadbd",
+        "/usr/bin/cat": "/usr/bin/cat",
+        "/usr/bin/test": "/usr/bin/test",
+      },
+      entries: tables.map((path) => readEntry(path, path.slice(1))),
+    },
+  ];
+}
+
+/** All files of a folder; links are what they lead to. */
+function readFolder(folder: string, path: string): readonly TarEntry[] {
+  return globSync("**/*", { cwd: folder })
+    .map((name) => join(folder, name))
+    .filter((file) => existsSync(file) && statSync(file).isFile())
+    .map((file) => readEntry(file, join(path, relative(folder, file))));
+}
+
+function readEntry(file: string, path: string): TarEntry {
+  return { type: "file", path, data: readFileSync(file) };
+}

@@ -1,0 +1,109 @@
+// Two swarms of one node each for Docker's own client: a stock dockerd, and ours behind the Docker API, with an engine of
+// the same kind. Either is alone on a machine of its own, with the same name and address, and reaches no registry.
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { type RunResult, run } from "../../../scripts/lib/base/run.ts";
+import { ContainerHosts } from "../../../scripts/lib/hosts/container-hosts.ts";
+import { GoEngine } from "../../../scripts/lib/hosts/go-engine.ts";
+import { NetworkLab } from "../../../scripts/lib/hosts/network-lab.ts";
+import { ensureTestImage } from "../../../scripts/lib/images/test-image.ts";
+import { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
+import { makeTestFolder, type TestFolder } from "../../../scripts/lib/swarm/swarmd-run.ts";
+
+/** Of the node in either swarm. */
+export const nodeName = "host-1";
+
+/** Of a registry that is not there: whoever asks it hears so at once. */
+const images = ["latest", "1", "2"].map((tag) => `localhost:5000/shop:${tag}`);
+const callTimeoutMs = 10_000;
+/** Docker's client watches a service for 5 seconds after its tasks run. */
+const typingTimeoutMs = 120_000;
+
+export interface ClientOfSwarm {
+  readonly caller: ControlCaller;
+  /** Where it serves Docker's API. */
+  readonly socketPath: string;
+  /** Runs lines of a shell, in which `docker` speaks to this swarm. */
+  type(lines: string): Promise<RunResult>;
+}
+
+export class DockerApiTwins {
+  readonly #folder: TestFolder = makeTestFolder();
+  #lab: NetworkLab | undefined;
+  #engine: GoEngine | undefined;
+  #hosts: ContainerHosts | undefined;
+  #clients: readonly [docker: ClientOfSwarm, ours: ClientOfSwarm] | undefined;
+
+  /** `files` are in the folder in which lines are typed. */
+  static async start(files: Readonly<Record<string, string>>): Promise<DockerApiTwins> {
+    const world = new DockerApiTwins();
+    try {
+      for (const [name, text] of Object.entries(files)) {
+        writeFileSync(join(world.#folder.path, name), text);
+      }
+      world.#clients = await Promise.all([world.#startDocker(), world.#startOurs()]);
+      return world;
+    } catch (error) {
+      await world.destroy();
+      throw error;
+    }
+  }
+
+  get both(): readonly [docker: ClientOfSwarm, ours: ClientOfSwarm] {
+    if (this.#clients === undefined) throw new Error("the swarms were not started yet");
+    return this.#clients;
+  }
+
+  get ours(): ClientOfSwarm {
+    return this.both[1];
+  }
+
+  /** The end of our node's log, for error messages. */
+  tail(): string {
+    return this.#hosts?.local.manager.tail() ?? "";
+  }
+
+  async destroy(): Promise<void> {
+    for (const { caller } of this.#clients ?? []) caller.close();
+    await Promise.all([this.#hosts?.destroy(), this.#engine?.destroy()]);
+    await this.#lab?.destroy();
+    this.#folder.remove();
+  }
+
+  async #startDocker(): Promise<ClientOfSwarm> {
+    this.#lab = await NetworkLab.create("da");
+    const engine = new GoEngine({ name: nodeName, place: await this.#lab.add(nodeName) });
+    this.#engine = engine;
+    await engine.start();
+    await engine.initSwarm();
+    for (const image of images) await ensureTestImage(engine.socketPath, image);
+    return this.#toClient(engine.socketPath, engine.controlSocketPath);
+  }
+
+  async #startOurs(): Promise<ClientOfSwarm> {
+    const socketPath = join(this.#folder.path, "docker-api.sock");
+    const flags = ["--listen-docker-api", `unix://${socketPath}`];
+    this.#hosts = await ContainerHosts.start("do", [nodeName], { flags });
+    const { local } = this.#hosts;
+    const engine = this.#hosts.engine(nodeName);
+    for (const image of images) await ensureTestImage(engine.socketPath, image);
+    await local.manager.waitUntilReady();
+    return this.#toClient(socketPath, local.manager.controlSocket);
+  }
+
+  #toClient(dockerSocket: string, controlSocket: string): ClientOfSwarm {
+    const cwd = this.#folder.path;
+    // Nobody's login, and no settings of a user's.
+    const { DOCKER_HOST: _, DOCKER_CONTEXT: __, ...inherited } = process.env;
+    const environment = { ...inherited, HOME: cwd, DOCKER_CONFIG: cwd };
+    const command = `command docker --host unix://${dockerSocket}`;
+    return {
+      socketPath: dockerSocket,
+      caller: new ControlCaller({ socketPath: controlSocket, timeoutMs: callTimeoutMs }),
+      type: (lines) =>
+        run("sh", ["-c", `docker() { ${command} "$@"; }\n${lines}`], {
+          ...{ cwd, environment, timeoutMs: typingTimeoutMs },
+        }),
+    };
+  }
+}

@@ -1,0 +1,62 @@
+// Installs this machine's Docker engine and the built release on a Debian host, both as units of systemd.
+import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { runOrThrow } from "../../../scripts/lib/base/run.ts";
+import { ensureTestImage } from "../../../scripts/lib/images/test-image.ts";
+import { readTree } from "../../../scripts/release/read-tree.ts";
+import type { DebianHost } from "./debian-host.ts";
+
+const programs = [
+  ...["docker", "dockerd", "docker-proxy", "docker-init"],
+  ...["containerd", "containerd-shim-runc-v2", "runc"],
+];
+
+/** The units start and stop in the same order as those of Docker's packages. */
+const files: Readonly<Record<string, string>> = {
+  "/etc/systemd/system/docker.socket": `[Socket]
+ListenStream=/run/docker.sock
+`,
+  "/etc/systemd/system/docker.service": `[Unit]
+Requires=docker.socket
+After=docker.socket
+
+[Service]
+Type=notify
+ExecStart=dockerd --host fd://
+Delegate=yes
+KillMode=process
+
+[Install]
+WantedBy=multi-user.target
+`,
+  // The host's root is an overlay file system, on which overlay2 does not work.
+  "/etc/docker/daemon.json": '{"storage-driver": "vfs"}',
+  "/etc/resolv.conf": "",
+};
+
+/** Leaves a running engine, with the test image. */
+export async function installEngine(host: DebianHost): Promise<void> {
+  for (const program of programs) {
+    const { stdout: path } = await runOrThrow("sh", ["-c", 'command -v "$0"', program]);
+    copyFileSync(path.trim(), host.pathOf(`/usr/bin/${program}`));
+  }
+  for (const [path, text] of Object.entries(files)) write(host, path, text);
+  await host.run("systemctl", "daemon-reload");
+  await host.run("systemctl", "enable", "--now", "docker");
+  await ensureTestImage(host.pathOf("/run/docker.sock"));
+}
+
+/** Leaves a swarm of this one host, with the test image. */
+export async function installSwarm(host: DebianHost): Promise<void> {
+  await installEngine(host);
+  const tree = await readTree(process.arch === "arm64" ? "arm64" : "amd64");
+  for (const { path, data, mode } of tree) write(host, `/usr/${path}`, data, mode);
+  write(host, "/etc/swarmkit/swarmd.conf", `listen-remote-api = ${host.address}:4242\n`, 0o600);
+  await host.run("systemctl", "daemon-reload");
+  await host.run("systemctl", "enable", "--now", "swarmd");
+}
+
+function write(host: DebianHost, path: string, data: string | Uint8Array, mode = 0o644): void {
+  mkdirSync(dirname(host.pathOf(path)), { recursive: true });
+  writeFileSync(host.pathOf(path), data, { mode });
+}

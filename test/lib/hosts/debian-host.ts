@@ -1,0 +1,157 @@
+// One Debian host of a test: systemd is its first process, in namespaces of its own. Its files outlive a power cut.
+import { type ChildProcess, spawn } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import {
+  lastLines,
+  type RunResult,
+  run,
+  runOrThrow,
+  waitUntil,
+} from "../../../scripts/lib/base/run.ts";
+import { environment } from "../../../scripts/lib/base/search-path.ts";
+import { cgroupsOf, removeCgroups } from "../../../scripts/lib/engine/engine-slot.ts";
+import type { NetworkLab } from "../../../scripts/lib/hosts/network-lab.ts";
+
+const bootTimeoutMs = 120_000;
+const endTimeoutMs = 30_000;
+
+export interface DebianHostOptions {
+  readonly name: string;
+  readonly address: string;
+  /** Words that start a program in its network. */
+  readonly launcher: readonly string[];
+  readonly lab: NetworkLab;
+  /** Has all that is the host's; beside it are the settings that all hosts have, and the script that boots them. */
+  readonly folder: string;
+  /** An installation's files. */
+  readonly root: string;
+}
+
+export class DebianHost {
+  readonly name: string;
+  readonly address: string;
+  readonly #options: DebianHostOptions;
+  #process: ChildProcess | undefined;
+
+  constructor(options: DebianHostOptions) {
+    this.name = options.name;
+    this.address = options.address;
+    this.#options = options;
+  }
+
+  /** Runs a program there as root, and answers what it writes. */
+  async run(...words: readonly string[]): Promise<string> {
+    return (await runOrThrow("nsenter", [...this.#entrance, ...words])).stdout;
+  }
+
+  /** A path of the running host, as this machine reaches it. */
+  pathOf(path: string): string {
+    return join(`/proc/${this.#pid}/root`, path);
+  }
+
+  /** Shuts it down in order and starts it again. */
+  async restart(): Promise<void> {
+    const ended = this.#process && once(this.#process, "exit");
+    await this.run("systemctl", "poweroff");
+    await ended;
+    await this.cutPower();
+    await this.start();
+  }
+
+  /** Ends all that runs there at once; nothing there answers until `start`. */
+  async cutPower(): Promise<void> {
+    await this.#options.lab.unplug(this.name);
+    await this.#kill();
+  }
+
+  /** Starts it after a power cut. */
+  async start(): Promise<void> {
+    await this.#options.lab.renew(this.name);
+    await this.boot();
+  }
+
+  /** The first start, when its network is there already. */
+  async boot(): Promise<void> {
+    const { folder, launcher, root } = this.#options;
+    const flag = join(folder, "booted", "yes");
+    rmSync(flag, { force: true });
+    for (const name of ["booted", "files", "root", "work"]) {
+      mkdirSync(join(folder, name), { recursive: true });
+    }
+    const started = this.#spawn([
+      // Whoever kills the test kills the host.
+      ...["--pdeathsig", "KILL", ...launcher, "unshare", "--pid", "--fork", "--kill-child"],
+      ...["sh", join(dirname(folder), "boot.sh"), groupOf(folder), folder, root],
+    ]);
+    const hasEnded = (): boolean => started.exitCode !== null || started.signalCode !== null;
+    const check = (): boolean | undefined => (hasEnded() || existsSync(flag) ? true : undefined);
+    const what = `${this.name} to boot`;
+    const watchDirectory = join(folder, "booted");
+    await waitUntil(check, { what, timeoutMs: bootTimeoutMs, watchDirectory });
+    if (hasEnded()) throw new Error(`${this.name} did not boot:\n${this.#readConsole()}`);
+    const state = await this.#ask("systemctl", "is-system-running", "--wait");
+    if (state.status === 0) return;
+    const { stdout: failed } = await this.#ask("systemctl", "status", "--failed", "--no-pager");
+    throw new Error(`${this.name} is ${state.stdout.trim()}:\n${failed}${state.stderr}`);
+  }
+
+  /** Ends it and removes its control groups; its files and its network are left. */
+  async destroy(): Promise<void> {
+    await this.#kill();
+  }
+
+  async #kill(): Promise<void> {
+    const ended = this.#process;
+    this.#process = undefined;
+    if (ended !== undefined && ended.exitCode === null && ended.signalCode === null) {
+      const exited = once(ended, "exit");
+      // The process that was started ends once its child has, and that one with all others there.
+      process.kill(this.#pid, "SIGKILL");
+      await exited;
+    }
+    await removeGroups(this.#options.folder);
+  }
+
+  #spawn(words: readonly string[]): ChildProcess {
+    const log = openSync(this.#console, "w");
+    const started = spawn("setpriv", words, { stdio: ["ignore", log, log], env: environment });
+    closeSync(log);
+    this.#process = started;
+    return started;
+  }
+
+  async #ask(...words: readonly string[]): Promise<RunResult> {
+    return await run("nsenter", [...this.#entrance, ...words], { timeoutMs: bootTimeoutMs });
+  }
+
+  #readConsole(): string {
+    return lastLines(readFileSync(this.#console, "utf8"), 10);
+  }
+
+  get #console(): string {
+    return join(this.#options.folder, "console");
+  }
+
+  get #entrance(): readonly string[] {
+    const inside = ["env", "-i", "HOME=/root", "PATH=/usr/sbin:/usr/bin:/sbin:/bin"];
+    return ["--target", String(this.#pid), "--all", "--", ...inside];
+  }
+
+  get #pid(): number {
+    return Number(readFileSync(join(this.#options.folder, "pid"), "utf8"));
+  }
+}
+
+/** The name of the control groups of a host, by its folder. */
+function groupOf(folder: string): string {
+  return `${basename(dirname(folder))}-${basename(folder)}`;
+}
+
+/** Removes the control groups of a host that has ended, or was killed just now. */
+export async function removeGroups(folder: string): Promise<void> {
+  const cgroups = cgroupsOf({ name: groupOf(folder) });
+  const what = `the processes of ${folder} to end`;
+  await waitUntil(() => removeCgroups(cgroups), { what, timeoutMs: endTimeoutMs });
+}

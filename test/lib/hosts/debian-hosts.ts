@@ -1,0 +1,159 @@
+// Debian hosts for tests, as one gets them from a provider: systemd, sshd, a network, and nothing of ours. They are
+// namespaces of this machine, with files above those of one installation, so that a hundred fit.
+
+import { randomBytes } from "node:crypto";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describeError } from "../../../scripts/lib/base/run.ts";
+import { foldersIn } from "../../../scripts/lib/engine/engine-slot.ts";
+import { hasNetworkLabFor, NetworkLab } from "../../../scripts/lib/hosts/network-lab.ts";
+import { bootedUnit, bootScript, unwantedUnits } from "./debian-boot.ts";
+import { DebianHost, removeGroups } from "./debian-host.ts";
+import { ensureDebianRoot } from "./debian-root.ts";
+import { HostsSsh } from "./debian-ssh.ts";
+
+/** Hosts that boot at the same time: more of them only wait for each other. */
+const bootsAtOnce = 8;
+/** The machine from which tests call the hosts; no host has its name. */
+const operator = "(operator)";
+
+/**
+ * Whether there can be such hosts; says aloud what is skipped without them. The first time it makes their files, which
+ * takes minutes: ask before the tests, where no time limit is. In CI they are a must to root.
+ */
+export async function hasDebianHostsFor(what: string): Promise<boolean> {
+  if (!hasNetworkLabFor(what)) return false;
+  try {
+    await ensureDebianRoot();
+    return true;
+  } catch (error) {
+    if (process.env["CI"] === "true") throw error;
+    process.stderr.write(`SKIPPED: ${what}, as no Debian can be had: ${describeError(error)}\n`);
+    return false;
+  }
+}
+
+export class DebianHosts {
+  /** Words that start a program on one more machine of their network. */
+  readonly launcher: readonly string[];
+  readonly #hosts = new Map<string, DebianHost>();
+  readonly #lab: NetworkLab;
+  readonly #folder: string;
+  readonly #ssh: HostsSsh;
+
+  private constructor(lab: NetworkLab, folder: string, launcher: readonly string[], ssh: HostsSsh) {
+    this.#lab = lab;
+    this.#folder = folder;
+    this.launcher = launcher;
+    this.#ssh = ssh;
+  }
+
+  /** Resolves once all have booted. */
+  static async start(names: readonly string[]): Promise<DebianHosts> {
+    await removeLeftHosts();
+    const root = await ensureDebianRoot();
+    const lab = await NetworkLab.create("dh");
+    const { launcher } = await lab.add(operator);
+    const folder = mkdtempSync(join(tmpdir(), `swarmkit-hosts-${process.pid}-`));
+    const ssh = await HostsSsh.create(join(folder, "ssh"), launcher);
+    writeSettings(folder, ssh.publicKey);
+    const hosts = new DebianHosts(lab, folder, launcher, ssh);
+    try {
+      await hosts.#boot(names, root);
+      return hosts;
+    } catch (error) {
+      await hosts.destroy();
+      throw error;
+    }
+  }
+
+  /** Has an `ssh` that knows these hosts by name and by address, and nothing else: to be put first in the PATH. */
+  get sshFolder(): string {
+    return this.#ssh.folder;
+  }
+
+  /** Adds text to the configuration of that `ssh`. */
+  configureSsh(text: string): void {
+    this.#ssh.configure(text);
+  }
+
+  host(name: string): DebianHost {
+    const host = this.#hosts.get(name);
+    if (host === undefined) throw new Error(`there is no host ${name}`);
+    return host;
+  }
+
+  async destroy(): Promise<void> {
+    await Promise.all([...this.#hosts.values()].map((host) => host.destroy()));
+    await this.#lab.destroy();
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+
+  /** When one cannot boot, no more are begun, and those that boot already come to an end first. */
+  async #boot(names: readonly string[], root: string): Promise<void> {
+    const waiting = [...names];
+    const bootOneByOne = async (): Promise<void> => {
+      try {
+        for (let name = waiting.shift(); name !== undefined; name = waiting.shift()) {
+          await (await this.#add(name, root)).boot();
+        }
+      } finally {
+        waiting.length = 0;
+      }
+    };
+    const ends = await Promise.allSettled(Array.from({ length: bootsAtOnce }, bootOneByOne));
+    for (const end of ends) if (end.status === "rejected") throw end.reason;
+  }
+
+  async #add(name: string, root: string): Promise<DebianHost> {
+    const lab = this.#lab;
+    const place = await lab.add(name);
+    const address = place.address.replace(/:.*/, "");
+    const folder = join(this.#folder, name);
+    const settings = join(folder, "files/etc");
+    mkdirSync(join(settings, "ssh"), { recursive: true });
+    writeFileSync(join(settings, "hostname"), `${name}\n`);
+    writeFileSync(join(settings, "hosts"), `127.0.0.1 localhost\n127.0.1.1 ${name}\n`);
+    writeFileSync(join(settings, "machine-id"), `${randomBytes(16).toString("hex")}\n`);
+    await this.#ssh.addHost(name, address, join(settings, "ssh/ssh_host_ed25519_key"));
+    const { launcher } = place;
+    const host = new DebianHost({ name, address, launcher, lab, folder, root });
+    this.#hosts.set(name, host);
+    return host;
+  }
+}
+
+/** What all hosts have above an installation's files, and how they boot. */
+function writeSettings(folder: string, publicKey: string): void {
+  writeFileSync(join(folder, "boot.sh"), bootScript);
+  const settings = join(folder, "settings/etc");
+  const units = join(settings, "systemd/system");
+  mkdirSync(join(units, "multi-user.target.wants"), { recursive: true });
+  writeFileSync(join(units, "booted.service"), bootedUnit);
+  symlinkSync("../booted.service", join(units, "multi-user.target.wants/booted.service"));
+  for (const unit of unwantedUnits) symlinkSync("/dev/null", join(units, unit));
+  mkdirSync(join(settings, "ssh/sshd_config.d"), { recursive: true });
+  const keys = "AuthorizedKeysFile .ssh/authorized_keys /etc/ssh/authorized_keys\n";
+  writeFileSync(join(settings, "ssh/sshd_config.d/keys.conf"), keys);
+  writeFileSync(join(settings, "ssh/authorized_keys"), publicKey);
+}
+
+/** Of tests that were killed: their hosts have ended with them, and leave folders and control groups. */
+async function removeLeftHosts(): Promise<void> {
+  for (const name of readdirSync(tmpdir())) {
+    const [, owner] = /^swarmkit-hosts-(\d+)-/.exec(name) ?? [];
+    if (owner === undefined || existsSync(`/proc/${owner}`)) continue;
+    const folder = join(tmpdir(), name);
+    for (const host of foldersIn(folder)) await removeGroups(host);
+    rmSync(folder, { recursive: true, force: true, maxRetries: 5 });
+  }
+}

@@ -1,0 +1,25 @@
+// Login shells that read quotes differently from sh, for Debian hosts.
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, renameSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { findKept, unpackPackages } from "../../../scripts/lib/debian/debian-packages.ts";
+import type { DebianHost } from "./debian-host.ts";
+
+/** Without the suite, apt prefers the version of a library that this machine has installed. */
+const packages = ["tcsh", "fish", "libpcre2-32-0"].map((name) => `${name}/bookworm`);
+
+/** Makes it the login shell of the user `debian`. */
+export async function useLoginShell(host: DebianHost, shell: "tcsh" | "fish"): Promise<void> {
+  const folder = findKept("login-shells", packages);
+  if (!existsSync(folder)) {
+    mkdirSync(dirname(folder), { recursive: true });
+    const work = mkdtempSync(`${folder}-`);
+    await unpackPackages("bookworm", packages, work);
+    renameSync(work, folder);
+  }
+  const libraries = `usr/lib/${process.arch === "arm64" ? "aarch64" : "x86_64"}-linux-gnu`;
+  const program = { tcsh: "bin/tcsh", fish: "usr/bin/fish" }[shell];
+  for (const path of [program, `${libraries}/libpcre2-32.so.0`]) {
+    copyFileSync(join(folder, path), host.pathOf(path));
+  }
+  await host.run("usermod", "--shell", `/usr/bin/${shell}`, "debian");
+}

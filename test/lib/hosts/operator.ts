@@ -1,0 +1,71 @@
+// Somebody who looks after hosts from a machine of his own, with swarmctl installed there as from a release.
+import { type ChildProcess, spawn } from "node:child_process";
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type RunResult, run } from "../../../scripts/lib/base/run.ts";
+import { ownArchitecture } from "../../../scripts/release/pinned-node.ts";
+import { readTree } from "../../../scripts/release/read-tree.ts";
+import { writeTree } from "../../../scripts/release/write-tree.ts";
+import type { DebianHosts } from "./debian-hosts.ts";
+
+const timeoutMs = 600_000;
+
+export class Operator {
+  readonly #folder: string;
+  readonly #environment: NodeJS.ProcessEnv;
+
+  private constructor(folder: string, environment: NodeJS.ProcessEnv) {
+    this.#folder = folder;
+    this.#environment = environment;
+  }
+
+  /** The programs must be built. `release`: an unpacked archive that is installed instead of them. */
+  static async install({ sshFolder }: DebianHosts, release?: string): Promise<Operator> {
+    const folder = mkdtempSync(join(tmpdir(), "swarmkit-operator-"));
+    const { PATH } = process.env;
+    const operator = new Operator(folder, {
+      PATH: `${sshFolder}:${PATH}`,
+      HOME: folder,
+      TMPDIR: folder,
+    });
+    if (release === undefined) await operator.#installBuilt();
+    else cpSync(release, folder, { recursive: true });
+    return operator;
+  }
+
+  /** Where swarmctl keeps its temporary files. */
+  get temporaryDirectory(): string {
+    return this.#folder;
+  }
+
+  /** Runs a command line of swarmctl; `input` is its standard input. */
+  async run(words: readonly string[], input = ""): Promise<RunResult> {
+    return await run(this.#program, words, { environment: this.#environment, input, timeoutMs });
+  }
+
+  /** The same without waiting for its end. */
+  start(words: readonly string[]): ChildProcess {
+    return spawn(this.#program, words, { env: this.#environment, stdio: "pipe" });
+  }
+
+  /** Has another release installed from now on: the built programs, with this text before swarmd's own. */
+  async changeRelease(text: string): Promise<void> {
+    await this.#installBuilt();
+    const path = join(this.#folder, "lib/swarmkit/swarmd.cjs");
+    const [first = "", ...lines] = readFileSync(path, "utf8").split("\n");
+    writeFileSync(path, [first, text, ...lines].join("\n"));
+  }
+
+  remove(): void {
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+
+  async #installBuilt(): Promise<void> {
+    writeTree(this.#folder, await readTree(ownArchitecture(), []));
+  }
+
+  get #program(): string {
+    return join(this.#folder, "bin/swarmctl");
+  }
+}

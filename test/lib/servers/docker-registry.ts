@@ -1,0 +1,92 @@
+// Debian's registry on a free port of the loopback interface, for one user only, with its images in memory.
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { callEngine, requestEngine } from "../../../scripts/lib/engine/engine-api.ts";
+
+const program = "docker-registry";
+const account = { username: "puller", password: "of-the-registry" };
+/** Engines want base64url with padding; this text has no letter that the two alphabets write differently. */
+const credentials = Buffer.from(JSON.stringify(account)).toString("base64");
+/** The password as htpasswd has it. */
+const passwordHash = "$2y$05$abcdefghijklmnopqrstuuuAKnz7CAEWp9AUyodnTmSQNojTp07Ge";
+const pushTimeoutMs = 60_000;
+
+export interface DockerRegistry {
+  /** `host:port`. */
+  readonly address: string;
+  /** Folder with the configuration that `docker login` would have left. */
+  readonly loginFolder: string;
+  /** Pushes an engine's image by a name below the address; what it has to be called is answered. */
+  push(socketPath: string, image: string, name: string): Promise<string>;
+  stop(): Promise<void>;
+}
+
+/** Says aloud what is skipped for want of the program; answers whether it is there. */
+export function hasRegistryFor(what: string): boolean {
+  if (spawnSync(program, ["--version"]).status === 0) return true;
+  process.stderr.write(`SKIPPED: ${what}, as there is no ${program}\n`);
+  return false;
+}
+
+export async function startDockerRegistry(): Promise<DockerRegistry> {
+  const folder = mkdtempSync(join(tmpdir(), "swarmkit-registry-"));
+  writeFileSync(join(folder, "users"), `${account.username}:${passwordHash}\n`);
+  const settings = {
+    version: 0.1,
+    storage: { inmemory: {} },
+    http: { addr: "127.0.0.1:0" },
+    auth: { htpasswd: { realm: "tests", path: join(folder, "users") } },
+  };
+  // YAML takes JSON.
+  writeFileSync(join(folder, "settings.yml"), JSON.stringify(settings));
+  const child = spawn(program, ["serve", join(folder, "settings.yml")], {
+    stdio: ["ignore", "ignore", "pipe"],
+  });
+  const exited = once(child, "exit");
+  const address = await findAddress(child.stderr);
+  // Its log is read on, or it would stop at a full pipe.
+  child.stderr.resume();
+  const auth = Buffer.from(`${account.username}:${account.password}`).toString("base64");
+  writeFileSync(join(folder, "config.json"), JSON.stringify({ auths: { [address]: { auth } } }));
+  return {
+    address,
+    loginFolder: folder,
+    push: async (socketPath, image, name) => {
+      const [repository = "", tag = ""] = name.split(":");
+      const repo = encodeURIComponent(`${address}/${repository}`);
+      await callEngine(socketPath, {
+        method: "POST",
+        path: `/images/${image}/tag?repo=${repo}&tag=${tag}`,
+      });
+      const pushed = await requestEngine(socketPath, {
+        method: "POST",
+        path: `/images/${address}/${repository}/push?tag=${tag}`,
+        headers: { "x-registry-auth": credentials },
+        timeoutMs: pushTimeoutMs,
+      });
+      const digest = /sha256:[0-9a-f]{64}(?= size)/.exec(pushed.text)?.[0];
+      if (digest === undefined) throw new Error(`the push of ${name} failed: ${pushed.text}`);
+      await callEngine(socketPath, { method: "DELETE", path: `/images/${address}/${name}` });
+      return `${address}/${name}@${digest}`;
+    },
+    stop: async () => {
+      child.kill();
+      await exited;
+      rmSync(folder, { recursive: true });
+    },
+  };
+}
+
+async function findAddress(log: NodeJS.ReadableStream): Promise<string> {
+  const lines: string[] = [];
+  for await (const line of createInterface({ input: log })) {
+    const address = /listening on (127\.0\.0\.1:\d+)/.exec(line)?.[1];
+    if (address !== undefined) return address;
+    lines.push(line);
+  }
+  throw new Error(`the registry ended: ${lines.join("\n")}`);
+}

@@ -1,0 +1,78 @@
+// An agent with a real executor, whose manager is a fake: a test assigns tasks and hears what becomes of them.
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { DeepPartial, TaskSpec } from "../../../packages/proto/gen/types.ts";
+import { createPrng } from "../../../packages/swarmd/src/core/lib/prng.ts";
+import { systemClock } from "../../../packages/swarmd/src/shell/base/clock.ts";
+import { type LogFields, silentLogger } from "../../../packages/swarmd/src/shell/base/log.ts";
+import { Agent } from "../../../packages/swarmd/src/shell/worker/agent/agent.ts";
+import { Journal } from "../../../packages/swarmd/src/shell/worker/agent/journal.ts";
+import { DockerExecutor } from "../../../packages/swarmd/src/shell/worker/docker/docker-executor.ts";
+import type { Executor } from "../../../packages/swarmd/src/shell/worker/executor/port.ts";
+import { ProcessExecutor } from "../../../packages/swarmd/src/shell/worker/process/process-executor.ts";
+import { aTask } from "../../../packages/swarmd/src/testing/builders.ts";
+import { FakeDispatcher } from "../../../packages/swarmd/src/testing/fake-dispatcher.ts";
+
+/** The fake manager calls every node so. */
+const nodeId = "node-1";
+
+const surroundings = { clock: systemClock, log: silentLogger };
+
+export class ExecutorAgent {
+  readonly dispatcher: FakeDispatcher = new FakeDispatcher();
+  /** What the agent took for faults of its own. */
+  readonly faults: unknown[] = [];
+  readonly executor: Executor;
+  readonly #directory: string;
+  #agent: Agent | undefined;
+
+  private constructor(executor: Executor, directory: string) {
+    this.executor = executor;
+    this.#directory = directory;
+  }
+
+  /** Tasks are containers of the engine at this socket. */
+  static onEngine(socketPath: string): Promise<ExecutorAgent> {
+    return ExecutorAgent.#start(() => new DockerExecutor({ socketPath, ...surroundings }));
+  }
+
+  /** Tasks are processes of this host. */
+  static onHost(): Promise<ExecutorAgent> {
+    return ExecutorAgent.#start((directory) => new ProcessExecutor({ directory, ...surroundings }));
+  }
+
+  static async #start(open: (directory: string) => Executor): Promise<ExecutorAgent> {
+    const directory = mkdtempSync(join(tmpdir(), "executor-agent-"));
+    const started = new ExecutorAgent(open(join(directory, "tasks")), directory);
+    const error = (message: string, fields?: LogFields): void => {
+      started.faults.push({ message, ...fields });
+    };
+    started.#agent = new Agent({
+      executor: started.executor,
+      journal: await Journal.open(directory, silentLogger),
+      connect: started.dispatcher.connect,
+      clock: systemClock,
+      prng: createPrng(1),
+      describe: async () => ({ hostname: nodeId, fips: false, csiInfo: [] }),
+      log: { ...silentLogger, error },
+    });
+    await started.#agent.start();
+    return started;
+  }
+
+  assign(id: string, spec: DeepPartial<TaskSpec>): void {
+    this.dispatcher.assign(aTask({ id, nodeId, spec, status: { state: "ASSIGNED" } }));
+  }
+
+  unassign(id: string): void {
+    this.dispatcher.unassign(aTask({ id, nodeId }));
+  }
+
+  /** Removes all tasks, and waits until that is done. */
+  async leave(): Promise<void> {
+    await this.#agent?.leave();
+    await this.executor.close();
+    rmSync(this.#directory, { recursive: true, force: true });
+  }
+}

@@ -1,0 +1,32 @@
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { readFileSync, writeFileSync } from "node:fs";
+import { toNodeIdentity } from "../../../packages/swarmd/src/shell/identity/node-identity.ts";
+import { statePaths } from "../../../packages/swarmd/src/shell/identity/state-dir/state-paths.ts";
+import { issueLeaf } from "../../../packages/swarmd/src/shell/tls/x509.ts";
+import type { LocalNode } from "../../../scripts/lib/swarm/local-swarm.ts";
+import { openStore } from "./stored-store.ts";
+
+const dayMs = 24 * 3_600_000;
+
+/**
+ * Gives a node that does not run a certificate that ended a day ago, as its swarm would have issued it. The
+ * swarm's root key is in the log of `manager`, which does not run either.
+ */
+export async function letExpire(node: LocalNode, manager: LocalNode = node): Promise<void> {
+  const { nodeCertificate } = statePaths(node.stateDirectory);
+  const certificatePem = readFileSync(nodeCertificate, "utf8");
+  const subject = toNodeIdentity({ certificatePem, keyPem: "", rootPem: "" }, nodeCertificate);
+  const [cluster] = (await openStore(manager)).find("cluster", { by: "all" });
+  if (cluster === undefined) throw new Error(`${manager.name} has no cluster object`);
+  const expired = issueLeaf({
+    authority: {
+      certificatePem: Buffer.from(cluster.rootCa.caCert).toString(),
+      key: createPrivateKey(Buffer.from(cluster.rootCa.caKey)),
+    },
+    publicKey: new X509Certificate(certificatePem).publicKey,
+    subject,
+    nowMs: Date.now() - 2 * dayMs,
+    validityMs: dayMs,
+  });
+  writeFileSync(nodeCertificate, expired);
+}
