@@ -50,7 +50,7 @@ services:
         traefik.enable: "true"
         traefik.http.routers.web.rule: PathPrefix(`/`)
         traefik.http.services.web.loadbalancer.server.port: "8000"
-        # Use the service's virtual IP. Traefik's own list of tasks is up to 15 seconds old.
+        # Route through the service's virtual IP, because Traefik's task list can be 15 seconds out of date.
         traefik.swarm.lbswarm: "true"
 
   migrate:
@@ -75,7 +75,7 @@ services:
       start_period: 60s
     deploy:
       placement:
-        # The volume exists on one node only.
+        # Pin the database to the node that holds its local volume.
         constraints: [node.labels.shop-db == true]
 
   redis:

@@ -1,4 +1,4 @@
-// How a swarm moves from Docker's swarm mode to swarmd and back, as docs/how-to/high-availability.md has it: stock dockerds and
+// How a swarm moves from Docker's swarm mode to swarmd and back, as docs/how-to/migrate-from-docker.md has it: stock dockerds and
 // our managers in one Raft group, with writes all the time and tasks that must not notice. Logs are kept short and
 // the store is larger than a message may be, so that who joins gets a snapshot in pieces.
 //

@@ -1,5 +1,5 @@
-// The procedures of docs/how-to/high-availability.md, each carried out as it stands there, on real processes. A tidy test
-// holds the page and this file together: every section there names its rehearsal here.
+// Runs the manual's operational procedures on real processes. docs/inside/procedure-tests.md maps each procedure to its
+// tests, and a tidy test checks that table.
 import { closeSync, openSync, readdirSync, readFileSync, rmSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-// A swarm of Docker's moves to ours, node by node, and back (docs/how-to/high-availability.md), while its containers call each other.
+// A swarm of Docker's moves to ours, node by node, and back (docs/how-to/migrate-from-docker.md), while its containers call each other.
 // Services have no addresses of their own, as Docker's nodes need IPVS for these.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";

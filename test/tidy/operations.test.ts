@@ -1,19 +1,35 @@
-// docs/how-to/high-availability.md and its rehearsals: every procedure there is carried out by a test, and every such test
-// belongs to one. docs/inside/testing.md says which.
+// Checks the table in docs/inside/procedure-tests.md: every operational procedure in the manual has an end-to-end test, and
+// every such test belongs to a procedure.
 import { expect, test } from "vitest";
 import { findCode, readTable } from "./markdown.ts";
 import { readText } from "./repository.ts";
 
-const rehearsalsPaths = [
+const testPaths = [
   "test/e2e/operations.test.ts",
   "test/e2e/operations-docker.test.ts",
   "test/e2e/root-rotation.test.ts",
 ];
 
-/** What the procedures of a page are rehearsed by. */
-function readRehearsals(page: string): ReadonlyMap<string, readonly string[]> {
-  const rows = readTable(page, "Rehearsals");
-  return new Map(rows.map(([procedure = "", tests = ""]) => [procedure, findCode(tests)]));
+/** Every section of these pages needs a test, except for those in `exemptSections`. */
+const procedurePages = ["high-availability", "recover-quorum", "back-up", "certificates"];
+const exemptSections = [
+  // Explanations without a procedure.
+  "How many managers you need",
+  "Keep services available",
+  // Procedures that rely on other programs, such as pg_dump and tar.
+  "Back up a volume",
+  "Restore or move a volume",
+];
+
+/** The test titles of each procedure, by the text of the link to its section. */
+function readProcedures(page: string): ReadonlyMap<string, readonly string[]> {
+  const rows = readTable(page, "Operational procedures");
+  return new Map(
+    rows.map(([link = "", tests = ""]) => [
+      link.replace(/^\[(.+)\]\(.+\)$/, "$1"),
+      findCode(tests),
+    ]),
+  );
 }
 
 function readSections(page: string): readonly string[] {
@@ -25,29 +41,33 @@ function readTitles(source: string): readonly string[] {
   return [...titles].map(([, title = ""]) => title);
 }
 
-const rehearsals = readRehearsals(readText("docs/inside/testing.md"));
-const titles = rehearsalsPaths.flatMap((path) => readTitles(readText(path)));
+const procedures = readProcedures(readText("docs/inside/procedure-tests.md"));
+const titles = testPaths.flatMap((path) => readTitles(readText(path)));
 
-test("every procedure of docs/how-to/high-availability.md has a rehearsal that is there", () => {
-  const sections = readSections(readText("docs/how-to/high-availability.md"));
-  expect(sections.length).toBeGreaterThan(5);
-  expect([...rehearsals.keys()]).toEqual(sections);
-  for (const [section, names] of rehearsals) {
-    expect(names, `rehearsals of "${section}"`).not.toEqual([]);
-    for (const name of names) expect(titles, `rehearsal of "${section}"`).toContain(name);
+test("every procedure in the manual is listed", () => {
+  const sections = procedurePages.flatMap((name) =>
+    readSections(readText(`docs/how-to/${name}.md`)),
+  );
+  expect(sections.filter((section) => !procedures.has(section))).toEqual(exemptSections);
+});
+
+test("every listed procedure has tests that exist", () => {
+  for (const [procedure, names] of procedures) {
+    expect(names, `tests of "${procedure}"`).not.toEqual([]);
+    for (const name of names) expect(titles, `test of "${procedure}"`).toContain(name);
   }
 });
 
-test("every rehearsal belongs to a procedure", () => {
-  const named = new Set([...rehearsals.values()].flat());
-  expect(titles.filter((title) => !named.has(title))).toEqual([]);
+test("every test belongs to a procedure", () => {
+  const listed = new Set([...procedures.values()].flat());
+  expect(titles.filter((title) => !listed.has(title))).toEqual([]);
 });
 
-test("procedures and the names of their tests are read", () => {
+test("sections and the table are parsed", () => {
   expect(readSections("# P\n\n## A\n\nx\n\n### B\n\n## C\n")).toEqual(["A", "C"]);
-  const page =
-    "## Rehearsals\n\n| P | T |\n| --- | --- |\n| A | `one and`, `two` |\n| B | none |\n";
-  expect([...readRehearsals(page)]).toEqual([
+  const rows = "| [A](p.md#a) | `one and`, `two` |\n| [B](p.md#b) | none |\n";
+  const page = `## Operational procedures\n\n| P | T |\n| --- | --- |\n${rows}`;
+  expect([...readProcedures(page)]).toEqual([
     ["A", ["one and", "two"]],
     ["B", []],
   ]);

@@ -1,4 +1,4 @@
-"""A very small shop: orders are in PostgreSQL, a visit counter is in Redis."""
+"""A minimal shop that stores orders in PostgreSQL and counts visits in Redis."""
 
 import json
 import os
@@ -31,7 +31,7 @@ def create_order():
 
 
 def check_health():
-    # The swarm replaces an unhealthy task, which would not help when the database is down.
+    # Do not check the database: the swarm would replace this task, which cannot fix a database outage.
     return "200 OK", {"healthy": True}
 
 

@@ -1,4 +1,4 @@
-"""Brings the schema up to date. It runs at every deployment, so each statement is idempotent."""
+"""Updates the database schema. This job runs on every deployment, so each statement is idempotent."""
 
 from database import transaction
 

@@ -129,7 +129,7 @@ const lostQuorum: Finding = {
   ...{ subject: "managers", weight: "blocks", what: "the managers have no leader" },
   why: "more than half of them have to be up, and reach each other",
   remedy:
-    "start swarmd on the other managers; if they are gone for good, see 'The quorum is lost' in docs/how-to/high-availability.md",
+    "start swarmd on the other managers; if they are gone for good, see 'Recover from quorum loss' in docs/how-to/recover-quorum.md",
 };
 
 function judgeSwarm(
