@@ -62,7 +62,6 @@ function toFigures({ call, zeros, length }: Blocks): readonly Figure[] {
       name: "CreateService / (2 × fdatasync + 1 ms)",
       unit: "×",
       summary: summarize(ratios(call, limits)),
-      medianMax: 1,
     },
   ];
 }

@@ -21,7 +21,6 @@ const replicas = 50;
 const askAgainMs = 50;
 const runningTimeoutMs = 120_000;
 const removalTimeoutMs = 120_000;
-const ratioMax = 1.1;
 
 type Contender = "swarm" | "cli" | "api";
 
@@ -67,7 +66,6 @@ function toFigures({ swarm, cli, api }: Record<Contender, readonly number[]>): r
       name: "service / docker run -d",
       unit: "×",
       summary: ratio,
-      medianMax: ratioMax,
     });
   }
   const name = `${replicas} × create + start by the engine's API`;

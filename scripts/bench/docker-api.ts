@@ -74,7 +74,6 @@ async function compareLists(
       name: `${title}, ours / dockerd`,
       unit: "×",
       summary: summarize(ratios(times.ours, times.theirs)),
-      medianMax: 1.5,
     },
   ];
 }

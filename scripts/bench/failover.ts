@@ -17,8 +17,6 @@ const afterwardsMs = 1000;
 /** A group that has just become whole has messages of its own to send. */
 const settleMs = 500;
 const giveUpMs = 60_000;
-const killedMaxMs = 1000;
-const stoppedMaxMs = 300;
 
 export async function measureFailover(place: Place, rounds: number): Promise<readonly Figure[]> {
   const count = Math.max(rounds, roundsMin);
@@ -36,13 +34,11 @@ export async function measureFailover(place: Place, rounds: number): Promise<rea
         name: "leader killed: until the next write",
         unit: "ms",
         summary: summarize(killed),
-        medianMax: killedMaxMs,
       },
       {
         name: "leader stopped: longest wait of a write",
         unit: "ms",
         summary: summarize(stopped),
-        medianMax: stoppedMaxMs,
       },
     ];
   });

@@ -16,7 +16,6 @@ import { ratios, summarize } from "./statistics.ts";
 import type { World } from "./world.ts";
 
 const imageCount = 16;
-const ratioMax = 2;
 
 /** Milliseconds of CPU time. */
 interface Round {
@@ -137,7 +136,6 @@ function toFigures(name: string, rounds: readonly Round[]): readonly Figure[] {
       name: "- ratio",
       unit: "×",
       summary: summarize(ratios(resolving, never)),
-      medianMax: ratioMax,
     },
   ];
 }

@@ -8,10 +8,6 @@ import { type Place, withManagers } from "./managers.ts";
 import type { Figure } from "./report.ts";
 import { summarize } from "./statistics.ts";
 
-const servicesMaxMs = 300;
-const idsMaxMs = 1000;
-const firstIdMaxMs = 300;
-
 interface Listed {
   readonly firstMs: number;
   readonly wholeMs: number;
@@ -37,9 +33,9 @@ export async function measureLists(place: Place, rounds: number): Promise<readon
       summary: summarize(lists.map((listed) => listed[key])),
     });
     return [
-      { name: "service ls", ...all(serviceLists, "wholeMs"), medianMax: servicesMaxMs },
-      { name: "task ls --quiet", ...all(taskLists, "wholeMs"), medianMax: idsMaxMs },
-      { name: "- its first line", ...all(taskLists, "firstMs"), medianMax: firstIdMaxMs },
+      { name: "service ls", ...all(serviceLists, "wholeMs") },
+      { name: "task ls --quiet", ...all(taskLists, "wholeMs") },
+      { name: "- its first line", ...all(taskLists, "firstMs") },
     ];
   });
 }

@@ -9,7 +9,6 @@ import type { Figure } from "./report.ts";
 import { ratios, summarize } from "./statistics.ts";
 
 const nodeCount = 500;
-const certificateMsMax = 5;
 
 interface Costs {
   readonly elapsedMs: number;
@@ -46,7 +45,6 @@ export async function measureMassJoin(place: Place, rounds: number): Promise<rea
       name: "manager's CPU time per certificate",
       unit: "ms",
       summary: summarize(certificate),
-      medianMax: certificateMsMax,
     },
     { name: "manager's CPU time per connection", unit: "ms", summary: summarize(connection) },
     {

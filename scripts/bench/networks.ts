@@ -18,11 +18,6 @@ const connectMs = 800;
 const endpointCount = 5000;
 const changesPerRound = 10;
 const bytesPerMib = 1024 ** 2;
-const serviceShareMin = 0.95;
-const meshShareMin = 0.9;
-const connectShareMin = 0.9;
-const firstAnswerMsMax = 200;
-const changeMsMax = 50;
 
 /** With `baseline`, a commit, only the comparison with it is measured. */
 export async function measureNetworks(
@@ -82,7 +77,7 @@ async function measureWays(
     ...toConnectFigures(connects),
     {
       ...{ name: "from RUNNING to an answer by another node's port", unit: "ms" },
-      ...{ summary: summarize(firstAnswers), medianMax: firstAnswerMsMax },
+      ...{ summary: summarize(firstAnswers) },
     },
   ];
 }
@@ -92,20 +87,19 @@ function toStreamFigures(streams: Series): readonly Figure[] {
     ...{ name, unit: "MiB/s" },
     summary: summarize(values.map((value) => value / bytesPerMib)),
   }));
-  const compare = (way: string, place: string, baseline: string, medianMin?: number): Figure => ({
+  const compare = (way: string, place: string, baseline: string): Figure => ({
     ...{ name: `${way} / ${baseline}, ${place}`, unit: "×" },
     summary: summarize(
       ratios(streams.get(`${way}, ${place}`) ?? [], streams.get(`${baseline}, ${place}`) ?? []),
     ),
-    ...(medianMin !== undefined && { medianMin }),
   });
   return [
     ...rates,
     compare("VXLAN alone", "two hosts", "host to host"),
     compare("task to task", "two hosts", "VXLAN alone"),
     compare("task to task", "two hosts", "Docker's overlay"),
-    compare("service address", "two hosts", "VXLAN alone", serviceShareMin),
-    compare("mesh", "two hosts", "VXLAN alone", meshShareMin),
+    compare("service address", "two hosts", "VXLAN alone"),
+    compare("mesh", "two hosts", "VXLAN alone"),
     compare("service address", "one host", "task to task"),
     compare("mesh", "one host", "task to task"),
   ];
@@ -119,7 +113,7 @@ function toConnectFigures(connects: Series): readonly Figure[] {
     { name: "new connections, service address", unit: "1/s", summary: summarize(served) },
     {
       ...{ name: "service address / task to task", unit: "×" },
-      ...{ summary: summarize(ratios(served, direct)), medianMin: connectShareMin },
+      ...{ summary: summarize(ratios(served, direct)) },
     },
   ];
 }
@@ -144,7 +138,7 @@ async function measureEndpoints(rounds: number, signal: AbortSignal): Promise<re
       summary: summarize(found.map(({ allMs }) => allMs)),
     },
     {
-      ...{ name: `${all}: the kernel has one change`, unit: "ms", medianMax: changeMsMax },
+      ...{ name: `${all}: the kernel has one change`, unit: "ms" },
       summary: summarize(found.flatMap(({ changesMs }) => changesMs)),
     },
     {

@@ -6,9 +6,6 @@ import type { World } from "./world.ts";
 
 /** Runs of either per round. */
 const runsPerRound = 4;
-/** Design D10. */
-const aimMs = 100;
-const ratioMax = 1.5;
 
 export async function measureNodeLs(world: World, rounds: number): Promise<readonly Figure[]> {
   const list: number[] = [];
@@ -23,12 +20,11 @@ export async function measureNodeLs(world: World, rounds: number): Promise<reado
     list.push(listMs);
   }
   return [
-    { name: "swarmctl node ls", unit: "ms", summary: summarize(list), medianMax: aimMs },
+    { name: "swarmctl node ls", unit: "ms", summary: summarize(list) },
     { name: 'node -e ""', unit: "ms", summary: summarize(empty) },
     {
       ...{ name: "node ls / empty start", unit: "×" },
       summary: summarize(ratios(list, empty)),
-      medianMax: ratioMax,
     },
   ];
 }

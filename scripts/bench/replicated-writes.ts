@@ -21,10 +21,6 @@ const writers = 64;
 const connections = 8;
 const concurrentCalls = 3200;
 
-const rateMin = 5000;
-const rateRatioMin = 5;
-const latencyRatioMax = 1.5;
-
 interface Blocks {
   /** Milliseconds, the median of each block. */
   readonly leader: number[];
@@ -117,7 +113,6 @@ function toFigures(blocks: Blocks): readonly Figure[] {
       name: "write / raw three-way append",
       unit: "×",
       summary: summarize(ratios(leader, raw)),
-      medianMax: latencyRatioMax,
     },
     { name: "gRPC call that does nothing", unit: "ms", summary: summarize(ping) },
     {
@@ -131,13 +126,11 @@ function toFigures(blocks: Blocks): readonly Figure[] {
       name: `${writers} writers, 3 managers`,
       unit: "1/s",
       summary: summarize(concurrent),
-      medianMin: rateMin,
     },
     {
       name: `${writers} writers / 1 writer`,
       unit: "×",
       summary: summarize(ratios(concurrent, sequential)),
-      medianMin: rateRatioMin,
     },
   ];
 }

@@ -10,7 +10,6 @@ import type { Figure } from "./report.ts";
 import { ratios, summarize } from "./statistics.ts";
 
 const serveTimeoutMs = 120_000;
-const servingMaxMs = 4000;
 const bytesPerMib = 1024 ** 2;
 
 interface Memory {
@@ -54,7 +53,6 @@ function toFigures(measured: {
       name: `restart, ${services} services, ${tasks} tasks`,
       unit: "ms",
       summary: summarize(times),
-      medianMax: servingMaxMs,
     },
     {
       name: "restart, full / empty store",

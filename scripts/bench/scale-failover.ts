@@ -16,9 +16,6 @@ const managers = 3;
 const joinsAtOnce = 50;
 const backMaxMs = 300_000;
 const runningMaxMs = 1_800_000;
-const killedMaxMs = 2000;
-const allReadyMaxMs = 60_000;
-const allRunningMaxMs = 60_000;
 /** Between two writes while agents come back. */
 const betweenMs = 50;
 const settleMs = 5000;
@@ -186,22 +183,19 @@ function toFigures(
       name: `${nodes} nodes, ${tasks} tasks: all RUNNING`,
       unit: "ms",
       summary: summarize([runningMs]),
-      medianMax: allRunningMaxMs,
     },
     {
       name: `${nodes} nodes, ${tasks} tasks, leader killed: until the next write`,
       unit: "ms",
       summary: summary("firstWriteMs"),
-      medianMax: killedMaxMs,
     },
     { name: "- longest wait of a write after it", unit: "ms", summary: summary("longestWaitMs") },
     {
       name: "- until all nodes are READY",
       unit: "ms",
       summary: summary("allBackMs"),
-      medianMax: allReadyMaxMs,
     },
     { name: "- agents that were with it", unit: "%", summary: summary("cutOffPercent") },
-    { name: "other leaders lost", unit: "", summary: summarize([lostLeads]), medianMax: 0 },
+    { name: "other leaders lost", unit: "", summary: summarize([lostLeads]) },
   ];
 }

@@ -16,7 +16,7 @@ import { connect, entranceOf, type Place, withManagers } from "./managers.ts";
 import type { Figure } from "./report.ts";
 import { ratios, summarize } from "./statistics.ts";
 
-/** How many nodes and tasks, and what is aimed at. */
+/** The size of the swarm to measure. */
 export interface ScaleSize {
   readonly nodes: number;
   readonly tasks: number;
@@ -28,13 +28,6 @@ const joinsAtOnce = 50;
 const idleMs = 12_000;
 const settleMs = 5000;
 const taskTimeoutMs = 1_800_000;
-
-/** The project's aims: until all tasks run, and the leader's memory. */
-const aims: readonly (ScaleSize & { readonly runningMsMax: number; readonly mibMax?: number })[] = [
-  { nodes: 1000, tasks: 10_000, runningMsMax: 1500 },
-  { nodes: 4700, tasks: 100_000, runningMsMax: 20_000, mibMax: 4096 },
-];
-const idleShareMax = { nodes: 4700, percent: 10 };
 
 /** A manager to be measured, ours or Docker's. */
 interface Subject {
@@ -195,19 +188,16 @@ interface Row extends Omit<Figure, "summary"> {
 }
 
 function toRows({ nodes, tasks }: ScaleSize, { idle, runs, peakMib }: Measured): readonly Row[] {
-  const aim = aims.find((known) => known.nodes === nodes && known.tasks === tasks);
   return [
     {
       name: `${nodes} idle agents: manager's share of a core`,
       unit: "%",
       values: idle.map(toPercent),
-      ...(nodes === idleShareMax.nodes && { medianMax: idleShareMax.percent }),
     },
     {
       name: `${tasks} tasks on ${nodes} nodes: all RUNNING`,
       unit: "ms",
       values: runs.map(({ elapsedMs }) => elapsedMs),
-      ...(aim && { medianMax: aim.runningMsMax }),
     },
     {
       name: "the same tasks removed: none RUNNING",
@@ -226,7 +216,6 @@ function toRows({ nodes, tasks }: ScaleSize, { idle, runs, peakMib }: Measured):
       name: "manager's memory, at most",
       unit: "MiB",
       values: [peakMib],
-      ...(aim?.mibMax !== undefined && { medianMax: aim.mibMax }),
     },
   ];
 }

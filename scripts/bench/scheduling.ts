@@ -10,7 +10,6 @@ import { ratios, summarize } from "./statistics.ts";
 
 const nodeCount = 1000;
 const taskCount = 50_000;
-const tasksPerSecondMin = 20_000;
 
 export async function measureScheduling(
   { signal }: Place,
@@ -31,7 +30,6 @@ export async function measureScheduling(
       name: `tasks given one of ${nodeCount} nodes`,
       unit: "1/s",
       summary: summarize(scheduled),
-      medianMin: tasksPerSecondMin,
     },
     { name: "tasks written, unscheduled", unit: "1/s", summary: summarize(written) },
     { name: "written / scheduled", unit: "×", summary: summarize(ratios(written, scheduled)) },

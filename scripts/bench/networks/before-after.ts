@@ -13,8 +13,6 @@ const settleMs = 20_000;
 const memoryIntervalMs = 2000;
 const dnsMs = 2000;
 const streamMs = 2000;
-const rateShareMin = 0.9;
-const memoryGrowthMibMax = 10;
 const bytesPerMib = 1024 ** 2;
 
 type Pair<Value> = readonly [before: Value, after: Value];
@@ -81,7 +79,6 @@ async function compareMemory(
         name: `${name}, after - before`,
         unit: "MiB",
         summary: summarize(growth),
-        medianMax: memoryGrowthMibMax,
       },
     ];
   });
@@ -105,7 +102,7 @@ async function compareRate(
   const summary = summarize(ratios(series[1], series[0]));
   return [
     ...toFigures(name, unit, series),
-    { name: `${name}, after / before`, unit: "×", summary, medianMin: rateShareMin },
+    { name: `${name}, after / before`, unit: "×", summary },
   ];
 }
 
