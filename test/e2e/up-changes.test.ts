@@ -6,6 +6,7 @@ import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { type RunResult, say, waitUntil } from "../../scripts/lib/base/run.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { makeDebianPackage } from "../../scripts/release/debian-package.ts";
+import { readManifest } from "../../scripts/release/manifest.ts";
 import { ownArchitecture } from "../../scripts/release/pinned-node.ts";
 import { readTree } from "../../scripts/release/read-tree.ts";
 import { SteadyCaller } from "../lib/apps/steady-caller.ts";
@@ -196,12 +197,10 @@ sleep;`;
 
 async function addHost(): Promise<void> {
   const architecture = ownArchitecture();
-  const path = join(operator.temporaryDirectory, `swarmkit_0.1.0_${architecture}.deb`);
+  const { version } = readManifest();
+  const path = join(operator.temporaryDirectory, `swarmkit_${version}_${architecture}.deb`);
   const tree = await readTree(architecture);
-  writeFileSync(
-    path,
-    await makeDebianPackage({ version: "0.1.0", architecture, tree, timeSeconds: 1 }),
-  );
+  writeFileSync(path, await makeDebianPackage({ version, architecture, tree, timeSeconds: 1 }));
   await holdDpkgLock("host-4");
   await operator.run(["context", "create", "shop", "--host", "ssh://root@host-1"]);
   await operator.run(["context", "use", "shop"]);

@@ -1,5 +1,5 @@
 /** The version of this build; the package's, as released. */
-export const version = "0.1.0";
+export const version = "0.2.0";
 
 /** How the program calls itself. */
 export const versionText: string = `swarmctl swarmkit ${version}`;
