@@ -1,5 +1,5 @@
-// Fails when a source file imports across a boundary that ARCHITECTURE.md does not draw. This table is
-// the machine's copy of the one there; a tidy test compares the two.
+// Fails when a source file imports across a layer boundary. The table below holds the complete rules;
+// ARCHITECTURE.md summarizes them, and a tidy test checks the summary.
 import { globSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 

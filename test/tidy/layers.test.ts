@@ -1,5 +1,5 @@
-// Import boundaries: the drawing in ARCHITECTURE.md is the table that the checker uses, the checker finds
-// what it is there for, and the sources have none of it.
+// Import boundaries: the layer table in ARCHITECTURE.md matches the checker's rules, the checker detects
+// violations, and the sources contain none.
 import { existsSync } from "node:fs";
 import { expect, test } from "vitest";
 import {
@@ -14,52 +14,93 @@ import { readText } from "./repository.ts";
 
 const swarmd = "packages/swarmd/src";
 
-/** A layer as the page writes it. */
-interface DrawnLayer {
-  readonly path: string;
+const rowsMax = 12;
+
+/** A row of the layer table in ARCHITECTURE.md, which groups several of the checker's layers. */
+interface Row {
+  readonly name: string;
+  readonly paths: readonly string[];
+  /** Names of other rows. */
   readonly mayImport: readonly string[];
-  readonly mayImportTypes: readonly string[];
 }
 
-function readDrawing(page: string): readonly DrawnLayer[] {
-  return readTable(page, "Layers").map(([path = "", mayImport = "", types = ""]) => ({
-    path: findCode(path)[0] ?? path,
-    mayImport: findCode(mayImport),
-    mayImportTypes: findCode(types),
+function readRows(page: string): readonly Row[] {
+  return readTable(page, "Layers").map(([name = "", paths = "", mayImport = ""]) => ({
+    name,
+    paths: findCode(paths).map((path) =>
+      path.replace(/^(?=core|shell)/, `${swarmd}/`).replace(/\/$/, ""),
+    ),
+    mayImport: mayImport.split(", ").filter((other) => other !== ""),
   }));
 }
 
-function toDrawing(layer: Layer): DrawnLayer {
-  return {
-    path: shorten(layer.path),
-    mayImport: layer.mayImport.map(shorten),
-    mayImportTypes: (layer.mayImportTypes ?? []).map(shorten),
-  };
+function isWithin(path: string, directory: string): boolean {
+  return `${path}/`.startsWith(`${directory}/`);
 }
 
-function shorten(path: string): string {
-  return path
-    .replace(/^packages\/swarmd\/src\/(core|shell)\b/, "$1")
-    .replace(/^packages\/(?=.*\/)/, "");
+/** The row whose directory matches the path most specifically. */
+function findRow(rows: readonly Row[], path: string): Row | undefined {
+  return rows
+    .flatMap((row) => row.paths.map((directory) => ({ row, directory })))
+    .filter(({ directory }) => isWithin(path, directory))
+    .toSorted((a, b) => b.directory.length - a.directory.length)[0]?.row;
 }
 
-test("ARCHITECTURE.md draws the layers that the checker knows, in its order", () => {
-  expect(readDrawing(readText("ARCHITECTURE.md"))).toEqual(layers.map(toDrawing));
+/** The rows that a layer's rules give it access to. Third-party packages belong to no row. */
+function findImportedRows(rows: readonly Row[], layer: Layer): readonly Row[] {
+  const targets = [...layer.mayImport, ...(layer.mayImportTypes ?? [])].map((target) =>
+    target.replace(/^@swarmkit\//, "packages/"),
+  );
+  return rows.filter((row) =>
+    targets.some(
+      (target) => findRow(rows, target) === row || row.paths.some((path) => isWithin(path, target)),
+    ),
+  );
+}
+
+/** Differences between the table and the checker's rules. The table omits test support code. */
+function findDrift(rows: readonly Row[], rules: readonly Layer[]): readonly string[] {
+  const shipped = rules.filter(({ path }) => !path.endsWith("/testing"));
+  const unlisted = shipped
+    .filter(({ path }) => findRow(rows, path) === undefined)
+    .map(({ path }) => `${path} has no row`);
+  const wrong = rows.flatMap((row) => {
+    const members = shipped.filter(({ path }) => findRow(rows, path) === row);
+    if (members.length === 0) return [`${row.name} matches no layer`];
+    const imported = members.flatMap((layer) => findImportedRows(rows, layer));
+    const names = rows
+      .filter((other) => other !== row && imported.includes(other))
+      .map(({ name }) => name)
+      .join(", ");
+    return names === row.mayImport.join(", ") ? [] : [`${row.name} may import: ${names}`];
+  });
+  return [...unlisted, ...wrong];
+}
+
+const table = readRows(readText("ARCHITECTURE.md"));
+
+test("the layer table in ARCHITECTURE.md is short and summarizes the checker's rules", () => {
+  expect(table.length).toBeLessThanOrEqual(rowsMax);
+  expect(findDrift(table, layers)).toEqual([]);
 });
 
-test("a row that is missing, moved or different is found", () => {
-  const drawn = readDrawing(readText("ARCHITECTURE.md"));
-  const [first, second, ...others] = layers.map(toDrawing);
-  expect(drawn).not.toEqual([second, first, ...others]);
-  expect(drawn).not.toEqual([second, ...others]);
-  const row = "| `core/lib` | `node:` | | x |";
-  const page = `# A\n\n## Layers\n\n| Layer | May import | Types only | |\n| --- | --- | --- | --- |\n${row}\n`;
-  expect(readDrawing(page)).toEqual([
-    { path: "core/lib", mayImport: ["node:"], mayImportTypes: [] },
-  ]);
+test("a layer without a row, and a row without a layer, are found", () => {
+  const added: Layer = { path: "packages/other/src", mayImport: [] };
+  expect(findDrift(table, [...layers, added])).toEqual(["packages/other/src has no row"]);
+  const stale: Row = { name: "other", paths: ["packages/other"], mayImport: [] };
+  expect(findDrift([...table, stale], layers)).toEqual(["other matches no layer"]);
 });
 
-test("every layer is a folder, or a part of one, that exists", () => {
+test("an import that only the checker allows, or only the table, is found", () => {
+  const added: Layer = { path: "packages/raft/src/x", mayImport: ["@swarmkit/spec"] };
+  expect(findDrift(table, [...layers, added])).toEqual(["raft may import: spec"]);
+  const stale = table.map((row) =>
+    row.name === "spec" ? { ...row, mayImport: ["proto", "raft"] } : row,
+  );
+  expect(findDrift(stale, layers)).toEqual(["spec may import: proto"]);
+});
+
+test("every layer's directory exists", () => {
   expect(layers.filter(({ path }) => !existsSync(path)).map(({ path }) => path)).toEqual([]);
 });
 
@@ -155,7 +196,7 @@ test.each(planted)("the checker finds %s", (_, path, source) => {
   expect(findViolations(path, source)).toHaveLength(1);
 });
 
-test("the checker lets pass what is drawn", () => {
+test("the checker accepts allowed imports", () => {
   const source = [
     'import type { Task } from "@swarmkit/proto/types";',
     'import { assert } from "../lib/assert.ts";',
