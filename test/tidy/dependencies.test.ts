@@ -37,7 +37,7 @@ function findMissingEntries(
     .map((source) => `${path}: its exports name ${source}, which is not there`);
 }
 
-const headings = ["In the programs", "For development"];
+const headings = ["Runtime dependencies", "Development dependencies"];
 const page = readText("docs/inside/decisions/0002-dependencies.md");
 const manifests = readFiles(/^(?:packages\/[^/]+\/|scripts\/)?package\.json$/);
 
@@ -61,7 +61,9 @@ test("every dependency comes from the catalog", () => {
 });
 
 test("what a program loads is listed as such", () => {
-  const inPrograms = readTable(page, "In the programs").flatMap(([cell = ""]) => findCode(cell));
+  const inPrograms = readTable(page, "Runtime dependencies").flatMap(([cell = ""]) =>
+    findCode(cell),
+  );
   const loaded = manifests
     .flatMap(({ text }) => Object.keys(JSON.parse(text).dependencies ?? {}))
     .filter((name) => !name.startsWith("@swarmkit/"));
