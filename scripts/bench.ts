@@ -1,5 +1,6 @@
 // Measures what the project promises, as ratios within one run, and prints one table. Nothing here
 // passes or fails: a figure depends on the machine, and whoever reads it has to know the conditions.
+
 import { realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { parseArgs } from "node:util";
@@ -24,6 +25,7 @@ import { measureScaleFailover } from "./bench/scale-failover.ts";
 import { measureScheduling } from "./bench/scheduling.ts";
 import { type World, withWorld } from "./bench/world.ts";
 import { buildPrograms } from "./build.ts";
+import { withProgress } from "./lib/base/progress.ts";
 import { describeError, say } from "./lib/base/run.ts";
 
 const roundsDefault = 5;
@@ -114,6 +116,7 @@ async function bench(options: Options, signal: AbortSignal): Promise<void> {
   const figures: Figure[] = [];
   let conditions = await describeConditions(undefined, parent);
   const describeStolen = watchStolenTime();
+  let startedCount = 0;
   const measure = async <Where>(
     parts: Readonly<Record<string, Measure<Where>>>,
     where: Where,
@@ -121,8 +124,15 @@ async function bench(options: Options, signal: AbortSignal): Promise<void> {
     for (const name of names) {
       const part = parts[name];
       if (part === undefined) continue;
-      say(`measuring ${name} ...`);
-      figures.push(...(await part(where, rounds)));
+      startedCount += 1;
+      const label = `[${startedCount}/${names.length}] measuring ${name}`;
+      say(label);
+      figures.push(
+        ...(await withProgress(
+          () => label,
+          () => part(where, rounds),
+        )),
+      );
     }
   };
   const wantsEngine = ["create-to-running", "idle-memory", "image-lookups"].some((name) =>

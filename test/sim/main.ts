@@ -1,22 +1,25 @@
-// Runs the simulator: `--seed 7` shows one run, `--seeds 1000 --from 1` runs many and says what they came to.
+// Runs the simulator: `--seed 7` shows one run; `--seeds 1000 --from 1` runs many on all cores and summarizes them.
+
 import { parseArgs } from "node:util";
+import { withProgress } from "../../scripts/lib/base/progress.ts";
 import { runLong } from "./long-run.ts";
-import { plantedBugs } from "./planted-bugs.ts";
+import { runSeedsInParallel, type SeedOutcome } from "./parallel-seeds.ts";
 import { formatLine, RunFailure } from "./report.ts";
-import { drawConfig, type RunConfig } from "./run-config.ts";
-import { runSeeds } from "./run-seeds.ts";
-import { type RunOptions, runSimulation } from "./simulation.ts";
+import { drawConfig } from "./run-config.ts";
+import { prepareRuns, type RunRequest } from "./run-request.ts";
+import { summarize } from "./run-seeds.ts";
+import { type RunOptions, type RunResult, runSimulation } from "./simulation.ts";
 
 const usage = `usage: npm run sim -- [--seed N [--verbose]] [--seeds COUNT] [--from N] [--config JSON] [--bug TEXT]
        npm run sim -- --hours N [--seed N]
 
-  --seed N       one run
-  --verbose      with every event of it
-  --seeds COUNT  many runs, 100 by default; a failure does not keep the others from running
-  --from N       seed of the first of them, 1 by default
-  --config JSON  parts of the run that are not to be drawn, see test/sim/run-config.ts
-  --bug TEXT     with the planted bug whose title contains TEXT
-  --hours N      one run of N hours, and the least heap in use in each
+  --seed N       run one seed
+  --verbose      print every event of that run
+  --seeds COUNT  run COUNT seeds on all cores (default 100); a failure does not stop the others
+  --from N       first seed (default 1)
+  --config JSON  fix these parameters instead of randomizing them; see test/sim/run-config.ts
+  --bug TEXT     plant the bug whose title contains TEXT
+  --hours N      simulate N hours in one run, and print the minimum heap usage of each hour
 `;
 
 const { values } = parseArgs({
@@ -38,20 +41,9 @@ else if (values.hours !== undefined) {
     print(`${sample.hours.toFixed(1)} h: ${sample.heapMib.toFixed(1)} MiB of heap`);
   print(runLong(Number(values.seed ?? 1), Number(values.hours), tell));
 } else {
-  const run = toRunOptions(JSON.parse(values.config), values.bug);
-  if (values.seed === undefined) runMany(Number(values.from), Number(values.seeds), run);
-  else runOne(Number(values.seed), values.verbose, run);
-}
-
-/** A planted bug brings its own surroundings. */
-function toRunOptions(config: Partial<RunConfig>, bugText: string | undefined): RunOptions {
-  if (bugText === undefined) return { config };
-  const bug = plantedBugs.find(({ title }) => title.includes(bugText));
-  if (bug === undefined) throw new Error(`no planted bug's title contains "${bugText}"`);
-  bug.surround?.();
-  bug.spoil?.();
-  const { makeManager } = bug;
-  return { config: { ...bug.config, ...config }, ...(makeManager && { makeManager }) };
+  const request = { config: JSON.parse(values.config), bug: values.bug };
+  if (values.seed === undefined) await runMany(Number(values.from), Number(values.seeds), request);
+  else runOne(Number(values.seed), values.verbose, prepareRuns(request));
 }
 
 function runOne(seed: number, isVerbose: boolean, run: RunOptions): void {
@@ -68,14 +60,24 @@ function runOne(seed: number, isVerbose: boolean, run: RunOptions): void {
   }
 }
 
-function runMany(from: number, count: number, run: RunOptions): void {
-  const { failures, summary } = runSeeds({ from, count, wallNow: () => performance.now(), run });
-  for (const { message } of failures) {
-    const lines = message.split("\n");
-    process.stderr.write(`${lines[0]}\n  ${lines[1]}\n  ${lines.at(-1)}\n`);
-  }
-  print(summary);
-  if (failures.length > 0) process.exitCode = 1;
+async function runMany(from: number, count: number, request: RunRequest): Promise<void> {
+  const results: RunResult[] = [];
+  let failureCount = 0;
+  const onOutcome = (outcome: SeedOutcome): void => {
+    if ("result" in outcome) results.push(outcome.result);
+    else {
+      failureCount += 1;
+      const lines = outcome.failure.split("\n");
+      process.stderr.write(`${lines[0]}\n  ${lines[1]}\n  ${lines.at(-1)}\n`);
+    }
+  };
+  const startMs = performance.now();
+  await withProgress(
+    () => `${results.length + failureCount}/${count} seeds, ${failureCount} failed`,
+    () => runSeedsInParallel({ from, count }, request, onOutcome),
+  );
+  print(summarize(results, failureCount, performance.now() - startMs));
+  if (failureCount > 0) process.exitCode = 1;
 }
 
 function print(what: string | object): void {

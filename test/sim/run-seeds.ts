@@ -32,7 +32,11 @@ export function runSeeds(options: {
   return { results, failures, summary: summarize(results, failures.length, wallMs) };
 }
 
-function summarize(results: readonly RunResult[], failuresCount: number, wallMs: number): string {
+export function summarize(
+  results: readonly RunResult[],
+  failuresCount: number,
+  wallMs: number,
+): string {
   const sum = (pick: (result: RunResult) => number): number =>
     results.reduce((total, result) => total + pick(result), 0);
   const steps = sum(({ steps }) => steps);
