@@ -92,7 +92,11 @@ async function ask(nodes: ChildProcess, request: ManyNodes, signal: AbortSignal)
 export async function waitForWorkers(control: Control, count: number): Promise<void> {
   const check = async (): Promise<true | undefined> =>
     (await control.countReadyNodes()) > count ? true : undefined;
-  await waitUntil(check, { what: "all nodes to be READY", timeoutMs: readyTimeoutMs });
+  await waitUntil(check, {
+    what: "all nodes to be READY",
+    timeoutMs: readyTimeoutMs,
+    isTimed: true,
+  });
 }
 
 /** CPU time that a process has used, in user and kernel mode. */

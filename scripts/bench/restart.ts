@@ -77,6 +77,7 @@ async function restart({ swarm }: Managers): Promise<number> {
     what: "the manager to serve",
     timeoutMs: serveTimeoutMs,
     watchDirectory: swarm.directory,
+    isTimed: true,
   });
   const elapsedMs = performance.now() - start;
   if (count !== before) throw new Error(`of ${before} services, ${count} are left`);

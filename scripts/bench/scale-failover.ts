@@ -98,7 +98,7 @@ async function startService(
     const serviceIds = await control.createTasks("scale", size.tasks);
     await waitUntil(
       async () => ((await crowd.look(signal)).running === size.tasks ? true : undefined),
-      { what: "all tasks to run", timeoutMs: runningMaxMs, signal },
+      { what: "all tasks to run", timeoutMs: runningMaxMs, signal, isTimed: true },
     );
     return { serviceIds, runningMs: performance.now() - start };
   } finally {
@@ -156,7 +156,7 @@ async function timeKill(
   const firstWriteMs = performance.now() - start;
   let allBackMs = 0;
   const waiting = (async () => {
-    await waitUntil(areBack, { what: "all nodes to be back", timeoutMs: backMaxMs });
+    await waitUntil(areBack, { what: "all nodes to be back", timeoutMs: backMaxMs, isTimed: true });
     allBackMs = performance.now() - start;
   })();
   let longestWaitMs = 0;

@@ -146,7 +146,12 @@ async function runService(
     for (const count of [countInCrowd, () => control.countRunning(...serviceIds)]) {
       const check = async (): Promise<true | undefined> =>
         (await count()) === wanted ? true : undefined;
-      await waitUntil(check, { what: `${wanted} tasks to run`, timeoutMs: taskTimeoutMs, signal });
+      await waitUntil(check, {
+        what: `${wanted} tasks to run`,
+        timeoutMs: taskTimeoutMs,
+        signal,
+        isTimed: true,
+      });
     }
   };
   const before = await lostSessions();

@@ -1,6 +1,7 @@
 // The memory of a swarmd together with all of its child processes.
+
 import { globSync } from "node:fs";
-import { readIfThere } from "../../lib/engine/engine-slot.ts";
+import { readIfThere } from "../../lib/base/read-if-there.ts";
 import { readMib } from "../idle-memory.ts";
 
 /** In MiB. RSS counts a shared page in every process that maps it; PSS divides it among them. */

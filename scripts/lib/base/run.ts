@@ -26,6 +26,8 @@ export interface WaitOptions {
   readonly timeoutMs: number;
   /** A folder; a change in it makes the condition be asked again at once. */
   readonly watchDirectory?: string;
+  /** The wait is part of a measurement: poll at the shortest interval, however long a check takes. */
+  readonly isTimed?: boolean;
   /** Gives up waiting; its reason is what is thrown. */
   readonly signal?: AbortSignal;
 }
@@ -33,8 +35,11 @@ export interface WaitOptions {
 const defaultTimeoutMs = 60_000;
 /** Of each stream the last part is kept: errors come last. A list of thousands of nodes has to fit. */
 const capturedBytesMax = 64 * 1024 * 1024;
-/** Asks again this often, for conditions that make no event. */
-const askAgainMs = 100;
+/** Conditions that produce no event are polled at least this far apart. */
+const pollMsMin = 100;
+const pollMsMax = 1000;
+/** Many checks start a process. Pausing for a multiple of the check's duration leaves the CPU to what is awaited. */
+const pauseFactor = 3;
 
 /** Runs a program to its end. Rejects only when it cannot be started or takes too long. */
 export function run(
@@ -108,7 +113,9 @@ export async function waitUntil<Value>(
       wake = () => {
         hasChanged = true;
       };
+      const startMs = performance.now();
       const value = await check();
+      const checkMs = options.isTimed === true ? 0 : performance.now() - startMs;
       if (value !== undefined) return value;
       options.signal?.throwIfAborted();
       if (performance.now() >= deadline) {
@@ -118,7 +125,7 @@ export async function waitUntil<Value>(
       }
       if (hasChanged) continue;
       await new Promise<void>((resolve) => {
-        const timer = setTimeout(resolve, askAgainMs);
+        const timer = setTimeout(resolve, pauseAfter(checkMs));
         wake = () => {
           clearTimeout(timer);
           resolve();
@@ -128,6 +135,10 @@ export async function waitUntil<Value>(
   } finally {
     watcher?.close();
   }
+}
+
+function pauseAfter(checkMs: number): number {
+  return Math.min(Math.max(pauseFactor * checkMs, pollMsMin), pollMsMax);
 }
 
 /** Progress and notices go to stderr, so that stdout carries results only. */
