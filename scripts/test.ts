@@ -1,33 +1,66 @@
-// Everything that must hold before a change lands: the checks, then the tests, those that need a
-// Docker engine included. An engine is started for them where that is possible, and is a must in CI.
-import { setPriority } from "node:os";
+// Runs everything that must pass before a change lands: the static checks, then every test that this machine can run.
+// `--install` first installs the missing Debian packages; all other arguments go to Vitest.
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { setPriority, tmpdir } from "node:os";
+import { join } from "node:path";
 import { buildPrograms } from "./build.ts";
-import { check } from "./check.ts";
+import { runStaticChecks } from "./check.ts";
 import { testNewestEngine } from "./engines.ts";
+import { say } from "./lib/base/run.ts";
+import { skipLogVariable } from "./lib/base/skip.ts";
+import { installPackages } from "./lib/debian/debian-packages.ts";
+import { findMissingPackages, testPrograms } from "./lib/debian/test-programs.ts";
 import { testWithEngine } from "./test/engine-tests.ts";
+import { summarizeSkips } from "./test/skip-summary.ts";
+import { bothEnginesTests, newestEngineOnlyTests } from "./test/test-groups.ts";
 
 const isCi = process.env["CI"] === "true";
-/** What has to hold on the newest engine too; the others of its tests take longer than CI has (`pnpm engines`). */
-const onNewestEngine = [
-  "test/integration/application.test.ts",
-  "test/integration/engine-overlays.test.ts",
-  "test/integration/name-resolution.test.ts",
-  "test/integration/container-fields.test.ts",
-  "test/integration/docker-executor.test.ts",
-  "test/integration/dockerd-joins.test.ts",
-  "test/e2e/service-docker.test.ts",
-];
+const mayInstall = process.argv.includes("--install");
+const vitest = process.argv.slice(2).filter((argument) => argument !== "--install");
 
-/** Runs the tests with an engine if there can be one; the exit status. */
-async function testAll(): Promise<number> {
-  if (!check(["types", "lint and format", "imports", "generated code"])) return 1;
+async function testAll(): Promise<boolean> {
+  const missing = findMissingPackages(testPrograms);
+  if (mayInstall && missing.length > 0) await installPackages(missing);
+  if (!(await runStaticChecks())) return false;
   await buildPrograms();
-  const vitest = process.argv.slice(2);
-  const status = await testWithEngine({ vitest, isOptional: !isCi, mayShare: true });
-  if (status !== 0 || !isCi) return status;
-  return (await testNewestEngine(onNewestEngine)) ? 0 : 1;
+  const passed = await withSkipSummary(
+    isCi && vitest.length === 0 ? testBothEngines : testOneEngine,
+  );
+  if (!mayInstall && missing.length > 0) {
+    say("To run the tests that need missing packages, run `npm test -- --install` as root, or:");
+    say(`  apt-get install ${missing.join(" ")}`);
+  }
+  return passed;
 }
 
-// Else each swarmd would go before its test, and before the swarms of all others, which are to answer in time.
+function testOneEngine(): Promise<boolean> {
+  return testWithEngine({ vitest, isOptional: !isCi, mayShare: true });
+}
+
+async function testBothEngines(): Promise<boolean> {
+  const excluded = newestEngineOnlyTests.map((path) => `--exclude=${path}`);
+  const results = await Promise.all([
+    testWithEngine({ vitest: excluded, isOptional: false, mayShare: true }),
+    testNewestEngine([...newestEngineOnlyTests, ...bothEnginesTests]),
+  ]);
+  return results.every((passed) => passed);
+}
+
+async function withSkipSummary(test: () => Promise<boolean>): Promise<boolean> {
+  const directory = mkdtempSync(join(tmpdir(), "swarmkit-skips-"));
+  const log = join(directory, "skips.jsonl");
+  writeFileSync(log, "");
+  process.env[skipLogVariable] = log;
+  try {
+    return await test();
+  } finally {
+    say(summarizeSkips(readFileSync(log, "utf8")));
+    rmSync(directory, { recursive: true });
+  }
+}
+
+// At the default priority every swarmd would raise its own, and starve the tests that drive it.
 setPriority(1);
-process.exitCode = await testAll();
+const passed = await testAll();
+say(`${passed ? "Passed" : "FAILED"} after ${Math.round(process.uptime())} s.`);
+process.exitCode = passed ? 0 : 1;

@@ -1,43 +1,40 @@
-// Runs tests with a Docker engine, and tells them of it.
-import { spawnSync } from "node:child_process";
+// Runs Vitest with a Docker engine, and passes that engine to the tests in their environment.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { globSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describeError, run, say } from "../lib/base/run.ts";
-import { ensureEngine } from "../lib/engine/engine.ts";
+import { describeError, say } from "../lib/base/run.ts";
+import { isOnPath } from "../lib/debian/debian-packages.ts";
+import { type Engine, ensureEngine } from "../lib/engine/engine.ts";
 import { ensureTestImage } from "../lib/images/test-image.ts";
 
 export interface EngineTestsOptions {
-  /** More arguments of vitest; all tests without any. */
+  /** Arguments for Vitest; all tests run if there are none. */
   readonly vitest: readonly string[];
-  /** Whether to go on without an engine; tests that need one are skipped then. */
+  /** Whether to continue without an engine, and skip the tests that need one. */
   readonly isOptional: boolean;
-  /** Whether the engine on the usual socket will do. */
+  /** Whether the tests may use the engine on the default socket. */
   readonly mayShare: boolean;
 }
 
-const isRoot = process.getuid?.() === 0;
-
-/** The exit status of vitest; 1 when there is no engine and there has to be one. */
-export async function testWithEngine(options: EngineTestsOptions): Promise<number> {
+/** Returns whether the tests passed; false if an engine is required and none is available. */
+export async function testWithEngine(options: EngineTestsOptions): Promise<boolean> {
   const directory = mkdtempSync(join(tmpdir(), "swarmkit-test-"));
   const engine = await startEngine(directory, options.mayShare);
-  if (engine === undefined && !options.isOptional) return 1;
   try {
-    const environment = { ...process.env, ...(await describeEngine(engine)) };
-    const done = spawnSync("vitest", ["run", ...options.vitest], {
-      stdio: "inherit",
-      env: environment,
-    });
-    if (engine === undefined) say("SKIPPED: every test that needs a Docker engine (reason above).");
-    return done.status ?? 1;
+    if (engine === undefined && !options.isOptional) return false;
+    const env = { ...process.env, ...toEnvironment(engine) };
+    const vitest = spawn("vitest", ["run", ...options.vitest], { stdio: "inherit", env });
+    const [status] = await once(vitest, "exit");
+    return status === 0;
   } finally {
     await engine?.stop();
     rmSync(directory, { recursive: true, force: true });
   }
 }
 
-/** The test files that name what gives them an engine, or a dockerd of their own. */
+/** The test files that use the shared engine or start their own dockerd. */
 export function listEngineTests(): readonly string[] {
   const sources = /test-engine|go-engine|docker-world|mixed-swarm|executor-agent|secret-case/;
   return globSync("test/{integration,e2e}/**/*.test.ts")
@@ -45,29 +42,24 @@ export function listEngineTests(): readonly string[] {
     .sort();
 }
 
-async function startEngine(
-  directory: string,
-  mayShare: boolean,
-): Promise<{ readonly socketPath: string; stop(): Promise<void> } | undefined> {
+async function startEngine(directory: string, mayShare: boolean): Promise<Engine | undefined> {
+  let engine: Engine | undefined;
   try {
-    const engine = await ensureEngine({ directory, install: isRoot, mayShare });
+    engine = await ensureEngine({ directory, install: false, mayShare });
     await ensureTestImage(engine.socketPath);
-    say(`Tests have Docker ${engine.version}.`);
+    say(`Testing with Docker ${engine.version}.`);
     return engine;
   } catch (error) {
+    await engine?.stop();
     say(`No Docker engine for the tests: ${describeError(error)}`);
     return undefined;
   }
 }
 
-/** What the tests are told: an engine to run containers on, and one to start engines of their own. */
-async function describeEngine(
-  engine: { readonly socketPath: string } | undefined,
-): Promise<Readonly<Record<string, string>>> {
+/** Names the shared engine's socket and, for root, the program that tests start for their own engines. */
+function toEnvironment(engine: Engine | undefined): Readonly<Record<string, string>> {
   if (engine === undefined) return {};
   const shared = { SWARMKIT_TEST_ENGINE: engine.socketPath };
-  if (!isRoot) return shared;
-  const program = "dockerd";
-  const found = await run(program, ["--version"]).catch(() => undefined);
-  return found?.status === 0 ? { ...shared, SWARMKIT_TEST_ENGINE_BINARY: program } : shared;
+  const canStartEngines = process.getuid?.() === 0 && isOnPath("dockerd");
+  return canStartEngines ? { ...shared, SWARMKIT_TEST_ENGINE_BINARY: "dockerd" } : shared;
 }

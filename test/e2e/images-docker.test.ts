@@ -1,20 +1,18 @@
 // A service whose image is in a registry with a password, and whose tag moves. The registry and the engine are real.
+
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Service } from "../../packages/proto/gen/types.ts";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
-import {
-  type DockerRegistry,
-  hasRegistryFor,
-  startDockerRegistry,
-} from "../lib/servers/docker-registry.ts";
+import { type DockerRegistry, startDockerRegistry } from "../lib/servers/docker-registry.ts";
 import { TestSwarm } from "../lib/swarm/test-swarm.ts";
 import { dockerWorkload, lasting, listContainers } from "../lib/swarm/workload.ts";
 
 const title = "images of a private registry";
 
-describe.runIf(hasEngineFor(title) && hasRegistryFor(title))(title, () => {
+describe.runIf(hasEngineFor(title) && hasProgramsFor(title, ["docker-registry"]))(title, () => {
   let swarm: TestSwarm;
   let registry: DockerRegistry;
 

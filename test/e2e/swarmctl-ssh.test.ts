@@ -1,17 +1,21 @@
 // swarmctl on one machine, the manager on another: a real ssh and sshd between them.
+
 import { spawn } from "node:child_process";
 import { mkdirSync, readdirSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type RunResult, run, waitUntil } from "../../scripts/lib/base/run.ts";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
 import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
-import { hasSshdFor, makeSshHosts } from "../lib/servers/own-ssh.ts";
+import { makeSshHosts } from "../lib/servers/own-ssh.ts";
 
 const swarmctlPath = resolve("packages/swarmctl/dist/swarmctl.cjs");
 const endTimeoutMs = 15_000;
 
-describe.runIf(hasSshdFor("swarmctl-ssh.test.ts"))("a manager behind ssh", () => {
+const isPossible = hasProgramsFor("swarmctl-ssh.test.ts", ["sshd", "ssh-keygen"]);
+
+describe.runIf(isPossible)("a manager behind ssh", () => {
   const folder = makeTestFolder();
   const temporary = join(folder.path, "tmp");
   const swarm = new LocalSwarm({ directory: folder.path, flags: ["--executor", "fake"] });

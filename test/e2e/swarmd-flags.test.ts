@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { skip } from "../../scripts/lib/base/skip.ts";
 import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
 import {
   flagsIn,
@@ -87,7 +88,7 @@ test("an engine that was named and is not there is an error", async () => {
 const usualSocket = "/var/run/docker.sock";
 const isUsualSocketThere = existsSync(usualSocket);
 if (isUsualSocketThere) {
-  process.stderr.write(`SKIPPED: swarmd that finds no engine, as there is ${usualSocket}\n`);
+  skip("swarmd without an engine", `an engine is running at ${usualSocket}`);
 }
 
 test.skipIf(isUsualSocketThere)(

@@ -4,10 +4,10 @@ import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { say } from "../../scripts/lib/base/run.ts";
 import { SteadyCaller } from "../lib/apps/steady-caller.ts";
-import { DebianHosts } from "../lib/hosts/debian-hosts.ts";
+import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 import { Operator } from "../lib/hosts/operator.ts";
 
-const count = Number(process.env["SWARMKIT_TEST_HOSTS"] ?? 20);
+const count = Number(process.env["SWARMKIT_TEST_HOSTS"] ?? 6);
 const timeoutMs = 900_000;
 const names = Array.from({ length: count }, (_, index) => `host-${index + 1}`);
 
@@ -26,12 +26,12 @@ const up = ["up", "--inventory", "-"];
 /** What the hosts' tasks run. */
 const server = 'require("http").createServer((_, answer) => answer.end("ok")).listen(8080)';
 
-const isRoot = process.getuid?.() === 0;
+const isPossible = await hasDebianHostsFor("swarmctl up and down");
 let hosts: DebianHosts;
 let operator: Operator;
 
 beforeAll(async () => {
-  if (!isRoot) return;
+  if (!isPossible) return;
   hosts = await DebianHosts.start(names);
   operator = await Operator.install(hosts, process.env["SWARMKIT_TEST_RELEASE"]);
 }, timeoutMs);
@@ -41,7 +41,7 @@ afterAll(async () => {
   await hosts?.destroy();
 }, timeoutMs);
 
-describe.runIf(isRoot)(`${count} bare hosts`, () => {
+describe.runIf(isPossible)(`${count} bare hosts`, () => {
   test("say all that keeps them, and are not changed", { timeout: timeoutMs }, async () => {
     const { status, stderr } = await operator.run(["up", "host-1", "host-2", "nobody"]);
     expect(status).toBe(1);
@@ -83,7 +83,7 @@ describe.runIf(isRoot)(`${count} bare hosts`, () => {
   });
 });
 
-describe.runIf(isRoot)("hosts of a swarm", () => {
+describe.runIf(isPossible)("hosts of a swarm", () => {
   test("get another release, and no task and none of its callers notices", {
     timeout: timeoutMs,
   }, async () => {

@@ -1,4 +1,5 @@
 // An inventory means to `swarmctl up` what it means to Ansible, or it is refused with its file and line.
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -9,14 +10,9 @@ import { loadVariableFiles } from "../../packages/swarmctl/src/hosts/up/inventor
 import { readInventory } from "../../packages/swarmctl/src/hosts/up/inventory/read-inventory.ts";
 import { Problems, readYaml } from "../../packages/swarmctl/src/stack/compose.ts";
 import { run } from "../../scripts/lib/base/run.ts";
-import { isOnPath } from "../../scripts/lib/debian/debian-packages.ts";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 
-const hasAnsible = isOnPath("ansible-inventory");
-if (!hasAnsible) {
-  process.stderr.write(
-    "SKIPPED: the comparison of inventories with Ansible; install ansible-core\n",
-  );
-}
+const hasAnsible = hasProgramsFor("the comparison with Ansible", ["ansible-inventory"]);
 
 /** By path. The first is the inventory. */
 type Files = Readonly<Record<string, string>>;

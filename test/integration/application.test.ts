@@ -1,5 +1,7 @@
 // An application on three hosts, called without a pause while its swarm is worked on.
+
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
@@ -7,7 +9,10 @@ import { counterPort, startCounterApp } from "../lib/apps/counter-app.ts";
 import { type CallCounts, SteadyCaller } from "../lib/apps/steady-caller.ts";
 import { hasTimeFor } from "../lib/base/long-tests.ts";
 
-const isPossible = hasGoEngine("application.test.ts") && hasNetworkLabFor("an application");
+const isPossible =
+  hasGoEngine("application.test.ts") &&
+  hasNetworkLabFor("an application") &&
+  hasProgramsFor("an application", ["nginx", "redis-server"]);
 const names = ["one", "two", "three"] as const;
 
 describe.runIf(isPossible)(

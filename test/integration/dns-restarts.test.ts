@@ -1,9 +1,10 @@
 // DNS while swarmd is stopped, killed and started again, on real kernels and engines.
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { beforeAll, describe, expect, test } from "vitest";
 import { run } from "../../scripts/lib/base/run.ts";
-import { ensurePrograms } from "../../scripts/lib/debian/debian-packages.ts";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { startUpstream } from "../../scripts/lib/hosts/dns-upstream.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
@@ -11,7 +12,10 @@ import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
 import { OneSocketClient } from "../lib/dns/one-socket-client.ts";
 
-const isPossible = hasGoEngine("dns-restarts.test.ts") && hasNetworkLabFor("DNS across restarts");
+const isPossible =
+  hasGoEngine("dns-restarts.test.ts") &&
+  hasNetworkLabFor("DNS across restarts") &&
+  hasProgramsFor("DNS across restarts", ["dig"]);
 const image = "swarmkit-test:latest";
 const upstream = "192.0.2.3";
 const external = "server.example.test";
@@ -48,7 +52,6 @@ const create = (name: string, host: string, ...words: readonly string[]) =>
 
 beforeAll(async () => {
   if (!isPossible) return;
-  await ensurePrograms({ dig: "bind9-dnsutils" });
   hosts = await ContainerHosts.start("d", ["one", "two"]);
   [manager, worker] = hosts.local.nodes as [LocalNode, LocalNode];
   // On a busy machine these restarts outlast the default, and the tasks of a node that is DOWN are replaced.

@@ -1,7 +1,9 @@
 // Where Docker's client is installed, its own help says which flags swarmctl must have.
+
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { readCommandLine } from "../../packages/swarmctl/src/command-line.ts";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 
 const commands = ["service create", "service update"];
 
@@ -15,8 +17,7 @@ function readDockersFlags(command: string): readonly string[] | undefined {
   return [...lines].flatMap(([, letter, name = ""]) => (letter ? [letter, name] : [name]));
 }
 
-const hasClient = readDockersFlags("service create") !== undefined;
-if (!hasClient) process.stderr.write("SKIPPED: flags of Docker's client, as there is none\n");
+const hasClient = hasProgramsFor("the flags of Docker's client", ["docker"]);
 
 test.runIf(hasClient).each(commands)("swarmctl %s has all flags of docker's", async (command) => {
   const wanted = readDockersFlags(command) ?? [];

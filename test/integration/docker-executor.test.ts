@@ -12,6 +12,7 @@ import { aNode } from "../../packages/swarmd/src/testing/builders.ts";
 import { executorContract } from "../../packages/swarmd/src/testing/executor-contract.ts";
 import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
 import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
+import { hasEngineFor } from "../lib/base/test-engine.ts";
 import { anEngineTask } from "../lib/specs/engine-task.ts";
 
 const { SWARMKIT_TEST_ENGINE: socketPath = "" } = process.env;
@@ -19,11 +20,7 @@ const image = "swarmkit-test:latest";
 const nodeId = "node-docker-test";
 const unaborted = new AbortController().signal;
 
-if (socketPath === "") {
-  process.stderr.write(
-    "SKIPPED: the docker executor's tests, as SWARMKIT_TEST_ENGINE names no engine's socket\n",
-  );
-} else {
+if (hasEngineFor("the Docker executor")) {
   await ensureTestImage(socketPath);
 }
 

@@ -1,6 +1,8 @@
 // What Docker's manual shows, typed at Docker's client and at swarmctl: here a part, all of it by `pnpm compare-commands`.
+
 import { spawnSync } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { comparePage } from "../lib/compare/command-comparison.ts";
 import { findCommandReason } from "../lib/compare/command-reasons.ts";
@@ -38,7 +40,7 @@ describe.runIf(hasGoEngine("docker-manual.test.ts"))("Docker's manual at swarmct
   });
 });
 
-const hasClient = spawnSync("docker", ["--version"]).status === 0;
+const hasClient = hasProgramsFor("the commands of Docker's client", ["docker"]);
 const commands = ["service", "node", "secret", "config"];
 /** It ends when somebody ends it; the tests of logs have it. */
 const endless = "service logs --follow";

@@ -1,8 +1,10 @@
 // Containers on Docker's own nodes and on ours share overlays, whoever manages the swarm. Docker's nodes need IPVS for the
 // addresses of services and for the mesh, and ESP for encrypted networks: `pnpm kernel-host` has both.
+
 import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { run } from "../../scripts/lib/base/run.ts";
+import { skip } from "../../scripts/lib/base/skip.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
@@ -59,7 +61,7 @@ describe.runIf(isPossible)(`${title}, under Docker's managers`, { timeout: 120_0
 async function hasModule(name: string): Promise<boolean> {
   if (existsSync(`/sys/module/${name}`)) return true;
   const loaded = await run("modprobe", [name]).catch(() => undefined);
-  return loaded?.status === 0;
+  return loaded?.status === 0 || skip(`parts of ${title}`, `the kernel has no module ${name}`);
 }
 
 async function startUnderOurs(): Promise<void> {

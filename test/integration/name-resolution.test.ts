@@ -1,17 +1,21 @@
 // A differential test of DNS: the same services run on a stock Docker swarm and on ours, and every asker looks up every name.
+
 import { isDeepStrictEqual } from "node:util";
 import { beforeAll, describe, expect, test } from "vitest";
 import { runOrThrow } from "../../scripts/lib/base/run.ts";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
-import { buildClients, hasClientsFor } from "../lib/dns/clients.ts";
+import { buildClients } from "../lib/dns/clients.ts";
 import { type Cell, describeCells, toCells } from "../lib/dns/compare.ts";
 import { type Difference, expectedIn, listDifferences } from "../lib/dns/differences.ts";
 import { survey } from "../lib/dns/survey.ts";
 
 const title = "name resolution beside Docker's";
 const isPossible =
-  hasGoEngine("name-resolution.test.ts") && hasNetworkLabFor(title) && hasClientsFor(title);
+  hasGoEngine("name-resolution.test.ts") &&
+  hasNetworkLabFor(title) &&
+  hasProgramsFor(title, ["musl-gcc"]);
 
 describe.runIf(isPossible)(title, () => {
   let cells: readonly Cell[];

@@ -1,4 +1,5 @@
 // What tasks that run as processes do to each other and to their host, seen on real ones.
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import {
@@ -16,10 +17,11 @@ import { getPriority, setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { goFirst } from "../../packages/swarmd/src/shell/base/priority.ts";
+import { skip } from "../../scripts/lib/base/skip.ts";
 import { TaskHost } from "../lib/swarm/task-host.ts";
 
 const unaborted = new AbortController().signal;
-const isRoot = process.getuid?.() === 0;
+const isRoot = process.getuid?.() === 0 || skip("parts of process-executor.test.ts", "needs root");
 const host = new TaskHost();
 
 beforeAll(() => host.configure());

@@ -1,14 +1,16 @@
 // Every field of a container's specification as a process of this host has it, or is refused. docs/inside/executors.md lists
 // the fields beside these tests, and a tidy test holds it to that.
+
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { ContainerSpec, DeepPartial } from "../../packages/proto/gen/types.ts";
+import { skip } from "../../scripts/lib/base/skip.ts";
 import { TaskHost } from "../lib/swarm/task-host.ts";
 
 const unaborted = new AbortController().signal;
-const isRoot = process.getuid?.() === 0;
+const isRoot = process.getuid?.() === 0 || skip("parts of process-fields.test.ts", "needs root");
 const host = new TaskHost();
 
 beforeAll(() => host.configure());

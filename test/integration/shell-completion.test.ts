@@ -1,4 +1,5 @@
 // Tab and Enter in real shells: a name from the swarm arrives as one argument, and nothing in it is run.
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
@@ -8,7 +9,7 @@ import { completionScripts } from "../../packages/swarmctl/src/completion/script
 import { aNode } from "../../packages/swarmctl/src/testing/builders.ts";
 import { fakeCluster } from "../../packages/swarmctl/src/testing/fake-cluster.ts";
 import { runSwarmctl } from "../../packages/swarmctl/src/testing/run-swarmctl.ts";
-import { isOnPath } from "../../scripts/lib/debian/debian-packages.ts";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
 
 const names = [
@@ -44,8 +45,8 @@ if [ "$1" = __complete ]; then cat candidates; else printf '%s\\n' "$#:$3" >> ar
 `;
 
 describe.each(Object.keys(completionScripts))("%s", (shell) => {
-  const isPossible = isOnPath(shell) && isOnPath("script");
-  if (!isPossible) process.stderr.write(`SKIPPED: completion in ${shell}, which is missing\n`);
+  const programs = shell === "zsh" || shell === "fish" ? ([shell] as const) : [];
+  const isPossible = hasProgramsFor(`completion in ${shell}`, ["script", ...programs]);
 
   test.runIf(isPossible)("quotes what it completes", { timeout: 60_000 }, async () => {
     const folder = makeTestFolder();

@@ -1,11 +1,16 @@
 // Applications as people deploy them: a Compose file each, on three hosts.
+
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import type { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { deployTimeoutMs, hostNames, StackHosts } from "../lib/apps/stack-hosts.ts";
 
-const isPossible = hasGoEngine("stacks.test.ts") && hasNetworkLabFor("stacks");
+const isPossible =
+  hasGoEngine("stacks.test.ts") &&
+  hasNetworkLabFor("stacks") &&
+  hasProgramsFor("stacks", ["nginx", "redis-server", "php", "mariadbd"]);
 const timeout = deployTimeoutMs + 60_000;
 
 let world: StackHosts;

@@ -20,8 +20,12 @@ const sourcesFolder = "/etc/apt/sources.list.d";
 const installTimeoutMs = 15 * 60_000;
 const unpackTimeoutMs = 5 * 60_000;
 
-/** Installs packages with apt-get, and starts nothing of them; needs root. */
-export async function installPackages(packages: readonly string[]): Promise<void> {
+/** Installs packages with apt-get, without starting their services. Needs root. */
+export async function installPackages(requested: readonly string[]): Promise<void> {
+  // If the kernel enforces AppArmor, the engine starts no container without the AppArmor parser.
+  const needsAppArmor = requested.includes("docker.io") && isAppArmorEnabled();
+  const packages = needsAppArmor ? [...requested, "apparmor"] : requested;
+  say(`Installing ${packages.join(", ")} with apt-get ...`);
   const lock = ["-o", "DPkg::Lock::Timeout=300"];
   const options = {
     environment: { ...environment, DEBIAN_FRONTEND: "noninteractive" },
@@ -40,15 +44,17 @@ export async function installPackages(packages: readonly string[]): Promise<void
   }
 }
 
-/** Installs the packages of those programs that are missing. */
+function isAppArmorEnabled(): boolean {
+  const setting = "/sys/module/apparmor/parameters/enabled";
+  return existsSync(setting) && readFileSync(setting, "utf8").startsWith("Y");
+}
+
+/** Installs the packages of the programs that are missing. */
 export async function ensurePrograms(
   packageOfProgram: Readonly<Record<string, string>>,
 ): Promise<void> {
   const missing = Object.entries(packageOfProgram).filter(([program]) => !isOnPath(program));
-  if (missing.length === 0) return;
-  const wanted = missing.map(([, name]) => name);
-  say(`Installing ${wanted.join(", ")} with apt-get ...`);
-  await installPackages(wanted);
+  if (missing.length > 0) await installPackages(missing.map(([, name]) => name));
 }
 
 /** Where what is made of packages is kept between runs; another recipe has another folder, which may not be there yet. */

@@ -1,12 +1,13 @@
 // Runs a command on Debian's own kernel, in an emulated machine that has this project's folder at the same place. Its
 // disk is as new for each command; what is written to the project's folder stays.
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join, resolve } from "node:path";
+import { readIfThere } from "../base/read-if-there.ts";
 import { lastLines } from "../base/run.ts";
-import { readIfThere } from "../engine/engine-slot.ts";
 import { ensureMachineDisk } from "./emulated-disk.ts";
 
 export interface MachineOptions {

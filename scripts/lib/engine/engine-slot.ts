@@ -4,9 +4,11 @@
 // claim that comes upon a dead owner's slot releases it first. A release removes the bridge, every
 // other link with an address in the range, and the cgroups; the caller ends their processes before.
 // Needs root and `ip`.
+
 import { randomInt } from "node:crypto";
-import { existsSync, readdirSync, readFileSync, rmdirSync } from "node:fs";
+import { existsSync, readdirSync, rmdirSync } from "node:fs";
 import { join } from "node:path";
+import { readIfThere } from "../base/read-if-there.ts";
 import { describeError, run, say } from "../base/run.ts";
 import { environment } from "../base/search-path.ts";
 
@@ -108,14 +110,4 @@ export function foldersIn(folder: string): string[] {
 /** The processes in a cgroup, without those of its children; none when it is gone. */
 export function pidsOf(cgroup: string): number[] {
   return readIfThere(join(cgroup, "cgroup.procs")).split("\n").filter(Boolean).map(Number);
-}
-
-/** The text of a file of the kernel, empty when it cannot be read. */
-export function readIfThere(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    // Processes and cgroups come and go between being listed and being read.
-    return "";
-  }
 }

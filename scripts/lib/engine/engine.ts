@@ -36,26 +36,14 @@ const packageOfProgram: Readonly<Record<string, string>> = {
   setpriv: "util-linux",
   unshare: "util-linux",
 };
-/** What tests are better with, an engine or not: to make and push images, programs for these, to cut hosts' networks, and to log in to hosts. */
+/** Optional programs: for the test image, and for overlay networks. */
 const packageOfTool: Readonly<Record<string, string>> = {
   busybox: "busybox-static",
-  "docker-registry": "docker-registry",
   nft: "nftables",
   conntrack: "conntrack",
   wg: "wireguard-tools",
-  // Where the kernel has no WireGuard.
+  // For kernels without WireGuard.
   "wireguard-go": "wireguard-go",
-  sshd: "openssh-server",
-  zsh: "zsh",
-  fish: "fish",
-  // Also the compiler and glibc's static library, for the DNS clients of the name resolution test.
-  "musl-gcc": "musl-tools gcc libc6-dev",
-  nginx: "nginx",
-  "redis-server": "redis-server",
-  php: "php-cli php-mysql",
-  // To compare our reading of inventories with Ansible's.
-  "ansible-inventory": "ansible-core",
-  mariadbd: "mariadb-server-core",
 };
 
 /** Gives an engine that answers; throws with the reason and the remedy when none can be had. */
@@ -89,12 +77,7 @@ async function installMissing(programs: readonly string[], mayInstall: boolean):
   const missing = programs.filter((program) => !isOnPath(program));
   const packages = new Set(missing.map((program) => packageOfProgram[program] ?? program));
   for (const [tool, name] of mayInstall ? Object.entries(packageOfTool) : []) {
-    if (!isOnPath(tool)) for (const one of name.split(" ")) packages.add(one);
-  }
-  // Where the kernel enforces AppArmor, the engine refuses to start containers without its parser.
-  const appArmor = "/sys/module/apparmor/parameters/enabled";
-  if (packages.has("docker.io") && existsSync(appArmor)) {
-    if (readFileSync(appArmor, "utf8").startsWith("Y")) packages.add("apparmor");
+    if (!isOnPath(tool)) packages.add(name);
   }
   if (packages.size === 0) return;
   const command = `apt-get install ${[...packages].join(" ")}`;
@@ -103,7 +86,6 @@ async function installMissing(programs: readonly string[], mayInstall: boolean):
     if (missing.length === 0) return;
     throw new Error(`no Docker engine: ${missing.join(", ")} not found; try: ${command}`);
   }
-  say(`Installing ${[...packages].join(", ")} with apt-get ...`);
   try {
     await installPackages([...packages]);
   } catch (error) {

@@ -8,6 +8,7 @@
 // files are gone, and so is its folder if the start made it. Folders that had to be made on the way
 // stay, empty: the parents of its own, /etc/docker, /run/docker and /run/containerd. After a kill
 // of dockerd, bridges of users' networks outside the slot's range stay too. Needs root.
+
 import { type ChildProcess, spawn } from "node:child_process";
 import {
   closeSync,
@@ -19,17 +20,11 @@ import {
   rmSync,
 } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { readIfThere } from "../base/read-if-there.ts";
 import { describeError, say, waitUntil } from "../base/run.ts";
 import { environment } from "../base/search-path.ts";
 import { callEngine, findEngine, requestEngine } from "./engine-api.ts";
-import {
-  cgroupsOf,
-  claimSlot,
-  pidsOf,
-  readIfThere,
-  releaseSlot,
-  type Slot,
-} from "./engine-slot.ts";
+import { cgroupsOf, claimSlot, pidsOf, releaseSlot, type Slot } from "./engine-slot.ts";
 
 /** A dockerd that was started, whether it answers yet or has ended. */
 export interface PrivateEngine {

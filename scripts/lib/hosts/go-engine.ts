@@ -2,25 +2,28 @@
 // mounts, processes, host name and network, so that any number run side by side, and killing one ends its
 // containers too, as the loss of a machine does. On a machine of a NetworkLab it reaches the others there.
 // Needs root, and a dockerd that an environment variable names.
+
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { makeTempDir } from "../../../packages/swarmd/src/shell/manager/raft/testing/temp-dir.ts";
+import { readIfThere } from "../base/read-if-there.ts";
 import { describeError, lastLines, waitUntil } from "../base/run.ts";
-import { cgroupsOf, environment, readIfThere, removeCgroups } from "../engine/engine-slot.ts";
+import { environment } from "../base/search-path.ts";
+import { skip } from "../base/skip.ts";
+import { hasProgramsFor, hostPrograms } from "../debian/test-programs.ts";
+import { cgroupsOf, removeCgroups } from "../engine/engine-slot.ts";
 import type { NodePlace } from "../swarm/local-node.ts";
 
 const { SWARMKIT_TEST_ENGINE_BINARY: engineBinary } = process.env;
 const answerTimeoutMs = 30_000;
 
-/** Whether there is an engine to test with; tells once for a file when there is none. */
+/** Whether tests can start their own engines. Reports the file as skipped if not. */
 export function hasGoEngine(fileName: string): boolean {
-  if (engineBinary !== undefined) return true;
-  const needs = "needs SWARMKIT_TEST_ENGINE_BINARY=dockerd and root";
-  process.stderr.write(`skipped: ${fileName} ${needs}\n`);
-  return false;
+  if (engineBinary !== undefined) return hasProgramsFor(fileName, hostPrograms);
+  return skip(fileName, "needs root and dockerd (SWARMKIT_TEST_ENGINE_BINARY is not set)");
 }
 
 export interface GoEngineOptions {

@@ -1,9 +1,12 @@
 // Machines of a test: a network namespace each, joined by a bridge in a namespace of its own, so that
 // nothing of this machine's own network is touched. Cuts are nftables rules where packets arrive; a cut
 // of one direction is a rule at one end.
+
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
 import { describeError, run, runOrThrow } from "../base/run.ts";
+import { skip } from "../base/skip.ts";
+import { findMissingPackages } from "../debian/test-programs.ts";
 import type { NodePlace } from "../swarm/local-node.ts";
 
 /** Port of every node's remote API: they have an address each. */
@@ -30,6 +33,8 @@ export interface Cut {
 /** Why there can be no such machines here; undefined when there can. */
 export function whyNoNetworkLab(): string | undefined {
   if (process.getuid?.() !== 0) return "network namespaces need root";
+  const missing = findMissingPackages(["ip", "nft"]);
+  if (missing.length > 0) return `missing Debian packages: ${missing.join(" ")}`;
   const name = `sk${process.pid}-probe`;
   try {
     execFileSync("ip", ["netns", "add", name], { stdio: "pipe" });
@@ -55,8 +60,7 @@ export function hasNetworkLabFor(what: string): boolean {
   if (process.env["CI"] === "true" && process.getuid?.() === 0) {
     throw new Error(`CI has to test ${what}, but ${why}`);
   }
-  process.stderr.write(`SKIPPED: ${what}, as ${why}\n`);
-  return false;
+  return skip(what, why);
 }
 
 export class NetworkLab {

@@ -1,8 +1,10 @@
 // Builds the programs of an earlier commit from this repository's history, for upgrade tests and before/after benchmarks.
+
 import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { run, runOrThrow, say } from "../base/run.ts";
+import { skip } from "../base/skip.ts";
 
 /** The release that the current one must be able to upgrade from. */
 export const previousCommit = "a776f054e375";
@@ -24,8 +26,7 @@ export async function hasReleaseFor(
 ): Promise<boolean> {
   const found = await run("git", ["cat-file", "-e", `${commit}^{commit}`]).catch(() => undefined);
   if (found?.status === 0) return true;
-  say(`SKIPPED: ${what}: the git history lacks commit ${commit}; try: git fetch --unshallow`);
-  return false;
+  return skip(what, `the git history lacks commit ${commit}; run git fetch --unshallow`);
 }
 
 /** Builds the commit unless it is cached. Several processes may call this at the same time. */

@@ -1,9 +1,12 @@
 // Stand-ins for the images that examples/shop names, because tests reach no registry. They have the same names and the same
 // software, in Debian's versions; Traefik is conda-forge's.
+
 import { existsSync, globSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { basename, join } from "node:path";
 import { runOrThrow, say } from "../../../scripts/lib/base/run.ts";
+import { skip } from "../../../scripts/lib/base/skip.ts";
 import { findKept, isOnPath } from "../../../scripts/lib/debian/debian-packages.ts";
+import { hasProgramsFor } from "../../../scripts/lib/debian/test-programs.ts";
 import { collectPrograms, searchPath } from "../../../scripts/lib/images/program-image.ts";
 import type { ImportOptions } from "../../../scripts/lib/images/test-image.ts";
 import { buildDebianImage } from "./debian-image.ts";
@@ -17,9 +20,9 @@ const installTimeoutMs = 300_000;
 
 /** Whether Traefik can be had. Reports `what` as skipped if not. */
 export function hasTraefikFor(what: string): boolean {
+  if (!hasProgramsFor(what, ["redis-server"])) return false;
   if (existsSync(traefikPath) || isOnPath("micromamba")) return true;
-  say(`SKIPPED: ${what}: it needs micromamba to install Traefik from conda-forge`);
-  return false;
+  return skip(what, "needs micromamba, to download Traefik from conda-forge");
 }
 
 export async function buildTraefikImage(): Promise<ImportOptions> {

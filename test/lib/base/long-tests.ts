@@ -1,6 +1,7 @@
-/** Whether tests that take minutes each are to run: by hand, and not at each landing. Says aloud what is left out. */
+import { skip } from "../../../scripts/lib/base/skip.ts";
+
+/** Whether the long tests, which CI does not run, were requested. Reports `what` as skipped if not. */
 export function hasTimeFor(what: string): boolean {
-  if (process.env["SWARMKIT_TEST_LONG"] === "true") return true;
-  process.stderr.write(`SKIPPED: ${what}, which takes minutes: SWARMKIT_TEST_LONG=true runs it\n`);
-  return false;
+  const isRequested = process.env["SWARMKIT_TEST_LONG"] === "true";
+  return isRequested || skip(what, "long test; set SWARMKIT_TEST_LONG=true to run it");
 }

@@ -1,9 +1,8 @@
 // The DNS clients of the name resolution test: the image that has them, and how their output is read.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { runOrThrow, say } from "../../../scripts/lib/base/run.ts";
+import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 import type { TarEntry } from "../../../scripts/lib/base/tar.ts";
-import { isOnPath } from "../../../scripts/lib/debian/debian-packages.ts";
 import { makeTestFolder } from "../../../scripts/lib/swarm/swarmd-run.ts";
 
 /** The clients that read resolv.conf, search domains and retry. */
@@ -35,15 +34,6 @@ echo "busybox-nslookup $1 $2:" $(nslookup "$2" 2>&1)
 const lookupAll = `#!/bin/sh
 echo "$@" | PATH=/clients:$PATH xargs -n 3 -P ${parallelMax} env
 `;
-
-/** Whether the clients can be built; says so when they cannot. CI must have the compiler. */
-export function hasClientsFor(what: string): boolean {
-  if (isOnPath("musl-gcc")) return true;
-  const reason = `${what}: needs Debian's packages musl-tools, gcc and libc6-dev`;
-  if (process.env["CI"] === "true") throw new Error(reason);
-  say(`SKIPPED: ${reason}`);
-  return false;
-}
 
 /** The files that the clients add to the test image. */
 export async function buildClients(): Promise<readonly TarEntry[]> {

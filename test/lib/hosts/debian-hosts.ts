@@ -14,6 +14,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describeError } from "../../../scripts/lib/base/run.ts";
+import { skip } from "../../../scripts/lib/base/skip.ts";
+import { hasProgramsFor } from "../../../scripts/lib/debian/test-programs.ts";
 import { foldersIn } from "../../../scripts/lib/engine/engine-slot.ts";
 import { hasNetworkLabFor, NetworkLab } from "../../../scripts/lib/hosts/network-lab.ts";
 import { bootedUnit, bootScript, unwantedUnits } from "./debian-boot.ts";
@@ -32,13 +34,13 @@ const operator = "(operator)";
  */
 export async function hasDebianHostsFor(what: string): Promise<boolean> {
   if (!hasNetworkLabFor(what)) return false;
+  if (!hasProgramsFor(what, ["debootstrap", "ssh-keygen"])) return false;
   try {
     await ensureDebianRoot();
     return true;
   } catch (error) {
     if (process.env["CI"] === "true") throw error;
-    process.stderr.write(`SKIPPED: ${what}, as no Debian can be had: ${describeError(error)}\n`);
-    return false;
+    return skip(what, `cannot bootstrap Debian: ${describeError(error)}`);
   }
 }
 

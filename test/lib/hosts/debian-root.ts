@@ -4,11 +4,7 @@ import { existsSync, mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { runOrThrow, say } from "../../../scripts/lib/base/run.ts";
 import { environment } from "../../../scripts/lib/base/search-path.ts";
-import {
-  ensurePrograms,
-  findKept,
-  readMirror,
-} from "../../../scripts/lib/debian/debian-packages.ts";
+import { findKept, readMirror } from "../../../scripts/lib/debian/debian-packages.ts";
 
 const suite = "bookworm";
 const packages = [
@@ -32,7 +28,6 @@ mv "$1.making" "$1"
 
 /** The folder; making it takes a minute or more, and whoever comes meanwhile waits for it. */
 export async function ensureDebianRoot(): Promise<string> {
-  await ensurePrograms({ debootstrap: "debootstrap", "ssh-keygen": "openssh-client" });
   const folder = findKept("debian-root", [suite, script]);
   if (existsSync(folder)) return folder;
   say(`Making the files of a Debian host from Debian's ${suite}, once: some minutes ...`);

@@ -1,5 +1,5 @@
 // Debian's registry on a free port of the loopback interface, for one user only, with its images in memory.
-import { spawn, spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -23,13 +23,6 @@ export interface DockerRegistry {
   /** Pushes an engine's image by a name below the address; what it has to be called is answered. */
   push(socketPath: string, image: string, name: string): Promise<string>;
   stop(): Promise<void>;
-}
-
-/** Says aloud what is skipped for want of the program; answers whether it is there. */
-export function hasRegistryFor(what: string): boolean {
-  if (spawnSync(program, ["--version"]).status === 0) return true;
-  process.stderr.write(`SKIPPED: ${what}, as there is no ${program}\n`);
-  return false;
 }
 
 export async function startDockerRegistry(): Promise<DockerRegistry> {

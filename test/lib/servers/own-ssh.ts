@@ -1,27 +1,11 @@
 // Hosts that the system's ssh reaches on this machine, with keys and settings of their own: a real sshd, started anew for
 // each connection at the other end of a pipe, so that there is neither a port nor a service.
-import {
-  chmodSync,
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  readFileSync,
-  writeFileSync,
-} from "node:fs";
+import { chmodSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 
 const sshd = "/usr/sbin/sshd";
-
-/** Says aloud what is skipped for want of sshd; answers whether there is one. */
-export function hasSshdFor(what: string): boolean {
-  if (existsSync(sshd)) return true;
-  process.stderr.write(
-    `SKIPPED: ${what}, as there is no ${sshd}: apt-get install openssh-server\n`,
-  );
-  return false;
-}
 
 /**
  * Makes hosts in `folder`, each with the options that its sshd has beside the common ones. Answers the environment in which

@@ -1,0 +1,20 @@
+// Reports tests that cannot run on this machine, so that no test is skipped silently.
+import { appendFileSync } from "node:fs";
+import { say } from "./run.ts";
+
+/** Names the file in which the test runner collects the reasons for its summary. */
+export const skipLogVariable = "SWARMKIT_TEST_SKIP_LOG";
+
+/** One line of that file, as JSON. */
+export interface Skip {
+  readonly what: string;
+  readonly reason: string;
+}
+
+/** Reports that `what` is skipped. Returns false, the answer of the `has...For` check that calls it. */
+export function skip(what: string, reason: string): false {
+  const log = process.env[skipLogVariable];
+  if (log === undefined) say(`SKIPPED: ${what}: ${reason}`);
+  else appendFileSync(log, `${JSON.stringify({ what, reason } satisfies Skip)}\n`);
+  return false;
+}

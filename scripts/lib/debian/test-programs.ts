@@ -1,0 +1,56 @@
+// The system programs that tests use, and their Debian packages. Tests never install them.
+import { skip } from "../base/skip.ts";
+import { isOnPath } from "./debian-packages.ts";
+
+/** Every simulated host needs these, to run an engine and overlay networks. */
+const hostPackages = {
+  busybox: "busybox-static",
+  conntrack: "conntrack",
+  curl: "curl",
+  docker: "docker.io",
+  dockerd: "docker.io",
+  ip: "iproute2",
+  iptables: "iptables",
+  nft: "nftables",
+  pkill: "procps",
+  setpriv: "util-linux",
+  wg: "wireguard-tools",
+  // For kernels without WireGuard.
+  "wireguard-go": "wireguard-go",
+} as const;
+
+const packageOfProgram = {
+  ...hostPackages,
+  "ansible-inventory": "ansible-core",
+  debootstrap: "debootstrap",
+  dig: "bind9-dnsutils",
+  "docker-registry": "docker-registry",
+  fish: "fish",
+  mariadbd: "mariadb-server-core",
+  // The DNS clients are linked statically, against both musl and glibc.
+  "musl-gcc": "musl-tools gcc libc6-dev",
+  nginx: "nginx",
+  php: "php-cli php-mysql",
+  "redis-server": "redis-server",
+  script: "bsdutils",
+  "ssh-keygen": "openssh-client",
+  sshd: "openssh-server",
+  zsh: "zsh",
+} as const;
+
+export type TestProgram = keyof typeof packageOfProgram;
+
+export const hostPrograms = Object.keys(hostPackages) as readonly TestProgram[];
+export const testPrograms = Object.keys(packageOfProgram) as readonly TestProgram[];
+
+/** The packages that provide those of `programs` that are not installed. */
+export function findMissingPackages(programs: readonly TestProgram[]): readonly string[] {
+  const missing = programs.filter((program) => !isOnPath(program));
+  return [...new Set(missing.flatMap((program) => packageOfProgram[program].split(" ")))];
+}
+
+/** Whether all `programs` are installed. Reports `what` as skipped if not. */
+export function hasProgramsFor(what: string, programs: readonly TestProgram[]): boolean {
+  const missing = findMissingPackages(programs);
+  return missing.length === 0 || skip(what, `missing Debian packages: ${missing.join(" ")}`);
+}

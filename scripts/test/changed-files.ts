@@ -1,0 +1,49 @@
+// Finds the files of a change, and selects the quick tests for them.
+import { existsSync, globSync } from "node:fs";
+import { dirname } from "node:path";
+import { run, runOrThrow } from "../lib/base/run.ts";
+import { ioTests } from "./test-groups.ts";
+
+export interface Selection {
+  /** Run the unit tests that import any of these files; undefined means all unit tests. */
+  readonly sources: readonly string[] | undefined;
+  /** The slower tests with real I/O: only those beside a changed file. */
+  readonly ioTests: readonly string[];
+  readonly affectsSimulator: boolean;
+}
+
+/** Tests depend on these files without importing them. */
+const notImported = /\/testdata\/|^pnpm-lock\.yaml$|^vitest\.config\.ts$/;
+const simulated = /^(packages\/(raft|spec|swarmd\/src\/(core|testing))|test\/sim)\/.*\.ts$/;
+
+/**
+ * The existing files that differ from `since`, including untracked ones. Returns undefined when there is nothing to
+ * compare with, as in a source archive, or when nothing differs: then everything is checked.
+ */
+export async function listChangedFiles(since?: string): Promise<readonly string[] | undefined> {
+  const base = since ?? (await findBranchPoint());
+  if (base === undefined) return undefined;
+  const modified = await runOrThrow("git", ["diff", "-z", "--name-only", base, "--"]);
+  const added = await runOrThrow("git", ["ls-files", "-z", "--others", "--exclude-standard"]);
+  const paths = `${modified.stdout}${added.stdout}`.split("\0").filter((path) => existsSync(path));
+  return paths.length === 0 ? undefined : paths;
+}
+
+export function selectTests(changed: readonly string[] | undefined): Selection {
+  if (changed === undefined) return { sources: undefined, ioTests: [], affectsSimulator: true };
+  const sources = changed.filter((path) => /\.tsx?$/.test(path));
+  const directories = new Set(sources.map((path) => dirname(path)));
+  return {
+    sources: changed.some((path) => notImported.test(path)) ? undefined : sources,
+    ioTests: globSync([...ioTests]).filter((path) => directories.has(dirname(path))),
+    affectsSimulator: changed.some((path) => simulated.test(path)),
+  };
+}
+
+async function findBranchPoint(): Promise<string | undefined> {
+  for (const main of ["origin/main", "main"]) {
+    const found = await run("git", ["merge-base", "HEAD", main]).catch(() => undefined);
+    if (found?.status === 0) return found.stdout.trim();
+  }
+  return undefined;
+}
