@@ -29,7 +29,9 @@ test("of two machines with one state directory one runs the tasks, and managers 
   expect(before).toHaveLength(3);
 
   // The one without tasks takes the place of the other.
-  const idle = [worker, copy].find((node) => node.logOfThisRun().includes("and has its tasks"));
+  const idle = [worker, copy].find((node) =>
+    node.logOfThisRun().includes("and runs this node's tasks"),
+  );
   const keeper = idle === worker ? copy : worker;
   await keeper.stop();
   await idle?.waitFor("have the node's tasks", async () => {

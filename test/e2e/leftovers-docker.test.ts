@@ -53,7 +53,7 @@ test.runIf(isPossible)(
     });
     expect(after).toHaveLength(1);
     expect(await findRunning("theirs")).toEqual(theirs);
-    expect(worker.logOfThisRun()).toContain("ending a task that another node has left");
+    expect(worker.logOfThisRun()).toContain("removing an orphaned task that another node left");
   },
 );
 

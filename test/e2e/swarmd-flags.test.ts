@@ -78,7 +78,7 @@ test("an engine that was named and is not there is an error", async () => {
   expect(await runSwarmd(...flags)).toEqual(
     swarmdRefusal(
       1,
-      `no Docker engine at unix://${socketPath}: the Docker engine at ${socketPath} cannot be ` +
+      `cannot reach the Docker Engine at unix://${socketPath}: the Docker Engine at ${socketPath} cannot be ` +
         `reached: connect ENOENT ${socketPath}; start it, correct --engine-addr, or run tasks ` +
         "with --executor process [engine-unreachable]",
     ),
@@ -100,11 +100,11 @@ test.skipIf(isUsualSocketThere)(
     try {
       await node.waitUntilReady();
       const lines = readFileSync(node.logFile, "utf8").split("\n");
-      const notice = lines.find((line) => line.includes("no Docker engine"));
+      const notice = lines.find((line) => line.includes("the Docker Engine is not responding"));
       expect(JSON.parse(notice ?? "{}")).toMatchObject({
         level: "warn",
         msg: expect.stringContaining("start swarmd with --executor process"),
-        reason: `the Docker engine at ${usualSocket} cannot be reached: connect ENOENT ${usualSocket}`,
+        reason: `the Docker Engine at ${usualSocket} cannot be reached: connect ENOENT ${usualSocket}`,
       });
     } finally {
       await swarm.stopAll();

@@ -163,7 +163,7 @@ describe.runIf(hasEngineFor(title))(title, () => {
   test("isolation, which is for Windows, is refused", async () => {
     const { image } = everyField;
     const spec = { container: { image, isolation: "ISOLATION_HYPERV" } } as const;
-    await expect(prepare("windows", spec)).rejects.toThrow("isolation modes are for Windows");
+    await expect(prepare("windows", spec)).rejects.toThrow("isolation modes require Windows");
   });
 });
 

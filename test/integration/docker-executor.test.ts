@@ -160,7 +160,7 @@ describe.runIf(socketPath !== "")("the docker executor", () => {
     try {
       await owner.prepare(unaborted);
       await owner.start(unaborted);
-      await expect(other.prepare(unaborted)).rejects.toThrow("a container named taken exists");
+      await expect(other.prepare(unaborted)).rejects.toThrow("named taken already exists");
       await other.remove(unaborted);
       expect(await executor.list()).toEqual([{ taskId: task.id, isRunning: true }]);
     } finally {
@@ -260,7 +260,9 @@ async function testVolumeOptions(): Promise<void> {
   const error = await changed.prepare(unaborted).catch((thrown: unknown) => thrown);
   expect(error).toMatchObject({
     code: "rejected",
-    message: expect.stringMatching(/^volume sized .* other driver options \(o\).* new volume name/),
+    message: expect.stringMatching(
+      /^volume sized .* different driver options \(o\).* new volume name/,
+    ),
   });
   expect(String(error)).not.toContain("size=");
   expect(await changed.containerStatus()).toBeUndefined();

@@ -49,7 +49,7 @@ describe.runIf(hasEngineFor(title))(title, () => {
     await callEngine(testEngine, { method: "DELETE", path: `/containers/${removed}?force=1` });
     const { err } = await agent.dispatcher.reported("removed", "FAILED");
     expect(err).toMatch(
-      /^the task's container web\.1\.removed is gone|^task: non-zero exit \(137\)/,
+      /^the task's container web\.1\.removed was removed|^task: non-zero exit \(137\)/,
     );
   });
 

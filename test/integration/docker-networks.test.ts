@@ -154,7 +154,9 @@ describe.runIf(testEngine !== "")(`${title}, removed by somebody`, () => {
     const task = aNetworkTask([back]);
     const controller = await prepare(task);
     await callEngine(testEngine, { method: "DELETE", path: `/containers/${taskName(task)}` });
-    await expect(controller.start(signal)).rejects.toThrow(`container ${taskName(task)} is gone`);
+    await expect(controller.start(signal)).rejects.toThrow(
+      `container ${taskName(task)} was removed`,
+    );
   });
 
   test("a network is not mistaken for one whose id begins with its name", async () => {

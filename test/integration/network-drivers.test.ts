@@ -67,7 +67,7 @@ describe.runIf(isPossible)("networks on two hosts", () => {
 
   test("a container that was started by hand is refused, with the reason", async () => {
     const run = hosts.engine("one").docker("run", "--rm", "--network", "inner", image, "true");
-    await expect(run).rejects.toThrow("network inner is for tasks of the swarm");
+    await expect(run).rejects.toThrow("network inner is not attachable");
   });
 
   test("a closed port between hosts is named, until it is open", async () => {

@@ -51,7 +51,7 @@ describe.runIf(isPossible)("between two hosts", () => {
     const version = await hosts.engine("two").docker("version", "--format", "{{.Server.Version}}");
     const isAble = Number.parseInt(version, 10) >= 28;
     const seen = (): Promise<string> => ctl("service", "ps", "--no-trunc", "six");
-    await hosts.until("a word on it", seen, isAble ? /RUNNING +RUNNING / : /needs Docker 28/);
+    await hosts.until("a word on it", seen, isAble ? /RUNNING +RUNNING / : /require Docker 28/);
     const addresses = ["sh", "-c", "ip -o addr show eth0; nslookup tasks.six"];
     const found = isAble ? await hosts.exec("six", ...addresses) : "inet6 fd, Address: fd";
     expect(found).toMatch(/inet6 fd(.|\n)*Address: fd/);
@@ -98,7 +98,7 @@ describe.runIf(isPossible)("containers beside those of tasks", () => {
     const seen = await engine.docker("exec", "guest", "ping", "-c", "1", "-W", "3", address);
     expect(seen).toContain("1 packets received");
     await expect(engine.docker("run", "--rm", "--network", "dual", image, "true")).rejects.toThrow(
-      /network dual is for tasks of the swarm/,
+      /network dual is not attachable/,
     );
     await engine.docker("rm", "--force", "guest");
     await expect.poll(inspect, { timeout: 10_000 }).not.toContain(place.trim());

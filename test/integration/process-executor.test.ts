@@ -135,7 +135,7 @@ test("a task goes on through a restart, with its health", async () => {
 test("a task that is to be healthy and ends says so", async () => {
   const container = { command: ["false"], healthcheck: { test: ["CMD", "true"] } };
   await expect(host.start({ container })).rejects.toThrow(
-    "task: ended (1) before it became healthy",
+    "task: exited (1) before it became healthy",
   );
 });
 

@@ -19,16 +19,16 @@ afterAll(() => host.destroy());
 /** What nothing but a container can have, with the beginning of the reason. */
 const refused: Readonly<Record<string, readonly [DeepPartial<ContainerSpec>, string]>> = {
   mounts: [{ mounts: [{ type: "BIND", source: "/etc", target: "/bind" }] }, "a mount"],
-  hostname: [{ hostname: "box" }, "a host name"],
+  hostname: [{ hostname: "box" }, "a hostname"],
   tty: [{ tty: true }, "a terminal"],
   openStdin: [{ openStdin: true }, "an open stdin"],
   readOnly: [{ readOnly: true }, "a read-only file system"],
-  dnsConfig: [{ dnsConfig: { nameservers: ["192.0.2.53"] } }, "DNS settings"],
+  dnsConfig: [{ dnsConfig: { nameservers: ["192.0.2.53"] } }, "DNS configuration"],
   hosts: [{ hosts: ["192.0.2.1 db"] }, "an entry in the hosts file"],
   isolation: [{ isolation: "ISOLATION_PROCESS" }, "an isolation mode"],
   sysctls: [{ sysctls: { "net.ipv4.ip_forward": "0" } }, "a kernel parameter"],
-  capabilityAdd: [{ capabilityAdd: ["CAP_NET_ADMIN"] }, "a choice of capabilities"],
-  capabilityDrop: [{ capabilityDrop: ["ALL"] }, "a choice of capabilities"],
+  capabilityAdd: [{ capabilityAdd: ["CAP_NET_ADMIN"] }, "changing capabilities"],
+  capabilityDrop: [{ capabilityDrop: ["ALL"] }, "changing capabilities"],
 };
 
 /** Runs a line of a shell in a task with these fields, and returns what it says. */
@@ -173,6 +173,6 @@ test.each(Object.entries(refused))("%s is refused", async (_, [container, reason
   const task = host.task({ container: { command: ["true"], ...container } });
   const remedy = "this node runs plain processes: use a node with Docker";
   await expect(host.controller(task).prepare(unaborted)).rejects.toThrow(
-    `${reason} needs a container, and ${remedy}`,
+    `${reason} requires a container, but ${remedy}`,
   );
 });

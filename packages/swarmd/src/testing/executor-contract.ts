@@ -297,7 +297,7 @@ export const executorContract: readonly ContractCase[] = [
       withExecutor(fixture, async (executor) => {
         const output = executor.logs(theTask(fixture.talking), everything(false), unaborted);
         await rejects(output[Symbol.asyncIterator]().next(), (error: unknown) => {
-          ok(error instanceof ExecutorError && /is gone/.test(error.message));
+          ok(error instanceof ExecutorError && /has been removed/.test(error.message));
           return true;
         });
       }),

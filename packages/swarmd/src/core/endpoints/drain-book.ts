@@ -1,4 +1,4 @@
-// Which nodes may still lead new connections to tasks that are to stop, as far as the leader has heard.
+// Tracks, on the leader, which nodes may still route new connections to tasks that are shutting down.
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
 import { carriesByGossip } from "@swarmkit/spec/swarmd-version";
@@ -6,10 +6,10 @@ import { carriedNetworkIds } from "../model/carried-networks.ts";
 import type { Commit, ReadView } from "../store/types.ts";
 
 export class DrainBook {
-  /** By tasks: the nodes that have not said yet that they lead nobody there. */
+  /** By task ID: the nodes that have not yet confirmed that they stopped routing to the task. */
   readonly #awaited = new Map<string, Set<string>>();
 
-  /** Gives those of the tasks that no node leads to any more. */
+  /** Records a node's report. Returns the reported tasks that no node routes to any longer. */
   report(nodeId: string, taskIds: readonly string[], view: ReadView): readonly string[] {
     return taskIds.filter((taskId) => {
       const awaited = this.#awaitedOf(taskId, view);
@@ -18,13 +18,13 @@ export class DrainBook {
     });
   }
 
-  /** Undefined for a task that is not to stop, or has. */
+  /** Returns undefined if the task is not shutting down or has already stopped. */
   isDrained(taskId: string, view: ReadView): boolean | undefined {
     const awaited = this.#awaitedOf(taskId, view);
     return awaited && awaited.size === 0;
   }
 
-  /** Forgets tasks that have stopped, and gives them. */
+  /** Removes the tasks that have stopped and returns their IDs. */
   handle(commit: Commit): readonly string[] {
     return commit.events.flatMap((event) => {
       if (event.table !== "task" || !this.#awaited.has(event.object.id)) return [];
@@ -38,7 +38,7 @@ export class DrainBook {
     this.#awaited.clear();
   }
 
-  /** Whoever joins a network later is told of the task as one that drains. */
+  /** Nodes that join a network later are not awaited, because they first see the task as draining. */
   #awaitedOf(taskId: string, view: ReadView): Set<string> | undefined {
     const known = this.#awaited.get(taskId);
     if (known !== undefined) return known;
@@ -47,7 +47,7 @@ export class DrainBook {
     const networkIds = new Set(carriedNetworkIds(task.networks));
     const nodes = view.find("node", { by: "all" }).filter((node) => {
       const isIn = carriedNetworkIds(node.attachments).some((id) => networkIds.has(id));
-      // Engines hear of it by gossip, and say nothing.
+      // Docker Engine nodes learn of the shutdown through gossip and do not report back.
       return isIn && node.status.state !== "DOWN" && !carriesByGossip(node);
     });
     const awaited = new Set(nodes.map(({ id }) => id));

@@ -1,5 +1,5 @@
-// The swarm's overlay networks with all who are in them, as one manager's copy of the store has them. Followers on nodes
-// read it by networks, which the store has no index for.
+// An index of the swarm's overlay networks and their endpoints, built from one manager's copy of the store. Nodes look
+// up endpoints by network, and the store has no such index.
 import type { CarriedEndpoint, CarriedNetwork, CarriedService } from "@swarmkit/proto/types";
 import { carriesByGossip } from "@swarmkit/spec/swarmd-version";
 import { isEqual } from "../lib/equal.ts";
@@ -13,16 +13,16 @@ import {
 } from "../model/carried-records.ts";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 
-/** Something that a follower may have to hear of. */
+/** A change that may have to be sent to a follower. */
 export interface BookChange {
   readonly kind: "network" | "endpoint" | "service";
   readonly id: string;
   readonly networkId: string;
-  /** The task or node whose place it is; empty for what is no place. */
+  /** The task or node that owns the endpoint. Empty for networks and services. */
   readonly ownerId: string;
 }
 
-/** Who is in a network. */
+/** The endpoints and services of one network. */
 interface Members {
   readonly endpoints: Map<string, CarriedEndpoint>;
   readonly serviceIds: Set<string>;
@@ -39,14 +39,14 @@ export class EndpointBook {
   readonly #networks = new Map<string, CarriedNetwork>();
   readonly #members = new Map<string, Members>();
   readonly #services = new Map<string, CarriedService>();
-  /** The places of each task and of each node. */
+  /** Endpoints by task ID or node ID. */
   readonly #places = new Map<string, readonly CarriedEndpoint[]>();
   readonly #nodes = new Map<string, NodeFacts>();
-  /** Nodes that carry the networks by gossip, of which others know nothing. */
+  /** Docker Engine nodes, which learn about networks only through gossip. */
   readonly #engines = new Set<string>();
   #changes: BookChange[] = [];
 
-  /** Begins anew with all that there is. */
+  /** Rebuilds the index from the current state of the store. */
   start(view: ReadView): void {
     for (const known of [this.#networks, this.#members, this.#services]) known.clear();
     this.#places.clear();
@@ -67,7 +67,7 @@ export class EndpointBook {
     this.#changes = [];
   }
 
-  /** Takes over a commit; `view` is the state after it or later. */
+  /** Applies a commit. `view` is the state after that commit, or a later state. */
   handle(commit: Commit, view: ReadView): readonly BookChange[] {
     this.#changes = [];
     for (const event of commit.events) this.#take(event, view);
@@ -78,7 +78,7 @@ export class EndpointBook {
     return this.#engines.size > 0;
   }
 
-  /** The networks that a node takes part in: it has a place of its own in each. */
+  /** Returns the networks in which a node has an endpoint of its own. */
   networksOf(nodeId: string): readonly string[] {
     return (this.#places.get(nodeId) ?? []).map(({ networkId }) => networkId);
   }
@@ -157,7 +157,7 @@ export class EndpointBook {
     }
   }
 
-  /** Of a task or a node. */
+  /** Replaces the endpoints of a task or node. */
   #setPlaces(ownerId: string, places: readonly CarriedEndpoint[]): void {
     const before = this.#places.get(ownerId) ?? [];
     if (isEqual(before, places)) return;

@@ -8,8 +8,8 @@ import { isEqual } from "../lib/equal.ts";
 import type { BookChange, EndpointBook } from "./endpoint-book.ts";
 
 /**
- * What one node has been told of its networks, and what it has yet to be told. Changes are noted and looked up when they
- * are sent: what changes twice is told once, as it is then.
+ * Tracks which network records one node has received and which are pending. Changes are recorded by ID and looked up at
+ * send time, so a record that changes twice is sent once, in its latest state.
  */
 export class EndpointFollower {
   readonly nodeId: string;
@@ -18,23 +18,23 @@ export class EndpointFollower {
   readonly #endpoints = new Map<string, CarriedEndpoint>();
   readonly #services = new Map<string, CarriedService>();
   readonly #notedNetworks = new Set<string>();
-  /** By their ids, with their networks. */
+  /** Maps endpoint IDs to network IDs. */
   readonly #notedEndpoints = new Map<string, string>();
   readonly #notedServices = new Set<string>();
-  /** The node's own places may have changed, and with them its networks. */
+  /** True if the node's own endpoints, and therefore its set of networks, may have changed. */
   #mayHaveMoved = true;
   #hasSpoken = false;
   #hasEngines = false;
 
-  /** `knownIndex`: of the newest message that the node has had from whichever manager. */
+  /** `knownIndex` is the Raft index of the latest message that the node received from any manager. */
   constructor(nodeId: string, knownIndex = 0) {
     this.nodeId = nodeId;
     this.#knownIndex = knownIndex;
   }
 
   /**
-   * Whether a manager whose copy is of this index would tell the node older things than it knows. One that has joined and
-   * has no copy yet knows nothing at all, which must not pass for "there is nothing".
+   * Whether a manager at this index would send state older than what the node already has. A manager that has just
+   * joined has an empty store, which must not be mistaken for a swarm without networks.
    */
   isBehind(newestIndex: number): boolean {
     return !this.#hasSpoken && (newestIndex === 0 || newestIndex < this.#knownIndex);
@@ -44,7 +44,7 @@ export class EndpointFollower {
     return this.#networks.keys();
   }
 
-  /** True when there is something to look at. */
+  /** Records a change. Returns true if it may affect this node. */
   note({ kind, id, networkId, ownerId }: BookChange): boolean {
     const mayHaveMoved = kind === "network" || ownerId === this.nodeId;
     if (mayHaveMoved) this.#mayHaveMoved = true;
@@ -56,7 +56,7 @@ export class EndpointFollower {
     return true;
   }
 
-  /** First all of the node's networks, then what has changed; undefined when that has come to nothing. */
+  /** Returns a full snapshot on the first call and deltas afterwards, or undefined if nothing has changed. */
   toMessage(book: EndpointBook, index: number): EndpointsMessage | undefined {
     const removedNetworkIds = this.#mayHaveMoved ? this.#move(book) : [];
     const networks = this.#takeNetworks(book);
@@ -88,7 +88,9 @@ export class EndpointFollower {
     };
   }
 
-  /** Notes all that is in the networks that the node has joined or left. Gives the ids of those left. */
+  /**
+   * Marks all records of the networks that the node joined or left as pending. Returns the IDs of the networks it left.
+   */
   #move(book: EndpointBook): readonly string[] {
     this.#mayHaveMoved = false;
     const present = new Set(
@@ -121,7 +123,7 @@ export class EndpointFollower {
   #takeNetworks(book: EndpointBook): readonly CarriedNetwork[] {
     const changed = [...this.#notedNetworks].sort().flatMap((id) => {
       const network = book.network(id);
-      // A network goes when the node leaves it.
+      // A network is removed only when the node leaves it.
       if (network === undefined || isEqual(this.#networks.get(id), network)) return [];
       this.#networks.set(id, network);
       return [network];
@@ -142,7 +144,7 @@ export class EndpointFollower {
     );
   }
 
-  /** Of a service a node hears what concerns its own networks. */
+  /** A node receives only the parts of a service that concern its own networks. */
   #takeServices(book: EndpointBook): Taken<CarriedService> {
     const noted = [...this.#notedServices].sort();
     this.#notedServices.clear();
@@ -165,7 +167,7 @@ interface Taken<Carried> {
   readonly removed: readonly string[];
 }
 
-/** Brings what was told up to date, and gives the difference. */
+/** Updates the set of sent records and returns the difference. */
 function take<Carried>(
   told: Map<string, Carried>,
   noted: readonly { readonly id: string; readonly record: Carried | undefined }[],

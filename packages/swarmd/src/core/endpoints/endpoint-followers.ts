@@ -3,22 +3,22 @@ import type { Commit, ReadView } from "../store/types.ts";
 import { type BookChange, EndpointBook } from "./endpoint-book.ts";
 import { EndpointFollower } from "./endpoint-follower.ts";
 
-/** The nodes that follow one manager, by their networks: a change is shown to those whom it concerns. */
+/** The nodes that follow one manager, indexed by network so that a change reaches only the affected nodes. */
 export class EndpointFollowers {
-  /** Kept up to date only while somebody follows. */
+  /** Updated only while there is at least one follower. */
   #book = new EndpointBook();
   readonly #byNode = new Map<string, Set<EndpointFollower>>();
   readonly #byNetwork = new Map<string, Set<EndpointFollower>>();
-  /** Where each of them is found. */
+  /** The networks under which each follower is indexed. */
   readonly #networkIds = new Map<EndpointFollower, readonly string[]>();
-  /** They wait for this manager to know what they know. */
+  /** Followers that are waiting for this manager to catch up with their index. */
   readonly #silent = new Set<EndpointFollower>();
 
   get count(): number {
     return this.#networkIds.size;
   }
 
-  /** `knownIndex`: of the newest message that the node has had. */
+  /** `knownIndex` is the Raft index of the latest message that the node received. */
   add(nodeId: string, knownIndex: number, view: ReadView): EndpointFollower {
     if (this.count === 0) this.#book.start(view);
     const follower = new EndpointFollower(nodeId, knownIndex);
@@ -35,7 +35,10 @@ export class EndpointFollowers {
     if (this.count === 0) this.#book = new EndpointBook();
   }
 
-  /** Takes over a commit; `view` is the state after it or later. Gives those that may have to hear something now. */
+  /**
+   * Applies a commit and returns the followers that may need an update. `view` is the state after that commit, or a
+   * later state.
+   */
   handle(commit: Commit, view: ReadView): Iterable<EndpointFollower> {
     if (this.count === 0) return [];
     const { hasEngines } = this.#book;
@@ -43,7 +46,7 @@ export class EndpointFollowers {
     return this.#book.hasEngines === hasEngines ? noted : [...this.#networkIds.keys()];
   }
 
-  /** What the node has to be told now; undefined when that is nothing. */
+  /** Returns the next message for the node, or undefined if there is nothing to send. */
   nextMessage(follower: EndpointFollower, newestIndex: number): EndpointsMessage | undefined {
     if (follower.isBehind(newestIndex)) return undefined;
     this.#silent.delete(follower);
@@ -53,7 +56,7 @@ export class EndpointFollowers {
   #note(changes: readonly BookChange[]): ReadonlySet<EndpointFollower> {
     const noted = new Set(this.#silent);
     for (const change of changes) {
-      // A node joins and leaves networks with its own places.
+      // A node joins or leaves a network when its own endpoints change.
       const movers = this.#byNode.get(change.ownerId) ?? [];
       for (const mover of movers) this.#place(mover);
       for (const followers of [movers, this.#byNetwork.get(change.networkId) ?? []]) {
@@ -65,7 +68,7 @@ export class EndpointFollowers {
 
   #place(follower: EndpointFollower): void {
     this.#displace(follower);
-    // A node that comes back before it was told that it had left has to know what happened meanwhile.
+    // A node may rejoin a network before it is notified that it left, and then needs the changes made in between.
     const networkIds = [...this.#book.networksOf(follower.nodeId), ...follower.toldNetworkIds];
     for (const id of networkIds) addTo(this.#byNetwork, id, follower);
     this.#networkIds.set(follower, networkIds);

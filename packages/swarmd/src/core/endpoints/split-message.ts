@@ -1,9 +1,9 @@
 import type { EndpointsMessage } from "@swarmkit/proto/types";
 
-/** Endpoints and services in one message: far below what a message may have in bytes. */
+/** Maximum number of endpoints, and of services, per message. Keeps messages far below the size limit. */
 export const recordsMax = 5000;
 
-/** A message of any size as several that belong together. */
+/** Splits a message of any size into a sequence of bounded parts. */
 export function splitMessage(message: EndpointsMessage): readonly EndpointsMessage[] {
   const { endpoints, services } = message;
   const count = Math.max(Math.ceil(Math.max(endpoints.length, services.length) / recordsMax), 1);

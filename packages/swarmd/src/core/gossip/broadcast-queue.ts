@@ -1,10 +1,10 @@
-// Messages for everybody, each of which is sent a few times: gossip carries them on.
+// A queue of broadcast messages. Each is transmitted a few times, and the recipients spread it further.
 
-/** What is said again in time anyhow need not wait. */
+/** Older messages are dropped beyond this limit. Periodic state synchronization makes up for them. */
 const messagesMax = 4096;
 
 export class BroadcastQueue {
-  /** By how often they were sent: the fresh ones first. */
+  /** Messages grouped by transmit count, lowest first. */
   readonly #tiers: Map<string, Uint8Array>[] = [];
   #size = 0;
 
@@ -12,14 +12,17 @@ export class BroadcastQueue {
     return this.#size;
   }
 
-  /** Takes the place of an older one about the same. */
+  /** Queues a message, replacing any older message about the same subject. */
   push(about: string, message: Uint8Array): void {
     for (const tier of this.#tiers) if (tier.delete(about)) this.#size -= 1;
     if (this.#size >= messagesMax) this.#dropOldest();
     this.#add(0, about, message);
   }
 
-  /** As many as fit, with `overhead` bytes for each. A message is forgotten after `copies` times. */
+  /**
+   * Returns as many messages as fit, counting `overhead` bytes for each. A message is dropped after `copies`
+   * transmissions.
+   */
   take(bytesMax: number, { copies, overhead }: { copies: number; overhead: number }): Uint8Array[] {
     const taken: [tier: number, about: string, message: Uint8Array][] = [];
     let bytesLeft = bytesMax;
@@ -51,7 +54,7 @@ export class BroadcastQueue {
   }
 }
 
-/** So many copies reach all of so many members, nearly always. */
+/** The number of transmissions that reaches all members with high probability. */
 export function copiesFor(members: number): number {
   return 4 * Math.ceil(Math.log10(members + 1));
 }

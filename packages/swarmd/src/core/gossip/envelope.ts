@@ -1,4 +1,4 @@
-// The engines' messages about networks, as they travel.
+// Wire encoding of the NetworkDB messages that Docker Engine nodes exchange.
 import { getCodec } from "@swarmkit/proto";
 import type {
   GossipAttachments,
@@ -19,7 +19,7 @@ export type NetworkMessage =
   | { readonly kind: "attachments"; readonly all: GossipAttachments }
   | { readonly kind: "bulk"; readonly bulk: GossipBulk };
 
-/** How deep parts may be in each other: a bulk has some. */
+/** Maximum nesting depth of compound messages. A bulk sync contains a compound message. */
 const depthMax = 4;
 
 export function writeNetworkMessage(message: NetworkMessage): Uint8Array {
@@ -46,9 +46,9 @@ function wrap(kind: number, content: Uint8Array): Uint8Array {
   return getCodec("GossipEnvelope").encode({ kind, content });
 }
 
-/** All messages in an envelope. Throws for what is none; kinds that are not known are left out. */
+/** Decodes all messages in an envelope. Throws on malformed input and ignores unknown message types. */
 export function readNetworkMessages(envelope: Uint8Array, depth = 0): readonly NetworkMessage[] {
-  if (depth > depthMax) throw new RangeError("messages are too deep in each other");
+  if (depth > depthMax) throw new RangeError("messages are nested too deeply");
   const { content, kind } = getCodec("GossipEnvelope").decode(envelope);
   switch (kind) {
     case kinds.node:

@@ -1,5 +1,5 @@
-// One member of the engines' gossip: what it says when, to whom, and what it makes of what it hears. It decides; a shell has
-// the sockets and the keys.
+// The state machine of one member of Docker's gossip protocol: it decides what to send, when and to whom, and processes
+// incoming messages. The shell owns the sockets and the keys.
 import type { GossipBulk } from "@swarmkit/proto/types";
 import { isEqual } from "../lib/equal.ts";
 import type { Prng } from "../lib/prng.ts";
@@ -29,24 +29,24 @@ import {
 
 const gossipMs: Millis = 200;
 const gossipTo = 3;
-/** To one that is dead: it may contradict. */
+/** How long a dead member still receives gossip, so that it can refute its death. */
 const deadHeardMs: Millis = 30_000;
 const exchangeMs: Millis = 30_000;
-/** With more members each exchanges less often. */
+/** Above this number of members, each member synchronizes its state less often. */
 const exchangeMembersMax = 32;
 const bulkMs: Millis = 30_000;
 const reconnectMs: Millis = 1000;
 const bootstrapMs: Millis = 60_000;
 const forgetMs: Millis = 5000;
-/** In the network of the engines' own default, with what seals a packet taken off. */
+/** Docker's default packet size, minus the encryption overhead. */
 const packetBytesMax = 1400 - 29;
-/** An envelope around parts, and around each. */
+/** Bytes of overhead for a compound envelope, and for each of its parts. */
 const envelopeOverhead = 12;
 
-/** What the shell is to do. */
+/** An action for the shell to perform. */
 export type GossipEffect =
   | { readonly type: "packet"; readonly to: GossipAddress; readonly content: Uint8Array }
-  /** On a connection of its own. With an id its answer, or undefined, comes back by `endStream`. */
+  /** Sent over a new TCP connection. If `id` is set, the shell passes the response (or undefined) to `endStream`. */
   | {
       readonly type: "stream";
       readonly to: GossipAddress;
@@ -68,7 +68,7 @@ export class GossipMember {
   readonly #probes: Probes;
   readonly #effects: GossipEffect[] = [];
   readonly #changed = new Set<string>();
-  /** Connections whose answers are awaited; a member that was away is told of all networks. */
+  /** Connections that await a response. After a join, all shared networks are synchronized. */
   readonly #streams = new Map<number, { readonly isJoin: boolean }>();
   readonly #timers: Map<string, Millis>;
   #bootstrap: readonly GossipAddress[] = [];
@@ -86,7 +86,9 @@ export class GossipMember {
     const health = this.#health;
     this.members = new Members(
       {
-        ...{ own, health, prng },
+        own,
+        health,
+        prng,
         broadcast: (about, message) => this.#news.push(`member ${about}`, writeMessage(message)),
         joined: ({ address, name, changedAt }) => {
           this.networks.peers.join(name, address, changedAt);
@@ -101,7 +103,10 @@ export class GossipMember {
     );
     this.#probes = new Probes(
       {
-        ...{ own, health, prng, members: this.members },
+        own,
+        health,
+        prng,
+        members: this.members,
         send: (to, ...messages) => this.#send(to, messages),
         pingByStream: (to, ping) => this.#open(to, ping, { isJoin: false }),
       },
@@ -109,7 +114,7 @@ export class GossipMember {
     );
     const spans = { gossip: gossipMs, exchange: exchangeMs, bulk: bulkMs, forget: forgetMs };
     const others = { reconnect: reconnectMs, bootstrap: 0 };
-    // Members that were started together do not all speak at once.
+    // Stagger the timers so that members that started together do not all send at once.
     this.#timers = new Map(
       Object.entries({ ...spans, ...others }).map(([name, span]) => [name, now + prng() * span]),
     );
@@ -119,14 +124,14 @@ export class GossipMember {
     return this.#effects.splice(0);
   }
 
-  /** Networks whose entries may be others than before. */
+  /** Returns the networks whose entries may have changed since the last call. */
   takeChanged(): readonly string[] {
     const changed = [...this.#changed];
     this.#changed.clear();
     return changed;
   }
 
-  /** Where members are that the others know: asked at the start, and whenever none of them is heard. */
+  /** Sets the seed addresses. They are contacted at startup and whenever none of them is a live member. */
   setBootstrap(addresses: readonly GossipAddress[], now: Millis): void {
     if (isEqual(addresses, this.#bootstrap)) return;
     this.#bootstrap = addresses;
@@ -136,7 +141,7 @@ export class GossipMember {
   join(network: string, now: Millis): void {
     if (this.networks.isIn(network)) return;
     this.networks.join(network, now);
-    // Entries count only for those who know that their writer is there.
+    // Peers accept entries only from members that they know to be in the network.
     for (const { address } of this.members.choose(gossipTo, isAlive)) this.#exchange(address, true);
     for (const name of this.networks.peers.activeIn(network)) this.#sendBulk(name, [network], now);
   }
@@ -145,13 +150,13 @@ export class GossipMember {
     this.networks.leave(network, now);
   }
 
-  /** Goes for good. What is said of it still has to be sent: for some rounds more. */
+  /** Leaves permanently. The leave messages need a few more gossip rounds to be sent. */
   leaveAll(now: Millis): void {
     this.networks.tellNode(false);
     this.members.leave(now);
   }
 
-  /** Whether it has ever heard another one. */
+  /** Whether this member knows of any peer. */
   get hasMet(): boolean {
     return this.networks.peers.size > 0;
   }
@@ -182,12 +187,12 @@ export class GossipMember {
     this.#every("forget", forgetMs, now, () => this.networks.forget(now));
   }
 
-  /** Throws a RangeError or a DecodeError for what is no packet; what was read before it counts. */
+  /** Throws a RangeError or DecodeError on a malformed packet. Messages processed before the error still apply. */
   hearPacket(packet: Uint8Array, from: GossipAddress, now: Millis): void {
     for (const message of readPacket(packet)) this.#hear(message, from, now);
   }
 
-  /** The answer to what came on a connection of its own; undefined where none is wanted. Throws as `hearPacket`. */
+  /** Handles a message received over TCP and returns the response, if one is needed. Throws like `hearPacket`. */
   hearStream(content: Uint8Array, now: Millis): Uint8Array | undefined {
     const message = readStream(content);
     switch (message.kind) {
@@ -209,7 +214,7 @@ export class GossipMember {
     }
   }
 
-  /** Throws as `hearPacket`. */
+  /** Handles the response on an outgoing connection. Throws like `hearPacket`. */
   endStream(id: number, answer: Uint8Array | undefined, now: Millis): void {
     const stream = this.#streams.get(id);
     this.#streams.delete(id);
@@ -283,7 +288,7 @@ export class GossipMember {
     for (const network of this.networks.networks) this.#gossipAbout(network);
   }
 
-  /** Only to those who are in the network. */
+  /** Sends a network's pending events to members of that network only. */
   #gossipAbout(network: string): void {
     const { peers } = this.networks;
     const members = new Set(peers.activeIn(network));
@@ -321,7 +326,7 @@ export class GossipMember {
     for (const { networks, node } of bulks) this.#sendBulk(node, networks, now, false);
   }
 
-  /** With one that is taken for dead: it may be back, or have been cut off together with others. */
+  /** Contacts a random failed peer, which may have recovered or be on the other side of a network partition. */
   #reconnect(): void {
     const { failed } = this.networks.peers;
     const name = failed[Math.floor(this.#options.prng() * failed.length)];
@@ -351,7 +356,7 @@ export class GossipMember {
     this.#effects.push({ type: "stream", to, content, id: this.#streamId });
   }
 
-  /** News for everybody go along as far as there is room. */
+  /** Piggybacks as many pending broadcasts as fit in the packet. */
   #send(to: GossipAddress, messages: readonly MemberMessage[]): void {
     const written = messages.map(writeMessage);
     const used = written.reduce((sum, { length }) => sum + length + partOverhead, 0);

@@ -1,8 +1,8 @@
-/** How well this member hears others: it gives them more time when the fault may be its own. */
+/** Local health score. A member extends its probe timeouts when its own connectivity may be at fault. */
 const scoreMax = 7;
 
 export class Health {
-  /** 0 is well. */
+  /** 0 means healthy. */
   #score = 0;
 
   get score(): number {

@@ -1,4 +1,4 @@
-/** Tells which of two events about one thing is the later one, whoever has made them. */
+/** Orders events about the same object, regardless of which member created them. */
 export class LamportClock {
   #time = 0;
 
@@ -6,7 +6,7 @@ export class LamportClock {
     return this.#time;
   }
 
-  /** The time of an event that is made now. */
+  /** Returns the timestamp for a new event. */
   next(): number {
     this.#time += 1;
     return this.#time;

@@ -1,5 +1,5 @@
-// Who takes part in the engines' gossip, as far as this member knows. The higher incarnation of a member counts; about
-// itself each has the last word.
+// This member's view of the gossip membership. The higher incarnation number wins, and each member can refute claims
+// about itself.
 import { isEqual } from "../lib/equal.ts";
 import type { Prng } from "../lib/prng.ts";
 import { earliest, type Millis } from "../lib/time.ts";
@@ -8,9 +8,9 @@ import { Suspicion } from "./suspicion.ts";
 import type { Accusation, Alive, GossipAddress, MemberMessage } from "./wire/member-messages.ts";
 import type { MemberState, MemberStateName } from "./wire/stream-messages.ts";
 
-/** Of how it is known by others: a packet that came late may still be about it. */
+/** How long a departed member is remembered, because delayed packets may still refer to it. */
 const goneKeptMs: Millis = 30_000;
-/** More than a swarm has nodes. */
+/** Larger than any realistic swarm. */
 const membersMax = 20_000;
 
 export interface Member extends MemberState {
@@ -44,7 +44,7 @@ export class Members {
     this.#members.set(own.name, { ...own, incarnation: 1, state: "alive", changedAt: now });
   }
 
-  /** With this one, and with those that are gone for a short while. */
+  /** Includes this member and recently departed members. */
   get size(): number {
     return this.#members.size;
   }
@@ -57,7 +57,7 @@ export class Members {
     return this.#members.get(name);
   }
 
-  /** Different ones, in any order, and never this one. */
+  /** Picks distinct members at random, excluding this one. */
   choose(countMax: number, isMeant: (member: Member) => boolean): readonly Member[] {
     const { own, prng } = this.#options;
     const meant = [...this.#members.values()].filter((it) => it.name !== own.name && isMeant(it));
@@ -74,7 +74,7 @@ export class Members {
     else this.#hearDead(message, now);
   }
 
-  /** What another member knows. That somebody is dead is checked before it is believed. */
+  /** Merges another member's state. A member reported as dead is first treated as suspect. */
   merge(states: readonly MemberState[], now: Millis): void {
     const { name: from } = this.#options.own;
     for (const { address, incarnation, name: node, state, versions } of states) {
@@ -104,7 +104,7 @@ export class Members {
     }
   }
 
-  /** Tells all that this member goes on purpose. */
+  /** Announces that this member is leaving gracefully. */
   leave(now: Millis): void {
     const { name } = this.#options.own;
     this.#isLeaving = true;
@@ -124,7 +124,7 @@ export class Members {
     if (oldest === 0 || newest === 0 || oldest > newest) return;
     if (known === undefined && this.#members.size >= membersMax) return;
     const hasMoved = known !== undefined && !isEqual(known.address, address);
-    // Two that have one name would take it from each other for ever.
+    // Two members with the same name would otherwise overwrite each other's address forever.
     if (hasMoved && known.state !== "left") return;
     if (known !== undefined && !hasMoved && incarnation <= known.incarnation) return;
     this.#suspicions.delete(name);
@@ -136,7 +136,10 @@ export class Members {
     if (isBack) joined(member);
   }
 
-  /** What this member did not say itself is from a former life, or from another with its name. */
+  /**
+   * An alive message that this member did not send comes from before a restart, or from another member with the same
+   * name.
+   */
   #answerAlive({ address, incarnation, versions }: Alive, known: Member): void {
     const isSame = isEqual(known.address, address) && isEqual(known.versions, versions);
     if (incarnation < known.incarnation || (incarnation === known.incarnation && isSame)) return;

@@ -1,5 +1,5 @@
-// What the engines know of overlay networks, together (libnetwork's NetworkDB): who takes part in which, and what is in
-// their tables. News go on to others; what is older than what is known is nothing.
+// The overlay network state that Docker Engine nodes share (libnetwork's NetworkDB): network membership and table
+// entries. New events are relayed to other members, and outdated events are ignored.
 import type { GossipBulk, GossipNetworkEvent, GossipTableEvent } from "@swarmkit/proto/types";
 import { isEqual } from "../lib/equal.ts";
 import type { Millis } from "../lib/time.ts";
@@ -15,15 +15,15 @@ import { LamportClock } from "./lamport-clock.ts";
 import { type Attachment, Peers } from "./peers.ts";
 import { deletedKeptMs, type EntryKey, TableEntries, type TableEntry } from "./table-entries.ts";
 
-/** Relayed news that wait for their turn; more of them come by the next bulk. */
+/** Limit on the relay queue for events from a bulk sync. Peers get the rest with the next bulk sync. */
 const relayedMax = 500;
 
-/** A network that this member is in, or was in until a moment ago. */
+/** A network that this member has joined or recently left. */
 interface OwnNetwork {
   attachment: Attachment;
-  /** Another member has told all that it knows of it, since this one is in. */
+  /** True once a bulk sync for the network has been received since joining. */
   hasHeard: boolean;
-  /** Its own news go first. */
+  /** This member's own events, which are sent before relayed ones. */
   readonly news: BroadcastQueue;
   readonly relayed: BroadcastQueue;
 }
@@ -31,9 +31,9 @@ interface OwnNetwork {
 export interface NetworkDbOptions {
   /** This member's name. */
   readonly own: string;
-  /** To all members, whatever their networks. */
+  /** Broadcasts to all members, regardless of their networks. */
   readonly broadcast: (about: string, envelope: Uint8Array) => void;
-  /** The visible entries of a network may be others now. */
+  /** Called when the visible entries of a network may have changed. */
   readonly changed: (network: string) => void;
 }
 
@@ -63,12 +63,14 @@ export class NetworkDb {
     return this.#own.get(network)?.attachment.isLeaving === false;
   }
 
-  /** Whether another member has told all that it knows of the network, and with it what this one had said there before. */
+  /**
+   * Whether a bulk sync for the network has arrived. It includes the entries that this member wrote before a restart.
+   */
   hasHeard(network: string): boolean {
     return this.#own.get(network)?.hasHeard === true;
   }
 
-  /** Entries of members that can be reached, this one's among them. */
+  /** Returns the entries owned by reachable members, including this one. */
   entriesOf(network: string): readonly TableEntry[] {
     if (!this.isIn(network)) return [];
     return this.#entries
@@ -76,7 +78,7 @@ export class NetworkDb {
       .filter(({ forgetAt, owner }) => forgetAt === undefined && this.#isVisible(owner));
   }
 
-  /** What this member has said, if only in a former life. */
+  /** Returns this member's entries, including those written before a restart. */
   ownEntriesOf(network: string): readonly TableEntry[] {
     return this.entriesOf(network).filter(({ owner }) => owner === this.#options.own);
   }
@@ -95,7 +97,7 @@ export class NetworkDb {
     this.#tellNetwork(network, attachment);
   }
 
-  /** Others drop what this member had written there. */
+  /** Leaves a network. Peers then drop this member's entries in it. */
   leave(network: string, now: Millis): void {
     const known = this.#own.get(network);
     if (known === undefined || known.attachment.isLeaving) return;
@@ -105,7 +107,7 @@ export class NetworkDb {
     this.#options.changed(network);
   }
 
-  /** What has been said already, if only in a former life, is not said again. */
+  /** Writes an entry. An identical entry, even one from before a restart, is not broadcast again. */
   write(network: string, { key, table }: EntryKey, value: Uint8Array): void {
     const known = this.#entries.get(network, { key, table });
     const isMine = known?.owner === this.#options.own && known.forgetAt === undefined;
@@ -116,7 +118,10 @@ export class NetworkDb {
     this.#writeEntry(network, { table, key, value, forgetAt: undefined }, eventKinds.create);
   }
 
-  /** To old engines this means "disabled" in one table and "deleted" in the other: only the first may have it. */
+  /**
+   * Older engines read an update as "disabled" in the endpoint table but as "deleted" in the peer table, so only the
+   * former is updated.
+   */
   disable(network: string, key: string, value: Uint8Array): void {
     const entry = { table: "endpoint_table", key, value, forgetAt: undefined };
     this.#writeEntry(network, entry, eventKinds.update);
@@ -131,7 +136,7 @@ export class NetworkDb {
     this.#writeEntry(network, { table, key, value: known.value, forgetAt }, eventKinds.delete, now);
   }
 
-  /** For the next packet about a network. */
+  /** Returns the pending events for a network's next packet. */
   takeNews(
     network: string,
     bytesMax: number,
@@ -149,7 +154,7 @@ export class NetworkDb {
     return own !== undefined && own.news.size + own.relayed.size > 0;
   }
 
-  /** Tells all that this member has come, or goes. */
+  /** Broadcasts that this member is joining or leaving. */
   tellNode(isJoin: boolean): void {
     const { broadcast, own: node } = this.#options;
     const kind = isJoin ? eventKinds.join : eventKinds.leave;
@@ -158,12 +163,12 @@ export class NetworkDb {
     broadcast(`node ${this.#nodeEvents}`, writeNetworkMessage({ kind: "node", event }));
   }
 
-  /** Gives back the bulks that want an answer. Throws for what is no message. */
+  /** Processes an envelope and returns the bulk syncs that request a response. Throws on malformed input. */
   hear(envelope: Uint8Array, now: Millis, isBulk = false): readonly GossipBulk[] {
     return readNetworkMessages(envelope).flatMap((message) => this.#hearOne(message, now, isBulk));
   }
 
-  /** `isJoin` outdates what others have heard of a former life. */
+  /** With `isJoin`, the timestamps advance so that they supersede state from before a restart. */
   writeAttachments(isJoin: boolean): Uint8Array {
     const { own: node } = this.#options;
     if (isJoin) {
@@ -181,7 +186,7 @@ export class NetworkDb {
     return writeNetworkMessage({ kind: "attachments", all });
   }
 
-  /** All that is known of these networks. */
+  /** Encodes all entries of these networks as a bulk sync. */
   writeBulk(networks: readonly string[], wantsAnswer: boolean, now: Millis): Uint8Array {
     const events = networks.flatMap((network) =>
       this.#entries.of(network).map((entry) => toEvent(network, entry, now)),
@@ -189,18 +194,18 @@ export class NetworkDb {
     const content = writeParts(
       events.map((event) => writeNetworkMessage({ kind: "table", event })),
     );
-    // Engines since Docker 29.6 take an answer only if its time is later than the question's.
+    // Since Docker 29.6, an engine accepts a response only if its timestamp is later than the request's.
     const time = this.#tableClock.next();
     const bulk = { time, wantsAnswer, node: this.#options.own, networks: [...networks], content };
     return writeNetworkMessage({ kind: "bulk", bulk });
   }
 
-  /** Those that this member and another are both in. */
+  /** Returns the networks that this member shares with a peer. */
   sharedWith(node: string): readonly string[] {
     return this.networks.filter((network) => this.peers.isIn(node, network));
   }
 
-  /** The visible entries of what a member has written have come, or gone. */
+  /** Called when a member's entries have become visible or invisible. */
   noteChange(node: string): void {
     for (const network of this.peers.networksOf(node).keys()) {
       if (this.isIn(network)) this.#options.changed(network);
@@ -274,7 +279,7 @@ export class NetworkDb {
     if (isLeaving) this.#dropEntriesOf(node);
   }
 
-  /** Others know something of this member that it did not say in this life. */
+  /** Corrects the peers' view of this member's network membership if it dates from before a restart. */
   #correctNetwork(network: string, heard: Attachment): void {
     const own = this.#own.get(network);
     const known = own?.attachment ?? { ...heard, isLeaving: true, time: heard.time - 1 };
@@ -305,7 +310,10 @@ export class NetworkDb {
     own.relayed.push(`${table}/${key}`, writeNetworkMessage({ kind: "table", event }));
   }
 
-  /** What this life has said counts, and needs a later time for it; what it has not said yet may still hold. */
+  /**
+   * Handles an own entry from before a restart. An entry written since then wins and is rebroadcast with a later
+   * timestamp. Any other is kept, as it may still be valid.
+   */
   #hearOfFormerLife(
     network: string,
     heard: TableEntry,
@@ -357,7 +365,7 @@ export class NetworkDb {
 function toEvent(network: string, entry: TableEntry, now: Millis): GossipTableEvent {
   const { forgetAt, key, owner: node, table, time, value } = entry;
   const kind = forgetAt === undefined ? eventKinds.create : eventKinds.delete;
-  // 0 would be "for ever" to old engines.
+  // Older engines treat 0 as "forever".
   const secondsLeft = forgetAt === undefined ? 0 : Math.max(1, Math.floor((forgetAt - now) / 1000));
   return { kind, time, node, network, table, key, value, secondsLeft };
 }
@@ -366,7 +374,7 @@ function secondsLeftOf({ secondsLeft }: GossipTableEvent): number {
   return secondsLeft > 0 ? secondsLeft : deletedKeptMs / 1000;
 }
 
-/** That something unknown is deleted matters only to those who may still hear that it was there. */
+/** The deletion of an unknown entry is relayed only while peers may still receive its creation. */
 function isWorthRelaying(
   event: GossipTableEvent,
   known: TableEntry | undefined,

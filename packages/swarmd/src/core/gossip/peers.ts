@@ -1,13 +1,13 @@
-// Who takes part in which network. One that does not answer keeps its networks for a while, and is back in them when it
-// answers again; one that has left is in none.
+// Tracks which peers are in which networks. A failed peer keeps its networks for a while and rejoins them when it
+// recovers. A peer that has left is in no network.
 import { isEqual } from "../lib/equal.ts";
 import type { Millis } from "../lib/time.ts";
 import type { GossipAddress } from "./wire/member-messages.ts";
 
-/** Others must have forgotten the entries of the network by then. */
+/** Long enough for peers to have dropped the network's entries. */
 const leftNetworkKeptMs: Millis = 30 * 60_000 + 25_000;
 const gonePeerKeptMs: Millis = 24 * 3_600_000;
-/** Of one peer. */
+/** Maximum number of networks per peer. */
 const networksMax = 10_000;
 
 type PeerState = "active" | "failed" | "left";
@@ -15,7 +15,7 @@ type PeerState = "active" | "failed" | "left";
 interface Peer {
   readonly address: GossipAddress;
   state: PeerState;
-  /** Of its last event about itself. */
+  /** Lamport time of the peer's latest node event. */
   time: number;
   goneSince: Millis;
   readonly networks: Map<string, Attachment>;
@@ -29,7 +29,7 @@ export interface Attachment {
 
 export class Peers {
   readonly #peers = new Map<string, Peer>();
-  /** By network: who is asked there. */
+  /** Active peers by network. */
   readonly #active = new Map<string, Set<string>>();
 
   join(name: string, address: GossipAddress, now: Millis): void {
@@ -38,7 +38,7 @@ export class Peers {
       this.#setState(name, known, "active", now);
       return;
     }
-    // Whoever was at this address before goes on under the new name.
+    // A peer that had this address before has restarted under the new name.
     for (const [other, peer] of this.#peers) {
       if (isEqual(peer.address, address)) this.#setState(other, peer, "left", now);
     }
@@ -46,26 +46,26 @@ export class Peers {
     this.#peers.set(name, { address, state: "active", time: 0, goneSince: now, networks });
   }
 
-  /** It does not answer, or has said that it leaves. */
+  /** Marks a peer as failed (not responding) or as having left. */
   lose(name: string, state: "failed" | "left", now: Millis): void {
     const peer = this.#peers.get(name);
     if (peer === undefined || peer.state === "left") return;
     this.#setState(name, peer, state, now);
   }
 
-  /** False when that is no news. */
+  /** Applies a node event. Returns false if it changes nothing. */
   hearOfNode(name: string, isJoin: boolean, time: number, now: Millis): boolean {
     const peer = this.#peers.get(name);
     if (peer === undefined || peer.time >= time) return false;
     peer.time = time;
     const state = isJoin ? "active" : "left";
-    // Only members of the gossip come back: others would never be missed.
+    // Only the membership protocol reactivates a peer. Otherwise a later failure would go undetected.
     if (peer.state === state || peer.state !== "active") return false;
     this.#setState(name, peer, state, now);
     return true;
   }
 
-  /** False when that is no news. */
+  /** Applies a network event. Returns false if it changes nothing. */
   hearOfNetwork(name: string, network: string, next: Attachment): boolean {
     const peer = this.#peers.get(name);
     const known = peer?.networks.get(network);
@@ -92,7 +92,7 @@ export class Peers {
     return [...(this.#active.get(network) ?? [])];
   }
 
-  /** Of those that are known to be gone without having left. */
+  /** The names of peers that have failed without leaving. */
   get failed(): readonly string[] {
     return [...this.#peers].flatMap(([name, { state }]) => (state === "failed" ? [name] : []));
   }

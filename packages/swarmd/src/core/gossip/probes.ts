@@ -1,4 +1,5 @@
-// Finds out who does not answer any more: one member after the other is asked, then others ask it, and then it is suspected.
+// Failure detection. Members are probed in turn, first directly and then through other members. A member that answers
+// neither probe becomes suspect.
 import type { Prng } from "../lib/prng.ts";
 import { earliest, type Millis } from "../lib/time.ts";
 import type { Health } from "./health.ts";
@@ -14,9 +15,9 @@ import type {
 const intervalMs: Millis = 1000;
 const answerMs: Millis = 500;
 const helpersMax = 3;
-/** Pings for others that wait for an answer. */
+/** Maximum number of pending indirect pings sent on behalf of other members. */
 const relaysMax = 1000;
-/** The oldest versions that take pings by a connection, and that tell of pings that failed. */
+/** The oldest protocol versions that support TCP pings and nacks, respectively. */
 const streamPingsSince = 3;
 const failuresSince = 4;
 
@@ -25,7 +26,7 @@ interface Probe {
   readonly sequence: number;
   readonly helpAt: Millis;
   readonly endsAt: Millis;
-  /** Helpers that would say if they had no answer either. */
+  /** The number of helpers that send a nack if their ping fails too. */
   failuresWanted: number;
   failures: number;
   hasHelp: boolean;
@@ -43,7 +44,7 @@ export interface ProbesOptions {
   readonly health: Health;
   readonly prng: Prng;
   readonly send: (to: GossipAddress, ...messages: readonly MemberMessage[]) => void;
-  /** By a connection: packets may be what gets lost. */
+  /** Pings over TCP, in case only UDP packets are being lost. */
   readonly pingByStream: (to: GossipAddress, ping: Ping) => void;
 }
 
@@ -74,7 +75,7 @@ export class Probes {
     if (this.#probe === undefined && this.#nextAt <= now) this.#start(now);
   }
 
-  /** Somebody else may have had this address, or this name. */
+  /** Answers only pings for this member, because another member may have had this address before. */
   hearPing({ node, sequence, source }: Ping, from: GossipAddress): void {
     const { own, send } = this.#options;
     if (node === "" || node === own.name) send(source ?? from, { kind: "ack", sequence });
@@ -113,18 +114,23 @@ export class Probes {
     const sequence = this.#nextSequence();
     const spanMs = intervalMs * (health.score + 1);
     this.#probe = {
-      ...{ member, sequence, helpAt: now + answerMs, endsAt: now + spanMs },
-      ...{ failuresWanted: 0, failures: 0, hasHelp: false },
+      member,
+      sequence,
+      helpAt: now + answerMs,
+      endsAt: now + spanMs,
+      failuresWanted: 0,
+      failures: 0,
+      hasHelp: false,
     };
     const ping = this.#toPing(member.name, sequence);
-    // One that is suspected hears of it at once, and can contradict.
+    // Send the suspicion along with the ping, so that the member can refute it immediately.
     const { incarnation, name: node, state } = members.get(member.name) ?? member;
     const from = this.#options.own.name;
     if (state === "alive") send(member.address, ping);
     else send(member.address, ping, { kind: "suspect", incarnation, node, from });
   }
 
-  /** Each has its turn before one has the next. */
+  /** Picks members round-robin, in a new random order each round. */
   #chooseNext(now: Millis): Member | undefined {
     const { members } = this.#options;
     const isMeant = (member: Member | undefined): member is Member =>
@@ -160,7 +166,7 @@ export class Probes {
     const { health, members, own } = this.#options;
     const { failures, failuresWanted, member } = probe;
     this.#probe = undefined;
-    // Helpers that are silent, too, mean that this member hears nobody.
+    // Missing nacks suggest that this member's own connectivity is at fault.
     health.change(failuresWanted === 0 ? 1 : Math.max(0, failuresWanted - failures));
     const { incarnation, name: node } = member;
     members.hear({ kind: "suspect", incarnation, node, from: own.name }, now);

@@ -1,5 +1,5 @@
-// What is in the two tables of the engines' gossip: `overlay_peer_table` has the way to an address, `endpoint_table` its names,
-// once connections may go there. One key stands for one container in both.
+// The records in Docker's two gossip tables. `overlay_peer_table` maps an address to its MAC and host. `endpoint_table`
+// holds its DNS names once it accepts connections. A container has the same key in both tables.
 import { getCodec } from "@swarmkit/proto";
 import type { GossipEndpointRecord, GossipPeerRecord } from "@swarmkit/proto/types";
 import type { TableEntry } from "./table-entries.ts";
@@ -7,23 +7,23 @@ import type { TableEntry } from "./table-entries.ts";
 export const peerTable = "overlay_peer_table";
 export const nameTable = "endpoint_table";
 
-/** What engines call a node's own place in the routing mesh. */
+/** Docker's name for a node's own endpoint in the ingress network. */
 export const balancerName = "ingress-endpoint";
 
-/** What engines write where a container has no service's address. */
+/** The value that Docker writes for a container without a virtual IP. */
 const noAddress = "<nil>";
 
-/** A container, or a node's balancer, as it is known by gossip. */
+/** A container, or a node's load balancer, as known through gossip. */
 export interface GossipEndpoint {
   readonly key: string;
-  /** The member that has told of it. */
+  /** The member that announced the endpoint. */
   readonly owner: string;
   readonly peer: GossipPeerRecord;
-  /** Undefined before connections may go there, and for balancers. */
+  /** Undefined for load balancers, and until the container accepts connections. */
   readonly names: GossipEndpointRecord | undefined;
 }
 
-/** An entry that cannot be read is another version's: it is left out. */
+/** Entries that cannot be decoded are assumed to come from another version and are ignored. */
 export function readEndpoints(entries: readonly TableEntry[]): readonly GossipEndpoint[] {
   const names = new Map(
     entries.flatMap((entry) => {

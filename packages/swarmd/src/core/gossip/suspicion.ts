@@ -1,12 +1,12 @@
 import type { Millis } from "../lib/time.ts";
 
-/** How long a member has to contradict, at least, among up to ten members. */
+/** The minimum time a suspect has to refute, with up to ten members. */
 const shortestMs: Millis = 4000;
 const longestFactor = 6;
-/** Others who suspect it, too: then there is no need to wait for long. */
+/** The number of confirmations from other members that reduces the timeout to its minimum. */
 const confirmationsWanted = 2;
 
-/** A member that did not answer, until it contradicts or is taken for dead. */
+/** The timer for a member that failed a probe. It runs until the member refutes or is declared dead. */
 export class Suspicion {
   readonly #since: Millis;
   readonly #accusers: Set<string>;
@@ -16,7 +16,7 @@ export class Suspicion {
   constructor(accuser: string, members: number, now: Millis) {
     this.#since = now;
     this.#accusers = new Set([accuser]);
-    // Without this member and the one that is meant there may not be as many.
+    // There may be too few members to confirm, not counting this one and the suspect.
     this.#wanted = members - 2 < confirmationsWanted ? 0 : confirmationsWanted;
     this.#shortest = shortestMs * Math.max(1, Math.log10(members));
   }
@@ -29,7 +29,7 @@ export class Suspicion {
     return this.#since + Math.max(shortest, longest - share * (longest - shortest));
   }
 
-  /** Whether that is news which matters. */
+  /** Records a confirmation. Returns true if it is new and still needed. */
   confirm(accuser: string): boolean {
     if (this.#accusers.has(accuser) || this.#accusers.size > this.#wanted) return false;
     this.#accusers.add(accuser);

@@ -1,8 +1,9 @@
-// What members say about a network, in tables. An entry is its writer's; a deleted one is remembered until all must have heard.
+// The gossip tables of each network. An entry belongs to the member that wrote it. A deleted entry stays as a tombstone
+// until all members have had time to receive it.
 import type { Millis } from "../lib/time.ts";
 
 export const deletedKeptMs: Millis = 30 * 60_000;
-/** In one network: many times as many as it has addresses. */
+/** Maximum number of entries per network, far more than a network has addresses. */
 const entriesMax = 1_000_000;
 
 export interface EntryKey {
@@ -14,9 +15,9 @@ export interface TableEntry extends EntryKey {
   readonly owner: string;
   readonly time: number;
   readonly value: Uint8Array;
-  /** Set for one that is deleted. */
+  /** When the tombstone expires. Set only for deleted entries. */
   readonly forgetAt: Millis | undefined;
-  /** Written in a former life of this member, which does not know yet whether it still holds. */
+  /** True if this member wrote the entry before a restart and has not yet confirmed it. */
   readonly isInherited: boolean;
 }
 
@@ -27,7 +28,7 @@ export class TableEntries {
     return this.#networks.get(network)?.get(idOf(key));
   }
 
-  /** False when there is no room. */
+  /** Returns false if the network's tables are full. */
   set(network: string, entry: TableEntry): boolean {
     const entries = this.#networks.get(network) ?? new Map<string, TableEntry>();
     const id = idOf(entry);
@@ -40,7 +41,9 @@ export class TableEntries {
     return [...(this.#networks.get(network)?.values() ?? [])];
   }
 
-  /** Removes those that are not to be kept, without a trace. Gives back the networks that had some. */
+  /**
+   * Removes the entries that fail the predicate, leaving no tombstones. Returns the networks that lost live entries.
+   */
   keep(isKept: (entry: TableEntry, network: string) => boolean): readonly string[] {
     const changed = new Set<string>();
     for (const [network, entries] of this.#networks) {

@@ -7,11 +7,20 @@ import { EndpointMap } from "./endpoint-map.ts";
 
 const network = getCodec("CarriedNetwork").create({ id: "n1", name: "back" });
 const node = getCodec("CarriedEndpoint").create({
-  ...{ id: "o.n1", networkId: "n1", address: "10.0.1.3/24", nodeId: "o", nodeAddress: "192.0.2.1" },
+  id: "o.n1",
+  networkId: "n1",
+  address: "10.0.1.3/24",
+  nodeId: "o",
+  nodeAddress: "192.0.2.1",
 });
 const task = getCodec("CarriedEndpoint").create({
-  ...{ ...node, id: "t.n1", address: "10.0.1.5/24", taskId: "t", serviceId: "s" },
-  ...{ taskName: "web.1", state: "ACTIVE" },
+  ...node,
+  id: "t.n1",
+  address: "10.0.1.5/24",
+  taskId: "t",
+  serviceId: "s",
+  taskName: "web.1",
+  state: "ACTIVE",
 });
 const other = { ...task, id: "u.n1", address: "10.0.1.6/24", nodeId: "p" };
 const place = { networkId: "n1", virtualAddress: "10.0.1.2/24", aliases: ["www"] };
@@ -49,8 +58,13 @@ test("engines hear of this node's own places only, with all that they ask for", 
   expect(own?.names).toBeUndefined();
   expect(named?.peer).toEqual({ ip: "10.0.1.5/24", mac: "02:42:0a:00:01:05", host });
   expect(named?.names).toMatchObject({
-    ...{ name: "web.1.t", serviceName: "web", serviceId: "s", virtualIp: "10.0.1.2" },
-    ...{ ip: "10.0.1.5", serviceAliases: ["www"], ports: [] },
+    name: "web.1.t",
+    serviceName: "web",
+    serviceId: "s",
+    virtualIp: "10.0.1.2",
+    ip: "10.0.1.5",
+    serviceAliases: ["www"],
+    ports: [],
   });
   expect(db.entriesOf("n1")).toHaveLength(3);
 });

@@ -1,5 +1,6 @@
-// What this node tells Docker's engines of itself and its tasks. In the order of a task's life: the way to it before it starts,
-// its names once it takes connections, that it takes no more, and nothing.
+// Computes what this node announces to Docker Engine nodes about itself and its tasks. A task's peer record is
+// announced before it starts, and its names once it accepts connections. At shutdown the names are disabled, and
+// finally both records are deleted.
 import { getCodec } from "@swarmkit/proto";
 import type {
   CarriedEndpoint,
@@ -24,13 +25,13 @@ import { bare, macOf } from "./network-plan.ts";
 
 export interface Announcement {
   readonly peer: GossipPeerRecord;
-  /** Undefined for what takes no connections yet. */
+  /** Undefined until the endpoint accepts connections. */
   readonly names: GossipEndpointRecord | undefined;
 }
 
 export interface AnnouncingNode {
   readonly id: string;
-  /** Ids of tasks that are to stop, whatever managers say yet. */
+  /** IDs of tasks that are shutting down, even if the managers do not report that yet. */
   readonly withdrawn: ReadonlySet<string>;
 }
 
@@ -46,7 +47,8 @@ export function planAnnouncements(
     .filter(({ nodeAddress, nodeId }) => nodeId === id && nodeAddress !== "")
     .map((endpoint) => ({
       peer: getCodec("GossipPeerRecord").create({
-        ...{ ip: endpoint.address, mac: endpoint.mac || macOf(endpoint.address) },
+        ip: endpoint.address,
+        mac: endpoint.mac || macOf(endpoint.address),
         host: endpoint.nodeAddress,
       }),
       names:
@@ -57,8 +59,9 @@ export function planAnnouncements(
 }
 
 /**
- * Brings this node's entries in a network to the announcements. What an earlier swarmd has said goes on to count. One that
- * comes back, or changes its names, gets another key: old engines take a changed entry for one that has gone.
+ * Reconciles this node's entries in a network with the announcements. Matching entries from a previous swarmd process
+ * are kept. An endpoint that is re-enabled or renamed gets a new key, because older engines treat an updated entry as
+ * deleted.
  */
 export function announce(
   db: NetworkDb,
@@ -73,7 +76,7 @@ export function announce(
     return { announcement, former };
   });
   const kept = new Set(pairs.map(({ former }) => former?.key));
-  // First the names, then the way.
+  // Delete the names before the peer records.
   for (const table of [nameTable, peerTable]) {
     for (const entry of said) {
       if (entry.table === table && !kept.has(entry.key)) db.delete(networkId, entry, now);
@@ -104,7 +107,9 @@ function nameBalancer(
 ): GossipEndpointRecord | undefined {
   if (!ingress) return undefined;
   return getCodec("GossipEndpointRecord").create({
-    ...{ name: balancerName, ip: bare(address), virtualIp: toVirtualIp("") },
+    name: balancerName,
+    ip: bare(address),
+    virtualIp: toVirtualIp(""),
   });
 }
 
@@ -119,13 +124,17 @@ function nameTask(
   const isOfMesh = map.networks.get(networkId)?.ingress === true;
   const ports = isOfMesh ? (service?.ports ?? []) : [];
   return getCodec("GossipEndpointRecord").create({
-    ...{ name: `${taskName}.${taskId}`, ip: bare(address) },
-    ...{ serviceId, serviceName: service?.name ?? "" },
+    name: `${taskName}.${taskId}`,
+    ip: bare(address),
+    serviceId,
+    serviceName: service?.name ?? "",
     virtualIp: toVirtualIp(bare(place?.virtualAddress ?? "")),
     serviceAliases: place?.aliases ?? [],
     taskAliases: aliases,
     ports: ports.map(({ name, protocol, publishedPort, targetPort }) => ({
-      ...{ name, publishedPort, targetPort },
+      name,
+      publishedPort,
+      targetPort,
       protocol: gossipProtocols.indexOf(protocol),
     })),
     isDisabled: isWithdrawn || state === "DRAINING",

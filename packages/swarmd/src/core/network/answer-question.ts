@@ -1,4 +1,4 @@
-// Turns a DNS question about one of the swarm's names into records.
+// Builds the DNS records that answer a query for one of the swarm's names.
 import { formatAddress } from "@swarmkit/spec/addresses";
 import type { NameScope, Names } from "./names.ts";
 
@@ -18,7 +18,7 @@ export type NameRecord = {
 /** In seconds. Short, because a client that caches a task's address keeps using it after the task has stopped. */
 const ttl = 1;
 
-/** Undefined for a name that is not the swarm's. An empty list: the name exists, without a record of this type. */
+/** Returns undefined if the name is not in the swarm, and an empty list if it exists but has no record of this type. */
 export function answerQuestion(
   names: Names,
   { name, type }: Question,
@@ -48,7 +48,7 @@ export function answerQuestion(
   return addresses.map((data) => ({ type, name, ttl, data }));
 }
 
-/** The address in a reverse lookup. */
+/** Extracts the IP address from the name in a reverse lookup. */
 export function readReversed(name: string): string | undefined {
   const [, octets] = /^([\d.]+)\.in-addr\.arpa\.?$/.exec(name) ?? [];
   if (octets !== undefined) return octets.split(".").reverse().join(".");

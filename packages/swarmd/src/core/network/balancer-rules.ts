@@ -1,27 +1,33 @@
-// nftables of a network's namespace: connections to a service's address go to one of its tasks, which sees the real
-// client. Linux keeps what has begun, so that rules may change at any time.
+// The nftables rules that load-balance a service's virtual IP across its tasks, in the network's namespace. Tasks see
+// the client's source IP. Conntrack keeps established connections on their task, so the rules can change at any time.
 import { isVersion6 } from "@swarmkit/spec/addresses";
 import type { Balancer, NetworkPlan } from "./network-plan.ts";
 
 export type BalancedNetwork = Pick<NetworkPlan, "balancers" | "localAddresses" | "version6Address">;
 
-/** IPv4 and IPv6 have a table each. */
+/** IPv4 and IPv6 each have their own table. */
 interface Family {
   readonly table: string;
-  /** How rules call its addresses. */
+  /** The nftables keyword for addresses of this family. */
   readonly address: "ip" | "ip6";
   readonly type: string;
   readonly controlProtocol: string;
-  /** What a caller by SCTP understands at once. */
+  /** The ICMP error that makes an SCTP client fail immediately. */
   readonly sctpRefusal: string;
 }
 
 const version4: Family = {
-  ...{ table: "ip swarmkit", address: "ip", type: "ipv4_addr", controlProtocol: "icmp" },
+  table: "ip swarmkit",
+  address: "ip",
+  type: "ipv4_addr",
+  controlProtocol: "icmp",
   sctpRefusal: "icmp type prot-unreachable",
 };
 const version6: Family = {
-  ...{ table: "ip6 swarmkit", address: "ip6", type: "ipv6_addr", controlProtocol: "icmpv6" },
+  table: "ip6 swarmkit",
+  address: "ip6",
+  type: "ipv6_addr",
+  controlProtocol: "icmpv6",
   sctpRefusal: "icmpv6 type port-unreachable",
 };
 
@@ -31,8 +37,8 @@ const nothing: Pick<BalancedNetwork, "balancers" | "localAddresses"> = {
 };
 
 /**
- * One transaction from what there is to what there shall be; empty when that is the same. Without `before` it makes the
- * tables anew, whatever there is.
+ * Returns one transaction that changes the rules from `before` to `after`, or an empty string if they are equal.
+ * Without `before`, the tables are recreated from scratch.
  */
 export function balancerScript(
   before: BalancedNetwork | undefined,
@@ -59,9 +65,9 @@ function ofFamily({ balancers, localAddresses }: typeof nothing, family: Family)
 }
 
 /**
- * - `targets` leads from a service's address to the chain that chooses a task.
- * - A task that gets itself needs another address to answer to: the node's own.
- * - Without a task there is nobody to refuse a connection but the node.
+ * - `targets` maps a virtual IP to the chain that picks a task.
+ * - A connection that is balanced back to its own task (hairpin) is masqueraded with the node's address.
+ * - The node itself rejects connections to a service that has no tasks.
  */
 function skeletonOf({ address, controlProtocol, sctpRefusal, table, type }: Family): string {
   return `table ${table}
@@ -127,7 +133,7 @@ function drop(address: string, table: string): readonly string[] {
   ];
 }
 
-/** Rules by the addresses of services that have tasks; the others are deserted. */
+/** Returns the rule for each virtual IP that has tasks. The other virtual IPs go into the `deserted` set. */
 function toChoices({ balancers }: typeof nothing, family: Family): ReadonlyMap<string, string> {
   const balanced = balancers.filter(({ targets }) => targets.length > 0);
   return new Map(balanced.map((balancer) => [balancer.address, choose(balancer, family)]));
@@ -162,7 +168,7 @@ function without(items: readonly string[], others: readonly string[]): readonly 
   return items.filter((item) => !known.has(item));
 }
 
-/** Names have no colons. */
+/** Chain names cannot contain colons. */
 function chainOf(address: string): string {
   return `to-${address.replaceAll(":", "-")}`;
 }

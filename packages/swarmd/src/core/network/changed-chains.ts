@@ -1,22 +1,23 @@
-// A table of thousands of addresses takes nftables long to make anew, and mostly the rules of one chain are others.
+// Incremental nftables updates. Recreating a table with thousands of addresses is slow, and usually only one chain's
+// rules have changed.
 
-/** Lines as `  chain NAME {`, below one as `table FAMILY NAME {`. */
+/** Scripts consist of `table FAMILY NAME {` lines, with indented `chain NAME {` lines below them. */
 const tableStart = /^table (\S+ \S+) \{$/;
 const chainStart = /^ {2}chain (\S+) \{$/;
 const blockEnd = "  }";
-/** Belongs to a chain itself, and not to its rules. */
+/** A line with this prefix declares the chain's hook and is not a rule. */
 const hookStart = "    type ";
 
 interface Sections {
-  /** All that is no rule. */
+  /** Everything except the rules. */
   readonly frame: string;
   /** Rules, by table and chain. */
   readonly chains: ReadonlyMap<string, readonly string[]>;
 }
 
 /**
- * One transaction that makes of what one script has made what the other makes. Both make whole tables; it gives the second
- * one, unless no more than rules are different. Empty when nothing is.
+ * Returns one transaction that turns the result of `before` into the result of `after`. Both scripts create whole
+ * tables. If more than the rules differ, the transaction is `after` itself. If nothing differs, it is empty.
  */
 export function changeChains(before: string | undefined, after: string): string {
   if (before === after) return "";

@@ -1,8 +1,11 @@
 // nftables rules in a container's network namespace that put swarmd in front of the engine's resolver.
 
-/** The engine's resolver, as every container's resolv.conf names it. */
+/** The address of the engine's embedded DNS resolver, as listed in every container's resolv.conf. */
 export const engineResolverAddress = "127.0.0.11";
-/** On this port of a container's overlay address, swarmd reaches the engine's resolver. Above the ephemeral range. */
+/**
+ * The port on a container's overlay address at which swarmd reaches the engine's resolver. It is above the ephemeral
+ * range.
+ */
 export const engineResolverPort = 65353;
 
 const table = "ip swarmkit-dns";
@@ -15,12 +18,11 @@ export interface DnsRedirect {
 }
 
 /**
- * Needs the variables `udp_port` and `tcp_port`: the engine's resolver listens on random ports.
+ * The script needs the variables `udp_port` and `tcp_port`, because the engine's resolver listens on random ports.
  *
- * - `queries` runs before the engine's own translation of port 53.
- * - Loopback addresses must be routable for this (`route_localnet`), so `arriving` drops what neighbours send to or from them.
- * - The path to the engine is stateless, because conntrack would pin swarmd's one socket to the port of an engine that has
- *   restarted since.
+ * - `queries` runs before the engine's own DNAT of port 53.
+ * - The redirect requires `route_localnet`, so `arriving` drops external packets to or from loopback addresses.
+ * - The path to the engine is stateless. Conntrack would pin swarmd's socket to the old port after an engine restart.
  */
 export function redirectScript({ containerAddress, serverAddress }: DnsRedirect): string {
   const engine = engineResolverAddress;
@@ -59,5 +61,5 @@ table ${table} {
 `;
 }
 
-/** For a container that has left its last overlay network. */
+/** Removes the redirect from a container that has left its last overlay network. */
 export const removeRedirectScript: string = `table ${table}\ndelete table ${table}\n`;

@@ -1,8 +1,9 @@
-// What the kernel does with DNS queries while swarmd is not running, in the namespace of an overlay network.
+// Kernel rules that handle DNS queries in an overlay network's namespace while swarmd is not running.
 //
-// A query for one of the swarm's names waits: it is routed to a neighbour that never answers ARP, and Linux queues such
-// packets. The next swarmd resolves that neighbour and receives them. Any other query goes back into its container, to the
-// engine's resolver. Every packet is judged by itself, because some clients send all their queries from one socket.
+// A query for one of the swarm's names is held: it is routed to a neighbor that never answers ARP, so Linux queues it.
+// The next swarmd process resolves that neighbor and receives the queue. Any other query is sent back to the engine's
+// resolver in its container. Each packet is classified separately, because some clients send all queries from one
+// socket.
 import { engineResolverPort } from "./dns-redirect-rules.ts";
 import type { NamePattern } from "./known-names.ts";
 
@@ -12,31 +13,34 @@ export const holdDevice = "dns-hold";
 const releaseDevice = "dns-release";
 const releaseMac = "02:53:00:00:00:01";
 /**
- * In full-size packets, which makes about 400 queries: as many as the socket's buffer takes when they are released at once.
- * A full queue drops its oldest query.
+ * Measured in full-size packets. This is about 400 queries, as many as the socket buffer holds when they are released
+ * at once. A full queue drops its oldest query.
  */
 const holdQueueLength = 160;
-/** When the probes are used up, Linux empties the queue. */
+/** Linux discards the queue after the last ARP probe, so probing must last a long time. */
 const probeIntervalMs = 3_600_000;
 const probesMax = 10_000;
 
 /**
- * A TCP connection is opened before its query shows the name. So at the start of an outage, which is usually a restart, all
- * connections wait. Later ones go to the engine, and fail if they ask for one of the swarm's names.
+ * A TCP connection is opened before the query reveals the name. All connections are therefore held at the start of an
+ * outage, which is usually just a restart. Later connections go to the engine, which cannot resolve the swarm's names.
  */
 const tcpHoldMs = 2500;
 
-/** Where a query's name begins, in bytes from the transport header. TCP has timestamps, and a length before the message. */
+/**
+ * Byte offset of the query name from the transport header. For TCP it includes the timestamp option and the length
+ * prefix.
+ */
 const nameOffsets = { udp: 8 + 12, tcp: 32 + 2 + 12 } as const;
-/** Of one nftables comparison. */
+/** Maximum width of one nftables comparison. */
 const compareBytesMax = 16;
-/** Clears the bit by which ASCII letters differ in case. */
+/** Clears the ASCII case bit. */
 const caseMask = 0xdf;
 
 /** Arguments for `ip`. */
 export const addHoldDevices: string = `link add ${holdDevice} type veth peer name ${releaseDevice} address ${releaseMac}`;
 
-/** Idempotent lines for `ip -batch` that configure these devices. */
+/** Idempotent `ip -batch` commands that configure the hold interfaces. */
 export const holdDeviceLines: readonly string[] = [
   `link set ${releaseDevice} arp off up`,
   `link set ${holdDevice} up`,
@@ -45,15 +49,15 @@ export const holdDeviceLines: readonly string[] = [
   `route replace ${holdAddress}/32 dev ${holdDevice}`,
 ];
 
-/** Lines for `ip -batch` that deliver the waiting queries. */
+/** `ip -batch` commands that deliver the held queries. */
 export const releaseLines: readonly string[] = [
   `neigh replace ${holdAddress} lladdr ${releaseMac} dev ${holdDevice} nud reachable`,
   `neigh del ${holdAddress} dev ${holdDevice}`,
 ];
 
 /**
- * The rules for a server on this address; leaves the names as they are. Queries from a container without a redirect come from
- * its engine's resolver, which has no other server to ask: they all wait.
+ * Returns the rules for a DNS server on this address, leaving the list of names unchanged. Queries from a container
+ * without a redirect are all held, because they come from the engine's resolver, which has no other upstream server.
  */
 export function standbyScript(address: string): string {
   const chains = ["serving", "query", "response", "turn-back", "hold"];
@@ -116,21 +120,21 @@ table ${table} {
 }
 
 /**
- * For a swarmd of an earlier release, which exits without answering the queries that it has received: a copy of each query
- * waits for the next swarmd. Clients ignore a second response.
+ * Holds a copy of each query for the next swarmd process. Earlier releases need this because they exit without
+ * answering the queries they have received. Clients ignore a duplicate response.
  */
 export const keepCopiesScript: string = `insert rule ${table} serving meta l4proto udp iifname != ${releaseDevice} dup to ${holdAddress} device ${holdDevice}\n`;
 
-/** Treats new UDP queries as if swarmd had exited, so that it can finish those it has. */
+/** Handles new UDP queries as if swarmd had exited, so that it can finish the queries in progress. */
 export const stopServingScript: string = `flush chain ${table} serving\n`;
 
 export interface StandbyNames {
-  /** Addresses of the containers whose queries this network carries. */
+  /** Addresses of the containers whose queries travel over this network. */
   readonly redirected: readonly string[];
   readonly names: readonly NamePattern[];
 }
 
-/** The same text for the same input in any order. */
+/** The script does not depend on the order of the input. */
 export function standbyNamesScript({ names, redirected }: StandbyNames): string {
   const encoded = [...new Set(names.flatMap((name) => toMaskedHex(name) ?? []))].sort();
   const byLength = Map.groupBy(encoded, ({ length }) => length / 2);
@@ -148,7 +152,10 @@ export function standbyNamesScript({ names, redirected }: StandbyNames): string 
   ].join("\n");
 }
 
-/** Long names are compared in pieces, each against those of all names of that length: a mixture of them matches too. */
+/**
+ * Long names are compared in chunks, each against the chunks of all names of that length. A mix of chunks from
+ * different names therefore also matches.
+ */
 function matchNames(names: readonly string[], length: number, offset: number): string {
   const matches: string[] = [];
   for (let start = 0; start < length; start += compareBytesMax) {
@@ -161,7 +168,7 @@ function matchNames(names: readonly string[], length: number, offset: number): s
   return matches.join(" ");
 }
 
-/** A name as it is on the wire. Undefined for text that is not a valid name, which no client can ask for. */
+/** Encodes a name in wire format. Returns undefined for an invalid name, which no client can query. */
 function toMaskedHex(name: NamePattern): string | undefined {
   if (name.length > 254 || !/^[!-\-/-~]{1,63}(\.[!-\-/-~]{1,63})*\.?$/.test(name)) return undefined;
   const bytes = name

@@ -1,12 +1,12 @@
-// Decides who resolves a name that is not the swarm's.
+// Chooses the upstream resolver for a name outside the swarm.
 import type { Task } from "@swarmkit/proto/types";
 import { isLocal } from "@swarmkit/spec";
 
-/** What a task's spec says about such names. */
+/** The parts of a task's spec that affect the choice. */
 export interface DnsProfile {
-  /** It has `--dns`. */
+  /** The task was created with `--dns`. */
   readonly hasOwnServers: boolean;
-  /** It is on a network of the node's engine, whose names only the engine knows. */
+  /** The task is on a node-local network, whose names only the engine knows. */
   readonly hasLocalNetworks: boolean;
 }
 
@@ -20,7 +20,10 @@ export function dnsProfileOf({ networks, spec }: Task): DnsProfile {
 export interface UnknownName {
   /** Undefined for a standalone container, and for a task of another node. */
   readonly profile: DnsProfile | undefined;
-  /** The client has asked swarmd first. Otherwise the engine's resolver has forwarded the query, and must not get it back. */
+  /**
+   * True if the query came directly to swarmd. Otherwise the engine's resolver forwarded it, and it must not be sent
+   * back there.
+   */
   readonly isRedirected: boolean;
   /** All of the client's overlay networks are internal. */
   readonly isInternal: boolean;
@@ -28,7 +31,7 @@ export interface UnknownName {
   readonly isOnIngress: boolean;
 }
 
-/** `next-server`: the response is REFUSED, after which the engine asks the task's own servers. */
+/** `next-server` responds with REFUSED, which makes the engine try the task's own DNS servers. */
 export type DnsUpstream = "engine" | "host" | "next-server" | "none";
 
 export function chooseUpstream(query: UnknownName): DnsUpstream {

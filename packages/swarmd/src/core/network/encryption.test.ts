@@ -26,7 +26,9 @@ test("other networks need no tunnel", () => {
 
 test("the key in use is the middle one, so that all have had it for a while", () => {
   const aKey = (lamportTime: string, subsystem = "networking:ipsec") => ({
-    ...{ subsystem, algorithm: "AES_128_GCM", lamportTime },
+    subsystem,
+    algorithm: "AES_128_GCM",
+    lamportTime,
     key: Uint8Array.of(Number(lamportTime)),
   });
   const keys = [aKey("12"), aKey("3"), aKey("9"), aKey("10", "networking:gossip")];

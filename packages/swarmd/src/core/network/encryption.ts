@@ -1,5 +1,5 @@
-// What nodes send each other for encrypted networks goes through WireGuard. Each node has a key pair of its own, and hears
-// the public keys of the others from its managers; a secret of the swarm's, which managers renew, belongs to each connection.
+// Plans the WireGuard tunnel for encrypted overlay networks. Each node has its own key pair and receives the other
+// nodes' public keys from the managers. Every peer also uses a preshared key, which the managers rotate.
 import type { EncryptionKey } from "@swarmkit/proto/types";
 import { isVersion6 } from "@swarmkit/spec/addresses";
 import {
@@ -12,27 +12,27 @@ import {
 import type { EndpointMap } from "./endpoint-map.ts";
 
 export const tunnelDevice = "sk-wg";
-/** Whose keys these are, in the swarm's list. */
+/** Selects these keys from the swarm's network bootstrap keys. */
 const subsystem = "networking:ipsec";
 const table = "inet swarmkit-encrypted";
 
 export interface TunnelPeer {
   readonly publicKey: string;
-  /** Where the node is reached. */
+  /** The peer's data path address. */
   readonly host: string;
 }
 
 export interface EncryptionPlan {
-  /** By which the others know this node. */
+  /** This node's data path address. */
   readonly host: string;
   readonly mtu: number;
   readonly peers: readonly TunnelPeer[];
 }
 
-/** Undefined while the node is in no encrypted network. */
+/** Returns undefined if the node is not in any encrypted network. */
 export function planEncryption(map: EndpointMap, nodeId: string): EncryptionPlan | undefined {
   const networks = [...map.networks.values()].filter(({ options }) => isEncrypted(options));
-  // Most swarms have none, and this is asked at each change.
+  // Fast path: this runs on every change, and most swarms have no encrypted networks.
   if (networks.length === 0) return undefined;
   const ids = new Set(networks.map(({ id }) => id));
   const nodes = [...map.endpoints.values()].filter(
@@ -41,7 +41,7 @@ export function planEncryption(map: EndpointMap, nodeId: string): EncryptionPlan
   const own = nodes.find((node) => node.nodeId === nodeId);
   if (own === undefined) return undefined;
   const underlay = { isVersion6: isVersion6(own.nodeAddress) };
-  // A node is in several networks, and one that has no key cannot be told anything.
+  // A node can be in several networks, so deduplicate. Nodes without a public key cannot be peers.
   const peers = new Map(
     nodes
       .filter((node) => isVersion6(node.nodeAddress) === underlay.isVersion6)
@@ -57,7 +57,7 @@ export function planEncryption(map: EndpointMap, nodeId: string): EncryptionPlan
   };
 }
 
-/** The key in use, of the last one, this one and the next: all nodes know it before it counts. */
+/** Picks the current key from the previous, current and next keys. All nodes receive a key before it is used. */
 export function chooseSwarmKey(keys: readonly EncryptionKey[]): Uint8Array | undefined {
   const ours = keys
     .filter((key) => key.subsystem === subsystem)
@@ -65,7 +65,7 @@ export function chooseSwarmKey(keys: readonly EncryptionKey[]): Uint8Array | und
   return ours[Math.floor(ours.length / 2)]?.key;
 }
 
-/** As `wg syncconf` takes it. Connections that go on are not disturbed. */
+/** Returns the configuration for `wg syncconf`, which does not disrupt existing sessions. */
 export function tunnelSettings(
   { peers }: EncryptionPlan,
   { privateKey, sharedKey }: { readonly privateKey: string; readonly sharedKey: string },
@@ -81,7 +81,7 @@ export function tunnelSettings(
   return [...own, ...others, ""].join("\n");
 }
 
-/** nftables that let nothing of encrypted networks in or out but by the tunnel, whatever becomes of routes. */
+/** nftables rules that drop traffic of encrypted networks outside the tunnel, even if the routes are wrong. */
 export const onlyByTunnelScript: string = `table ${table}
 delete table ${table}
 table ${table} {

@@ -26,12 +26,17 @@ function aPlace(prng: Prng, network: number, owner: number): CarriedEndpoint {
   const node = owner < taskCount ? upTo(prng, nodeCount - 1) : owner - taskCount;
   const service = owner % serviceCount;
   const task = {
-    ...{ taskId: `t${owner}`, taskName: `Web${service}.${owner % 2}`, serviceId: `s${service}` },
+    taskId: `t${owner}`,
+    taskName: `Web${service}.${owner % 2}`,
+    serviceId: `s${service}`,
     state: (["REACHABLE", "ACTIVE", "DRAINING"] as const)[upTo(prng, 2)] ?? "ACTIVE",
   };
   return getCodec("CarriedEndpoint").create({
-    ...{ id: `o${owner}.${networkId}`, networkId, address: addressOf(prng, network, owner) },
-    ...{ nodeId: `n${node}`, nodeAddress: `192.0.2.${node + 1}` },
+    id: `o${owner}.${networkId}`,
+    networkId,
+    address: addressOf(prng, network, owner),
+    nodeId: `n${node}`,
+    nodeAddress: `192.0.2.${node + 1}`,
     ...(owner < taskCount && task),
   });
 }
@@ -45,7 +50,8 @@ function aMessage(prng: Prng): EndpointsMessage {
   return getCodec("EndpointsMessage").create({
     isComplete: prng() < 0.1,
     networks: some(prng, numbers(networkCount), share).map((network) => ({
-      ...{ id: `x${network}`, name: `net${upTo(prng, 1)}` },
+      id: `x${network}`,
+      name: `net${upTo(prng, 1)}`,
       subnets: [{ subnet: `10.${network}.0.0/16`, vxlanId: 4096 + network }],
       version6Subnet: prng() < 0.5 ? `fd00:${network}::/64` : "",
     })),
@@ -53,9 +59,11 @@ function aMessage(prng: Prng): EndpointsMessage {
     endpoints: some(prng, places, share),
     removedEndpointIds: some(prng, places, share / 4).map(({ id }) => id),
     services: some(prng, numbers(serviceCount), share).map((service) => ({
-      ...{ id: `s${service}`, name: `Web${service}` },
+      id: `s${service}`,
+      name: `Web${service}`,
       places: some(prng, numbers(networkCount)).map((network) => ({
-        ...{ networkId: `x${network}`, aliases: some(prng, [`WWW${service}`, `old${service}`]) },
+        networkId: `x${network}`,
+        aliases: some(prng, [`WWW${service}`, `old${service}`]),
         virtualAddress: prng() < 0.7 ? addressOf(prng, network, 100 + service) : "",
       })),
     })),

@@ -1,4 +1,5 @@
-// What a node knows of the networks that it takes part in. Whoever reads it cannot tell who has told the node.
+// A node's view of the overlay networks it has joined. Readers do not see whether a record came from a manager or from
+// gossip.
 import type {
   CarriedEndpoint,
   CarriedNetwork,
@@ -19,7 +20,7 @@ export class EndpointMap {
   readonly #networks = new Map<string, CarriedNetwork>();
   readonly #endpoints = new Map<string, CarriedEndpoint>();
   readonly #services = new Map<string, CarriedService>();
-  // Names are asked for all the time, and there may be thousands of tasks.
+  // Indexes keep DNS lookups fast with thousands of tasks.
   readonly #byNetwork = new RecordIndex<CarriedEndpoint>(({ networkId }) => [networkId]);
   readonly #byTask = new RecordIndex<CarriedEndpoint>(ofTask(({ taskId }) => [taskId]));
   readonly #byAddress = new RecordIndex<CarriedEndpoint>(ofTask(({ address }) => [bare(address)]));
@@ -41,18 +42,18 @@ export class EndpointMap {
   readonly #byVirtualAddress = new RecordIndex<CarriedService>(({ places }) =>
     places.map(({ networkId, virtualAddress }) => keyOf(networkId, bare(virtualAddress))),
   );
-  /** When somebody in each network has changed last, counted in changes. */
+  /** For each network, the value of the change counter at its latest change. */
   readonly #revisions = new Map<string, number>();
   #changeCount = 0;
-  /** UDP port by which nodes send each other what tasks send, on networks that have none of their own. */
+  /** The VXLAN UDP port for networks that do not set their own. */
   dataPathPort: number = defaultPort;
   /** This node's `--data-path-addr`. */
   chosenDataPath: string | undefined;
   #index = 0;
-  /** They count with the one that is still to come. */
+  /** Parts of a split message. They are applied together when the last part arrives. */
   #parts: EndpointsMessage[] = [];
 
-  /** Raft's, of the newest message. */
+  /** The Raft index of the latest message. */
   get index(): number {
     return this.#index;
   }
@@ -69,12 +70,12 @@ export class EndpointMap {
     return this.#services;
   }
 
-  /** Another number as soon as somebody in the network, or one of its services, is another. */
+  /** A number that changes whenever an endpoint or service in the network changes. */
   revisionOf(networkId: string): number {
     return this.#revisions.get(networkId) ?? 0;
   }
 
-  /** All places in a network, those of nodes too. */
+  /** Returns all endpoints in a network, including those of nodes. */
   endpointsOf(networkId: string): readonly CarriedEndpoint[] {
     return this.#byNetwork.find(networkId);
   }
@@ -83,12 +84,14 @@ export class EndpointMap {
     return this.#byTask.find(taskId);
   }
 
-  /** Places of tasks with this address, in any network. */
+  /** Returns the task endpoints with this address, in any network. */
   tasksAt(address: string): readonly CarriedEndpoint[] {
     return this.#byAddress.find(address);
   }
 
-  /** `name` as `web.2`, or an alias, in lower case. Two of one name are there while one replaces the other. */
+  /**
+   * `name` is a lowercase task name, such as `web.2`, or an alias. Two tasks share a name while one replaces the other.
+   */
   tasksNamed(networkId: string, name: string): readonly CarriedEndpoint[] {
     return this.#byTaskName.find(keyOf(networkId, name));
   }
@@ -97,7 +100,7 @@ export class EndpointMap {
     return this.#byService.find(keyOf(networkId, serviceId));
   }
 
-  /** Services that have this name or alias in a network; in lower case. */
+  /** Returns the services with this lowercase name or alias in a network. */
   servicesNamed(networkId: string, name: string): readonly CarriedService[] {
     return this.#byName.find(keyOf(networkId, name));
   }
@@ -106,7 +109,10 @@ export class EndpointMap {
     return this.#byVirtualAddress.find(keyOf(networkId, address));
   }
 
-  /** Tasks that take no new connections, and may still have some. Engines do not wait for those that lead some to theirs. */
+  /**
+   * Returns the tasks that accept no new connections but may still have open ones. Tasks on Docker Engine nodes are
+   * excluded, because those nodes do not wait for drain reports.
+   */
   drainingTaskIds(): readonly string[] {
     const draining = [...this.#endpoints.values()].filter(
       ({ byGossip, state }) => state === "DRAINING" && !byGossip,
@@ -114,7 +120,7 @@ export class EndpointMap {
     return [...new Set(draining.map(({ taskId }) => taskId))];
   }
 
-  /** True when something may be different now. */
+  /** Applies a message from a manager. Returns true if the map may have changed. */
   take(message: EndpointsMessage): boolean {
     this.#parts.push(message);
     if (message.hasMore) return false;
@@ -123,12 +129,12 @@ export class EndpointMap {
     return true;
   }
 
-  /** All that the engines' gossip says of a network. */
+  /** Replaces a network's records from gossip. */
   hear(networkId: string, records: EngineRecords): void {
     this.#sources.hear(networkId, records);
   }
 
-  /** The next message is another manager's, or of another stream. */
+  /** Discards an incomplete message. Call this before reading from a new stream. */
   forgetParts(): void {
     this.#parts = [];
   }
@@ -173,12 +179,12 @@ export class EndpointMap {
   }
 }
 
-/** DNS names are equal regardless of case and of a final dot. */
+/** DNS names are case-insensitive, and a trailing dot is ignored. */
 export function normalizeName(name: string): string {
   return name.toLowerCase().replace(/\.$/, "");
 }
 
-/** Gives what was there. */
+/** Returns the previous record. */
 function replace<Kind extends { readonly id: string }>(
   records: Map<string, Kind>,
   id: string,
@@ -195,7 +201,7 @@ function replace<Kind extends { readonly id: string }>(
   return before;
 }
 
-/** Nodes have places too, and no names. */
+/** Indexes task endpoints only. Node endpoints have no names. */
 function ofTask(
   toKeys: (endpoint: CarriedEndpoint) => readonly string[],
 ): (endpoint: CarriedEndpoint) => readonly string[] {

@@ -4,18 +4,25 @@ import { EndpointMap } from "./endpoint-map.ts";
 
 const network = getCodec("CarriedNetwork").create({ id: "n1", name: "back" });
 const told = getCodec("CarriedEndpoint").create({
-  ...{
-    id: "t1.n1",
-    networkId: "n1",
-    address: "10.0.1.5/24",
-    nodeId: "d1",
-    nodeAddress: "192.0.2.1",
-  },
-  ...{ taskId: "t1", serviceId: "s1", taskName: "web.1", state: "ACTIVE", byGossip: true },
+  id: "t1.n1",
+  networkId: "n1",
+  address: "10.0.1.5/24",
+  nodeId: "d1",
+  nodeAddress: "192.0.2.1",
+  taskId: "t1",
+  serviceId: "s1",
+  taskName: "web.1",
+  state: "ACTIVE",
+  byGossip: true,
 });
 const heard = getCodec("CarriedEndpoint").create({
-  ...{ ...told, id: "n1 k1", nodeId: "member", nodeAddress: "198.51.100.1" },
-  ...{ mac: "02:42:aa:aa:aa:aa", taskName: "other", aliases: ["0123456789ab"] },
+  ...told,
+  id: "n1 k1",
+  nodeId: "member",
+  nodeAddress: "198.51.100.1",
+  mac: "02:42:aa:aa:aa:aa",
+  taskName: "other",
+  aliases: ["0123456789ab"],
 });
 
 let map: EndpointMap;

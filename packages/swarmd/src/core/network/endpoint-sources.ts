@@ -1,5 +1,6 @@
-// One list of places from two sources. Managers know all that they have placed, and their word counts; the engines' gossip knows
-// who else is in a network, and the ways to what an engine carries. Either may come and go under running tasks.
+// Merges endpoints from two sources. Managers are authoritative for the endpoints they allocated. Gossip adds all other
+// endpoints, and the MAC and host addresses of endpoints on Docker Engine nodes. Either source can appear or disappear
+// while tasks are running.
 import type { CarriedEndpoint, CarriedService } from "@swarmkit/proto/types";
 import { isEqual } from "../lib/equal.ts";
 import type { EngineRecords } from "./engine-endpoints.ts";
@@ -7,7 +8,7 @@ import { bare } from "./network-plan.ts";
 import { RecordIndex } from "./record-index.ts";
 
 export interface SourcesObserver {
-  /** What counts for this id now; undefined for nothing. */
+  /** Receives the merged record for an ID, or undefined if there is none. */
   readonly endpoint: (id: string, record: CarriedEndpoint | undefined) => void;
   readonly service: (id: string, record: CarriedService | undefined) => void;
 }
@@ -19,7 +20,7 @@ export class EndpointSources {
   readonly #told = new Map<string, CarriedEndpoint>();
   readonly #toldAt = new RecordIndex<CarriedEndpoint>((endpoint) => [placeOf(endpoint)]);
   readonly #toldServices = new Map<string, CarriedService>();
-  /** By networks. */
+  /** Records from gossip, by network ID. */
   readonly #heard = new Map<string, ReadonlyMap<Place, CarriedEndpoint>>();
   readonly #heardServices = new Map<string, ReadonlyMap<string, CarriedService>>();
 
@@ -27,7 +28,7 @@ export class EndpointSources {
     this.#observer = observer;
   }
 
-  /** Of all that managers tell of. */
+  /** The IDs of all endpoints received from managers. */
   get toldEndpointIds(): readonly string[] {
     return [...this.#told.keys()];
   }
@@ -54,13 +55,13 @@ export class EndpointSources {
     this.#showService(id);
   }
 
-  /** All that gossip says of a network now. */
+  /** Replaces a network's records from gossip. */
   hear(networkId: string, { endpoints, services }: EngineRecords): void {
     const before = this.#heard.get(networkId) ?? new Map<Place, CarriedEndpoint>();
     const after = new Map<Place, CarriedEndpoint>();
     for (const endpoint of endpoints) {
       const place = placeOf(endpoint);
-      // While one container follows another on an address, both are known.
+      // Two containers can have the same address while one replaces the other. Prefer the active one.
       if (after.get(place)?.state !== "ACTIVE") after.set(place, endpoint);
     }
     setOrDelete(this.#heard, networkId, after);
@@ -91,7 +92,7 @@ export class EndpointSources {
     this.#showHeard(endpoint);
   }
 
-  /** Only what managers do not know. */
+  /** Publishes an endpoint from gossip only if the managers do not know its address. */
   #showHeard(endpoint: Pick<CarriedEndpoint, "address" | "networkId">): void {
     const place = placeOf(endpoint);
     const heard = this.#heard.get(endpoint.networkId)?.get(place);
@@ -100,12 +101,12 @@ export class EndpointSources {
     this.#observer.endpoint(heard.id, isTold ? undefined : heard);
   }
 
-  /** An engine may have chosen another MAC, and another address for what hosts send each other. */
+  /** Applies the MAC and data path address from gossip, because the engine may have chosen different ones. */
   #withWay(told: CarriedEndpoint): CarriedEndpoint {
     const heard = told.byGossip ? this.#heard.get(told.networkId)?.get(placeOf(told)) : undefined;
     if (heard === undefined) return told;
     const { aliases, mac, nodeAddress } = heard;
-    // Managers do not know what somebody calls a container that is no task of a service.
+    // Managers do not know the names of standalone containers.
     const { taskName } = told.serviceId === "" ? heard : told;
     return { ...told, aliases, mac, nodeAddress, taskName };
   }

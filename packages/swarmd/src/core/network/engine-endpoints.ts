@@ -1,5 +1,5 @@
-// Containers of Docker's engines, in the terms in which managers tell of tasks: nothing below the endpoint map knows who has
-// told of somebody.
+// Converts the gossip records of Docker Engine nodes to the format that managers send, so that consumers of the
+// endpoint map need not know the source.
 import { getCodec } from "@swarmkit/proto";
 import type { CarriedEndpoint, CarriedService, PortConfigProtocol } from "@swarmkit/proto/types";
 import { balancerName, type GossipEndpoint, virtualAddressOf } from "../gossip/records.ts";
@@ -9,10 +9,10 @@ export interface EngineRecords {
   readonly services: readonly CarriedService[];
 }
 
-/** As gossip numbers them. */
+/** Indexed by their numbers in gossip. */
 export const gossipProtocols: readonly PortConfigProtocol[] = ["TCP", "UDP", "SCTP"];
 
-/** As engines call it: `web.2` with the task's id behind it. */
+/** Docker's container name for a task: `web.2` followed by the task ID. */
 const taskName = /^(.+)\.([0-9a-z]{25})$/;
 
 export function toCarriedRecords(
@@ -26,21 +26,29 @@ export function toCarriedRecords(
   return { endpoints, services };
 }
 
-/** One without names is a node's balancer, or has not started yet. */
+/** An endpoint without names is a node's load balancer or a container that has not started yet. */
 function toEndpoint(
   networkId: string,
   { key, names, owner, peer }: GossipEndpoint,
 ): CarriedEndpoint {
   const place = {
-    ...{ id: `${networkId} ${key}`, networkId, address: peer.ip, mac: peer.mac },
-    ...{ nodeId: owner, nodeAddress: peer.host, byGossip: true },
+    id: `${networkId} ${key}`,
+    networkId,
+    address: peer.ip,
+    mac: peer.mac,
+    nodeId: owner,
+    nodeAddress: peer.host,
+    byGossip: true,
   };
   const codec = getCodec("CarriedEndpoint");
   if (names === undefined || names.name === balancerName) return codec.create(place);
-  // A container that was started by hand has any name, and no task.
+  // A standalone container has an arbitrary name and no task ID.
   const [, name = names.name, taskId = key] = taskName.exec(names.name) ?? [];
   return codec.create({
-    ...{ ...place, taskId, taskName: name, serviceId: names.serviceId },
+    ...place,
+    taskId,
+    taskName: name,
+    serviceId: names.serviceId,
     aliases: names.taskAliases,
     state: names.isDisabled ? "DRAINING" : "ACTIVE",
   });
@@ -58,11 +66,16 @@ function toService(
     aliases: names?.serviceAliases ?? [],
   };
   const ports = (names?.ports ?? []).map(({ name, protocol, publishedPort, targetPort }) => ({
-    ...{ name, targetPort, publishedPort },
+    name,
+    targetPort,
+    publishedPort,
     protocol: gossipProtocols[protocol] ?? "TCP",
     publishMode: "INGRESS" as const,
   }));
   return getCodec("CarriedService").create({
-    ...{ id, name: names?.serviceName ?? "", places: [place], ports },
+    id,
+    name: names?.serviceName ?? "",
+    places: [place],
+    ports,
   });
 }

@@ -30,7 +30,7 @@ export function installForwardRules({ forward, mesh, user }: ForwardChains): rea
   ]);
 }
 
-/** The same for a host that leaves the mesh. DOCKER-USER and the jump to it stay. */
+/** Returns the transaction for a host that leaves the routing mesh. DOCKER-USER and the jump to it are kept. */
 export function removeForwardRules({ forward, mesh, user }: ForwardChains): readonly string[] {
   return toTransaction([
     ...deleteAll(forward, [meshJump]),

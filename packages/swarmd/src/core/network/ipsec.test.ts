@@ -9,14 +9,18 @@ const engine = { ...aNodePlace("d1", "10.0.1.3/24", "192.0.2.2"), byGossip: true
 const other = aNodePlace("n2", "10.0.1.4/24", "192.0.2.3");
 const plan = { host: "192.0.2.1", others: ["192.0.2.2"], port: 4789, vxlanIds: [4097] };
 const keys = [1, 2, 3].map((time) => ({
-  ...{ subsystem: "networking:ipsec", algorithm: "AES_128_GCM" as const },
-  ...{ key: new Uint8Array(16).fill(time), lamportTime: String(time) },
+  subsystem: "networking:ipsec",
+  algorithm: "AES_128_GCM" as const,
+  key: new Uint8Array(16).fill(time),
+  lamportTime: String(time),
 }));
 
 test("only Docker's nodes in encrypted networks are talked to by IPsec", () => {
   const networks = [encrypted];
   expect(planIpsec(aMapOf({ networks, endpoints: [own, engine, other] }), "n1")).toMatchObject({
-    ...{ host: "192.0.2.1", others: ["192.0.2.2"], port: 4789 },
+    host: "192.0.2.1",
+    others: ["192.0.2.2"],
+    port: 4789,
   });
   expect(planIpsec(aMapOf({ networks, endpoints: [own, other] }), "n1")).toBeUndefined();
   const plain = aMapOf({ networks: [aCarriedNetwork()], endpoints: [own, engine] });

@@ -1,31 +1,31 @@
-// Docker's nodes encrypt what they send each other for encrypted networks by IPsec, ESP in transport mode. What a node of ours
-// and one of Docker's send each other goes the same way: keys, numbers and marks are Docker's.
+// Docker Engine nodes protect encrypted overlay networks with IPsec (ESP in transport mode). swarmd does the same for
+// traffic to and from those nodes, with Docker's keys, SPIs and marks.
 import type { EncryptionKey } from "@swarmkit/proto/types";
 import { isVersion6 } from "@swarmkit/spec/addresses";
 import { isEncrypted } from "@swarmkit/spec/overlay";
 import { toMappedBytes } from "../gossip/wire/host.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
 
-/** Marks packets that are to be encrypted, and what encrypts them. */
+/** The firewall mark of packets to encrypt, also used as the `reqid` of the security associations. */
 export const ipsecMark = 0xd0_c4_e3;
-/** Whose keys these are, in the swarm's list. */
+/** Selects these keys from the swarm's network bootstrap keys. */
 const subsystem = "networking:ipsec";
 const table = "inet swarmkit-ipsec";
 
-/** What is sent to these hosts for these networks, and what comes from there, is encrypted. */
+/** The hosts and networks whose traffic is encrypted in both directions. */
 export interface IpsecPlan {
-  /** By which the others know this host. */
+  /** This node's data path address. */
   readonly host: string;
   readonly others: readonly string[];
-  /** UDP port of VXLAN. */
+  /** The VXLAN UDP port. */
   readonly port: number;
   readonly vxlanIds: readonly number[];
 }
 
-/** Undefined while the node shares no encrypted network with a node of Docker's. */
+/** Returns undefined if the node shares no encrypted network with a Docker Engine node. */
 export function planIpsec(map: EndpointMap, nodeId: string): IpsecPlan | undefined {
   const networks = [...map.networks.values()].filter(({ options }) => isEncrypted(options));
-  // Most swarms have none, and this is asked at each change.
+  // Fast path: this runs on every change, and most swarms have no encrypted networks.
   if (networks.length === 0) return undefined;
   const endpoints = networks.flatMap(({ id }) => map.endpointsOf(id));
   const host = endpoints.find((endpoint) => endpoint.nodeId === nodeId)?.nodeAddress ?? "";
@@ -36,12 +36,17 @@ export function planIpsec(map: EndpointMap, nodeId: string): IpsecPlan | undefin
   if (host === "" || others.length === 0) return undefined;
   const vxlanIds = networks.flatMap(({ subnets }) => subnets.map(({ vxlanId }) => vxlanId));
   return {
-    ...{ host, others: [...new Set(others)].sort() },
-    ...{ port: map.dataPathPort, vxlanIds: vxlanIds.sort() },
+    host,
+    others: [...new Set(others)].sort(),
+    port: map.dataPathPort,
+    vxlanIds: vxlanIds.sort(),
   };
 }
 
-/** What the kernel has to know of each host: how to open what comes, by any of the keys, and how to close what goes. */
+/**
+ * Returns the xfrm states and policies for each host: an inbound state per key, and an outbound state and policy for
+ * the primary key.
+ */
 export function ipsecLines(
   { host, others, port }: IpsecPlan,
   keys: readonly EncryptionKey[],
@@ -74,7 +79,7 @@ function stateOf({ from, spi, to }: Readonly<Record<"from" | "spi" | "to", strin
   return `state src ${from} dst ${to} proto esp spi 0x${spi}`;
 }
 
-/** What `ip xfrm state list` shows of an earlier swarmd, in the same words. */
+/** Parses `ip xfrm state list` for states left by a previous swarmd process, in the format of `ipsecLines`. */
 export function readStates(shown: string): readonly string[] {
   const states = shown.matchAll(
     /^src (\S+) dst (\S+)\n\s+proto esp spi 0x([0-9a-f]{8}) reqid (\d+)/gm,
@@ -84,7 +89,7 @@ export function readStates(shown: string): readonly string[] {
   );
 }
 
-/** nftables that have it encrypted, and let nothing of it in or out in clear. */
+/** nftables rules that mark this traffic for encryption and drop it if it is unencrypted. */
 export function ipsecRules({ port, vxlanIds }: IpsecPlan): string {
   const packets = `udp dport ${port} @th,96,24 { ${vxlanIds.join(", ")} }`;
   return `table ${table}
@@ -108,7 +113,7 @@ table ${table} {
 
 export const removeIpsecRules: string = `table ${table}\ndelete table ${table}\n`;
 
-/** FNV-1a of both addresses with the key's time between them, as 8 digits. */
+/** The SPI as 8 hex digits: the FNV-1a hash of the source, the key's Lamport time and the destination. */
 function spiOf(from: string, to: string, { lamportTime }: EncryptionKey): string {
   const time = Number(BigInt.asUintN(32, BigInt(lamportTime)));
   const middle = [time >>> 24, time >>> 16, time >>> 8, time];

@@ -2,7 +2,10 @@ import { describe, expect, test } from "vitest";
 import { changeKernelNetwork, type KernelNetwork, toKnownNeighbours } from "./kernel-network.ts";
 
 const neighbour = {
-  ...{ address: "10.0.1.6", mac: "02:42:0a:00:01:06", host: "192.0.2.2", device: "vx4097" },
+  address: "10.0.1.6",
+  mac: "02:42:0a:00:01:06",
+  host: "192.0.2.2",
+  device: "vx4097",
 };
 
 function aNetwork(neighbours = [neighbour], addresses = ["10.0.1.9/32"]): KernelNetwork {

@@ -1,38 +1,38 @@
-// From one state of a network's namespace to another, as lines for `ip -batch` and `bridge -batch`. Each line asks for an end
-// state, so that it may come again.
+// Computes the `ip -batch` and `bridge -batch` commands that move a network's namespace from one state to another. The
+// commands are idempotent.
 import { isVersion6 } from "@swarmkit/spec/addresses";
 import { anyNode } from "./mesh-rules.ts";
 import { addressOf, type Neighbour, type NetworkPlan, tunnelPrefix } from "./network-plan.ts";
 
-/** What a namespace has that changes with its network's endpoints. */
+/** The state of a namespace that depends on the network's endpoints. */
 export interface KernelNetwork {
-  /** By their addresses. */
+  /** By IP address. */
   readonly neighbours: ReadonlyMap<string, Neighbour>;
-  /** Those of services, to which the node answers, with the length of the prefix. */
+  /** The virtual IPs that the node answers for, in CIDR notation. */
   readonly serviceAddresses: ReadonlySet<string>;
 }
 
 export interface KernelChange {
   readonly ip: readonly string[];
   readonly bridge: readonly string[];
-  /** Nobody is there any more: what Linux remembers of connections to them would lead others astray. */
+  /** Addresses whose endpoint is gone. Their conntrack entries would misroute new traffic. */
   readonly goneAddresses: readonly string[];
 }
 
-/** The device that joins a network's tasks, tunnels, and the node itself. */
+/** The bridge that connects a network's tasks, its VXLAN interfaces and the node. */
 export const bridgeDevice = "br0";
 
-/** Of a neighbour that lacks a part. */
+/** The host of a neighbor whose kernel entries are incomplete. */
 const unknownHost = "";
 
-/** As `ip -json neigh` shows it. */
+/** An entry in the output of `ip -json neigh`. */
 export interface ShownNeighbour {
   readonly dst: string;
   readonly dev: string;
   readonly lladdr?: string;
 }
 
-/** As `bridge -json fdb` shows it: where a tunnel leads, or which port of the bridge. */
+/** An entry in the output of `bridge -json fdb`: a VXLAN destination or a bridge port. */
 export interface ShownForward {
   readonly mac: string;
   readonly ifname: string;
@@ -82,24 +82,27 @@ export function changeKernelNetwork(before: KernelNetwork, after: KernelNetwork)
 }
 
 function isSame(left: Neighbour | undefined, right: Neighbour): boolean {
-  // Most of thousands are the same object.
+  // Fast path: most neighbors are the same object.
   if (left === right) return true;
   return left?.device === right.device && left.mac === right.mac && left.host === right.host;
 }
 
-/** A batch ends at a neighbour that is not there to be removed, also when it is forced: so it is there. */
+/** Deleting a missing neighbor aborts a batch even with `-force`, so the entry is created first. */
 function forget({ address, device, mac }: Neighbour): readonly string[] {
   const entry = `${address} dev ${device}`;
   const there = mac === "" ? [] : [`neigh replace ${entry} lladdr ${mac} nud permanent`];
   return [...there, `neigh del ${entry}`];
 }
 
-/** Linux would ask the network first whether somebody else has an IPv6 address. */
+/** Skips duplicate address detection for IPv6. */
 export function addAddress(address: string): string {
   return `addr replace ${address} dev ${bridgeDevice}${isVersion6(address) ? " nodad" : ""}`;
 }
 
-/** The neighbours that a namespace knows, but for the one that stands for the mesh's nodes. One that lacks a part has no host, so that it is made anew or removed. */
+/**
+ * Returns a namespace's neighbors, except the routing mesh's placeholder. A neighbor with incomplete entries gets no
+ * host, so that it is recreated or removed.
+ */
 export function toKnownNeighbours(
   neighbours: readonly ShownNeighbour[],
   forwards: readonly ShownForward[],

@@ -16,7 +16,7 @@ export function listKnownNames(map: EndpointMap, network: CarriedNetwork): reado
     .endpointsOf(network.id)
     .filter(({ taskName }) => taskName !== "")
     .flatMap(({ address, aliases, serviceId, taskName }) => [
-      // `web.2` also stands for `web.2.TASKID` and their qualified forms.
+      // `web.2` also matches `web.2.TASKID` and the qualified forms of both.
       ...(serviceId === "" ? qualify(taskName) : [taskName]),
       ...aliases.flatMap(qualify),
       reverseNameOf(address),
@@ -34,7 +34,7 @@ export function listKnownNames(map: EndpointMap, network: CarriedNetwork): reado
   return [...tasks, ...services];
 }
 
-/** A range may have thousands of ports, and nobody looks those up by SRV records. */
+/** Limits the SRV names per service. A port range can have thousands of ports, and those are not looked up by SRV. */
 const portsMax = 16;
 
 function portPrefixesOf({ hostPorts, ports }: CarriedService): readonly string[] {

@@ -3,7 +3,7 @@ import { getCodec } from "@swarmkit/proto";
 import type { DeepPartial, EndpointsMessage } from "@swarmkit/proto/types";
 import { EndpointMap } from "./endpoint-map.ts";
 
-/** Partial, because another release may have written it. */
+/** Fields are optional, because another release may have written the snapshot. */
 export type MapSnapshot = DeepPartial<EndpointsMessage>;
 
 export function takeSnapshot(map: EndpointMap, ownNodeId: string): MapSnapshot {

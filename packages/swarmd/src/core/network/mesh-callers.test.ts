@@ -9,7 +9,9 @@ const endpoints = [
   aNodePlace("n1", "10.0.1.2/24"),
   { ...aNodePlace("n2", "10.0.1.3/24"), takesCallers: true },
   aNodePlace("n3", "10.0.1.4/24"),
-  ...[here, there, aTaskPlace({ taskId: "t3", nodeId: "n3", address: "10.0.1.7/24" })],
+  here,
+  there,
+  aTaskPlace({ taskId: "t3", nodeId: "n3", address: "10.0.1.7/24" }),
 ];
 const ownTasks: OwnTasks = {
   hostAddresses: new Map([["t1", "172.18.0.2"]]),

@@ -1,33 +1,33 @@
-// Tasks see who has called them through the mesh. The node that was called leaves the caller's address as it is, and sends the
-// packet to the task's node instead of the task. That one hands it over through the host, by the container's way out to the
-// world: so the answer comes back there, and goes on to the node that was called.
+// Preserves the client's source IP in the routing mesh. The entry node leaves the source address unchanged and sends
+// the packet to the task's node instead of the task. That node delivers it through the host, over the container's
+// default gateway interface. The reply therefore returns the same way and is forwarded to the entry node.
 import type { CarriedEndpoint, CarriedNetwork } from "@swarmkit/proto/types";
 import { parseIpv4, parseSubnet } from "@swarmkit/spec";
 import type { EndpointMap } from "./endpoint-map.ts";
 import { bare, deviceOf, macOf } from "./network-plan.ts";
 
-/** What a node finds out itself. */
+/** Facts that the node discovers locally. */
 export interface OwnTasks {
-  /** Where the host reaches tasks' containers, by the tasks' ids. */
+  /** By task ID: the address at which the host reaches the task's container. */
   readonly hostAddresses: ReadonlyMap<string, string>;
-  /** Ids of those that have been seen to answer by that way. */
+  /** IDs of the tasks that have answered a probe through the host. */
   readonly answering: ReadonlySet<string>;
-  /** This host's own addresses, and the subnets of its containers: they mean something else to each host. */
+  /** This host's addresses and container subnets. They have a different meaning on each host. */
   readonly hostSubnets: readonly string[];
 }
 
 export interface CallersPlan {
-  /** Of the mesh's network. */
+  /** The subnet of the ingress network. */
   readonly subnet: string;
-  /** The device that leads to the other nodes. */
+  /** The VXLAN interface to the other nodes. */
   readonly tunnel: string;
-  /** The other nodes. `mark` stands for one of them while the kernel thinks of a connection. */
+  /** The other nodes. `mark` identifies a node in conntrack. */
   readonly nodes: readonly { readonly mac: string; readonly mark: number }[];
-  /** Tasks of other nodes that take callers as they are. */
+  /** Tasks on other nodes that support source IP preservation. */
   readonly elsewhere: readonly { readonly address: string; readonly mac: string }[];
-  /** This node's. Until they are seen to answer that way, they get this node's address for the caller's. */
+  /** Tasks on this node. Their traffic is masqueraded until they have answered a probe. */
   readonly here: readonly HereTask[];
-  /** Callers with such addresses could not be answered: tasks see a node's address in their place. */
+  /** Subnets to which replies cannot be routed reliably. Clients in them are masqueraded. */
   readonly ambiguous: readonly string[];
 }
 
@@ -38,11 +38,11 @@ export interface HereTask {
   readonly isAnswering: boolean;
 }
 
-/** Marks of nodes have this bit, and the last 15 of their addresses. */
+/** A node's mark is this bit plus the low 15 bits of its address. */
 const nodeMark = 0x8000;
 const hostBitsMax = 15;
 
-/** Undefined for a network in which nodes could not be told apart by their marks, or are behind several tunnels. */
+/** Returns undefined if the network is too large for unique node marks, or has several subnets. */
 export function planCallers(
   map: EndpointMap,
   { id: networkId, subnets }: CarriedNetwork,
@@ -84,7 +84,7 @@ export function planCallers(
   };
 }
 
-/** Ids of a node's tasks that are called through the mesh. */
+/** Returns the IDs of a node's tasks that receive traffic from the routing mesh. */
 export function calledTasks(map: EndpointMap, nodeId: string): readonly string[] {
   return [...map.networks.values()]
     .filter(({ ingress }) => ingress)

@@ -1,11 +1,11 @@
-// nftables of the routing mesh, in the host's own network and in the namespace of the mesh's. Each script replaces whole
-// tables; what has begun goes on as it was decided at its first packet.
+// The nftables rules of the routing mesh, for the host namespace and the ingress namespace. Each script replaces whole
+// tables. Established connections keep the translation chosen for their first packet.
 import type { EngineCalls, MeshPlan, MeshPort } from "./mesh.ts";
 import type { CallersPlan } from "./mesh-callers.ts";
 
 const table = "swarmkit-mesh";
 
-/** The pair of devices between the host and the mesh's namespace. */
+/** The veth pair between the host and the ingress namespace. */
 export const meshLink = {
   host: { device: "sk-ing", address: "169.254.254.1" },
   inside: { device: "host0", address: "169.254.254.2" },
@@ -13,25 +13,28 @@ export const meshLink = {
   prefixBits: 30,
 } as const;
 
-/** Marks of packets by which routes are chosen. In the host others have marks too, so that one bit must do. */
+/** Packet marks for policy routing. Other programs also use marks on the host, so only one bit is used there. */
 export const meshMarks = {
-  /** In the host: between a task and the mesh. */
+  /** On the host: traffic between a task and the routing mesh. */
   throughHost: "0x00800000",
-  /** In the namespace: for the other node by which a call has come. */
+  /** In the namespace: a reply to the node on which the connection entered. */
   toNode: "0x8000",
-  /** In the namespace: for a task of this node, through the host. */
+  /** In the namespace: traffic to a local task, routed through the host. */
   toHost: "0x10000",
 } as const;
 
-/** Asks this node's tasks whether they can answer a stranger. It is nobody's (RFC 7600). */
+/**
+ * The source address of probes that check whether local tasks can reply to external clients (the dummy address of RFC
+ * 7600).
+ */
 export const strangerAddress = "192.0.0.8";
 
-/** Stands for whichever node a packet's mark says: its MAC is put in when the packet leaves. */
+/** A placeholder next hop. On egress, its MAC is replaced by that of the node that the packet's mark identifies. */
 export const anyNode = { address: "169.254.253.1", mac: "02:42:ff:ff:ff:fe" } as const;
 
 /**
- * From wherever published ports are called, they lead into the mesh's namespace. `called` has the keys of `tasks`: Linux 6.1
- * does not tell whether a map has a key.
+ * Forwards published ports into the ingress namespace, for both local and remote clients. The set `called` duplicates
+ * the keys of the map `tasks`, because Linux 6.1 cannot test whether a map contains a key.
  */
 export function hostMeshScript({ callers, ports }: Pick<MeshPlan, "callers" | "ports">): string {
   const published = ports.map((port) => `${port.protocol} . ${port.published}`);
@@ -72,17 +75,17 @@ ${elements(here.map(({ address }) => address))}  }
 `;
 }
 
-/** Its callers go on to try when they hear that a port cannot be reached. */
+/** SCTP clients keep retrying after "port unreachable", so reject with "protocol unreachable". */
 const refuseSctp = "reject with icmp type prot-unreachable";
 
-/** From a port to one of the tasks. */
+/** Load-balances each published port across its tasks. */
 export function insideMeshScript({
   callers,
   engineCalls,
   ports,
 }: Omit<MeshPlan, "networkId">): string {
   const { device } = meshLink.inside;
-  // A port's tasks change by themselves: they have a chain of their own.
+  // Each port has its own chain, so that its tasks can be updated independently.
   const groups = groupPorts(ports);
   const chains = groups
     .map((group) => `  chain ${chainOf(group[0])} {\n    ${choose(group)}\n  }\n`)
@@ -102,7 +105,7 @@ ${callers === undefined ? translateAll : keepCallers(callers)}}
 ${callers === undefined ? "" : findNodes(callers)}`;
 }
 
-/** Tasks answer to this node, as they could not answer the caller. */
+/** Masquerades all clients, for nodes that cannot preserve source IPs. */
 const translateAll = `  chain leaving {
     type nat hook postrouting priority srcnat; policy accept;
     iifname "${meshLink.inside.device}" ct status dnat masquerade
@@ -110,10 +113,10 @@ const translateAll = `  chain leaving {
 `;
 
 /**
- * - A call is thought of together with the node that it came by: two nodes may bring calls from one port of one caller.
- * - An answer goes back to that node, and a call for a task of this node through the host.
- * - A caller sends no larger packets than the tunnel takes.
- * - Whoever cannot be answered under his own address gets this node's.
+ * - Each entry node has its own conntrack zone, because two nodes may forward connections from the same client port.
+ * - Replies return to the entry node. Traffic for a local task is routed through the host.
+ * - The TCP MSS is clamped to the tunnel's MTU.
+ * - Clients whose source IP cannot be preserved are masqueraded.
  */
 function keepCallers({ ambiguous, elsewhere, here, nodes, subnet }: CallersPlan): string {
   const { device } = meshLink.inside;
@@ -186,7 +189,7 @@ function elements(items: readonly string[]): string {
   return items.length === 0 ? "" : `    elements = { ${items.join(", ")} }\n`;
 }
 
-/** To the port within the container. */
+/** Translates the published port to the container's target port. */
 function translate({ callers, ports }: EngineCalls): string {
   const lines = [...Map.groupBy(ports, ({ protocol }) => protocol)]
     .sort()
@@ -205,7 +208,7 @@ function translate({ callers, ports }: EngineCalls): string {
 /** Ports that share a chain: they have the same protocol and tasks. */
 type PortGroup = readonly [MeshPort, ...MeshPort[]];
 
-/** The time that nftables takes grows with the square of the number of maps: half a minute for 10,000. */
+/** Limits the number of maps, because nftables load time grows quadratically with it: 30 seconds for 10,000. */
 const separateChainsMax = 100;
 
 function groupPorts(ports: readonly MeshPort[]): readonly PortGroup[] {
@@ -218,7 +221,7 @@ function groupPorts(ports: readonly MeshPort[]): readonly PortGroup[] {
     const isShared = first !== undefined && same.length > separateChainsMax;
     return isShared ? [[first, ...others]] : same.map((port) => [port]);
   });
-  // In the order of the ports, so that a change of tasks changes only their own chains.
+  // Keep the order of the ports, so that a change of tasks affects only their own chains.
   const positions = new Map(ports.map((port, position) => [port, position]));
   return groups.sort(([left], [right]) => (positions.get(left) ?? 0) - (positions.get(right) ?? 0));
 }
@@ -234,7 +237,7 @@ function chainOf({ protocol, published }: MeshPort): string {
   return `${protocol}-${published}`;
 }
 
-/** A port without a task leads nowhere, and its connections are refused. */
+/** A port without tasks is not translated, so its connections are refused. */
 function choose(group: PortGroup): string {
   const [{ isSticky, protocol, published, target, tasks }] = group;
   if (tasks.length === 0)

@@ -1,4 +1,4 @@
-// The routing mesh: a published port answers on every node, and leads to a task wherever it runs.
+// The routing mesh: every node accepts connections on a published port and routes them to a task on any node.
 import type { PortConfigProtocol } from "@swarmkit/proto/types";
 import type { EndpointMap } from "./endpoint-map.ts";
 import { type CallersPlan, type OwnTasks, planCallers } from "./mesh-callers.ts";
@@ -8,42 +8,45 @@ export interface MeshPort {
   readonly protocol: "tcp" | "udp" | "sctp";
   readonly published: number;
   readonly target: number;
-  /** Addresses in the mesh's network of those that take connections. */
+  /** The ingress network addresses of the tasks that accept connections. */
   readonly tasks: readonly string[];
-  /** One caller gets one of them. */
+  /** Session affinity by source IP. */
   readonly isSticky: boolean;
 }
 
-/** Docker's nodes call a task by the published port, and leave it to its host to find the port within the container. */
+/**
+ * Docker Engine nodes send traffic to a task's published port and expect the task's node to translate it to the target
+ * port.
+ */
 export interface TranslatedPort {
   readonly protocol: MeshPort["protocol"];
-  /** The task's, in the mesh's network. */
+  /** The task's address in the ingress network. */
   readonly address: string;
   readonly published: number;
   readonly target: number;
 }
 
-/** Calls that Docker's nodes have led to this node's tasks. */
+/** Traffic that Docker Engine nodes route to this node's tasks. */
 export interface EngineCalls {
-  /** The nodes' addresses in the mesh's network. */
+  /** The addresses of those nodes in the ingress network. */
   readonly callers: readonly string[];
   readonly ports: readonly TranslatedPort[];
 }
 
-/** The mesh of a node; undefined while the node takes no part in its network. */
+/** The routing mesh configuration of a node that has joined the ingress network. */
 export interface MeshPlan {
   readonly networkId: string;
   readonly ports: readonly MeshPort[];
-  /** Undefined where the swarm has no nodes of Docker's. */
+  /** Undefined if the swarm has no Docker Engine nodes. */
   readonly engineCalls?: EngineCalls | undefined;
-  /** Undefined where tasks see the address of the node that was called. */
+  /** Undefined if source IPs are not preserved, in which case tasks see the entry node's address. */
   readonly callers: CallersPlan | undefined;
 }
 
-/** The node that plans. */
+/** The node for which the plan is made. */
 export interface MeshNode {
   readonly id: string;
-  /** Undefined when its kernel cannot tell tasks who has called them. */
+  /** Undefined if the node's kernel cannot preserve source IPs. */
   readonly ownTasks: OwnTasks | undefined;
 }
 
@@ -94,8 +97,10 @@ function planEngineCalls(
     const own = map.tasksOfService(networkId, id).filter((task) => task.nodeId === nodeId);
     return published.flatMap(({ protocol, publishedPort, targetPort: target }) =>
       own.map(({ address }) => ({
-        ...{ protocol: protocols[protocol], address: bare(address) },
-        ...{ published: publishedPort, target },
+        protocol: protocols[protocol],
+        address: bare(address),
+        published: publishedPort,
+        target,
       })),
     );
   });

@@ -15,17 +15,17 @@ import { bare } from "./network-plan.ts";
 /** `tasks.web` resolves to the tasks of `web` instead of its virtual IP. */
 export const tasksPrefix = "tasks.";
 
-/** Of several tasks with one name, those in the first state that any of them has are returned. */
+/** If several tasks share a name, only those in the most preferred state are returned. */
 const preferredStates: readonly EndpointState[] = ["ACTIVE", "REACHABLE", "DRAINING"];
 
-/** What one container can resolve. */
+/** The networks and stack in which one container resolves names. */
 export interface NameScope {
   /** In search order, without `ingress`, which has no names. */
   readonly networks: readonly CarriedNetwork[];
   readonly ingress: CarriedNetwork | undefined;
-  /** One of the container's own; undefined for an unknown client. */
+  /** One of the container's endpoints. Undefined for an unknown client. */
   readonly endpoint: CarriedEndpoint | undefined;
-  /** The stack of the container's service; empty without one. */
+  /** The stack of the container's service, or an empty string. */
   readonly stack: string;
 }
 
@@ -68,7 +68,10 @@ export class Names {
     };
   }
 
-  /** Undefined for a name that is not the swarm's. An empty list: the name exists and has no such address now. */
+  /**
+   * Returns undefined if the name is not in the swarm, and an empty list if it exists but has no address of this IP
+   * version.
+   */
   find(name: string, scope: NameScope, version: 4 | 6 = 4): readonly string[] | undefined {
     for (const [wanted, within] of readings(name, scope)) {
       const match = this.#findAddresses(wanted, within);
@@ -103,7 +106,9 @@ export class Names {
     return undefined;
   }
 
-  /** The name of the task or service that has an address. A task's is qualified by its network, as in Docker. */
+  /**
+   * Returns the name of the task or service with this address. As in Docker, a task's name is qualified by its network.
+   */
   findOwner(wanted: string, { networks }: NameScope): string | undefined {
     for (const { id, name, version6Subnet } of networks) {
       const address = isVersion6(wanted) ? toVersion4(wanted, version6Subnet) : wanted;
@@ -118,7 +123,10 @@ export class Names {
     return undefined;
   }
 
-  /** Whether a name or address is that of a task on the client's node in `ingress`, where the engine knows it. */
+  /**
+   * Whether a name or address belongs to the `ingress` endpoint of a task on the client's node, which the engine would
+   * resolve.
+   */
   isOnIngress(nameOrAddress: string, scope: NameScope): boolean {
     const { endpoint, ingress } = scope;
     if (ingress === undefined) return false;
@@ -138,7 +146,7 @@ export class Names {
     return found.find((other) => other !== undefined) ?? address;
   }
 
-  /** A service wins over a task's equal hostname, which would otherwise bypass load balancing. */
+  /** A service name takes precedence over an identical task hostname, which would otherwise bypass load balancing. */
   #findAddresses(name: string, scope: NameScope): AddressMatch | undefined {
     const isOfTasks = name.startsWith(tasksPrefix);
     const match = this.#findServices(isOfTasks ? name.slice(tasksPrefix.length) : name, scope);
@@ -162,8 +170,8 @@ export class Names {
   }
 
   /**
-   * Several services may share a name. Those of the client's own stack hide all others, also while they are down: `db` must
-   * never become another stack's database. Of the rest, those without a healthy task count only if none has one.
+   * Several services can share a name. Services in the client's own stack hide all others, even while they are down, so
+   * that `db` never resolves to another stack's database. Among the rest, services with a healthy task are preferred.
    */
   #findServices(name: string, { networks, stack }: NameScope): ServiceMatch | undefined {
     const named = networks
@@ -179,7 +187,7 @@ export class Names {
     return tasks.filter(({ state }) => state === "ACTIVE");
   }
 
-  /** By `web.2`, `web.2.TASKID`, hostname or container id. */
+  /** Finds tasks by `web.2`, `web.2.TASKID`, hostname or container ID. */
   #findTasks(networkId: string, name: string): readonly CarriedEndpoint[] {
     const named = this.#map.tasksNamed(networkId, name);
     const end = name.lastIndexOf(".");

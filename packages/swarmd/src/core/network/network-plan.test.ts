@@ -12,7 +12,10 @@ const own = aNodePlace("n1", "10.0.1.2/24");
 const other = aNodePlace("n2", "10.0.1.3/24", "192.0.2.2");
 const here = aTaskPlace({ taskId: "t1", nodeId: "n1", address: "10.0.1.5/24" });
 const there = aTaskPlace({
-  ...{ taskId: "t2", nodeId: "n2", nodeAddress: "192.0.2.2", address: "10.0.1.6/24" },
+  taskId: "t2",
+  nodeId: "n2",
+  nodeAddress: "192.0.2.2",
+  address: "10.0.1.6/24",
 });
 
 test("a network has a namespace, a tunnel, and ways to all who are elsewhere", () => {

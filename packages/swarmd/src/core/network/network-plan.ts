@@ -1,21 +1,21 @@
-// What the kernel of a node has to have for each overlay network: a pure function of the endpoint map.
+// The desired kernel state of each overlay network on a node, as a pure function of the endpoint map.
 import type { CarriedEndpoint, CarriedNetwork } from "@swarmkit/proto/types";
 import { formatSubnet, isInSubnet, parseIpv4, parseSubnet, subnetAt } from "@swarmkit/spec";
 import { isVersion6, toVersion6 } from "@swarmkit/spec/addresses";
 import { hasVersion4, isEncrypted, overlayMtu, overlayPort } from "@swarmkit/spec/overlay";
 import type { EndpointMap } from "./endpoint-map.ts";
 
-/** Begins the name of a tunnel's device. */
+/** The name prefix of VXLAN interfaces. */
 export const tunnelPrefix = "vx";
-/** And that of one that leads to Docker's nodes, where that is another. */
+/** The name prefix of the separate VXLAN interfaces that connect an encrypted network to Docker Engine nodes. */
 const foreignPrefix = `${tunnelPrefix}e`;
 
-/** One subnet's way to the other nodes. */
+/** The VXLAN interface that connects one subnet to the other nodes. */
 export interface Tunnel {
   readonly device: string;
   readonly vxlanId: number;
   readonly port: number;
-  /** The source of its packets, or `anySource`. A VXLAN device carries the IP version of this address only. */
+  /** The source address, or `anySource`. A VXLAN interface uses only the IP version of this address. */
   readonly source: string;
 }
 
@@ -28,56 +28,56 @@ export function anySource(host: string): string {
 export interface Neighbour {
   readonly address: string;
   readonly mac: string;
-  /** Where the node is reached. */
+  /** The data path address of the remote node. */
   readonly host: string;
-  /** The tunnel that leads there. */
+  /** The VXLAN interface that reaches it. */
   readonly device: string;
 }
 
-/** A service's address, and where connections to it go. */
+/** A service's virtual IP and its backends. */
 export interface Balancer {
   readonly address: string;
   readonly targets: readonly string[];
-  /** One caller gets one of them. */
+  /** Session affinity by source IP. */
   readonly isSticky: boolean;
 }
 
 export interface NetworkPlan {
   readonly id: string;
   readonly name: string;
-  /** Linux's, for this network alone. */
+  /** The name of the network's Linux namespace. */
   readonly namespace: string;
-  /** The node's own in the network, with the length of the subnet's prefix. */
+  /** The node's own address in the network, in CIDR notation. */
   readonly address: string;
-  /** False where tasks have IPv6 addresses only. */
+  /** False if tasks have only IPv6 addresses. */
   readonly hasVersion4: boolean;
-  /** The same of IPv6; undefined on a network without. */
+  /** The node's own IPv6 address. Undefined if the network has no IPv6. */
   readonly version6Address: string | undefined;
   readonly mac: string;
   readonly mtu: number;
-  /** Whether it is the mesh's. */
+  /** Whether this is the routing mesh's network. */
   readonly isIngress: boolean;
   readonly isInternal: boolean;
   readonly isEncrypted: boolean;
-  /** Containers that are no tasks may join. */
+  /** Whether standalone containers can attach. */
   readonly isAttachable: boolean;
   readonly tunnels: readonly Tunnel[];
   readonly neighbours: readonly Neighbour[];
   readonly balancers: readonly Balancer[];
-  /** Of this node's tasks: one that calls its own service may get itself. */
+  /** The addresses of this node's tasks. A task that connects to its own service may be balanced to itself. */
   readonly localAddresses: readonly string[];
 }
 
-/** What somebody's place in a network comes to. Nothing of it changes while the place does not. */
+/** The addresses derived from an endpoint. They stay the same as long as the endpoint does. */
 export interface Place {
   readonly address: string;
   /** Empty on a network without IPv6. */
   readonly version6Address: string;
-  /** By which others are reached: one for each of the addresses. */
+  /** The neighbor entries through which other nodes reach the endpoint, one per address. */
   readonly neighbours: readonly Neighbour[];
 }
 
-/** The networks of a node, in the order of their ids. One that the node has no place in yet is left out. */
+/** Plans a node's networks, sorted by ID. Networks in which the node has no endpoint yet are omitted. */
 export function planNetworks(map: EndpointMap, nodeId: string): readonly NetworkPlan[] {
   return sortById([...map.networks.values()]).flatMap(
     (network) => planNetwork(map, { network, nodeId, toPlace: placesOf(network) }) ?? [],
@@ -87,11 +87,11 @@ export function planNetworks(map: EndpointMap, nodeId: string): readonly Network
 export interface PlannedNetwork {
   readonly network: CarriedNetwork;
   readonly nodeId: string;
-  /** What `placesOf` gives for the network. */
+  /** The result of `placesOf` for this network. */
   readonly toPlace: (endpoint: CarriedEndpoint) => Place;
 }
 
-/** Undefined while the node has no place in it. */
+/** Returns undefined if the node has no endpoint in the network. */
 export function planNetwork(
   map: EndpointMap,
   { network, nodeId, toPlace }: PlannedNetwork,
@@ -105,7 +105,7 @@ export function planNetwork(
   const local = tasks.filter((task) => task.nodeId === nodeId).map(toPlace);
   const host = own.nodeAddress;
   const underlay = { isVersion6: isVersion6(host) };
-  // Older managers ignore the flag, and tell the other nodes another address.
+  // Older managers ignore `--data-path-addr` and advertise a different address to the other nodes.
   const source = host === map.chosenDataPath ? host : anySource(host);
   const remote = endpoints.filter(
     (other) => other.nodeId !== nodeId && isVersion6(other.nodeAddress) === underlay.isVersion6,
@@ -133,7 +133,7 @@ export function planNetwork(
   };
 }
 
-/** For a host that cannot encrypt as Docker's nodes do: it has to do without them. */
+/** Removes Docker Engine nodes from an encrypted network's plan, for a host without IPsec support. */
 export function withoutForeign(plan: NetworkPlan): NetworkPlan {
   if (!plan.isEncrypted) return plan;
   const isOurs = ({ device }: Pick<Tunnel, "device">): boolean => !device.startsWith(foreignPrefix);
@@ -141,30 +141,30 @@ export function withoutForeign(plan: NetworkPlan): NetworkPlan {
   return { ...plan, neighbours: neighbours.filter(isOurs), tunnels: tunnels.filter(isOurs) };
 }
 
-/** Short enough for the kernel's names of devices too. */
+/** The name is also short enough for an interface name. */
 export function namespaceOf(networkId: string): string {
   return `sk-${networkId.slice(0, 12)}`;
 }
 
-/** The MAC that belongs to an IPv4 address, as Docker makes it: nobody has to ask for it. */
+/** Derives the MAC from an IPv4 address as Docker does, so no ARP request is needed. */
 export function macOf(address: string): string {
   const octets = bare(address).split(".").map(Number);
   return ["02", "42", ...octets.map((octet) => octet.toString(16).padStart(2, "0"))].join(":");
 }
 
-/** The address to which such a MAC belongs; undefined for another MAC. */
+/** The inverse of `macOf`. Returns undefined for any other MAC. */
 export function addressOf(mac: string): string | undefined {
   const octets = /^02:42:(..):(..):(..):(..)$/.exec(mac)?.slice(1);
   return octets?.map((octet) => Number.parseInt(octet, 16)).join(".");
 }
 
-/** Parts of a subnet from which engines choose: managers give out addresses from its beginning. */
+/** A subnet is divided into 2^partBits ranges. Engines use the upper half, because managers allocate from the start. */
 const partBits = 4;
 const prefixBitsMax = 28;
 
 /**
- * From where this node's engine chooses addresses for containers that are no tasks, so that engines seldom choose the same;
- * undefined for the whole of a small subnet.
+ * Chooses the range from which this node's engine allocates addresses for standalone containers, to make collisions
+ * between nodes rare. Returns undefined for a small subnet, which is used whole.
  */
 export function chooseEngineRange({ address }: Pick<NetworkPlan, "address">): string | undefined {
   const subnet = parseSubnet(address);
@@ -178,13 +178,13 @@ export function chooseEngineRange({ address }: Pick<NetworkPlan, "address">): st
   return formatSubnet(subnetAt(subnet.first + part * 2 ** (32 - prefixBits), prefixBits));
 }
 
-/** Without the length of the prefix. */
+/** Strips the prefix length from an address. */
 export function bare(address: string): string {
   const end = address.indexOf("/");
   return end === -1 ? address : address.slice(0, end);
 }
 
-/** Of an encrypted network, those to Docker's nodes are others. These know no port but the swarm's. */
+/** An encrypted network needs separate tunnels to Docker Engine nodes, which use only the swarm's data path port. */
 function tunnelsOf(
   { options, subnets }: CarriedNetwork,
   { port: swarmPort, source }: Pick<Tunnel, "port" | "source">,
@@ -219,7 +219,7 @@ function isForeign({ byGossip }: CarriedEndpoint): boolean {
   return byGossip;
 }
 
-/** What places in a network come to. */
+/** Returns a function that derives the addresses of the network's endpoints. */
 export function placesOf({
   options,
   subnets,
@@ -248,7 +248,7 @@ export function placesOf({
   };
 }
 
-/** Also of services without a task that takes connections: theirs are refused at once. */
+/** Includes services without active tasks, so that connections to them are refused immediately. */
 function balancersOf(
   map: EndpointMap,
   { id: networkId, version6Subnet }: CarriedNetwork,
@@ -266,11 +266,13 @@ function balancersOf(
   });
   return [
     ...balancers.map(({ address, isSticky, targets }) => ({
-      ...{ address, isSticky },
+      address,
+      isSticky,
       targets: targets.map((target) => target.address),
     })),
     ...(version6Subnet === "" ? [] : balancers).map(({ address, isSticky, targets }) => ({
-      ...{ address: toVersion6(address, version6Subnet), isSticky },
+      address: toVersion6(address, version6Subnet),
+      isSticky,
       targets: targets.map((target) => target.version6Address),
     })),
   ].sort((left, right) => compare(left.address, right.address));

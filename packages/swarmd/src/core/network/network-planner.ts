@@ -11,16 +11,16 @@ import {
 
 interface Known extends PlannedNetwork {
   readonly revision: number;
-  /** The port and the address of the data path. */
+  /** The data path port and address. */
   readonly dataPath: string;
   readonly plan: NetworkPlan | undefined;
 }
 
-/** Gives what `planNetworks` gives, and works out only what has changed since the last call. */
+/** An incremental `planNetworks`, which recomputes only what has changed since the last call. */
 export class NetworkPlanner {
   #known: ReadonlyMap<string, Known> = new Map();
 
-  /** The plan of a network is the same object until something changes there. */
+  /** Returns the same plan object for a network until that network changes. */
   plan(map: EndpointMap, nodeId: string): readonly NetworkPlan[] {
     const networks = sortById([...map.networks.values()]);
     const known = networks.map((network) => this.#look(map, network, nodeId));
@@ -41,7 +41,7 @@ export class NetworkPlanner {
   }
 }
 
-/** A place that changes is another record. */
+/** Caches by object identity, because a changed endpoint is a new object. */
 function rememberPlaces(network: CarriedNetwork): (endpoint: CarriedEndpoint) => Place {
   const places = new WeakMap<CarriedEndpoint, Place>();
   const make = placesOf(network);

@@ -1,4 +1,4 @@
-// What a node knows by itself of its networks, in the terms in which managers tell: those of Docker's do not.
+// Builds endpoint records from the node's own assignments, for Docker Engine managers, which do not send them.
 import type {
   CarriedNetwork,
   CarriedService,
@@ -20,11 +20,16 @@ export function toOwnRecords(node: Node, tasks: readonly Task[]): EndpointsMessa
   const services = new Map(tasks.map((task) => [task.serviceId, toService(task)]));
   services.delete("");
   return {
-    ...{ isComplete: true, index: 0, hasMore: false, hasEngines: true },
+    isComplete: true,
+    index: 0,
+    hasMore: false,
+    hasEngines: true,
     networks: [...networks.values()],
     endpoints: [...placesOfNode(node), ...tasks.flatMap((task) => placesOfTask(task, facts))],
     services: [...services.values()],
-    ...{ removedNetworkIds: [], removedEndpointIds: [], removedServiceIds: [] },
+    removedNetworkIds: [],
+    removedEndpointIds: [],
+    removedServiceIds: [],
   };
 }
 

@@ -4,17 +4,21 @@ import { choosePaths, PathBook } from "./paths.ts";
 
 const place = (nodeId: string, networkId: string, address: string) => ({
   ...aNodePlace(nodeId, address),
-  ...{ id: `${nodeId}.${networkId}`, networkId },
+  id: `${nodeId}.${networkId}`,
+  networkId,
 });
 
 test("each other node is tried once, in the mesh's network if that has both", () => {
   const map = aMapOf({
     networks: [aCarriedNetwork({ id: "a" }), aCarriedNetwork({ id: "mesh", ingress: true })],
     endpoints: [
-      ...[place("n2", "a", "10.0.1.2/24"), place("n2", "mesh", "10.0.0.2/24")],
-      ...[place("n1", "a", "10.0.1.1/24"), place("n1", "mesh", "10.0.0.1/24")],
+      place("n2", "a", "10.0.1.2/24"),
+      place("n2", "mesh", "10.0.0.2/24"),
+      place("n1", "a", "10.0.1.1/24"),
+      place("n1", "mesh", "10.0.0.1/24"),
       // One without a place in the mesh, one that shares nothing, and one that is down.
-      ...[place("n3", "a", "10.0.1.3/24"), place("n4", "b", "10.0.2.4/24")],
+      place("n3", "a", "10.0.1.3/24"),
+      place("n4", "b", "10.0.2.4/24"),
       { ...place("n5", "a", "10.0.1.5/24"), state: "DRAINING" },
       aTaskPlace({ taskId: "t1", nodeId: "n1", networkId: "a", address: "10.0.1.9/24" }),
     ],

@@ -1,26 +1,32 @@
-// The ways to other nodes in the swarm's networks: which ones this node tries, and what it makes of the answers.
+// Overlay connectivity checks: chooses the nodes to probe and evaluates the results.
 import { hasVersion4, overlayPort, type PathFault } from "@swarmkit/spec/overlay";
 import type { EndpointMap } from "./endpoint-map.ts";
 import { bare } from "./network-plan.ts";
 
-/** Nodes that one tries: what keeps a host from others concerns most of them, and each is tried by as many. */
+/**
+ * The number of nodes that each node probes. A sample is enough, because a blocked host usually cannot reach most of
+ * its peers.
+ */
 const pathsMax = 20;
-/** UDP ports that are tried for each node: networks may have their own, and encrypted ones do. */
+/** The number of UDP ports probed per node. Encrypted networks use a separate port, and other networks can. */
 const portsMax = 4;
-/** Rounds in which a way fails until it counts: a packet may be lost, and a node start anew. */
+/** Consecutive failed rounds before a fault is reported. A single failure may be packet loss or a restart. */
 const failedRoundsMin = 2;
 
 export interface Path {
   readonly nodeId: string;
-  /** In which both have a place. */
+  /** A network that both nodes have joined. */
   readonly networkId: string;
-  /** The other node's, there. */
+  /** The other node's address in that network. */
   readonly address: string;
 }
 
-/** To the next nodes by their ids, wrapping around so that every node is tried: one network for each UDP port, ingress first. */
+/**
+ * Picks the next nodes in ID order, wrapping around so that every node is probed. Uses one network per UDP port,
+ * preferring ingress.
+ */
 export function choosePaths(map: EndpointMap, ownId: string): readonly Path[] {
-  // Engines do not answer.
+  // Docker Engine nodes do not answer probes.
   const places = [...map.endpoints.values()].filter(
     ({ byGossip, taskId }) => taskId === "" && !byGossip,
   );
@@ -29,7 +35,7 @@ export function choosePaths(map: EndpointMap, ownId: string): readonly Path[] {
   );
   const rank = (networkId: string): string =>
     `${map.networks.get(networkId)?.ingress === true ? 0 : 1}${networkId}`;
-  // Of one that is down everybody knows.
+  // Skip nodes that are already known to be down.
   const others = places
     .filter(
       ({ networkId, nodeId, state }) =>
@@ -56,7 +62,9 @@ export function choosePaths(map: EndpointMap, ownId: string): readonly Path[] {
 export class PathBook {
   readonly #failed = new Map<string, { readonly fault: PathFault; readonly rounds: number }>();
 
-  /** What a round has found, by the other nodes' ids. Who is not in it is forgotten. True when `faults` is another. */
+  /**
+   * Records the faults of one round by node ID, and clears those of all other nodes. Returns true if `faults` changed.
+   */
   note(found: ReadonlyMap<string, PathFault | undefined>): boolean {
     const before = this.#describe();
     for (const nodeId of [...this.#failed.keys()]) {

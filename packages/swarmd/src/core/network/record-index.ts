@@ -1,4 +1,4 @@
-/** Finds records by what they say of themselves. A record may have several keys, and several records the same one. */
+/** A secondary index. A record can have several keys, and several records can share a key. */
 export class RecordIndex<Kind extends { readonly id: string }> {
   readonly #keysOf: (record: Kind) => readonly string[];
   readonly #found = new Map<string, Map<string, Kind>>();

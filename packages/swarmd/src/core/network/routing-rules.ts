@@ -4,10 +4,10 @@ import { encryptedPort } from "@swarmkit/spec/overlay";
 import { ipsecMark } from "./ipsec.ts";
 import { meshLink, meshMarks } from "./mesh-rules.ts";
 
-/** Routing tables in the host. */
+/** Routing table IDs in the host namespace. */
 export const routeTables = { mesh: 29_547, tunnel: 29_550 } as const;
 
-/** As `ip -json rule` prints it. */
+/** A rule in the output of `ip -json rule`. */
 export interface ShownRule {
   readonly priority: number;
   readonly table?: string;
@@ -53,7 +53,7 @@ export function changeRoutingRules(
   const tagged = wanted.map((rule) => `${rule} protocol ${protocol}`);
   const present = shown.flatMap((rule) => toOwnRule(rule) ?? []);
   const obsolete = present.filter((rule) => !tagged.includes(rule));
-  // The mesh's rule must never be there without the rules that skip it.
+  // The mesh rule must never exist without the rules that skip it.
   const ordered = Map.groupBy(obsolete, (rule) => rule.includes(meshRule));
   return [
     ...tagged.filter((rule) => !present.includes(rule)).map((rule) => `rule add ${rule}`),
@@ -72,7 +72,7 @@ function choosePriority(foreign: readonly ShownRule[]): number {
   return next === undefined ? usualPriority : next.priority - blockLength;
 }
 
-/** The rule in the words that added it; undefined for a rule of another program. */
+/** Returns the rule in the syntax that added it, or undefined if it belongs to another program. */
 function toOwnRule(rule: ShownRule): string | undefined {
   const { fwmark, goto, iif, priority, table } = rule;
   const selector = iif === undefined ? `fwmark ${fwmark}` : `iif ${iif}`;

@@ -1,5 +1,6 @@
-// Finds UDP flows whose conntrack entry leads to the wrong place. NAT is decided on a flow's first datagram and each later one
-// renews the entry, so a client that keeps its socket would never reach a new task unless the entry is deleted.
+// Finds UDP flows with stale conntrack entries. NAT is decided on a flow's first datagram, and each later datagram
+// refreshes the entry. A client that keeps its socket would therefore never reach a new task unless the entry is
+// deleted.
 import { isInSubnet, parseIpv4, parseSubnet } from "@swarmkit/spec";
 import type { MeshPlan, MeshPort } from "./mesh.ts";
 import { meshLink } from "./mesh-rules.ts";
@@ -15,7 +16,7 @@ export interface Frontend {
 /** The translations of one network namespace. */
 export interface Translations {
   readonly frontends: readonly Frontend[];
-  /** In the host, other programs translate too: only flows to this backend are known to be swarmd's. */
+  /** Other programs also use NAT on the host, so only flows to this backend are known to be swarmd's. */
   readonly ownBackend?: string;
 }
 
@@ -44,7 +45,7 @@ export function networkTranslations(
   };
 }
 
-/** Published ports lead from the host into the mesh's namespace. */
+/** On the host, published ports are translated to the ingress namespace. */
 export function hostTranslations(ports: readonly MeshPort[]): Translations {
   const ownBackend = meshLink.inside.address;
   const frontends = ports

@@ -257,7 +257,7 @@ describe("ports, replicas per node, volumes and plugins", () => {
 
 describe("reasons", () => {
   it("a node's own words say why it has no overlay networks", () => {
-    const labels = { "swarmkit.ts.networks": "this host lacks nft: install nftables" };
+    const labels = { "swarmkit.ts.networks": "nft not found on this host: install nftables" };
     const harness = started(
       aNode({ id: "a", description: { engine: { labels } } }),
       aNode({ id: "b", description: { engine: {} } }),
@@ -265,7 +265,7 @@ describe("reasons", () => {
     const networks = [{ network: { id: "back", driverState: { name: "overlay" } } }];
     expect(place(harness, "t1", { networks })).toBe(
       "no suitable node (missing plugin on 2 nodes: 1 without overlay networks, " +
-        "1 without overlay networks (this host lacks nft: install nftables))",
+        "1 without overlay networks (nft not found on this host: install nftables))",
     );
   });
 

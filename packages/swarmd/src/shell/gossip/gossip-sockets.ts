@@ -1,4 +1,4 @@
-// How members of the engines' gossip reach each other: packets, and connections for what does not fit one.
+// The gossip transport: UDP packets, and TCP connections for larger messages.
 import { createSocket, type Socket as PacketSocket } from "node:dgram";
 import { once } from "node:events";
 import { connect, createServer, type Server, type Socket } from "node:net";
@@ -6,27 +6,27 @@ import { parseHost, toHost } from "../../core/gossip/wire/host.ts";
 import type { GossipAddress } from "../../core/gossip/wire/member-messages.ts";
 import { open, openStream, readStreamLength, seal, sealStream, streamHeadBytes } from "./seal.ts";
 
-/** Docker's, which cannot be chosen there. */
+/** Docker's gossip port, which is not configurable. */
 export const gossipPort = 7946;
 const streamTimeoutMs = 10_000;
 const connectionsMax = 128;
-/** Of one message. Before a key has opened it, it may be anybody's. */
+/** Maximum size of one message. The sender is unauthenticated until the message has been decrypted. */
 const streamBytesMax = 20 * 1024 * 1024;
-/** Of all that has come and is not whole yet. */
+/** Maximum total size of all partially received messages. */
 const unreadBytesMax = 64 * 1024 * 1024;
 
-/** The swarm's keys of now: one seals, all open. */
+/** The swarm's current keys. The primary key encrypts, and all keys are tried for decryption. */
 export interface GossipKeys {
   readonly primary: Uint8Array;
   readonly all: readonly Uint8Array[];
 }
 
 export interface GossipSocketsOptions {
-  /** Where this host listens. */
+  /** The address to listen on. */
   readonly host: string;
   readonly keys: () => GossipKeys | undefined;
   readonly packet: (content: Uint8Array, from: GossipAddress) => void;
-  /** Gives the answer, if there is one. */
+  /** Handles a TCP message and returns the response, if any. */
   readonly stream: (content: Uint8Array) => Uint8Array | undefined;
 }
 
@@ -46,14 +46,14 @@ export class GossipSockets {
       const host = parseHost(address);
       if (content !== undefined && host !== undefined) options.packet(content, { host, port });
     });
-    // A host that cannot be reached now may be later.
+    // Send errors are transient, so ignore them.
     packets.on("error", () => undefined);
     server.maxConnections = connectionsMax;
     server.on("connection", (socket) => void this.#serve(socket));
     server.on("error", () => undefined);
   }
 
-  /** Rejects when the port is taken. */
+  /** Rejects if the port is in use. */
   static async open(options: GossipSocketsOptions): Promise<GossipSockets> {
     const packets = createSocket({ type: options.host.includes(":") ? "udp6" : "udp4" });
     const server = createServer();
@@ -75,7 +75,7 @@ export class GossipSockets {
     if (keys !== undefined) this.#packets.send(seal(content, keys.primary), port, toHost(host));
   }
 
-  /** What the other side answers; undefined when it does not. Never rejects. */
+  /** Sends a message over TCP. Resolves with the response, or undefined if there is none. Never rejects. */
   async exchange(
     content: Uint8Array,
     { host, port }: GossipAddress,
@@ -92,7 +92,7 @@ export class GossipSockets {
       socket.end();
       await once(socket, "close");
     } catch {
-      // Gossip has other ways, and time.
+      // The gossip protocol tolerates failed connections and retries later.
     } finally {
       socket.destroy();
     }
@@ -125,13 +125,13 @@ export class GossipSockets {
     socket.on("close", () => this.#connections.delete(socket));
   }
 
-  /** One message; undefined when it is not whole, or nobody's who has a key. */
+  /** Reads one message. Returns undefined if it is incomplete or cannot be decrypted. */
   async #read(socket: Socket): Promise<Uint8Array | undefined> {
     const chunks: Buffer[] = [];
     let size = 0;
     let wanted = streamHeadBytes;
     try {
-      // Whoever has sent it may want an answer.
+      // Keep the socket open for the response.
       const received: AsyncIterable<Buffer> = socket.iterator({ destroyOnReturn: false });
       for await (const chunk of received) {
         chunks.push(chunk);

@@ -1,18 +1,18 @@
-// The seal around all that members of the engines' gossip say: whoever has one of the swarm's keys is a member.
+// Authenticated encryption (AES-GCM) of gossip messages. Any peer that holds one of the swarm's keys is a member.
 import { createCipheriv, createDecipheriv, randomBytes } from "node:crypto";
 
-/** Without padding. */
+/** The encryption format version. Version 1 has no padding. */
 const version = 1;
 const nonceBytes = 12;
 const tagBytes = 16;
-/** What a packet grows by. */
+/** The number of bytes that encryption adds to a packet. */
 export const sealBytes: number = 1 + nonceBytes + tagBytes;
 
-/** Of a message on a connection of its own: its type and length, which are signed, too. */
+/** A TCP message starts with this type and its length, both of which are authenticated. */
 const streamType = 10;
 export const streamHeadBytes = 5;
 
-/** `signed` is what goes before it in clear. */
+/** `signed` is the plaintext header, used as additional authenticated data. */
 export function seal(
   content: Uint8Array,
   key: Uint8Array,
@@ -24,7 +24,7 @@ export function seal(
   return Buffer.concat([Buffer.from([version]), nonce, ...sealed]);
 }
 
-/** Undefined when no key opens it: it may be anybody's. */
+/** Returns undefined if none of the keys decrypts the message. */
 export function open(
   sealed: Uint8Array,
   keys: readonly Uint8Array[],
@@ -40,7 +40,7 @@ export function open(
     try {
       return Buffer.concat([decipher.update(content), decipher.final()]);
     } catch {
-      // It was sealed with another key.
+      // Try the next key.
     }
   }
   return undefined;
@@ -52,7 +52,7 @@ export function sealStream(content: Uint8Array, key: Uint8Array): Buffer {
   return Buffer.concat([head, seal(content, key, head)]);
 }
 
-/** Length of what comes after the head; undefined when that is none of a sealed message. */
+/** Returns the length of the body, or undefined if the header is not that of an encrypted message. */
 export function readStreamLength(head: Buffer): number | undefined {
   return head[0] === streamType ? head.readUInt32BE(1) : undefined;
 }

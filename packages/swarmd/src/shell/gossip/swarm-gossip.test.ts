@@ -34,7 +34,8 @@ function start(host: string, networkBootstrapKeys = [key]): SwarmGossip {
   member.listen({ opened, met: () => undefined, changed: () => undefined });
   member.hear(
     getCodec("SessionMessage").create({
-      ...{ networkBootstrapKeys, managers: [{ peer: { addr: `${first}:4242` } }] },
+      networkBootstrapKeys,
+      managers: [{ peer: { addr: `${first}:4242` } }],
       node: { id: host, status: { addr: host } },
     }),
   );

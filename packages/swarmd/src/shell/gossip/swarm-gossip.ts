@@ -1,5 +1,5 @@
-// This node as a member of the gossip by which Docker's engines tell each other of overlay networks. It takes part once the
-// swarm has an engine that does.
+// This node's membership in the gossip protocol through which Docker Engine nodes share overlay network state. The node
+// joins only when the swarm contains such a node.
 import { createHash, randomInt } from "node:crypto";
 import { DecodeError } from "@swarmkit/proto";
 import type { EncryptionKey, SessionMessage } from "@swarmkit/proto/types";
@@ -14,28 +14,28 @@ import type { Logger } from "../base/log.ts";
 import { pause } from "../base/pause.ts";
 import { type GossipKeys, GossipSockets, gossipPort } from "./gossip-sockets.ts";
 
-/** What an engine of before Docker 29 understands. */
+/** Protocol versions that engines older than Docker 29 also accept. */
 const versions = Uint8Array.of(1, 5, 2, 0, 0, 0);
 const subsystem = "networking:gossip";
-/** For others to hear that this member leaves. */
+/** How long to keep gossiping after announcing a leave. */
 const farewellMs: Millis = 1000;
-/** Something else may have the port for now. */
+/** Delay before binding again when the port is in use. */
 const reopenMs: Millis = 10_000;
 
 export interface SwarmGossipOptions {
-  /** Where this host listens for other nodes. */
+  /** The address on which this host listens for other nodes. */
   readonly host: string;
   readonly clock: Clock;
   readonly log: Logger;
 }
 
-/** Whoever shares networks with the engines. */
+/** Receives gossip events. */
 export interface GossipListener {
-  /** This node has become a member, or another one than before: nothing of what it had said is known. */
+  /** A new member was created for this node. It has none of the earlier announcements. */
   opened(): void;
-  /** It has found another one. */
+  /** The first peer was found. */
   met(): void;
-  /** Entries of these networks may be others. */
+  /** The entries of these networks may have changed. */
   changed(networks: readonly string[]): void;
 }
 
@@ -47,10 +47,10 @@ export class SwarmGossip {
   #member: GossipMember | undefined;
   #keys: GossipKeys | undefined;
   #managers: readonly string[] = [];
-  /** Hosts with engines, as far as this node knows them otherwise. */
+  /** Hosts that are known from other sources to be Docker Engine nodes. */
   #engines: readonly string[] = [];
   #nodeId = "";
-  /** By which the others reach this host. */
+  /** The address that this node advertises. */
   #address = "";
   #isWanted = false;
   #hasMet = false;
@@ -62,12 +62,12 @@ export class SwarmGossip {
     this.#options = options;
   }
 
-  /** There is one for a node. */
+  /** Sets the listener. A node has only one. */
   listen(listener: GossipListener): void {
     this.#listener = listener;
   }
 
-  /** What managers tell each node. */
+  /** Applies the keys, managers and node object from a session message. */
   hear({ managers, networkBootstrapKeys, node }: SessionMessage): void {
     if (networkBootstrapKeys.length > 0) this.#keys = chooseKeys(networkBootstrapKeys);
     if (managers.length > 0) {
@@ -80,19 +80,19 @@ export class SwarmGossip {
     this.#open();
   }
 
-  /** The swarm has engines that speak by gossip, some of them on these hosts. */
+  /** Joins the gossip because the swarm has Docker Engine nodes. `hosts` are the addresses of some of them. */
   join(hosts: readonly string[] = []): void {
     this.#isWanted = true;
     if (hosts.length > 0) this.#engines = hosts;
     this.#open();
   }
 
-  /** Whether another member has ever been heard. */
+  /** Whether any peer has been seen. */
   get hasMet(): boolean {
     return this.#hasMet;
   }
 
-  /** Has the member do something, and does what comes of it. Undefined while this node is none. */
+  /** Runs `work` on the member and performs the resulting effects. Returns undefined if this node has not joined. */
   act<Result>(work: (member: GossipMember, now: Millis) => Result): Result | undefined {
     const member = this.#member;
     if (member === undefined || this.#closing.signal.aborted) return undefined;
@@ -118,14 +118,14 @@ export class SwarmGossip {
     return result;
   }
 
-  /** Others go on to count on this member for some seconds: a swarmd that starts again is not missed. */
+  /** Stops without announcing a leave. Peers keep this member for a few seconds, so a swarmd restart goes unnoticed. */
   close(): void {
     this.#closing.abort();
     this.#cancelTimer();
     this.#sockets?.close();
   }
 
-  /** For good: what this node has said goes at once. */
+  /** Leaves permanently. Peers drop this node's entries immediately. */
   async leave(): Promise<void> {
     if (this.#member !== undefined) {
       this.act((member, now) => member.leaveAll(now));
@@ -174,7 +174,8 @@ export class SwarmGossip {
         });
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
-        const why = "this node shares no networks with Docker's engines until it can listen there";
+        const why =
+          "cannot listen on the gossip port; overlay networks do not reach Docker Engine nodes until it is available";
         log.warn(why, { port: gossipPort, reason });
         await pause(clock, reopenMs, signal);
       }
@@ -194,16 +195,19 @@ export class SwarmGossip {
     this.act((_, now) => member.endStream(id, answer, now));
   }
 
-  /** Whoever has the key is an engine, but maybe one of another version: it is told once. */
+  /**
+   * Logs a repeated decoding error once. The sender holds a valid key, so it is probably an engine of another version.
+   */
   #complain(reason: string): void {
     if (reason === this.#lastComplaint) return;
     this.#lastComplaint = reason;
-    const what = "a Docker engine's gossip is not understood: its containers may not be reached";
+    const what =
+      "cannot decode gossip from a Docker Engine node; its containers may be unreachable";
     this.#options.log.warn(what, { reason });
   }
 }
 
-/** The newest is not in use yet, and the oldest still is. */
+/** The middle key is the primary. The newest is not in use yet, and the oldest is still accepted. */
 function chooseKeys(keys: readonly EncryptionKey[]): GossipKeys | undefined {
   const own = keys
     .filter((key) => key.subsystem === subsystem)
@@ -213,7 +217,7 @@ function chooseKeys(keys: readonly EncryptionKey[]): GossipKeys | undefined {
   return primary === undefined ? undefined : { primary, all: own };
 }
 
-/** The same after each restart: so nobody takes what this node has said for somebody else's. */
+/** The name is stable across restarts, so that peers attribute this node's earlier entries to it. */
 function toName(nodeId: string): string {
   return createHash("sha256").update(nodeId).digest("hex").slice(0, 12);
 }

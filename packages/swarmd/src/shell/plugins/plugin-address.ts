@@ -1,4 +1,5 @@
-// Where a plugin listens that is no socket in Docker's directory: a file says it (`.spec` an address, `.json` more).
+// Reads the address of a plugin from its spec file. A `.spec` file contains a URL, and a `.json` file can add TLS
+// settings.
 import { request as requestPlain } from "node:http";
 import { type RequestOptions, request as requestTls } from "node:https";
 import { join } from "node:path";
@@ -6,7 +7,7 @@ import { type Outcome, refuse, succeed } from "../../core/lib/outcome.ts";
 import { readFileIfAny } from "../base/atomic-file.ts";
 import type { PostOptions } from "../base/http-post.ts";
 
-/** Where Docker's engine looks for such files, in this order. */
+/** The directories that the Docker Engine searches for spec files, in order. */
 export const specDirectories: readonly string[] = [
   "/etc/docker/plugins",
   "/usr/lib/docker/plugins",
@@ -25,7 +26,7 @@ export function toSocketAddress(socketPath: string): PluginAddress {
   return { request: requestPlain, socketPath };
 }
 
-/** The address in the first file for a plugin of that name; undefined when there is none. */
+/** Returns the address in the plugin's first spec file, or undefined if it has none. */
 export async function findSpecAddress(
   name: string,
   directories: readonly string[],
@@ -47,11 +48,11 @@ async function readSpec(path: string, text: string): Promise<Outcome<PluginAddre
     return succeed(await (path.endsWith(".json") ? readJson(text) : parseAddress(text.trim())));
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    return refuse("failed-precondition", `${path} does not say where its plugin is: ${reason}`);
+    return refuse("failed-precondition", `invalid plugin spec file ${path}: ${reason}`);
   }
 }
 
-/** The engine's rule: without an authority's file whatever the plugin shows is taken. */
+/** As in the Docker Engine, the plugin's certificate is not verified unless a CA file is given. */
 async function readJson(text: string): Promise<PluginAddress> {
   const spec = JSON.parse(text) as {
     readonly Addr?: unknown;
@@ -70,7 +71,7 @@ async function readJson(text: string): Promise<PluginAddress> {
 async function readNamed(path: unknown): Promise<Buffer | undefined> {
   if (typeof path !== "string" || path === "") return undefined;
   const bytes = await readFileIfAny(path);
-  if (bytes === undefined) throw new Error(`${path} is not there`);
+  if (bytes === undefined) throw new Error(`${path} does not exist`);
   return Buffer.from(bytes);
 }
 
@@ -81,7 +82,7 @@ function parseAddress(text: string): PluginAddress {
   }
   const isTcp = url?.protocol === "tcp:" || url?.protocol === "http:";
   if (url === null || !isTcp || url.hostname === "") {
-    throw new Error(`"${text.slice(0, 100)}" is no unix:// or tcp:// address`);
+    throw new Error(`"${text.slice(0, 100)}" is not a unix:// or tcp:// address`);
   }
   const host = url.hostname.replace(/^\[|\]$/g, "");
   return { request: requestPlain, host, port: url.port === "" ? 80 : Number(url.port) };

@@ -68,7 +68,7 @@ test("one that is disabled or can do something else is refused", async () => {
   expect(await find("off")).toBe(
     'plugin "off" is disabled: enable it with `docker plugin enable off`',
   );
-  expect(await find("disks")).toBe('plugin "disks" is no secretprovider');
+  expect(await find("disks")).toBe('plugin "disks" does not implement secretprovider');
 });
 
 test("a socket in the directory of plugins is asked what it can do, with or without an engine", async () => {
@@ -78,7 +78,7 @@ test("a socket in the directory of plugins is asked what it can do, with or with
   expect(await find("vault")).toBe("DIR/vault.sock");
   managed = undefined;
   expect(await find("nested")).toBe("DIR/nested/nested.sock");
-  expect(await find("disks")).toBe('plugin "disks" is no secretprovider');
+  expect(await find("disks")).toBe('plugin "disks" does not implement secretprovider');
   expect(vault.calls).toEqual([
     {
       path: "/Plugin.Activate",
@@ -98,7 +98,7 @@ test("a file may say where a plugin is, in the places and ways of the engine", a
   writeFileSync(join(directory.path, "etc/odd.json"), "{}");
   expect(await find("plain")).toBe("DIR/elsewhere/a b.sock");
   expect(await find("nested")).toBe("DIR/elsewhere/a b.sock");
-  expect(await find("odd")).toContain("odd.json does not say where its plugin is");
+  expect(await find("odd")).toMatch(/invalid plugin spec file .*odd\.json: /);
 });
 
 test("a name cannot lead out of the directory", async () => {

@@ -1,5 +1,5 @@
-// Finds Docker's plugins on this host where the engine looks for them: first those that it manages, which
-// `docker plugin install` brings, then sockets that somebody has put into its directory of plugins.
+// Discovers Docker plugins in the same order as the engine: first managed plugins (`docker plugin install`), then
+// sockets in the plugin directory.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type Outcome, refuse, succeed } from "../../core/lib/outcome.ts";
@@ -15,16 +15,16 @@ import {
   toSocketAddress,
 } from "./plugin-address.ts";
 
-/** Where Docker has the sockets of all plugins. */
+/** Docker's directory for plugin sockets. */
 export const pluginsDirectory = "/run/docker/plugins";
 
-/** What a plugin is asked to speak; plugins answer with the newest that they know. */
+/** The requested protocol version. Plugins respond with the newest version they support. */
 export const pluginHeaders = { accept: "application/vnd.docker.plugins.v1.2+json" } as const;
 
-/** The engine's list, and a plugin's word on what it can do. */
+/** The timeout for listing the engine's plugins and for a plugin's handshake. */
 const answerLimitMs: Millis = 5000;
 const manifestBytesMax = 64 * 1024;
-/** A plugin that was found is not looked for again for so long. */
+/** How long a discovered plugin is cached. */
 const foundForMs: Millis = 10_000;
 const foundMax = 100;
 
@@ -33,30 +33,30 @@ export interface Plugin {
   readonly address: PluginAddress;
 }
 
-/** A plugin as the engine's list has it. */
+/** An entry in the engine's plugin list. */
 export interface ManagedPlugin {
   readonly Id?: string | undefined;
-  /** With its tag. */
+  /** The name, including the tag. */
   readonly Name: string;
   readonly Enabled: boolean;
   readonly Config: {
     readonly Interface: {
-      /** `docker.volumedriver/1.0` and the like. */
+      /** For example, `docker.volumedriver/1.0`. */
       readonly Types: readonly string[] | null;
       /** Name of the socket in the plugin's own directory. */
       readonly Socket: string;
     };
-    /** A folder of the plugin whose mounts show on the host; empty for none. */
+    /** The plugin directory whose mounts propagate to the host. Empty if there is none. */
     readonly PropagatedMount?: string;
   };
 }
 
 export interface PluginFinderOptions {
   readonly clock: Clock;
-  /** What the local engine manages; may reject, as a host need not have an engine. */
+  /** Lists the engine's managed plugins. May reject, because a host need not have an engine. */
   managed(): Promise<readonly ManagedPlugin[]>;
   readonly directory?: string;
-  /** Of files that say where a plugin is. */
+  /** The directories to search for spec files. */
   readonly specDirectories?: readonly string[];
 }
 
@@ -70,7 +70,7 @@ export class PluginFinder {
     this.#directory = options.directory ?? pluginsDirectory;
   }
 
-  /** The plugin of that name, which can do what is asked: `secretprovider`, for example. */
+  /** Finds the plugin with this name and checks that it has a capability, such as `secretprovider`. */
   async find(name: string, capability: string): Promise<Outcome<Plugin>> {
     const { clock } = this.#options;
     const key = `${capability} ${name}`;
@@ -84,7 +84,7 @@ export class PluginFinder {
   }
 
   async #findManaged(name: string, capability: string): Promise<Outcome<Plugin> | undefined> {
-    // Without an engine there may still be sockets.
+    // Unmanaged plugins work without an engine.
     const plugins = await withinLimit(this.#options.managed(), answerLimitMs).catch(() => []);
     const plugin = plugins.find(({ Name }) => Name === name || Name === `${name}:latest`);
     if (plugin === undefined) return undefined;
@@ -100,7 +100,7 @@ export class PluginFinder {
     return succeed({ name, address });
   }
 
-  /** Looks anew for a plugin that did not answer: it may have started again elsewhere. */
+  /** Drops a plugin from the cache after a failed call, because it may have restarted at another address. */
   forget(name: string, capability: string): void {
     this.#found.delete(`${capability} ${name}`);
   }
@@ -117,11 +117,11 @@ export class PluginFinder {
       return isAble ? succeed({ name, address }) : lacks(name, capability);
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      return refuse("unavailable", `plugin "${name}" does not answer: ${reason}`);
+      return refuse("unavailable", `plugin "${name}" is not responding: ${reason}`);
     }
   }
 
-  /** A socket comes before a file, as with the engine. */
+  /** As in the engine, a socket takes precedence over a spec file. */
   async #findAddress(name: string): Promise<Outcome<PluginAddress> | undefined> {
     const paths = [`${name}.sock`, join(name, `${name}.sock`)];
     const socketPath = paths.map((path) => join(this.#directory, path)).find(existsSync);
@@ -130,7 +130,7 @@ export class PluginFinder {
   }
 }
 
-/** The handshake of plugins that the engine does not manage. */
+/** Performs the activation handshake with an unmanaged plugin. */
 async function canDo(address: PluginAddress, capability: string): Promise<boolean> {
   const signal = AbortSignal.timeout(answerLimitMs);
   const call = { ...address, path: "/Plugin.Activate", headers: pluginHeaders, signal };
@@ -140,5 +140,5 @@ async function canDo(address: PluginAddress, capability: string): Promise<boolea
 }
 
 function lacks(name: string, capability: string): Outcome<never> {
-  return refuse("failed-precondition", `plugin "${name}" is no ${capability}`);
+  return refuse("failed-precondition", `plugin "${name}" does not implement ${capability}`);
 }

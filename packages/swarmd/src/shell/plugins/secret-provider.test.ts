@@ -100,12 +100,12 @@ test("a plugin may keep a value to one task", async () => {
 
 test.each([
   [{ Err: "no such key" }, "no such key"],
-  [{}, "it gave 0 bytes: there must be some, and less than 512000"],
+  [{}, "the plugin returned 0 bytes: a secret must be non-empty and smaller than 512000 bytes"],
   [
     { Value: Buffer.alloc(secretBytesLimit).toString("base64") },
-    "it gave 512000 bytes: there must be some, and less than 512000",
+    "the plugin returned 512000 bytes: a secret must be non-empty and smaller than 512000 bytes",
   ],
-  ["hunter2", "its answer is not JSON"],
+  ["hunter2", "the plugin's response is not valid JSON"],
 ])("what is no secret is refused: %o", async (said, reason) => {
   answer = said;
   expect(await get()).toBe(reason);

@@ -1,4 +1,4 @@
-// Asks the plugin of a secret's driver for its value, in Docker's protocol (swarmkit manager/drivers).
+// Fetches a secret's value from its driver plugin, using Docker's protocol (swarmkit manager/drivers).
 import { Agent } from "node:http";
 import { setTimeout as pause } from "node:timers/promises";
 import { enumNumber } from "@swarmkit/proto";
@@ -12,18 +12,18 @@ import { toReasonLine } from "../base/refusal-reason.ts";
 import { withinLimit } from "../base/within-limit.ts";
 import { type PluginFinder, pluginHeaders } from "./plugin-finder.ts";
 
-/** What plugins that have secrets say of themselves. */
+/** The capability of secret plugins. */
 const secretProvider = "secretprovider";
 
-/** Calls to plugins at a time; the rest wait in the agent, within their own time. */
+/** Maximum number of concurrent calls. Others queue in the HTTP agent, which counts toward their timeout. */
 const callsMax = 32;
-/** From the request to the value, with the plugin's search. A task is not sent before. */
+/** The timeout for fetching a value, including plugin discovery. The task is not dispatched in the meantime. */
 const valueLimitMs: Millis = 10_000;
-/** What the system says of a socket whose program is not there, or has just gone. */
+/** Error codes which indicate that the plugin is not running or has just exited. */
 const awayCodes: ReadonlySet<string> = new Set(["ECONNREFUSED", "ECONNRESET", "ENOENT", "EPIPE"]);
-/** What a plugin gets to start again. */
+/** How long to wait for a plugin to restart. */
 const restartMs: Millis = 2000;
-/** The longest secret in base64, with room for an error's text. */
+/** Fits the largest secret in base64, plus an error message. */
 const answerBytesMax = 1024 * 1024;
 
 export class SecretProvider {
@@ -34,12 +34,12 @@ export class SecretProvider {
     this.#plugins = plugins;
   }
 
-  /** The value for this task; rejects with the reason when there is none. */
+  /** Fetches the secret's value for a task. Rejects with the reason on failure. */
   async get(wanted: SecretRequest): Promise<DriverValue> {
     return await withinLimit(this.#get(wanted), valueLimitMs);
   }
 
-  /** Why there is no such driver here; undefined when there is. */
+  /** Returns an error if the driver is not available on this host. */
   async check({ name }: Driver): Promise<Refusal | undefined> {
     const found = await this.#plugins.find(name, secretProvider);
     return found.ok ? undefined : found;
@@ -49,7 +49,7 @@ export class SecretProvider {
     this.#agent.destroy();
   }
 
-  /** A plugin that is just starting again gets a second chance: else that would cost a task its secret. */
+  /** Retries once if the plugin may be restarting, so that a restart does not leave a task without its secret. */
   async #get(wanted: SecretRequest): Promise<DriverValue> {
     try {
       return await this.#ask(wanted);
@@ -79,14 +79,14 @@ export class SecretProvider {
   }
 }
 
-/** Nothing of the answer may get into an error, but for what the plugin means to be one. */
+/** Errors must not include any part of the response except the plugin's own error message. */
 function readAnswer(text: string): DriverValue {
   const { Value: value = "", Err: error, DoNotReuse: doNotReuse } = parse(text);
   if (typeof error === "string" && error !== "") throw new Error(toReasonLine(error));
   const data = Buffer.from(typeof value === "string" ? value : "", "base64");
   if (data.length === 0 || data.length >= secretBytesLimit) {
     throw new Error(
-      `it gave ${data.length} bytes: there must be some, and less than ${secretBytesLimit}`,
+      `the plugin returned ${data.length} bytes: a secret must be non-empty and smaller than ${secretBytesLimit} bytes`,
     );
   }
   return { data, doNotReuse: doNotReuse === true };
@@ -96,11 +96,11 @@ function parse(text: string): Readonly<Record<string, unknown>> {
   try {
     return JSON.parse(text) as Readonly<Record<string, unknown>>;
   } catch {
-    throw new Error("its answer is not JSON");
+    throw new Error("the plugin's response is not valid JSON");
   }
 }
 
-/** By the plugin protocol's names; numbers of enumerations are the wire's. */
+/** Uses the field names of the plugin protocol. Enums are sent as their protobuf numbers. */
 function toPluginRequest({ secret, task }: SecretRequest): unknown {
   const { name, labels } = secret.spec.annotations;
   const { container } = task.spec;

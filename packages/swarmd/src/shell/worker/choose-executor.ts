@@ -1,4 +1,4 @@
-// Which executor runs this node's tasks: containers, unless the user asked for processes.
+// Chooses the executor for this node's tasks: containers, unless the user asked for processes.
 import { join } from "node:path";
 import type { Millis } from "../../core/lib/time.ts";
 import { atomicWrite, readFileIfAny } from "../base/atomic-file.ts";
@@ -10,38 +10,39 @@ import type { StatePaths } from "../identity/state-dir/state-paths.ts";
 import type { Executor } from "./executor/port.ts";
 
 const executorFileMode = 0o600;
-/** How long an engine may hold up the start, in milliseconds. */
+/** How long startup waits for the engine, in milliseconds. */
 const answerLimitMsDefault: Millis = 15_000;
-/** Behind the kind in the record, when the user has chosen it. */
+/** Follows the executor kind in the state file if the user chose it explicitly. */
 const askedWord = "asked";
 const processRemedy =
-  "to run commands as processes of this host, without their images, start swarmd with --executor process";
+  "to run commands as host processes, without their images, start swarmd with --executor process";
 
 export interface ChooseOptions {
   readonly paths: StatePaths;
   readonly log: Logger;
-  /** How long an engine may hold up the start; 15 s by default. */
+  /** How long startup waits for the engine. The default is 15 seconds. */
   readonly answerLimitMs?: Millis;
 }
 
-/** Makes each kind. */
+/** Creates each kind of executor. */
 export interface ExecutorFactory {
   readonly docker: () => Executor;
-  /** `keepsImagesOut`: tasks that name an image are refused, since nobody has asked for processes in its place. */
+  /** With `keepsImagesOut`, tasks that specify an image are rejected, because the user did not ask for processes. */
   readonly process: (options: { readonly keepsImagesOut: boolean }) => Executor;
   readonly fake: () => Executor;
 }
 
-/** What this state directory used before. */
+/** The executor that this state directory last used. */
 interface Choice {
   readonly kind: ExecutorKind;
-  /** `--executor` has named it. Records of versions that chose `process` by themselves do not say so. */
+  /** True if it was set with `--executor`. False in records from versions that fell back to `process` automatically. */
   readonly isAsked: boolean;
 }
 
 /**
- * Follows `--executor`; `auto` is docker, or what was asked for on an earlier start. Rejects with
- * `engine-unreachable` when docker is asked for by name, this node has never used it, and no engine answers.
+ * Applies `--executor`. `auto` means the executor chosen explicitly on an earlier start, or else docker. Rejects with
+ * `engine-unreachable` if docker is requested explicitly for the first time on this node and the engine does not
+ * respond.
  */
 export async function chooseExecutor(
   flags: SwarmdFlags,
@@ -70,7 +71,7 @@ async function select(
   if (asked === "fake") return factory.fake();
   if (asked === "process") return factory.process({ keepsImagesOut: false });
   const docker = factory.docker();
-  // An engine that was asked for and never used is worth any wait: a wrong address has to be told at once.
+  // On the first explicit use of an engine, wait without a timeout, so that a wrong address is reported at startup.
   const isFirst = flags.executor === "docker" && kept?.kind !== "docker";
   const reason = await findSilence(docker, isFirst ? Infinity : answerLimitMs);
   const hasRunProcesses = kept?.kind === "process" && asked === "auto";
@@ -79,24 +80,30 @@ async function select(
     return docker;
   }
   if (!isFirst && !hasRunProcesses) {
-    log.warn(`no Docker engine answers: tasks run here once one does; ${processRemedy}`, {
-      reason,
-    });
+    log.warn(
+      `the Docker Engine is not responding: tasks will run on this node once it does; ${processRemedy}`,
+      {
+        reason,
+      },
+    );
     return docker;
   }
   await docker.close();
   if (hasRunProcesses) {
-    log.warn(`no Docker engine answers: services with an image are refused; ${processRemedy}`, {
-      reason,
-    });
+    log.warn(
+      `the Docker Engine is not responding: tasks with an image are rejected; ${processRemedy}`,
+      {
+        reason,
+      },
+    );
     return factory.process({ keepsImagesOut: true });
   }
   const remedy = "start it, correct --engine-addr, or run tasks with --executor process";
-  const message = `no Docker engine at ${flags.engineAddress}: ${reason}; ${remedy}`;
+  const message = `cannot reach the Docker Engine at ${flags.engineAddress}: ${reason}; ${remedy}`;
   throw new SwarmdError("engine-unreachable", message);
 }
 
-/** Why the engine does not answer; undefined when it does. */
+/** Returns the reason why the engine is unreachable, or undefined if it responds. */
 async function findSilence(docker: Executor, limitMs: Millis): Promise<string | undefined> {
   try {
     await (limitMs === Infinity ? docker.describe() : withinLimit(docker.describe(), limitMs));
@@ -106,13 +113,13 @@ async function findSilence(docker: Executor, limitMs: Millis): Promise<string | 
   }
 }
 
-/** What an earlier version ran as processes because the engine was late; containers take their place. */
+/** Stops the processes that an earlier version started because the engine was not up yet. Containers replace them. */
 async function endProcesses(factory: ExecutorFactory, log: Logger): Promise<void> {
   const processes = factory.process({ keepsImagesOut: true });
   const traces = await processes.list();
   const tasks = traces.filter(({ isRunning }) => isRunning).length;
   log.warn(
-    `a Docker engine answers: this node runs containers from now on, and ends its processes; ${processRemedy}`,
+    `the Docker Engine is available: stopping this node's task processes and switching to containers; ${processRemedy}`,
     { tasks },
   );
   for (const { taskId } of traces) await processes.removeOrphan(taskId);

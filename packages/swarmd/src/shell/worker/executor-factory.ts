@@ -12,7 +12,7 @@ import type { NetworkedEngine } from "./network/networked-engine.ts";
 import { OverlayNetworks } from "./network/overlay-networks.ts";
 import { ProcessExecutor } from "./process/process-executor.ts";
 
-/** The executors of this build, each made when it is chosen. */
+/** Returns a factory that creates each executor on demand. */
 export function createExecutorFactory(
   flags: SwarmdFlags,
   paths: StatePaths,

@@ -1,4 +1,4 @@
-// Members of the engines' gossip on machines that fail, over a net that loses, delays and cuts off, with a clock of its own.
+// Simulates gossip members on a virtual clock, with machine failures, packet loss, delays and partitions.
 import { assert } from "../../lib/assert.ts";
 import { Heap } from "../../lib/heap.ts";
 import type { Prng } from "../../lib/prng.ts";
@@ -17,9 +17,9 @@ interface Happening {
 
 interface Machine {
   readonly address: GossipAddress;
-  /** Undefined while nothing runs there. */
+  /** Undefined while the machine is down. */
   member: GossipMember | undefined;
-  /** Which of several lives a timer belongs to. */
+  /** Incremented on each start, so that timers from before a restart are ignored. */
   life: number;
   isScheduledFor: Millis;
   side: number;
@@ -27,7 +27,7 @@ interface Machine {
 
 export interface GossipWorldOptions {
   readonly prng: Prng;
-  /** Share of packets that get lost. */
+  /** The fraction of packets that are lost. */
   readonly loss: number;
   readonly delayMaxMs: Millis;
 }
@@ -55,11 +55,11 @@ export class GossipWorld {
 
   member(name: string): GossipMember {
     const { member } = this.#machine(name);
-    assert(member !== undefined, `${name} does not run`);
+    assert(member !== undefined, `${name} is not running`);
     return member;
   }
 
-  /** A machine keeps its name and address. It knows the first two as managers. */
+  /** Starts a machine, which keeps its name and address across restarts. The first two machines are its seeds. */
   start(name: string): void {
     const machine = this.#machines.get(name) ?? this.#add(name);
     machine.life += 1;
@@ -75,12 +75,12 @@ export class GossipWorld {
     this.#machine(name).member = undefined;
   }
 
-  /** Machines hear only those on their side. */
+  /** Partitions the network. Machines reach only machines on the same side. */
   split(sideOf: (name: string) => number): void {
     for (const [name, machine] of this.#machines) machine.side = sideOf(name);
   }
 
-  /** Has a member do something. */
+  /** Runs an action on a member and performs the resulting effects. */
   tell(name: string, act: (member: GossipMember, now: Millis) => void): void {
     act(this.member(name), this.now);
     this.#settle(name);
@@ -101,8 +101,11 @@ export class GossipWorld {
     const number = this.#machines.size + 1;
     const host = Uint8Array.of(10, 0, number >> 8, number & 0xff);
     const machine = {
-      ...{ address: { host, port }, member: undefined },
-      ...{ life: 0, isScheduledFor: Infinity, side: 0 },
+      address: { host, port },
+      member: undefined,
+      life: 0,
+      isScheduledFor: Infinity,
+      side: 0,
     };
     this.#machines.set(name, machine);
     return machine;
@@ -110,7 +113,7 @@ export class GossipWorld {
 
   #machine(name: string): Machine {
     const machine = this.#machines.get(name);
-    assert(machine !== undefined, `there is no ${name}`);
+    assert(machine !== undefined, `unknown machine ${name}`);
     return machine;
   }
 
@@ -124,7 +127,7 @@ export class GossipWorld {
     this.#happenings.push({ at: this.now + after, order: this.#order, act });
   }
 
-  /** Carries out what a member wants done, and wakes it in time. */
+  /** Performs a member's effects and schedules its next tick. */
   #settle(name: string): void {
     const machine = this.#machine(name);
     const { member } = machine;
@@ -160,7 +163,7 @@ export class GossipWorld {
     });
   }
 
-  /** Connections lose nothing, but may not come about. */
+  /** Connections never lose data, but they can fail to be established. */
   #connect(
     name: string,
     target: Machine | undefined,

@@ -1,4 +1,5 @@
-// A random history of members that come, go, fail, are cut off and write; then quiet, in which all have to come to see the same.
+// Runs a random history of joins, leaves, crashes, partitions and writes, followed by a quiet period in which all
+// members must converge.
 import type { Prng } from "../../lib/prng.ts";
 import { GossipWorld } from "./gossip-world.ts";
 
@@ -6,8 +7,8 @@ const table = "overlay_peer_table";
 const networks = ["n1", "n2", "n3"];
 const stepMs = 500;
 /**
- * A member that is gone is missed, a cut is healed, and the last of many hears of it. Suspicion takes up to a minute with
- * hundreds of members, and whatever did not arrive comes with the bulk of the next half minute.
+ * Long enough to detect a failed member, heal a partition and inform every member. Suspicion takes up to a minute with
+ * hundreds of members, and lost events arrive with the next bulk sync, within 30 seconds.
  */
 const quietMs = 150_000;
 
@@ -17,11 +18,11 @@ export interface RandomGossipOptions {
   readonly steps: number;
 }
 
-/** What is not as it should be at the end; none if all is well. */
+/** Returns the inconsistencies that remain at the end, if any. */
 export function runRandomGossip({ members, prng, steps }: RandomGossipOptions): readonly string[] {
   const world = new GossipWorld({ prng, loss: 0.1 * prng(), delayMaxMs: 5 + 95 * prng() });
   const names = Array.from({ length: members }, (_, number) => `m${number}`);
-  /** What each life has written, by network. */
+  /** The keys that each member has written, by network. */
   const written = new Map<string, Map<string, Set<string>>>();
   const choose = <T>(items: readonly T[]): T => items[Math.floor(prng() * items.length)] as T;
 
@@ -70,7 +71,7 @@ export function runRandomGossip({ members, prng, steps }: RandomGossipOptions): 
     world.advance(prng() * stepMs);
   }
   world.split(() => 0);
-  // What is left of former lives is known once the last is heard.
+  // Wait until each member has received the entries that it wrote before its restarts.
   world.advance(quietMs);
   for (const name of world.running) {
     world.tell(name, (member, now) => {
@@ -101,7 +102,7 @@ function findFaults(
       const ghosts = [...keys].filter((key) => !wanted.includes(key));
       return [
         ...missing.map((key) => `${name} does not see ${key} in ${network}`),
-        ...ghosts.map((key) => `${name} sees a ghost, ${key}, in ${network}`),
+        ...ghosts.map((key) => `${name} sees the stale entry ${key} in ${network}`),
       ];
     });
   });

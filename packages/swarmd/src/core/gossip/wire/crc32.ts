@@ -1,4 +1,4 @@
-/** IEEE's, as gzip and Ethernet have it. */
+/** Lookup table for the IEEE polynomial, as used by gzip and Ethernet. */
 const table = Uint32Array.from({ length: 256 }, (_, byte) => {
   let value = byte;
   for (let bit = 0; bit < 8; bit += 1) value = (value >>> 1) ^ (value & 1 ? 0xedb88320 : 0);

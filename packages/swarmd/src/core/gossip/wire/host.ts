@@ -1,6 +1,6 @@
 import { formatAddress, parseAddress } from "@swarmkit/spec/addresses";
 
-/** An address as gossip has it: 4 bytes, or 16. */
+/** Parses an IP address into its gossip encoding of 4 or 16 bytes. */
 export function parseHost(text: string): Uint8Array | undefined {
   const bytes = toMappedBytes(text);
   return bytes !== undefined && isVersion4(bytes) ? bytes.subarray(12) : bytes;
@@ -11,7 +11,7 @@ export function toHost(bytes: Uint8Array): string {
   return formatAddress(bytes.reduce((number, byte) => (number << 8n) | BigInt(byte), 0n));
 }
 
-/** 16 bytes: IPv4 is a part of IPv6. */
+/** Returns 16 bytes, with IPv4 addresses in IPv4-mapped form. */
 export function toMappedBytes(text: string): Uint8Array | undefined {
   const address = parseAddress(text);
   if (address === undefined) return undefined;

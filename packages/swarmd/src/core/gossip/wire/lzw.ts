@@ -1,4 +1,4 @@
-// LZW as engines' gossip is compressed with: codes of 9 to 12 bits, the lowest bit first.
+// The LZW variant that compresses Docker's gossip: codes of 9 to 12 bits, least significant bit first.
 import { joinBytes } from "./message-pack.ts";
 
 const literalsCount = 256;
@@ -8,15 +8,15 @@ const widthMin = 9;
 const widthMax = 12;
 const none = -1;
 
-/** Unpacks; undefined when it is damaged, or becomes longer than `bytesMax`. */
+/** Decompresses. Returns undefined if the input is corrupt or the output exceeds `bytesMax`. */
 export function decodeLzw(packed: Uint8Array, bytesMax: number): Uint8Array | undefined {
-  /** Of each code its last byte, and the code of what comes before. */
+  /** For each code, its last byte and the code of its prefix. */
   const suffixes = new Uint8Array(2 ** widthMax);
   const prefixes = new Uint16Array(2 ** widthMax);
   const chunks: Uint8Array[] = [];
   let length = 0;
   let width = widthMin;
-  /** The code that is defined next. */
+  /** The next code to be defined. */
   let next = endCode;
   let last = none;
   let bits = 0;
@@ -36,7 +36,7 @@ export function decodeLzw(packed: Uint8Array, bytesMax: number): Uint8Array | un
       continue;
     }
     if (code > next) return undefined;
-    // A code that is used while it is defined is the last word with its own first byte.
+    // A code used in its own definition stands for the previous sequence plus that sequence's first byte.
     const isNew = code === next && last !== none;
     const word = spell(isNew ? last : code, suffixes, prefixes);
     const [first = 0] = word;
@@ -53,7 +53,7 @@ export function decodeLzw(packed: Uint8Array, bytesMax: number): Uint8Array | un
       next += 1;
       width += 1;
     } else {
-      // The last code has a meaning now, and no other gets one before all are cleared.
+      // The table is full. No more codes are defined until the next clear code.
       last = none;
     }
   }

@@ -1,17 +1,17 @@
-// What members of the engines' gossip say about each other (hashicorp/memberlist, its version 2). One packet may have
-// several messages, packed and summed up.
+// The membership messages of Docker's gossip (hashicorp/memberlist, protocol version 2). A packet can hold several
+// messages and can be compressed and checksummed.
 import { crc32 } from "./crc32.ts";
 import { decodeLzw } from "./lzw.ts";
 import { joinBytes, PackedReader, type PackedRecord, packRecord } from "./message-pack.ts";
 
-/** Where a member is heard. */
+/** The address on which a member listens. */
 export interface GossipAddress {
   /** 4 or 16 bytes. */
   readonly host: Uint8Array;
   readonly port: number;
 }
 
-/** Whom to answer. Old members do not say it. */
+/** The reply address. Older members omit it. */
 export interface GossipSource extends GossipAddress {
   readonly name: string;
 }
@@ -19,16 +19,16 @@ export interface GossipSource extends GossipAddress {
 export interface Ping {
   readonly kind: "ping";
   readonly sequence: number;
-  /** Who is meant: somebody else may be at the address by now. */
+  /** The intended recipient, because another member may have the address by now. */
   readonly node: string;
   readonly source: GossipSource | undefined;
 }
 
-/** Asks for a ping that the sender got no answer to. */
+/** Asks another member to ping a target that did not answer the sender. */
 export interface IndirectPing extends Omit<Ping, "kind"> {
   readonly kind: "indirect-ping";
   readonly target: GossipAddress;
-  /** The sender wants to hear, too, that there was no answer. */
+  /** Whether the sender wants a nack if the target does not answer. */
   readonly wantsFailure: boolean;
 }
 
@@ -37,7 +37,7 @@ export interface PingAnswer {
   readonly sequence: number;
 }
 
-/** Somebody has not answered, or is gone. One who says it of itself has left. */
+/** Declares a member suspect or dead. A member that declares itself dead has left gracefully. */
 export interface Accusation {
   readonly kind: "suspect" | "dead";
   readonly incarnation: number;
@@ -50,11 +50,11 @@ export interface Alive {
   readonly incarnation: number;
   readonly node: string;
   readonly address: GossipAddress;
-  /** Which versions of the protocol it speaks: six bytes. */
+  /** The protocol versions that the member supports (six bytes). */
   readonly versions: Uint8Array;
 }
 
-/** For what is built on top of gossip. */
+/** A payload for the layer above the membership protocol. */
 export interface UserMessage {
   readonly kind: "user";
   readonly content: Uint8Array;
@@ -78,16 +78,16 @@ export const messageTypes = {
   error: 13,
 } as const;
 
-/** In one packet, which has some 1400 bytes. */
+/** Maximum number of messages in one packet, which is about 1400 bytes long. */
 const messagesMax = 1000;
-/** Packed and compound messages in each other. */
+/** Maximum nesting depth of compressed and compound messages. */
 const depthMax = 4;
 const packetBytesMax = 65_536;
 
-/** Before each message of several in one packet, and before all of them. */
+/** Bytes of overhead per part of a compound message, and for its header. */
 export const partOverhead = 2;
 export const partsOverhead = 2;
-/** As many fit one packet. */
+/** Maximum number of parts in a compound message. */
 export const partsMax = 255;
 
 export function writeMessage(message: MemberMessage): Uint8Array {
@@ -141,7 +141,7 @@ function sourceOf({ source }: Pick<Ping, "source">): Parameters<typeof packRecor
   return { SourceAddr: source.host, SourcePort: source.port, SourceNode: source.name };
 }
 
-/** Messages as one packet has them. */
+/** Combines encoded messages into one packet. */
 export function writePacket(messages: readonly Uint8Array[]): Uint8Array {
   const [first = new Uint8Array()] = messages;
   if (messages.length === 1) return first;
@@ -152,7 +152,7 @@ export function writePacket(messages: readonly Uint8Array[]): Uint8Array {
   ]);
 }
 
-/** All messages of a packet. Throws a RangeError for what is no such; kinds that are not known are left out. */
+/** Decodes all messages in a packet. Throws a RangeError on malformed input and ignores unknown message types. */
 export function readPacket(packet: Uint8Array): readonly MemberMessage[] {
   const messages: MemberMessage[] = [];
   collect(packet, messages, 0);
@@ -160,8 +160,8 @@ export function readPacket(packet: Uint8Array): readonly MemberMessage[] {
 }
 
 function collect(bytes: Uint8Array, into: MemberMessage[], depth: number): void {
-  if (depth > depthMax) throw new RangeError("messages are too deep in each other");
-  if (into.length >= messagesMax) throw new RangeError("it has too many messages");
+  if (depth > depthMax) throw new RangeError("messages are nested too deeply");
+  if (into.length >= messagesMax) throw new RangeError("the packet contains too many messages");
   const [type] = bytes;
   const content = bytes.subarray(1);
   if (type === messageTypes.compound) {
@@ -183,23 +183,23 @@ function splitParts(bytes: Uint8Array): readonly Uint8Array[] {
     const [high = 0, low = 0] = bytes.subarray(1 + 2 * at);
     const start = position;
     position += (high << 8) | low;
-    if (position > bytes.length) throw new RangeError("a part of it is missing");
+    if (position > bytes.length) throw new RangeError("the compound message is truncated");
     return bytes.subarray(start, position);
   });
 }
 
 function checkSum(bytes: Uint8Array): Uint8Array {
-  if (bytes.length < 4) throw new RangeError("its sum is missing");
+  if (bytes.length < 4) throw new RangeError("the packet's checksum is missing");
   const sum = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0);
   const content = bytes.subarray(4);
-  if (crc32(content) !== sum) throw new RangeError("its sum is wrong");
+  if (crc32(content) !== sum) throw new RangeError("the packet's checksum does not match");
   return content;
 }
 
 export function unpack(bytes: Uint8Array, bytesMax: number): Uint8Array {
   const record = new PackedReader(bytes).readRecord();
   const plain = record.count("Algo") === 0 ? decodeLzw(record.bytes("Buf"), bytesMax) : undefined;
-  if (plain === undefined) throw new RangeError("it cannot be unpacked");
+  if (plain === undefined) throw new RangeError("cannot decompress the message");
   return plain;
 }
 

@@ -1,14 +1,14 @@
-// As much of MessagePack as engines' gossip is written in. Text and bytes are the same there.
+// The subset of MessagePack that Docker's gossip uses. It does not distinguish strings from byte arrays.
 
 export type Packed = number | boolean | null | Uint8Array | readonly Packed[] | PackedMap;
 export type PackedMap = { readonly [key: string]: Packed };
 
-/** How deep values may be in each other: gossip has lists of numbers in records. */
+/** Maximum nesting depth. Gossip needs only arrays of numbers inside maps. */
 const depthMax = 4;
-/** In one list or record: gossip has six. */
+/** Maximum number of items in an array or map. Gossip uses only a handful. */
 const itemsMax = 1000;
 
-/** Reads one value after the other. Throws a RangeError where the bytes end, or make no sense. */
+/** Reads values sequentially. Throws a RangeError on truncated or malformed input. */
 export class PackedReader {
   readonly #bytes: Uint8Array;
   readonly #view: DataView;
@@ -26,18 +26,18 @@ export class PackedReader {
   readRecord(): PackedRecord {
     const value = this.readValue();
     const isMap = typeof value === "object" && value !== null && !Array.isArray(value);
-    if (!isMap || value instanceof Uint8Array) throw new RangeError("a record was expected");
+    if (!isMap || value instanceof Uint8Array) throw new RangeError("expected a MessagePack map");
     return new PackedRecord(value as PackedMap);
   }
 
-  /** Bytes without a value before them. */
+  /** Reads raw bytes that have no type prefix. */
   readRaw(size: number): Uint8Array {
     const start = this.#advance(size);
     return this.#bytes.subarray(start, this.position);
   }
 
   #read(depth: number): Packed {
-    if (depth > depthMax) throw new RangeError("values are too deep in each other");
+    if (depth > depthMax) throw new RangeError("values are nested too deeply");
     const type = this.#number(1);
     if (type <= 0x7f) return type;
     if (type <= 0x8f) return this.#map(type & 0x0f, depth);
@@ -47,7 +47,7 @@ export class PackedReader {
     return this.#readLong(type, depth);
   }
 
-  /** Values whose first byte says no more than their kind, and how long their length or number is. */
+  /** Reads a value whose first byte encodes only its type and the width of its length or number. */
   #readLong(type: number, depth: number): Packed {
     switch (type) {
       case 0xc0:
@@ -69,7 +69,7 @@ export class PackedReader {
         return this.#number(2 ** (type - 0xcc));
       case 0xcf:
         return Number(this.#view.getBigUint64(this.#advance(8)));
-      // Engines since Docker 29.4.1 write most numbers above 127 as signed ones.
+      // Since Docker 29.4.1, engines encode most numbers above 127 as signed integers.
       case 0xd0:
         return this.#view.getInt8(this.#advance(1));
       case 0xd1:
@@ -89,7 +89,7 @@ export class PackedReader {
       case 0xdf:
         return this.#map(this.#number(2 * (type - 0xdd)), depth);
       default:
-        throw new RangeError(`no value begins with 0x${type.toString(16)}`);
+        throw new RangeError(`unknown MessagePack type 0x${type.toString(16)}`);
     }
   }
 
@@ -99,10 +99,10 @@ export class PackedReader {
     return size === 2 ? this.#view.getUint16(start) : this.#view.getUint32(start);
   }
 
-  /** Where the part begins that is taken. */
+  /** Consumes `size` bytes and returns their offset. */
   #advance(size: number): number {
     const start = this.position;
-    if (size > this.#bytes.length - start) throw new RangeError("the value has no end");
+    if (size > this.#bytes.length - start) throw new RangeError("the value is truncated");
     this.position = start + size;
     return start;
   }
@@ -127,10 +127,13 @@ export class PackedReader {
 }
 
 function checkCount(count: number): void {
-  if (count > itemsMax) throw new RangeError(`${count} values are more than gossip has in one`);
+  if (count > itemsMax) throw new RangeError(`too many items in an array or map: ${count}`);
 }
 
-/** Fields by their kinds. One that is missing is empty, as Go has it; one of another kind is a RangeError. */
+/**
+ * Typed access to the fields of a map. A missing field has its zero value, as in Go. A field of the wrong type throws a
+ * RangeError.
+ */
 export class PackedRecord {
   readonly #fields: PackedMap;
 
@@ -145,17 +148,17 @@ export class PackedRecord {
   bytes(name: string): Uint8Array {
     const value = this.#find(name) ?? new Uint8Array();
     if (value instanceof Uint8Array) return value;
-    // Lists of small numbers are the same to Go.
+    // Go also accepts an array of small integers as a byte slice.
     const isList = Array.isArray(value) && value.every((item) => typeof item === "number");
     if (isList) return Uint8Array.from(value as readonly number[]);
-    throw new RangeError(`${name} is no text`);
+    throw new RangeError(`${name} is not a string`);
   }
 
-  /** A whole number that is not below zero. */
+  /** Reads a non-negative integer. */
   count(name: string): number {
     const value = this.#find(name) ?? 0;
     if (typeof value === "number" && Number.isSafeInteger(value) && value >= 0) return value;
-    throw new RangeError(`${name} is no number`);
+    throw new RangeError(`${name} is not a non-negative integer`);
   }
 
   truth(name: string): boolean {
@@ -167,7 +170,7 @@ export class PackedRecord {
   }
 }
 
-/** Numbers are below 2^32. */
+/** Encodes a map. Numbers must be below 2^32. */
 export function packRecord(
   record: Readonly<Record<string, number | boolean | string | Uint8Array>>,
 ): Uint8Array {
@@ -195,7 +198,7 @@ function withNumber(type: number, value: number): Uint8Array {
   return packed;
 }
 
-/** Names are ASCII; whatever else there is comes out as it was. */
+/** Names are ASCII. Any other bytes survive a round trip unchanged. */
 function toText(bytes: Uint8Array): string {
   return String.fromCharCode(...bytes);
 }

@@ -1,4 +1,4 @@
-// What members of the engines' gossip say over a connection of its own: what does not fit a packet, or did not arrive.
+// The gossip messages sent over TCP: those too large for a packet, and pings that got no answer over UDP.
 
 import {
   type GossipAddress,
@@ -11,7 +11,7 @@ import { joinBytes, PackedReader, packRecord } from "./message-pack.ts";
 
 export type MemberStateName = "alive" | "suspect" | "dead" | "left";
 
-/** What a member knows of another. */
+/** One member's view of another member. */
 export interface MemberState {
   readonly name: string;
   readonly address: GossipAddress;
@@ -20,13 +20,13 @@ export interface MemberState {
   readonly state: MemberStateName;
 }
 
-/** All that a member knows; the other side answers with the same. */
+/** A member's full state (push/pull). The recipient responds with its own. */
 export interface MemberStates {
   readonly kind: "states";
-  /** The sender has just come, or comes again. */
+  /** True if the sender is joining or rejoining. */
   readonly isJoin: boolean;
   readonly members: readonly MemberState[];
-  /** Of what is built on top of gossip. */
+  /** The state of the layer above the membership protocol. */
   readonly content: Uint8Array;
 }
 
@@ -36,10 +36,10 @@ export type StreamMessage =
   | Ping
   | { readonly kind: "ack"; readonly sequence: number };
 
-/** As engines number them. */
+/** Indexed by their numbers on the wire. */
 const stateNames = ["alive", "suspect", "dead", "left"] as const;
 const membersMax = 100_000;
-/** Packed they are shorter. */
+/** Maximum size of a message after decompression. */
 export const streamBytesMax: number = 20 * 1024 * 1024;
 
 export function writeStream(message: StreamMessage): Uint8Array {
@@ -74,7 +74,7 @@ function packState({ address, incarnation, name, state, versions }: MemberState)
   });
 }
 
-/** Throws a RangeError for what is no such message, and for what the other side says that went wrong. */
+/** Throws a RangeError on malformed input, or if the message is an error from the peer. */
 export function readStream(bytes: Uint8Array): StreamMessage {
   const [type] = bytes;
   const content = bytes.subarray(1);
@@ -92,22 +92,22 @@ export function readStream(bytes: Uint8Array): StreamMessage {
       return { kind: "user", content: reader.readRaw(head.count("UserMsgLen")) };
     case messageTypes.pushPull: {
       const count = head.count("Nodes");
-      if (count > membersMax) throw new RangeError(`${count} members are too many`);
+      if (count > membersMax) throw new RangeError(`too many members: ${count}`);
       const members = Array.from({ length: count }, () => readState(reader));
       const rest = reader.readRaw(head.count("UserStateLen"));
       return { kind: "states", isJoin: head.truth("Join"), members, content: rest };
     }
     case messageTypes.error:
-      throw new RangeError(`the other side says: ${head.text("Error")}`);
+      throw new RangeError(`the peer reported an error: ${head.text("Error")}`);
     default:
-      throw new RangeError(`it has type ${type}`);
+      throw new RangeError(`unknown message type ${type}`);
   }
 }
 
 function readState(reader: PackedReader): MemberState {
   const record = reader.readRecord();
   const state = stateNames[record.count("State")];
-  if (state === undefined) throw new RangeError("a member is in a state that is not known");
+  if (state === undefined) throw new RangeError("unknown member state");
   return {
     name: record.text("Name"),
     address: { host: record.bytes("Addr"), port: record.count("Port") },

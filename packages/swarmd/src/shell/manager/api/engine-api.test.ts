@@ -184,7 +184,7 @@ describe.each([0, 1] as const)("what ends early, with manager %s as the leader:"
     const reply = await ask({});
     await expect(read(reply.body)).rejects.toMatchObject({
       code: "unavailable",
-      message: /^the node's engine does not answer/,
+      message: /^the node's Docker Engine is not responding/,
     });
   });
 

@@ -6,16 +6,16 @@ import { type CallPlugin, usePlugin } from "./plugin-calls.ts";
 import type { StoragePlugins } from "./storage-plugins.ts";
 import { toCapability, toSecretTexts } from "./volume-capability.ts";
 
-/** Time for everything that one job takes (SwarmKit's). What takes longer is asked for again, and goes on. */
+/** The timeout for all calls of one job, as in Go SwarmKit. A job that times out is retried. */
 const budgetMs: Millis = 15_000;
 
-/** What the plug-in does beside mounting. */
+/** The plugin's controller capabilities. */
 interface Abilities {
   readonly createsVolumes: boolean;
   readonly publishesVolumes: boolean;
 }
 
-/** Has a volume made, published, withdrawn or deleted by its controller plug-in. */
+/** Calls the controller plugin to create, publish, unpublish or delete a volume. */
 export async function callController(
   { job, volume, pluginNodeId, secrets: data }: VolumeCall,
   plugins: StoragePlugins,
@@ -41,7 +41,9 @@ export async function callController(
       case "publish": {
         if (!publishesVolumes) return { ok: true };
         const { publishContext } = await call("ControllerPublishVolume", {
-          ...{ volumeId, secrets, nodeId: known(pluginNodeId) },
+          volumeId,
+          secrets,
+          nodeId: known(pluginNodeId),
           volumeCapability: toCapability(spec.accessMode),
           volumeContext: volumeInfo?.volumeContext ?? {},
         });
@@ -84,18 +86,20 @@ async function createVolume(
     ...(AccessibilityRequirements && { accessibilityRequirements: AccessibilityRequirements }),
   });
   if (created === undefined || created.volumeId === "") {
-    throw new Error("CreateVolume: it names no volume");
+    throw new Error("CreateVolume: the response contains no volume ID");
   }
   const { capacityBytes, volumeContext, volumeId, accessibleTopology } = created;
   return { capacityBytes, volumeContext, volumeId, accessibleTopology };
 }
 
-/** Who cannot make volumes has them already, under the names that users give (as in SwarmKit). */
+/**
+ * If a plugin cannot create volumes, the volume is assumed to exist under the user's name for it, as in Go SwarmKit.
+ */
 function existingVolume(volumeId: string): VolumeInfo {
   return { capacityBytes: 0, volumeContext: {}, volumeId, accessibleTopology: [] };
 }
 
 function known(pluginNodeId: string | undefined): string {
   if (pluginNodeId !== undefined) return pluginNodeId;
-  throw new Error("the node does not report this plug-in: start it there");
+  throw new Error("the node does not report this plugin: start the plugin on that node");
 }

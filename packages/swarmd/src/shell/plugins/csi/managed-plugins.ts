@@ -1,25 +1,25 @@
-// The engine's managed plug-ins that are storage plug-ins, and where to find them on the host: Docker's swarm mode
-// gets both from inside the engine.
+// Identifies the CSI plugins among the engine's managed plugins and locates them on the host. Docker's swarm mode gets
+// this information from inside the engine.
 import { join } from "node:path";
 import { type ManagedPlugin, pluginsDirectory } from "../plugin-finder.ts";
 import type { PluginFolder, StoragePlugin, StorageRole } from "./storage-plugin.ts";
 
-/** Capabilities, as `docker.csinode/1.0`. */
+/** Roles by capability name, as in `docker.csinode/1.0`. */
 const roles: ReadonlyMap<string, StorageRole> = new Map([
   ["csicontroller", "controller"],
   ["csinode", "node"],
 ]);
 
-/** Whether it runs, and is for the swarm's volumes. */
+/** Whether the plugin is enabled and is a CSI plugin. */
 export function isStoragePlugin(plugin: ManagedPlugin): boolean {
   return plugin.Enabled && rolesOf(plugin).length > 0;
 }
 
-/** `engineRoot` is the engine's data directory. The places for volumes are SwarmKit's. */
+/** `engineRoot` is the engine's data directory. The volume paths are the same as in Go SwarmKit. */
 export function toStoragePlugin(plugin: ManagedPlugin, engineRoot: string): StoragePlugin {
   const { Id = "", Name, Config } = plugin;
   const home = join(engineRoot, "plugins", Id);
-  // What is mounted there shows on the host; the rest of the plug-in's files do not tell of its mounts.
+  // Only mounts below the propagated mount are visible on the host.
   const { PropagatedMount: shared = "" } = Config;
   const toFolder = (ofPlugin: string): PluginFolder => {
     const isShared = shared !== "" && ofPlugin.startsWith(shared);

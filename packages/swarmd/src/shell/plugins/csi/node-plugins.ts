@@ -1,4 +1,4 @@
-// Mounts the cluster's volumes on this node by its storage plug-ins, and tells the managers which plug-ins it has.
+// Mounts cluster volumes on this node through its CSI plugins, and reports those plugins to the managers.
 import { mkdir, rmdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { NodeCSIInfo, VolumeAssignment } from "@swarmkit/proto/types";
@@ -9,9 +9,9 @@ import type { StoragePlugin } from "./storage-plugin.ts";
 import type { StoragePlugins } from "./storage-plugins.ts";
 import { toCapability, toSecretTexts } from "./volume-capability.ts";
 
-/** Time for everything that mounting or unmounting a volume takes (SwarmKit's). */
+/** The timeout for mounting or unmounting a volume, as in Go SwarmKit. */
 const budget = { budgetMs: 15_000 } as const;
-/** Time to say what node this is: the node's description waits for it. */
+/** The timeout for NodeGetInfo. It is short because the node description waits for it. */
 const infoBudget = { budgetMs: 2000 } as const;
 
 export type NodeVolumeRequest = Pick<ResourceCall, "call" | "volume" | "secrets">;
@@ -25,7 +25,7 @@ export class NodePlugins {
     this.#log = log;
   }
 
-  /** The node as its plug-ins know it, by their names; those that do not answer are left out. */
+  /** Returns each plugin's information about this node, sorted by name. Plugins that do not respond are omitted. */
   async describe(): Promise<readonly NodeCSIInfo[]> {
     const plugins = await this.#plugins.list("node");
     const infos = await Promise.all(plugins.map((plugin) => this.#askInfo(plugin)));
@@ -40,8 +40,8 @@ export class NodePlugins {
       await unpublish(plugin, volume);
       return { ok: true };
     } catch (error) {
-      const message = `plug-in ${volume.driver?.name}: ${toMessage(error)}`;
-      this.#log.warn("a volume's plug-in failed", { call, volumeId: volume.id, error: message });
+      const message = `plugin ${volume.driver?.name}: ${toMessage(error)}`;
+      this.#log.warn("storage plugin call failed", { call, volumeId: volume.id, error: message });
       return { ok: false, message };
     }
   }
@@ -52,25 +52,30 @@ export class NodePlugins {
       const { nodeId, maxVolumesPerNode, accessibleTopology } = info;
       return { pluginName: name, nodeId, maxVolumesPerNode, accessibleTopology };
     } catch (error) {
-      // A plug-in may be for managers only.
-      this.#log.debug("a plug-in does not know this node", { name, error: toMessage(error) });
+      // The plugin may be a controller only.
+      this.#log.debug("storage plugin returned no node information", {
+        name,
+        error: toMessage(error),
+      });
       return undefined;
     }
   }
 }
 
-/** Mounts the volume, and gives its path on this host. */
+/** Mounts the volume and returns its path on this host. */
 async function publish(
   { socketPath, staging, publishing }: StoragePlugin,
   { volume, secrets: data }: NodeVolumeRequest,
 ): Promise<string> {
   const { id, volumeId, publishContext, volumeContext, accessMode } = volume;
   const common = {
-    ...{ volumeId, publishContext, volumeContext },
+    volumeId,
+    publishContext,
+    volumeContext,
     volumeCapability: toCapability(accessMode),
     secrets: toSecretTexts(data),
   };
-  // Of all paths, plug-ins make only the last part of the target's.
+  // Plugins create only the last component of the target path.
   await makeFolder(publishing.ofHost);
   await usePlugin(socketPath, budget, async (call) => {
     const stagingTargetPath = (await isStaging(call)) ? join(staging.ofPlugin, id) : "";
@@ -93,7 +98,7 @@ async function unpublish(
     if (!(await isStaging(call))) return;
     const stagingTargetPath = join(staging.ofPlugin, id);
     await call("NodeUnstageVolume", { volumeId, stagingTargetPath });
-    // What the plug-in has left in it is its own.
+    // Keep the directory if the plugin has left files in it.
     await rmdir(join(staging.ofHost, id)).catch(() => undefined);
   });
 }

@@ -1,13 +1,13 @@
-// Calls to storage plug-ins: gRPC over a unix socket, without TLS, as the Container Storage Interface wants it.
+// Calls to storage plugins: gRPC over a Unix socket without TLS, as the Container Storage Interface (CSI) specifies.
 import { Client, credentials, Metadata, type ServiceError } from "@grpc/grpc-js";
 import { getCodec } from "@swarmkit/proto";
 import type { DeepPartial, MessageTypes } from "@swarmkit/proto/types";
 import type { Millis } from "../../../core/lib/time.ts";
 
-/** Characters of a plug-in's own words that are passed on: they may come to be in the store. */
+/** Maximum length of a plugin's error text, which may be written to the store. */
 const errorTextMax = 1000;
 
-/** What plug-ins are asked. */
+/** The CSI calls that swarmd makes. */
 export type CallName =
   | "Probe"
   | "GetPluginCapabilities"
@@ -23,16 +23,15 @@ export type CallName =
   | "NodePublishVolume"
   | "NodeUnpublishVolume";
 
-/** Makes one call. Rejects with an `Error` whose message is the plug-in's reason, for people. */
+/** Makes one call. Rejects with an `Error` that contains the plugin's message. */
 export type CallPlugin = <Name extends CallName>(
   name: Name,
   request: DeepPartial<MessageTypes[`Csi${Name}Request`]>,
 ) => Promise<MessageTypes[`Csi${Name}Response`]>;
 
 /**
- * Connects to the plug-in at the socket and gives `use` the means to call it, once it says that it is ready. All of
- * it has `budgetMs`, and ends when the signal aborts. Nothing is kept between two uses: plug-ins are replaced while
- * swarmd runs.
+ * Connects to the plugin, checks that it is ready, and runs `use`. All calls share a deadline of `budgetMs` and are
+ * canceled when the signal aborts. Connections are not reused, because plugins can be replaced while swarmd runs.
  */
 export async function usePlugin<T>(
   socketPath: string,
@@ -65,14 +64,17 @@ export async function usePlugin<T>(
   };
   try {
     const { ready } = await call("Probe", {});
-    if (ready?.value === false) throw new Error("it is not ready yet");
+    if (ready?.value === false) throw new Error("the plugin is not ready yet");
     return await use(call);
   } finally {
     client.close();
   }
 }
 
-/** The specification's: calls of the node service begin with its name, and two are about the plug-in itself. */
+/**
+ * Returns the gRPC method path. Calls of the Node service start with `Node`, and two calls belong to the Identity
+ * service.
+ */
 export function toPath(name: CallName): string {
   const isAboutPlugin = name === "Probe" || name === "GetPluginCapabilities";
   const service = isAboutPlugin ? "Identity" : name.startsWith("Node") ? "Node" : "Controller";

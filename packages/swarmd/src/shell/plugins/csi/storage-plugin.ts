@@ -1,20 +1,20 @@
-/** What a storage plug-in does: makes volumes for the swarm, or mounts them on its node. */
+/** A controller plugin manages volumes for the swarm. A node plugin mounts them on its node. */
 export type StorageRole = "controller" | "node";
 
-/** A folder with two paths, since a plug-in may have a root of its own. */
+/** A directory's path as seen by the plugin and by the host. They differ if the plugin has its own root file system. */
 export interface PluginFolder {
   readonly ofPlugin: string;
   readonly ofHost: string;
 }
 
-/** A storage plug-in (Container Storage Interface) on this host. */
+/** A Container Storage Interface (CSI) plugin on this host. */
 export interface StoragePlugin {
-  /** What volumes call it: their driver's name. */
+  /** The driver name that volumes refer to. */
   readonly name: string;
   readonly roles: readonly StorageRole[];
   readonly socketPath: string;
-  /** Where it prepares volumes. */
+  /** The directory in which volumes are staged. */
   readonly staging: PluginFolder;
-  /** Where it puts volumes for tasks. */
+  /** The directory in which volumes are published for tasks. */
   readonly publishing: PluginFolder;
 }

@@ -113,11 +113,11 @@ describe("a manager", () => {
     );
     const unknownNode = { ...publish, pluginNodeId: undefined };
     await expect(callController(unknownNode, plugins, signal)).rejects.toThrow(
-      "the node does not report this plug-in: start it there",
+      "the node does not report this plugin: start the plugin on that node",
     );
     const volume = aVolume({ spec: { driver: { name: "tapes" } } });
     await expect(callController({ ...publish, volume }, plugins, signal)).rejects.toThrow(
-      `this host has no such plug-in: start it with its socket at ${join(home, "csi/tapes.sock")}`,
+      `plugin not found on this host: start it with its socket at ${join(home, "csi/tapes.sock")}`,
     );
   });
 });
@@ -157,14 +157,16 @@ describe("a node", () => {
     const node = new NodePlugins(plugins, silentLogger);
     expect(await node.perform({ call: "publish", volume, secrets })).toEqual({
       ok: false,
-      message: "plug-in disks: NodeStageVolume: wrong password",
+      message: "plugin disks: NodeStageVolume: wrong password",
     });
   });
 });
 
 test("plug-ins of the engine are found too, by their part, after those of the folder", async () => {
   const ofEngine = (name: string, role: "controller" | "node"): StoragePlugin => ({
-    ...{ name, roles: [role], socketPath: "/engine" },
+    name,
+    roles: [role],
+    socketPath: "/engine",
     staging: { ofPlugin: "/s", ofHost: "/host/s" },
     publishing: { ofPlugin: "/p", ofHost: "/host/p" },
   });

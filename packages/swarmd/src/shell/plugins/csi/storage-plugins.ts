@@ -1,4 +1,4 @@
-// Finds the storage plug-ins of this host: sockets in a folder, and plug-ins that the Docker engine manages.
+// Discovers this host's storage plugins: sockets in a directory, and plugins managed by the Docker Engine.
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { isPluginNamed } from "../../../core/model/plugin-name.ts";
@@ -8,16 +8,16 @@ import type { PluginFolder, StoragePlugin, StorageRole } from "./storage-plugin.
 const socketEnding = ".sock";
 
 export interface StoragePluginsOptions {
-  /** Has a socket `NAME.sock` for each plug-in; need not exist. */
+  /** Contains a socket `NAME.sock` for each plugin. The directory need not exist. */
   readonly socketFolder: string;
-  /** Where plug-ins of that folder mount volumes. */
+  /** The directory in which those plugins mount volumes. */
   readonly volumeFolder: string;
-  /** Those that the engine manages; may reject, as a host need not have an engine. */
+  /** Lists the engine's managed plugins. May reject, because a host need not have an engine. */
   readonly ofEngine: () => Promise<readonly StoragePlugin[]>;
   readonly log: Logger;
 }
 
-/** Looks anew each time: plug-ins come and go while swarmd runs. */
+/** Results are not cached, because plugins can be added and removed while swarmd runs. */
 export class StoragePlugins {
   readonly #options: StoragePluginsOptions;
 
@@ -25,7 +25,9 @@ export class StoragePlugins {
     this.#options = options;
   }
 
-  /** By name. A socket in the folder comes before the engine's plug-in of the same name. */
+  /**
+   * Lists plugins sorted by name. A socket in the directory takes precedence over a managed plugin of the same name.
+   */
   async list(role: StorageRole): Promise<readonly StoragePlugin[]> {
     const all = [...(await this.#ofEngine()), ...(await this.#ofFolder())];
     const byName = new Map(
@@ -34,17 +36,17 @@ export class StoragePlugins {
     return [...byName.keys()].sort().flatMap((name) => byName.get(name) ?? []);
   }
 
-  /** Rejects when there is none, and says where it could be. */
+  /** Rejects with the expected socket path if the plugin is not found. */
   async get(name: string, role: StorageRole): Promise<StoragePlugin> {
     const plugin = (await this.list(role)).find((candidate) => isPluginNamed(candidate.name, name));
     if (plugin !== undefined) return plugin;
     const socketPath = join(this.#options.socketFolder, `${name}${socketEnding}`);
-    throw new Error(`this host has no such plug-in: start it with its socket at ${socketPath}`);
+    throw new Error(`plugin not found on this host: start it with its socket at ${socketPath}`);
   }
 
   async #ofFolder(): Promise<readonly StoragePlugin[]> {
     const { socketFolder, volumeFolder } = this.#options;
-    // Most hosts have no such folder.
+    // The directory does not exist on most hosts.
     const files = await readdir(socketFolder).catch((): readonly string[] => []);
     const toFolder = (name: string): PluginFolder => {
       const path = join(volumeFolder, name);
@@ -66,7 +68,7 @@ export class StoragePlugins {
       return await this.#options.ofEngine();
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      this.#options.log.debug("no engine tells its storage plug-ins", { error: reason });
+      this.#options.log.debug("cannot list the Docker Engine's storage plugins", { error: reason });
       return [];
     }
   }

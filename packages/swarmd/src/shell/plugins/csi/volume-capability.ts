@@ -1,7 +1,7 @@
 import type { CsiVolumeCapability, DeepPartial, VolumeAccessMode } from "@swarmkit/proto/types";
 import { toStorageAccess } from "../../../core/model/storage-access.ts";
 
-/** How a volume is to be used, as plug-ins are told. */
+/** Converts a volume's access mode to a CSI volume capability. */
 export function toCapability(
   accessMode: VolumeAccessMode | undefined,
 ): DeepPartial<CsiVolumeCapability> {
@@ -13,7 +13,7 @@ export function toCapability(
   };
 }
 
-/** Secrets as plug-ins take them: text. */
+/** Converts secrets to the strings that CSI expects. */
 export function toSecretTexts(
   secrets: ReadonlyMap<string, Uint8Array>,
 ): Readonly<Record<string, string>> {

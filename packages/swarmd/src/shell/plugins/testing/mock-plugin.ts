@@ -1,4 +1,4 @@
-// A plugin on a socket of its own, which answers as it is told to and keeps what it was asked.
+// A mock plugin on a Unix socket that sends scripted responses and records its requests.
 import { once } from "node:events";
 import { mkdirSync } from "node:fs";
 import { createServer, type Server } from "node:http";
@@ -10,12 +10,12 @@ export interface PluginCall {
   readonly request: unknown;
 }
 
-/** An object is sent as JSON, a text as it is, and nothing for undefined. */
+/** An object is sent as JSON and a string is sent verbatim. Undefined sends no response. */
 type Answer = (path: string, request: unknown) => object | string | undefined;
 
 export class MockPlugin {
   readonly calls: PluginCall[] = [];
-  /** Of HTTP, for all answers from now on. */
+  /** The HTTP status of subsequent responses. */
   status = 200;
   readonly #server: Server;
 

@@ -1,5 +1,5 @@
-// The agent's shell: gives the agent's core the clock, the executor, the journal and a connection to a manager, and
-// does what the core asks for.
+// The agent's shell. It connects the agent's core to the clock, the executor, the journal and a manager, and performs
+// the core's effects.
 import type { Node, NodeDescription, SessionMessage, Task } from "@swarmkit/proto/types";
 import { AgentCore, type AgentEffect, type AgentInput } from "../../../core/agent/agent-core.ts";
 import type { ManagerFailure } from "../../../core/agent/manager-failure.ts";
@@ -19,9 +19,9 @@ import { LeftoverSweeper } from "./leftover-sweeper.ts";
 import { LogSender } from "./log-sender.ts";
 import { SessionRunner } from "./session-runner.ts";
 
-/** What the node wants to hear from its agent. */
+/** Notifies the node of agent events. */
 export interface AgentObserver {
-  /** Node object, managers, trust root and network keys, at the session's start and at each change. */
+  /** Receives the node object, managers, root CA and network keys when a session starts and whenever they change. */
   sessionMessage?(message: SessionMessage): void;
   registered?(sessionId: string): void;
   sessionLost?(failure: ManagerFailure): void;
@@ -33,15 +33,17 @@ export interface AgentOptions {
   readonly connect: ConnectDispatcher;
   readonly clock: Clock;
   readonly prng: Prng;
-  /** The whole description; the executor gives its part of it. */
+  /** Returns the full node description, including the executor's part. */
   readonly describe: () => Promise<NodeDescription>;
-  /** Has a storage plug-in mount or unmount a volume of the cluster; never rejects. Without it none is mounted. */
+  /**
+   * Mounts or unmounts a cluster volume through a storage plugin. Never rejects. If omitted, no volumes are mounted.
+   */
   readonly callForVolume?: (request: NodeVolumeRequest) => Promise<ResourceOutcome>;
   readonly log: Logger;
   readonly observer?: AgentObserver;
 }
 
-const noPlugins: ResourceOutcome = { ok: false, message: "this node has no storage plug-ins" };
+const noPlugins: ResourceOutcome = { ok: false, message: "this node has no storage plugins" };
 
 export class Agent {
   readonly #options: AgentOptions;
@@ -53,7 +55,7 @@ export class Agent {
   readonly #sweeper: LeftoverSweeper;
   readonly #timer: DeadlineTimer;
   readonly #left = Promise.withResolvers<void>();
-  /** Why the last session failed, since the node was registered. */
+  /** The reason for the last session failure since the node registered. */
   #lastFailure = "";
 
   constructor(options: AgentOptions) {
@@ -79,7 +81,7 @@ export class Agent {
     });
   }
 
-  /** Resumes the journal's tasks, then looks for a manager; resolves once the tasks are resumed. */
+  /** Resumes the tasks in the journal, then connects to a manager. Resolves once the tasks are resumed. */
   async start(): Promise<void> {
     const { executor } = this.#options;
     executor.watch?.(() => this.#step({ type: "strays-possible" }));
@@ -89,12 +91,12 @@ export class Agent {
     this.#step({ type: "start", tasks });
   }
 
-  /** What the node says of itself is out of date: the manager is to know at once. */
+  /** Sends an updated node description to the manager immediately. */
   describeAgain(): void {
     this.#step({ type: "outdated" });
   }
 
-  /** Ends the session. Tasks keep running, and the next agent on this journal takes them up. */
+  /** Closes the session. Tasks keep running, and the next agent that uses this journal resumes them. */
   async stop(): Promise<void> {
     this.#step({ type: "stop" });
     this.#exchanges.stop();
@@ -102,7 +104,7 @@ export class Agent {
     await this.#options.journal.flush();
   }
 
-  /** Removes every task from this host, those too that the journal does not know, then stops. */
+  /** Removes all tasks from this host, including those missing from the journal, then stops. */
   async leave(): Promise<void> {
     const { executor } = this.#options;
     this.#step({ type: "leave" });
@@ -164,7 +166,7 @@ export class Agent {
         observer?.registered?.(effect.sessionId);
         break;
       case "observe":
-        // By now the executor knows its node, and so whose tasks are others'.
+        // The executor now knows its node ID, so it can identify the tasks of other nodes.
         this.#sweeper.follow(this.#connections.connection);
         this.#follow(effect.message);
         observer?.sessionMessage?.(effect.message);
@@ -181,7 +183,7 @@ export class Agent {
         observer?.sessionLost?.(effect);
         break;
       case "session-replaced":
-        log.info(`registering anew: ${effect.message}`);
+        log.info(`registering again: ${effect.message}`);
         break;
       default:
         this.#connections.perform(effect);
@@ -193,12 +195,12 @@ export class Agent {
     this.#lastFailure = "";
     log.info("registered with a manager", { sessionId });
     if (isSpareSessionId(sessionId)) {
-      const what = "another machine is this node, too, and has its tasks";
-      const remedy = "if this state directory is the copy, empty it and join again";
+      const what = "another machine has the same node ID and runs this node's tasks";
+      const remedy = "if this state directory is a copy, empty it and join the swarm again";
       log.warn(`${what}: ${remedy}`);
       return;
     }
-    // A node has one line for its tasks' output, and one for its engine: they are the other machine's.
+    // A node has one log stream and one engine proxy stream. With a duplicate node ID, the other machine keeps them.
     this.#logs.sessionBegan(this.#connections.connection.logs);
     this.#exchanges.sessionBegan(this.#connections.connection.exchanges);
   }
@@ -207,14 +209,17 @@ export class Agent {
     this.#options.executor.networks?.follow(this.#connections.connection, networkBootstrapKeys);
   }
 
-  /** Where nobody can tell, the core goes on after a while. */
+  /** If the drain cannot be confirmed, the core proceeds after a timeout. */
   async #drain(taskId: string): Promise<void> {
     const { executor, log } = this.#options;
     try {
       await executor.networks?.drained(taskId);
       this.#step({ type: "drained", taskId });
     } catch (error) {
-      log.debug("no manager tells when a task has drained", { taskId, error: toMessage(error) });
+      log.debug("cannot confirm with a manager that the task has drained", {
+        taskId,
+        error: toMessage(error),
+      });
     }
   }
 
@@ -234,7 +239,9 @@ export class Agent {
   #configure(node: Node): void {
     const { executor, log } = this.#options;
     executor.configure(node).catch((error: unknown) => {
-      log.warn("the executor did not take the node's configuration", { error: toMessage(error) });
+      log.warn("cannot apply the node's configuration to the executor", {
+        error: toMessage(error),
+      });
     });
   }
 
@@ -242,7 +249,7 @@ export class Agent {
     this.#options.executor.list().then(
       (traces) => this.#step({ type: "traces-listed", traces }),
       (error: unknown) => {
-        this.#options.log.warn("leftover tasks cannot be listed", { error: toMessage(error) });
+        this.#options.log.warn("cannot list orphaned tasks", { error: toMessage(error) });
         this.#step({ type: "traces-failed" });
       },
     );
@@ -250,14 +257,14 @@ export class Agent {
 
   #removeOrphan(taskId: string): void {
     const { executor, log } = this.#options;
-    log.info("removing what is left of a task that is not assigned here", { taskId });
+    log.info("removing an orphaned task that is not assigned to this node", { taskId });
     executor.removeOrphan(taskId).catch((error: unknown) => {
-      log.warn("leftovers of a task cannot be removed", { taskId, error: toMessage(error) });
+      log.warn("cannot remove an orphaned task", { taskId, error: toMessage(error) });
       this.#step({ type: "orphan-remains" });
     });
   }
 
-  /** An engine or a manager may be away for hours: that is said once, and not at each try. */
+  /** Logs a repeated failure only once as a warning, because an engine or manager can be down for hours. */
   #logFailure(message: string): void {
     const { log } = this.#options;
     if (message === this.#lastFailure) log.debug(`session ended: ${message}`);

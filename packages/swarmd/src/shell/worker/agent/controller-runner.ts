@@ -1,4 +1,4 @@
-// Makes the controller calls that the worker's core asks for, and tells it how each ended.
+// Runs the controller calls that the worker core requests and reports their outcomes.
 import type { Task } from "@swarmkit/proto/types";
 import type { CallOutcome, ControllerCall, Observation } from "../../../core/agent/call.ts";
 import type { TaskDependencies } from "../../../core/agent/dependencies.ts";
@@ -18,23 +18,23 @@ export interface ControllerRunnerOptions {
   readonly executor: Executor;
   readonly describe: DescribeNode;
   readonly log: Logger;
-  /** A task's start waits for it. Never rejects. */
+  /** Awaited before a task starts. Never rejects. */
   readonly beforeStart?: () => Promise<void>;
-  /** Called once for every `run`, never from within it. */
+  /** Called once for each `run`, always asynchronously. */
   readonly finished: (taskId: string, call: ControllerCall, outcome: CallOutcome) => void;
 }
 
-/** A controller call with what it needs; `dependencies` come with `prepare`. */
+/** A controller call and its arguments. `dependencies` is set for `prepare`. */
 export interface TaskCall {
   readonly task: Task;
   readonly call: ControllerCall;
   readonly dependencies?: TaskDependencies | undefined;
 }
 
-/** Calls that go by what the container's spec says. */
+/** Calls that need the container spec. */
 const specCalls: ReadonlySet<ControllerCall> = new Set(["update", "prepare", "start"]);
 
-/** Calls before which there is no container worth a look. */
+/** Calls after which there is no container to inspect. */
 const unobservedCalls: ReadonlySet<ControllerCall> = new Set(["update", "prepare", "remove"]);
 
 export class ControllerRunner {
@@ -69,7 +69,7 @@ export class ControllerRunner {
     this.#controllers.delete(taskId);
   }
 
-  /** Ends every call and reports none of them; tasks stay as they are. */
+  /** Cancels all calls without reporting their outcomes. Tasks are left as they are. */
   async close(): Promise<void> {
     this.#isClosed = true;
     for (const { abort } of this.#running.values()) abort.abort();
@@ -87,7 +87,7 @@ export class ControllerRunner {
       return { type: "done", ...(exit && { exit: hideInExit(exit, task) }), observed };
     } catch (error) {
       if (signal.aborted) return { type: "cancelled" };
-      // What the executor cannot even name cannot be there; removing it must not fail for ever.
+      // A task for which no controller can be created has nothing to remove, so the removal must not fail forever.
       if (controller === undefined && call === "remove") return { type: "done" };
       return this.#toFailure(error, { task, call, controller });
     }
@@ -135,11 +135,11 @@ export class ControllerRunner {
     const reported = error instanceof Error ? error.message : String(error);
     const message = hideDriverOptions(reported, task.spec);
     const fields = { taskId: task.id, call, error: message };
-    // The error itself is logged only if nothing in it had to be hidden.
+    // Log the original error only if nothing in it had to be redacted.
     const cause = message === reported ? error : undefined;
-    // A refusal is the task's affair and told in its status; anything else may be a fault of ours.
-    if (error instanceof ExecutorError) this.#options.log.info("a task's call failed", fields);
-    else this.#options.log.error("a task's call failed unexpectedly", { ...fields, cause });
+    // An ExecutorError is a task failure and appears in the task's status. Any other error may be a bug in swarmd.
+    if (error instanceof ExecutorError) this.#options.log.info("task operation failed", fields);
+    else this.#options.log.error("task operation failed unexpectedly", { ...fields, cause });
     const observed = controller && (await this.#observe(controller, call, undefined));
     const health = error instanceof UnhealthyError && { isUnhealthy: true };
     return { type: "failed", message, isRetryable, ...health, ...(observed && { observed }) };
@@ -158,7 +158,7 @@ export class ControllerRunner {
       const ended = container && exit && { ...container, pid: 0, exitCode: exit.exitCode };
       return { container: ended ?? container, ports };
     } catch (error) {
-      this.#options.log.debug("a task's container could not be looked at", { call, error });
+      this.#options.log.debug("cannot inspect the task's container", { call, error });
       return {};
     }
   }

@@ -7,12 +7,12 @@ import { meaningOf } from "../../grpc/client/failure-meaning.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
 import { type DispatcherConnection, DispatcherError } from "./dispatcher-connection.ts";
 
-/** Calls that answer once are given up after this time, in milliseconds; their session usually ends before. */
+/** The timeout for unary calls, in milliseconds. The session usually expires first. */
 const callTimeoutMs = 60_000;
-/** Tasks wait for this answer before they start, in milliseconds. */
+/** The timeout for the orphaned task check, in milliseconds. It is short because task starts wait for it. */
 const judgeTimeoutMs = 5000;
 
-/** The agent's line to the manager at `target`; `nodeId` is the agent's own. */
+/** Connects the agent to the manager at `target`. `nodeId` is the agent's own ID. */
 export function dialDispatcher(
   target: string,
   trust: Trust,
@@ -25,9 +25,9 @@ export function dialDispatcher(
   const translated = <T>(messages: AsyncIterable<T>): AsyncIterable<T> =>
     translate(messages, rethrow);
   const client = new RpcClient(target, trust);
-  // Output may fill its connection for a long time, and heartbeats must not wait behind it.
+  // Logs use a separate connection, so that heartbeats are not delayed behind them.
   const outputClient = new RpcClient(target, trust);
-  // Commands that run in containers outlast the session: a node registers anew whenever something about it changes.
+  // Exec sessions must outlive the dispatcher session, because a node registers again whenever its description changes.
   const exchangeClient = new RpcClient(target, trust);
   const { Dispatcher, Drains, Endpoints, Leftovers, LogBroker, ResourceAllocator } = services;
   const { AnswerExchange, ListenExchanges } = services.EngineExchanges;
@@ -85,7 +85,7 @@ export function dialDispatcher(
   };
 }
 
-/** Managers from before Assignments, of Docker 1.12, have lists of tasks instead (swarmkit agent/session.go). */
+/** Falls back to the Tasks stream for Docker 1.12 managers, which lack Assignments (swarmkit agent/session.go). */
 async function* followAssignments(
   client: RpcClient,
   request: AssignmentsRequest,

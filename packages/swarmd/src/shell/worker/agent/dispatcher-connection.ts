@@ -22,11 +22,11 @@ import type { ExchangeConnection } from "./exchange-connection.ts";
 import type { LogBrokerConnection } from "./log-broker-connection.ts";
 
 /**
- * The agent's line to one manager. Its calls reject with a `DispatcherError`. They wait for as long as the
- * session lives, and its heartbeats decide about that.
+ * The agent's connection to one manager. Calls reject with a `DispatcherError`. They wait as long as the session is
+ * alive, which the heartbeats determine.
  */
 export interface DispatcherConnection {
-  /** Resolves when the manager's machine has taken the connection, and rejects when it does not. */
+  /** Resolves when the manager's host accepts the connection, and rejects if the connection fails. */
   readonly reached: Promise<void>;
   /** Lasts as long as the session. Aborting the signal cancels the RPC and ends the iteration. */
   session(request: SessionRequest, signal: AbortSignal): AsyncIterable<SessionMessage>;
@@ -35,31 +35,34 @@ export interface DispatcherConnection {
   heartbeat(request: HeartbeatRequest): Promise<HeartbeatResponse>;
   updateTaskStatus(request: UpdateTaskStatusRequest): Promise<void>;
   updateVolumeStatus(request: UpdateVolumeStatusRequest): Promise<void>;
-  /** What is to become of other nodes' tasks; `unimplemented` from managers that cannot tell. */
+  /** Asks which tasks of other nodes should be removed. Managers without this RPC return `unimplemented`. */
   judgeLeftovers(request: JudgeLeftoversRequest): Promise<JudgeLeftoversResponse>;
-  /** Who is in the node's overlay networks; `unimplemented` from managers that cannot tell. */
+  /** Streams the endpoints of the node's overlay networks. Managers without this RPC return `unimplemented`. */
   followEndpoints(
     request: FollowEndpointsRequest,
     signal: AbortSignal,
   ): AsyncIterable<EndpointsMessage>;
-  /** Places for containers that are no tasks of a service. */
+  /** Allocates an endpoint for a standalone container. */
   attachNetwork(request: AttachNetworkRequest): Promise<AttachNetworkResponse>;
   detachNetwork(request: DetachNetworkRequest): Promise<void>;
-  /** Tasks to which this node leads no new connections; `unimplemented` from managers that do not ask. */
+  /**
+   * Reports tasks to which this node no longer routes new connections. Managers without this RPC return
+   * `unimplemented`.
+   */
   reportDrained(request: ReportDrainedRequest): Promise<void>;
-  /** Answered when no node does so for a task of this one; `unimplemented` from managers that cannot tell. */
+  /** Resolves when no node routes new connections to a local task. Managers without this RPC return `unimplemented`. */
   awaitDrained(request: AwaitDrainedRequest): Promise<void>;
   readonly logs: LogBrokerConnection;
-  /** `unimplemented` from managers that do not ask for exchanges with engines. */
+  /** Proxied Docker Engine requests. Managers without these RPCs return `unimplemented`. */
   readonly exchanges: ExchangeConnection;
-  /** Ends every RPC of this connection. */
+  /** Cancels all RPCs on this connection. */
   close(): void;
 }
 
-/** Chooses a manager and connects; the agent calls it anew for every session. */
+/** Chooses a manager and connects to it. The agent calls this for each session. */
 export type ConnectDispatcher = (signal: AbortSignal) => Promise<DispatcherConnection>;
 
-/** A dispatcher's refusal, or a failure to reach it. */
+/** An error returned by the dispatcher, or a failure to reach it. */
 export class DispatcherError extends Error implements ManagerFailure {
   override readonly name = "DispatcherError";
   readonly code: ManagerFailureCode;

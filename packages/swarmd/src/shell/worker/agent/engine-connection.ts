@@ -1,4 +1,4 @@
-// One HTTP exchange on the socket of this host's engine.
+// One HTTP request to the local Docker Engine's socket.
 import {
   type ClientRequest,
   type IncomingHttpHeaders,
@@ -9,9 +9,9 @@ import type { Duplex, Readable, Writable } from "node:stream";
 import type { EngineRequestHead } from "@swarmkit/proto/types";
 import { drained } from "../../grpc/drained.ts";
 
-/** What of a request's headers is for the engine; all others are the connection's. */
+/** The request headers that are forwarded to the engine. All others are dropped. */
 const headersForEngine = ["accept", "content-type", "x-registry-auth", "x-registry-config"];
-/** What of an answer's headers is about the connection to the engine. */
+/** Hop-by-hop response headers, which are not forwarded. */
 const ownHeaders: ReadonlySet<string> = new Set([
   "connection",
   "keep-alive",
@@ -19,13 +19,13 @@ const ownHeaders: ReadonlySet<string> = new Set([
   "upgrade",
 ]);
 
-/** The engine has begun to answer. */
+/** The engine's response, available as soon as its headers have arrived. */
 export interface EngineResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
-  /** Ends with the answer; fails when the engine breaks off. */
+  /** The response body. The stream fails if the engine closes the connection early. */
   readonly output: Readable;
-  /** Of what is read on an upgraded connection. */
+  /** The writable side of an upgraded connection. */
   readonly input: Writable | undefined;
 }
 
@@ -34,10 +34,10 @@ export class EngineConnection {
   readonly #request: ClientRequest;
   readonly #signal: AbortSignal;
   readonly #isUpgrade: boolean;
-  /** Bytes of the request's own body that are to come; Infinity when its end tells. */
+  /** The remaining bytes of the request body, or Infinity for a chunked body. */
   #bodyBytes: number;
 
-  /** `path` has been checked. Aborting the signal ends the connection. */
+  /** `path` must already be validated. Aborting the signal closes the connection. */
   constructor(
     socketPath: string,
     { method, headers }: Pick<EngineRequestHead, "method" | "headers">,
@@ -72,7 +72,7 @@ export class EngineConnection {
     else this.#request.flushHeaders();
   }
 
-  /** Takes what whoever asked has sent, as fast as the engine does. What the engine does not want is dropped. */
+  /** Forwards the client's data with backpressure. Data that the engine does not accept is dropped. */
   async write(data: Uint8Array): Promise<void> {
     const own = data.subarray(0, this.#bodyBytes);
     if (own.length > 0) {
@@ -81,12 +81,12 @@ export class EngineConnection {
       if (this.#bodyBytes === 0) this.#request.end();
     }
     if (own.length === data.length) return;
-    // Engines drop what comes before they have agreed to the upgrade.
+    // The engine drops data that arrives before it has accepted the upgrade.
     const { input } = await this.response;
     if (input !== undefined) await this.#writeTo(input, data.subarray(own.length));
   }
 
-  /** Nothing follows. An upgraded connection goes on in the other direction. */
+  /** Ends the input. An upgraded connection stays open in the other direction. */
   async end(): Promise<void> {
     if (!this.#request.writableEnded) this.#request.end();
     if (!this.#isUpgrade) return;
@@ -111,7 +111,7 @@ async function toResponse(sent: ClientRequest, signal: AbortSignal): Promise<Eng
   sent.once("upgrade", (answer: IncomingMessage, socket: Duplex, head: Buffer) => {
     const { statusCode: status = 0, headers } = answer;
     if (head.length > 0) socket.unshift(head);
-    // From here on the request does not know the connection any more.
+    // After the upgrade, aborting the request no longer closes the socket.
     signal.addEventListener("abort", () => socket.destroy(), { once: true });
     if (signal.aborted) socket.destroy();
     resolve({ status, headers: toHeaders(headers), output: socket, input: socket });

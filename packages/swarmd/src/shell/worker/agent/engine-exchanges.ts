@@ -1,5 +1,5 @@
-// Lets the swarm's managers talk to this host's engine, as far as nodes let it through. It lives beside the session:
-// what goes wrong here never ends that.
+// Proxies allowed requests from the managers to this host's Docker Engine. Failures here never close the dispatcher
+// session.
 
 import type { EngineRefusal, EngineRequest, EngineRequestHead } from "@swarmkit/proto/types";
 import { exchangesPerNodeMax, pieceBytesMax } from "../../../core/model/engine-limits.ts";
@@ -13,11 +13,11 @@ import { DispatcherError } from "./dispatcher-connection.ts";
 import { EngineConnection } from "./engine-connection.ts";
 import type { ExchangeConnection, ExchangeLine } from "./exchange-connection.ts";
 
-/** Pause before the manager is asked again what this node is wanted for, in milliseconds. */
+/** Delay before reopening the stream of request notices, in milliseconds. */
 const listenAgainDelayMs = 1000;
 
 export interface EngineExchangesOptions {
-  /** The engine's unix socket; undefined where there is no engine. */
+  /** The engine's Unix socket. Undefined if the node has no engine. */
   readonly socketPath: string | undefined;
   readonly clock: Clock;
   readonly log: Logger;
@@ -25,7 +25,7 @@ export interface EngineExchangesOptions {
 
 export class EngineExchanges {
   readonly #options: EngineExchangesOptions;
-  /** What gives up each exchange that is under way. */
+  /** The abort controllers of the requests in progress. */
   readonly #exchanges = new Map<string, AbortController>();
   #abort = new AbortController();
 
@@ -33,18 +33,18 @@ export class EngineExchanges {
     this.#options = options;
   }
 
-  /** A session with a manager has begun. */
+  /** Starts listening for requests on a new session. */
   sessionBegan(connection: ExchangeConnection): void {
     this.#abort = new AbortController();
     if (this.#options.socketPath !== undefined) void this.#listen(connection, this.#abort.signal);
   }
 
-  /** Exchanges go on: each ends with its own stream. */
+  /** Requests in progress continue, because each has its own stream. */
   sessionLost(): void {
     this.#abort.abort(abortReason);
   }
 
-  /** Gives all exchanges up. */
+  /** Aborts all requests. */
   stop(): void {
     this.sessionLost();
     for (const exchange of this.#exchanges.values()) exchange.abort();
@@ -59,10 +59,10 @@ export class EngineExchanges {
           else void this.#take(connection, exchangeId);
         }
       } catch (error) {
-        // An older manager: the next session may be with another.
+        // This manager is too old. The next session may be with a newer one.
         if (error instanceof DispatcherError && error.code === "unimplemented") return;
         const fields = { error: String(error) };
-        log.debug("the manager's notices of exchanges ended; asking again", fields);
+        log.debug("the manager's stream of engine requests closed; reconnecting", fields);
       }
       await pause(clock, listenAgainDelayMs, signal);
     }
@@ -80,8 +80,8 @@ export class EngineExchanges {
       const isBusy = this.#exchanges.size > exchangesPerNodeMax;
       await answer(line, { socketPath, signal, isBusy });
     } catch (error) {
-      // Whoever asked has gone, or the manager has.
-      log.debug("an exchange with the engine broke off", { error: String(error) });
+      // The client or the manager has disconnected.
+      log.debug("a proxied Docker Engine request was interrupted", { error: String(error) });
     } finally {
       line?.cancel();
       this.#exchanges.delete(exchangeId);
@@ -95,7 +95,7 @@ interface Place {
   readonly isBusy: boolean;
 }
 
-/** Answers one request; resolves when the exchange is over. */
+/** Serves one request. Resolves when its stream closes. */
 async function answer(line: ExchangeLine, place: Place): Promise<void> {
   const requests = line.responses[Symbol.asyncIterator]();
   const first = await requests.next();
@@ -105,13 +105,13 @@ async function answer(line: ExchangeLine, place: Place): Promise<void> {
   const signal = AbortSignal.any([place.signal, answered.signal]);
   const engine = connect(head, { ...place, signal });
   const fed = feed(requests, engine instanceof EngineConnection ? engine : undefined);
-  // Whoever asked has gone: the engine is to know.
+  // If the client disconnects, close the connection to the engine too.
   fed.catch(() => answered.abort());
   if (engine instanceof EngineConnection) await passOn(engine, line);
   else await line.send({ refusal: engine });
   line.finish();
   answered.abort();
-  // The manager ends the exchange once whoever asked has the whole answer.
+  // The manager closes the stream once the client has the whole response.
   await fed;
 }
 
@@ -119,26 +119,30 @@ function connect(
   head: EngineRequestHead,
   { socketPath, signal, isBusy }: Place,
 ): EngineConnection | EngineRefusal {
-  if (isBusy) return { reason: "NODE_BUSY", message: "too many exchanges with this engine" };
+  if (isBusy)
+    return {
+      reason: "NODE_BUSY",
+      message: "too many concurrent requests to this node's Docker Engine",
+    };
   const action = readEngineRequest(head.method, head.path);
   if (!action.ok) return { reason: "NOT_LET_THROUGH", message: action.message };
   return new EngineConnection(socketPath, head, action.value.path, signal);
 }
 
-/** Gives the engine what was asked, until the exchange is over. */
+/** Forwards the client's data to the engine until the stream closes. */
 async function feed(
   requests: AsyncIterator<EngineRequest>,
   engine: EngineConnection | undefined,
 ): Promise<void> {
   for (let next = await requests.next(); !next.done; next = await requests.next()) {
     const { data, end } = next.value;
-    // An engine that does not answer is told of below, where its answer is waited for.
+    // Engine failures are reported by `passOn`, which waits for the response.
     if (data !== undefined) await engine?.write(data).catch(() => undefined);
     if (end !== undefined) await engine?.end().catch(() => undefined);
   }
 }
 
-/** Sends the engine's answer, or why there is none. */
+/** Sends the engine's response, or an error if there is none. */
 async function passOn(engine: EngineConnection, line: ExchangeLine): Promise<void> {
   try {
     const { status, headers, output } = await engine.response;
@@ -148,7 +152,7 @@ async function passOn(engine: EngineConnection, line: ExchangeLine): Promise<voi
     }
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    const message = `the node's engine does not answer: ${reason}`;
+    const message = `the node's Docker Engine is not responding: ${reason}`;
     await line.send({ refusal: { reason: "ENGINE_AWAY", message } });
   }
 }

@@ -1,21 +1,21 @@
 import type { EngineAnswer, EngineRequest, ExchangeNotice } from "@swarmkit/proto/types";
 
-/** The node's end of an exchange with its engine, on the manager. */
+/** The node's end of the stream for one proxied engine request. */
 export interface ExchangeLine {
-  /** Resolves when there is room for more, or the exchange is over. */
+  /** Resolves when the stream can accept more data or has closed. */
   send(answer: EngineAnswer): Promise<void>;
-  /** The answer is whole. */
+  /** Marks the response as complete. */
   finish(): void;
-  /** Gives the exchange up. */
+  /** Aborts the request. */
   cancel(): void;
-  /** Ends when the exchange is over; throws when whoever asked has given it up. */
+  /** Ends when the stream closes. Throws if the client has aborted the request. */
   readonly responses: AsyncIterable<EngineRequest>;
 }
 
-/** The agent's line for exchanges with its engine, by the manager that its session is with. */
+/** The agent's connection for proxied engine requests, to the manager of its current session. */
 export interface ExchangeConnection {
-  /** What the node is wanted for. Aborting the signal ends the iteration. */
+  /** Streams notices of requests for this node. Aborting the signal ends the iteration. */
   notices(signal: AbortSignal): AsyncIterable<ExchangeNotice>;
-  /** Aborting the signal gives the exchange up. */
+  /** Opens the stream for one request. Aborting the signal cancels it. */
   open(signal: AbortSignal): Promise<ExchangeLine>;
 }

@@ -1,11 +1,11 @@
-// One task in one file: a header that tells a whole record from a torn one, then the task's message
-// with its newest status.
+// The journal's file format. Each file holds one task: a header that detects torn writes, followed by the task message
+// with its latest status.
 //
 //   0  "SKTJ"         magic
 //   4  1              version
 //   5  0 or 1         1 while the task is assigned to this node
 //   6  0 0            reserved
-//   8  CRC-32 (LE)    of bytes 4..8 and of all after byte 12
+//   8  CRC-32 (LE)    of bytes 4..8 and everything from byte 12
 //   12 task           docker.swarmkit.v1.Task
 import { crc32 } from "node:zlib";
 import { DecodeError, getCodec } from "@swarmkit/proto";
@@ -22,7 +22,7 @@ export type DecodedRecord =
   | { readonly ok: true; readonly stored: StoredTask }
   | { readonly ok: false; readonly reason: string };
 
-/** File content for one task; what it pulls its image with is left out. */
+/** Encodes a task without its registry credentials. */
 export function encodeJournalRecord({ task, isAssigned }: StoredTask): Uint8Array {
   const payload = codec.encode(withoutCredentials(task));
   const record = Buffer.alloc(headerBytes + payload.length);
@@ -34,18 +34,21 @@ export function encodeJournalRecord({ task, isAssigned }: StoredTask): Uint8Arra
   return record;
 }
 
-/** The task of a file's content, or why it cannot be used. */
+/** Decodes a task, or returns the reason why the record is invalid. */
 export function decodeJournalRecord(content: Uint8Array): DecodedRecord {
   const record = Buffer.from(content.buffer, content.byteOffset, content.length);
-  if (record.length < headerBytes) return { ok: false, reason: "the file is cut short" };
+  if (record.length < headerBytes) return { ok: false, reason: "the file is truncated" };
   if (!record.subarray(0, magic.length).equals(magic)) {
-    return { ok: false, reason: "it does not begin as a task record does" };
+    return { ok: false, reason: "the file is not a task record" };
   }
   if (record.readUInt32LE(checksumOffset) !== checksum(record)) {
-    return { ok: false, reason: "its checksum does not fit its content" };
+    return { ok: false, reason: "checksum mismatch" };
   }
   if (record[4] !== version) {
-    return { ok: false, reason: `its version is ${record[4]}, this swarmd reads ${version}` };
+    return {
+      ok: false,
+      reason: `unsupported version ${record[4]} (this swarmd reads version ${version})`,
+    };
   }
   try {
     const task = codec.decode(record.subarray(headerBytes));

@@ -1,8 +1,8 @@
-// What the agent remembers of its tasks across restarts: one file per task, replaced by rename.
+// Persists the agent's tasks across restarts: one file per task, replaced atomically by rename.
 //
-// Files are not synced. What is written survives the end of the process, which is what must not lose a
-// task; a power cut may lose the newest states, and then nothing ran on that the engine, its labels and
-// the manager's next assignments cannot tell. A torn file is found by its checksum and set aside.
+// Files are not synced. Writes survive a process crash, which is the case that must not lose a task. A power failure
+// can lose the latest states, but those can be recovered from the engine, its container labels and the manager's next
+// assignments. A torn file is detected by its checksum and moved aside.
 import { mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { StoredTask } from "../../../core/agent/worker.ts";
@@ -10,20 +10,20 @@ import { isFileName } from "../../base/file-name.ts";
 import type { Logger } from "../../base/log.ts";
 import { type DecodedRecord, decodeJournalRecord, encodeJournalRecord } from "./journal-record.ts";
 
-/** Files written at a time. */
+/** Maximum number of concurrent file writes. */
 const writesInFlightMax = 4;
 
 const recordSuffix = ".pb";
 const temporarySuffix = ".tmp";
 const corruptSuffix = ".corrupt";
 
-/** What the agent needs of its journal. */
+/** The part of the journal that the agent uses. */
 export type AgentJournal = Pick<Journal, "load" | "put" | "delete" | "flush">;
 
 export class Journal {
   readonly #directory: string;
   readonly #log: Logger;
-  /** Newest state per task that is not on disk yet; undefined means the file has to go. */
+  /** The latest unwritten state of each task. Undefined means that the file must be deleted. */
   readonly #dirty: Map<string, StoredTask | undefined> = new Map();
   readonly #writing: Map<string, Promise<void>> = new Map();
 
@@ -32,14 +32,14 @@ export class Journal {
     this.#log = log;
   }
 
-  /** Uses `directory`, made if need be; the file system's error says what is wrong with it. */
+  /** Opens the journal in `directory`, creating it if necessary. Rejects with the file system's error. */
   static async open(directory: string, log: Logger): Promise<Journal> {
-    // Tasks carry their environment: for the owner only.
+    // Tasks contain environment variables, so only the owner may read them.
     await mkdir(directory, { recursive: true, mode: 0o700 });
     return new Journal(directory, log);
   }
 
-  /** All tasks, ordered by id. Files that cannot be read are set aside with a message, never lost. */
+  /** Loads all tasks, sorted by ID. Unreadable files are logged and moved aside, never deleted. */
   async load(): Promise<readonly StoredTask[]> {
     const tasks: StoredTask[] = [];
     for (const name of (await readdir(this.#directory)).sort()) {
@@ -52,17 +52,17 @@ export class Journal {
     return tasks;
   }
 
-  /** Writes soon; of several states of one task that come quickly, only the last one. */
+  /** Schedules a write. Rapid updates to the same task are coalesced. */
   put(stored: StoredTask): void {
     this.#change(stored.task.id, stored);
   }
 
-  /** Forgets a task. */
+  /** Schedules the deletion of a task's record. */
   delete(taskId: string): void {
     this.#change(taskId, undefined);
   }
 
-  /** Resolves when all that was put or deleted so far is with the operating system. */
+  /** Resolves when all pending writes and deletions have been handed to the operating system. */
   async flush(): Promise<void> {
     while (this.#writing.size > 0) await Promise.all(this.#writing.values());
   }
@@ -72,19 +72,19 @@ export class Journal {
     if (record.ok) return record.stored;
     const aside = `${path}${corruptSuffix}`;
     const result = await rename(path, aside).then(
-      () => `It was set aside as ${aside}`,
-      (error: Error) => `It could not be set aside (${error.message})`,
+      () => `It was moved to ${aside}`,
+      (error: Error) => `It could not be moved aside (${error.message})`,
     );
     this.#log.error(
-      `task record ${path} cannot be used: ${record.reason}. ${result}; the task is taken up ` +
-        "again when a manager assigns it, and what is there may be deleted then",
+      `cannot load task record ${path}: ${record.reason}. ${result}; the task resumes ` +
+        "when a manager assigns it again, and you can then delete the file",
     );
     return undefined;
   }
 
   #change(taskId: string, stored: StoredTask | undefined): void {
     if (!isFileName(taskId)) {
-      this.#log.warn("a task is not remembered across restarts: its id makes no file name", {
+      this.#log.warn("cannot persist a task across restarts: its ID is not a valid file name", {
         taskId,
       });
       return;
@@ -116,13 +116,13 @@ export class Journal {
       }
       await replace(path, encodeJournalRecord(stored));
     } catch (error) {
-      // The task runs on; without its record a restart only has to wait for the manager.
-      this.#log.error(`task record ${path} cannot be written: check the disk`, { error });
+      // The task keeps running. Without its record, the agent only has to wait for a manager after a restart.
+      this.#log.error(`cannot write task record ${path}: check the disk`, { error });
     }
   }
 }
 
-/** A file that cannot be read is no reason not to take up all the other tasks. */
+/** Returns read errors as a result, so that one unreadable file does not prevent the other tasks from resuming. */
 async function readRecord(path: string): Promise<DecodedRecord> {
   let content: Uint8Array;
   try {
@@ -139,7 +139,7 @@ async function replace(path: string, content: Uint8Array): Promise<void> {
     await writeFile(temporary, content, { mode: 0o600 });
     await rename(temporary, path);
   } catch (error) {
-    // What was written of it takes room on a disk that is full, perhaps; the next start removes it too.
+    // Remove the partial file, since the disk may be full. The next startup would also remove it.
     await rm(temporary, { force: true }).catch(() => undefined);
     throw error;
   }

@@ -1,6 +1,6 @@
-// Ends what tasks of other nodes have left on a host that several share, if the swarm says that they shall not run any
-// more, and names the rest. Without this a node that comes back under another identity runs its services twice: on one
-// data folder, or with one port.
+// Removes orphaned tasks of other nodes from a shared host if the managers confirm that they should no longer run, and
+// warns about the rest. Otherwise a node that rejoins under a new ID would run its services twice, with the same data
+// directory or port.
 import type { JudgeLeftoversResponse } from "@swarmkit/proto/types";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
@@ -8,16 +8,16 @@ import type { Logger } from "../../base/log.ts";
 import type { ForeignTrace, SharedHost } from "../executor/port.ts";
 import type { DispatcherConnection } from "./dispatcher-connection.ts";
 
-/** Between two looks, in milliseconds, with tasks of others on the host and without. */
+/** Milliseconds between scans, with and without tasks of other nodes on the host. */
 export const lookIntervalMs: Millis = 10_000;
 export const idleLookIntervalMs: Millis = 60_000;
-/** Tasks that one question names; the manager takes no more. */
+/** The manager's limit on tasks per request. */
 const questionTasksMax = 1000;
 
 type Judge = Pick<DispatcherConnection, "judgeLeftovers">;
 
 export interface LeftoverSweeperOptions {
-  /** Undefined for an executor whose tasks nobody else can reach: then there is nothing to do. */
+  /** Undefined if the executor shares nothing with other nodes, in which case the sweeper is idle. */
   readonly host: SharedHost | undefined;
   readonly clock: Clock;
   readonly log: Logger;
@@ -26,20 +26,20 @@ export interface LeftoverSweeperOptions {
 export class LeftoverSweeper {
   readonly #options: LeftoverSweeperOptions;
   #judge: Judge | undefined;
-  /** Whether others have tasks on the host, as far as somebody has looked. */
+  /** Whether the last scan found tasks of other nodes. */
   #hasOthers = true;
-  /** The look that goes on, and the one that is to follow it. */
+  /** The scan in progress, and the one queued after it. */
   #current: Promise<void> | undefined;
   #next: Promise<void> | undefined;
   #cancelTimer: CancelTimer = () => undefined;
-  /** Nodes that were named: once is enough. */
+  /** Nodes that have already been warned about. */
   readonly #named = new Set<string>();
 
   constructor(options: LeftoverSweeperOptions) {
     this.#options = options;
   }
 
-  /** Looks at once when the session is a new one. */
+  /** Scans immediately if the session is new. */
   follow(judge: Judge): void {
     if (this.#options.host === undefined || judge === this.#judge) return;
     this.#judge = judge;
@@ -53,14 +53,14 @@ export class LeftoverSweeper {
   }
 
   /**
-   * Resolves when nothing runs on the host that a task which starts now could be in the way of, as far as the swarm can
-   * say: the predecessor of a task may be there under another node's name.
+   * Resolves when conflicting orphans have been removed, as far as the managers can identify them. The predecessor of a
+   * task that is about to start may still be running under another node ID.
    */
   async settled(): Promise<void> {
     if (this.#judge !== undefined && this.#hasOthers) await this.#lookAnew();
   }
 
-  /** A look that has begun before may know too little; one that follows it answers all who ask meanwhile. */
+  /** A scan in progress may be outdated, so all callers that arrive during it share one follow-up scan. */
   #lookAnew(): Promise<void> {
     if (this.#current === undefined) {
       this.#current = this.#look().finally(() => {
@@ -88,7 +88,7 @@ export class LeftoverSweeper {
       }
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      log.info("what other nodes have left on this host is not known; looking again", { reason });
+      log.info("cannot check this host for orphaned tasks of other nodes; retrying", { reason });
     }
     if (this.#judge === undefined) return;
     const intervalMs = this.#hasOthers ? lookIntervalMs : idleLookIntervalMs;
@@ -104,7 +104,7 @@ export class LeftoverSweeper {
     await Promise.all(
       ended.map(async (trace) => {
         const { nodeId: node, taskId } = trace;
-        log.warn("ending a task that another node has left on this host", { taskId, node });
+        log.warn("removing an orphaned task that another node left on this host", { taskId, node });
         await host.remove(trace);
       }),
     );
@@ -112,16 +112,16 @@ export class LeftoverSweeper {
       const running = traces.filter((trace) => trace.nodeId === nodeId && trace.isRunning);
       if (this.#named.has(nodeId) || running.length === 0) continue;
       this.#named.add(nodeId);
-      const what = "tasks of a node that this swarm does not know run on this host";
+      const what = "this host is running tasks of a node that is not in this swarm";
       const remedy =
-        "if no other swarmd or dockerd is that node, end them with this command, which deletes nothing";
+        "unless another swarmd or dockerd is that node, stop them with this command (it deletes nothing)";
       const facts = { node: nodeId, tasks: running.length, command: host.stopCommand(nodeId) };
       log.warn(`${what}; ${remedy}`, facts);
     }
   }
 }
 
-/** Managers of Docker's, and older ones, know nobody's leftovers: all are named then. */
+/** Docker Engine managers and older managers lack this RPC. All other nodes are then treated as unknown. */
 async function ask(
   judge: Judge,
   tasks: readonly Pick<ForeignTrace, "nodeId" | "taskId">[],

@@ -4,21 +4,21 @@ import type {
   SubscriptionMessage,
 } from "@swarmkit/proto/types";
 
-/** A stream of output to the manager. What is sent after its end is dropped. */
+/** A stream of log messages to the manager. Messages sent after it closes are dropped. */
 export interface LogPublication {
   send(message: PublishLogsMessage): void;
-  /** Resolves when there is room for more, or the stream has ended. */
+  /** Resolves when the stream can accept more data or has closed. */
   drained(): Promise<void>;
-  /** Says that nothing follows. */
+  /** Closes the sending side of the stream. */
   finish(): void;
-  /** Settles when the stream has ended, whoever ended it. */
+  /** Settles when either side closes the stream. */
   readonly response: Promise<PublishLogsResponse>;
 }
 
-/** The agent's line to the log broker, by the manager that its session is with. */
+/** The agent's connection to the log broker, on the manager of its current session. */
 export interface LogBrokerConnection {
   /** Lasts as long as the session. Aborting the signal cancels the RPC and ends the iteration. */
   subscriptions(signal: AbortSignal): AsyncIterable<SubscriptionMessage>;
-  /** Aborting the signal cancels it. */
+  /** Opens a log stream. Aborting the signal cancels it. */
   publish(signal: AbortSignal): LogPublication;
 }

@@ -1,5 +1,5 @@
-// Sends tasks' output to those who want it, as the manager says. It lives beside the session: what goes wrong
-// here is tried again, and never ends the session.
+// Publishes task logs for the manager's subscriptions. Failures here are retried and never close the dispatcher
+// session.
 
 import type { LogMessage, SubscriptionMessage, Task } from "@swarmkit/proto/types";
 import {
@@ -16,7 +16,7 @@ import type { Executor, OutputOptions, OutputStream } from "../executor/port.ts"
 import { DispatcherError } from "./dispatcher-connection.ts";
 import type { LogBrokerConnection, LogPublication } from "./log-broker-connection.ts";
 
-/** Pause before the manager is asked for subscriptions again, in milliseconds. */
+/** Delay before reopening the subscription stream, in milliseconds. */
 const listenAgainDelayMs = 1000;
 
 export interface LogSenderOptions {
@@ -27,7 +27,7 @@ export interface LogSenderOptions {
   tasks(): readonly Task[];
 }
 
-/** Output on its way to one subscription. */
+/** The log stream for one subscription. */
 interface Sending {
   readonly publication: LogPublication;
   readonly abort: AbortController;
@@ -44,7 +44,7 @@ export class LogSender {
     this.#options = options;
   }
 
-  /** A session with a manager has begun. */
+  /** Starts listening for subscriptions on a new session. */
   sessionBegan(connection: LogBrokerConnection): void {
     this.#connection = connection;
     this.#abort = new AbortController();
@@ -57,7 +57,7 @@ export class LogSender {
     this.#step({ type: "session-lost" });
   }
 
-  /** A task is new here, or has another state. */
+  /** Called when a task is added or changes state. */
   taskChanged(task: Task): void {
     this.#step({ type: "task", task });
   }
@@ -72,10 +72,12 @@ export class LogSender {
       } catch (error) {
         if (signal.aborted) return;
         if (error instanceof DispatcherError && error.code === "unimplemented") {
-          log.warn("this node's manager takes no logs of tasks");
+          log.warn("this node's manager does not support task logs");
           return;
         }
-        log.info("the manager's log subscriptions ended; asking again", { error: String(error) });
+        log.info("the manager's log subscription stream closed; reconnecting", {
+          error: String(error),
+        });
       }
       await pause(clock, listenAgainDelayMs, signal);
     }
@@ -118,7 +120,7 @@ export class LogSender {
     publication.response.then(ended, ended);
   }
 
-  /** Reads no faster than the manager takes it. */
+  /** Sends a task's logs, applying the manager's backpressure to the reader. */
   async #send(message: SubscriptionMessage, task: Task): Promise<void> {
     const { id: subscriptionId } = message;
     const sending = this.#sendings.get(subscriptionId);
@@ -168,7 +170,7 @@ function contextOf({ serviceId, nodeId, id }: Task): LogMessage["context"] {
 
 function toOutputOptions({ options }: SubscriptionMessage): OutputOptions {
   const { streams = [], follow = false, tail = 0, since } = options ?? {};
-  if (tail > 0) throw new Error("the first lines cannot be asked for, only the last");
+  if (tail > 0) throw new Error("only the last lines of a log can be requested, not the first");
   const both: readonly OutputStream[] = ["LOG_STREAM_STDOUT", "LOG_STREAM_STDERR"];
   const wanted = both.filter((stream) => streams.length === 0 || streams.includes(stream));
   return {

@@ -1,4 +1,4 @@
-// Performs what the agent's core asks of its manager on real connections, and feeds back what comes of it.
+// Performs the agent core's connection effects against a real manager and feeds the results back to the core.
 
 import { fromDuration } from "@swarmkit/spec";
 import type { AgentInput, ConnectionEffect } from "../../../core/agent/agent-core.ts";
@@ -20,7 +20,7 @@ export interface SessionRunnerOptions {
 export class SessionRunner {
   readonly #options: SessionRunnerOptions;
   #connection: DispatcherConnection | undefined;
-  /** Ends all that belongs to the current connection. */
+  /** Aborts all operations on the current connection. */
   #abort: AbortController = new AbortController();
   #abortAssignments: AbortController = new AbortController();
 
@@ -28,9 +28,9 @@ export class SessionRunner {
     this.#options = options;
   }
 
-  /** The line to the manager; the core asks for nothing of it while there is none. */
+  /** The connection to the manager. The core never uses it while disconnected. */
   get connection(): DispatcherConnection {
-    if (this.#connection === undefined) throw new Error("there is no connection to a manager");
+    if (this.#connection === undefined) throw new Error("not connected to a manager");
     return this.#connection;
   }
 
@@ -42,7 +42,7 @@ export class SessionRunner {
     });
   }
 
-  /** Ends what belongs to the session, and the line, too, unless it is to serve for the next one. */
+  /** Cancels the session's RPCs, and closes the connection unless the next session reuses it. */
   close({ keepsLine }: { readonly keepsLine: boolean }): void {
     this.#abort.abort(abortReason);
     this.#abortAssignments.abort(abortReason);
@@ -106,7 +106,7 @@ export class SessionRunner {
         this.#options.feed({ type: "assignments-message", epoch, stream, message });
       }
     } catch (error) {
-      // A stream that was replaced ends with the error of its own cancellation.
+      // A replaced stream fails with its own cancellation error, which is expected.
       if (!signal.aborted) throw error;
     }
     this.#options.feed({ type: "assignments-ended", epoch, stream });

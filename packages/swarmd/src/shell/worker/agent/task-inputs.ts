@@ -1,5 +1,4 @@
-// What a task's spec comes to on this node, for its executor: the container without templates, and the
-// files of its secrets and configs.
+// Resolves a task's spec for the executor on this node: expands templates and builds the files for secrets and configs.
 import type { Mount, NodeDescription, Task } from "@swarmkit/proto/types";
 import type { Parsed } from "@swarmkit/spec/template";
 import type { TaskDependencies } from "../../../core/agent/dependencies.ts";
@@ -7,10 +6,10 @@ import { expandContainer, hasTemplates } from "../../../core/container/expand-co
 import { resolveFiles, type TaskFile } from "../../../core/container/task-files.ts";
 import { ExecutorError } from "../executor/port.ts";
 
-/** Asks the engine, so it is called only where a template may want to know. */
+/** Queries the engine, so it is called only when a template may need the result. */
 export type DescribeNode = () => Promise<Pick<NodeDescription, "hostname" | "platform">>;
 
-/** The task with its container's templates expanded. Throws an `ExecutorError` that says which cannot be. */
+/** Expands the templates in the task's container spec. Throws an `ExecutorError` that names the failing template. */
 export async function expandTask(task: Task, describe: DescribeNode): Promise<Task> {
   const { container } = task.spec;
   if (container === undefined || !hasTemplates(container)) return task;
@@ -18,7 +17,7 @@ export async function expandTask(task: Task, describe: DescribeNode): Promise<Ta
   return { ...task, spec: { ...task.spec, container: expanded } };
 }
 
-/** The task with its cluster volumes mounted from where they are on this host. */
+/** Replaces the task's cluster volume mounts with bind mounts of their paths on this host. */
 export function mountVolumes(
   task: Task,
   expanded: Task,
@@ -27,7 +26,7 @@ export function mountVolumes(
   const { container } = expanded.spec;
   if (container === undefined || volumePaths.size === 0) return expanded;
   const mounts = container.mounts.map((mount, position): Mount => {
-    // The scheduler went by the mount as it was before templates were expanded.
+    // The scheduler matched the mounts before templates were expanded.
     const wanted = task.spec.container?.mounts[position];
     const attachment = task.volumes.find(
       ({ source, target }) => source === wanted?.source && target === wanted.target,
@@ -40,7 +39,7 @@ export function mountVolumes(
   return { ...expanded, spec: { ...expanded.spec, container: { ...container, mounts } } };
 }
 
-/** The files that the task is to find. Throws an `ExecutorError` that says which cannot be made. */
+/** Builds the task's secret and config files. Throws an `ExecutorError` that names the failing file. */
 export async function makeFiles(
   task: Task,
   { secrets, configs }: Pick<TaskDependencies, "secrets" | "configs">,

@@ -1,4 +1,5 @@
-// The task of a container that somebody has started by hand: it runs as long as the container is on its network.
+// Controls the attachment task of a standalone container. The task runs as long as the container is connected to its
+// network.
 import type { Task } from "@swarmkit/proto/types";
 import type { Controller, TaskExit } from "../executor/port.ts";
 import type { AttachedContainers } from "../network/attached-containers.ts";
@@ -18,7 +19,7 @@ export class AttachmentController implements Controller {
     this.#options = options;
   }
 
-  /** Nobody but its owner changes the container. */
+  /** Does nothing, because swarmd does not manage the container. */
   async update(): Promise<void> {}
 
   async prepare(): Promise<void> {}
@@ -32,7 +33,7 @@ export class AttachmentController implements Controller {
     return { exitCode: 0 };
   }
 
-  /** The container goes on without the network. */
+  /** Disconnects the container, which keeps running. */
   async shutdown(signal: AbortSignal): Promise<void> {
     await this.#options.networks.disconnect(this.#task, signal);
   }

@@ -1,4 +1,4 @@
-// A task as the engine's container, one field after the other. Pure, so that every field has a test.
+// Converts a task to the engine's container configuration. The conversion is pure, so that every field can be tested.
 import type { HealthConfig, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import type { ContainerCreateOptions } from "dockerode";
@@ -11,7 +11,7 @@ import type { FileRules } from "./file-rules.ts";
 import { toHostConfig } from "./host-config.ts";
 import { portKey } from "./ports.ts";
 
-/** Labels by which containers are found again; dockerd's own swarm mode uses the same. */
+/** The labels that identify a task's container. Docker's swarm mode uses the same ones. */
 export const taskLabels = {
   mark: "com.docker.swarm.task",
   taskId: "com.docker.swarm.task.id",
@@ -23,14 +23,14 @@ export const taskLabels = {
 
 type HealthCheck = NonNullable<ContainerCreateOptions["Healthcheck"]>;
 
-/** What to create for a task whose specification `findUnsupported` has let pass, with its files. */
+/** Builds the container configuration for a task and its files. The task must have passed `findUnsupported`. */
 export function toContainerConfig(
   task: Task,
   files: readonly TaskFile[] = [],
   rules?: Pick<FileRules, "needsLabels">,
 ): ContainerCreateOptions {
   const container = task.spec.container;
-  if (container === undefined) throw new Error(`task ${task.id} runs no container`);
+  if (container === undefined) throw new Error(`task ${task.id} has no container spec`);
   const { command, args, healthcheck } = container;
   return {
     name: taskName(task),
@@ -39,7 +39,7 @@ export function toContainerConfig(
     Labels: toLabels(task),
     Tty: container.tty,
     OpenStdin: container.openStdin,
-    // With `docker run` the end of the input is the container's, too.
+    // As with `docker run`, the container's stdin closes when the client's input ends.
     ...(container.openStdin &&
       !container.tty &&
       runNameOf(container.labels) !== undefined && { StdinOnce: true }),
@@ -56,7 +56,7 @@ export function toContainerConfig(
   };
 }
 
-/** Labels of the container's specification, then the task's own, then ours, which win. */
+/** Merges the container spec's labels, the task's labels and the system labels. Later ones take precedence. */
 function toLabels(task: Task): Record<string, string> {
   return {
     ...task.spec.container?.labels,

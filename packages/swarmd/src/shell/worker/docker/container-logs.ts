@@ -1,5 +1,5 @@
-// A container's output. An engine that goes away while it is followed is waited for, and read on from where
-// it broke off.
+// Reads a container's logs. If the engine goes down while they are being followed, reading resumes at the same position
+// when it is back.
 import type { Task, Timestamp } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import type { ContainerInspectInfo } from "dockerode";
@@ -14,14 +14,14 @@ export interface ContainerLogsOptions {
   readonly events: EngineEvents;
 }
 
-/** As `Executor.logs` says. */
+/** Implements `Executor.logs`. */
 export async function* readContainerLogs(
   task: Task,
   wanted: OutputOptions,
   { engine, events, signal }: ContainerLogsOptions & { readonly signal: AbortSignal },
 ): AsyncGenerator<readonly OutputPiece[], void, undefined> {
   const reader = new ContainerLogs(task, wanted, engine);
-  // Before the first look, so that nothing can happen unseen between the two.
+  // Start watching before the first inspection, so that no event is missed.
   const watch = wanted.isFollowed ? events.watch(task.id) : undefined;
   try {
     yield* watch === undefined ? reader.read(signal) : reader.follow(watch, signal);
@@ -36,7 +36,7 @@ class ContainerLogs {
   readonly #task: Task;
   readonly #wanted: OutputOptions;
   readonly #engine: Engine;
-  /** Time of the newest piece that was read. */
+  /** The timestamp of the latest entry read. */
   #newest: Timestamp | undefined;
 
   constructor(task: Task, wanted: OutputOptions, engine: Engine) {
@@ -45,7 +45,7 @@ class ContainerLogs {
     this.#engine = engine;
   }
 
-  /** What there is; of a running container that is followed, all until it stops. */
+  /** Reads the existing logs. When following a running container, continues until it stops. */
   async *read(signal: AbortSignal): AsyncGenerator<readonly OutputPiece[], void, undefined> {
     const info = await this.#look(signal);
     const parser: LogParser = info.Config.Tty ? new TerminalLogParser() : new FrameLogParser();
@@ -60,12 +60,12 @@ class ContainerLogs {
   ): AsyncGenerator<readonly OutputPiece[], void, undefined> {
     for (;;) {
       try {
-        // The engine ends the log of a container at once that does not run yet.
+        // The engine closes the log stream immediately if the container has not started yet.
         const hasBegun = (await this.#look(signal)).State.Status !== "created";
         if (hasBegun) yield* this.read(signal);
         const { Status } = (await this.#look(signal)).State;
         if (hasBegun && (Status === "exited" || Status === "dead")) return;
-        // A log that ends while its container runs is one that the engine has lost hold of.
+        // If the stream ends while the container is running, the engine has lost track of it. Retry later.
         if (hasBegun) watch.hintLater();
       } catch (error) {
         if (!isPassing(error)) throw error;
@@ -96,11 +96,11 @@ class ContainerLogs {
   async #look(signal: AbortSignal): Promise<ContainerInspectInfo> {
     const info = await this.#engine.findContainer(taskName(this.#task), signal);
     if (info?.Config.Labels[taskLabels.taskId] === this.#task.id) return info;
-    throw new ExecutorError("failed", "its container is gone, and its output with it");
+    throw new ExecutorError("failed", "the task's container has been removed, along with its logs");
   }
 }
 
-/** An engine that is away, or hung up in mid-answer. */
+/** Whether the error is transient: the engine is down or closed the connection mid-response. */
 function isPassing(error: unknown): boolean {
   if (error instanceof ExecutorError) return error.retryable;
   return error instanceof Error && "code" in error && error.code === "ECONNRESET";

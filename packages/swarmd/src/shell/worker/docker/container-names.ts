@@ -1,4 +1,4 @@
-// What the engine knows about containers and DNS needs.
+// Container information that DNS needs from the engine.
 import { shortIdLength } from "../../../core/model/task-dns-names.ts";
 import type { Engine } from "./engine.ts";
 
@@ -14,7 +14,10 @@ export async function* listSandboxes(
   }
 }
 
-/** The DNS names of the container that has an endpoint, its own name first. Undefined until the container has joined. */
+/**
+ * Returns the DNS names of an endpoint's container, starting with the container name. Undefined until the container has
+ * joined.
+ */
 export async function readContainerNames(
   engine: Pick<Engine, "findContainer" | "findNetwork">,
   networkName: string,

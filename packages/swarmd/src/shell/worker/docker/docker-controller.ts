@@ -1,5 +1,5 @@
-// One task as one container. The container's name is the task's name, and a label holds the task's id;
-// whatever happened before, asking the engine for that name tells where the task stands.
+// Runs one task as one container. The container has the task's name and a label with the task's ID, so inspecting that
+// name always yields the task's current state.
 import type { ContainerStatus, PortStatus, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import type { ContainerCreateOptions, ContainerInspectInfo } from "dockerode";
@@ -27,9 +27,9 @@ import { nameVolumes, removeVolumes } from "./task-volumes.ts";
 import { findUnsupported } from "./unsupported.ts";
 import { ensureVolume } from "./volume-conflict.ts";
 
-/** Starts of one container. Each after the first had a network to mend that was removed by somebody. */
+/** Maximum number of start attempts. A start is retried only after a removed network has been repaired. */
 const startsMax = 5;
-/** An older engine creates a container with one network. */
+/** Engines with an older API accept only one network when creating a container. */
 const manyNetworksApi = "1.44";
 
 export interface DockerControllerOptions {
@@ -42,13 +42,13 @@ export interface DockerControllerOptions {
 export class DockerController implements Controller {
   readonly #options: DockerControllerOptions;
   #task: Task;
-  /** Created by this process with all that it needs, and not started yet: saves a look before the start. */
+  /** True if this process fully created the container and has not started it. Saves an inspection before the start. */
   #isFresh = false;
-  /** Settles when the engine has answered a creation that nobody waits for any more. */
+  /** Settles when the engine has answered the last create request, even if the caller has stopped waiting. */
   #creating: Promise<unknown> = Promise.resolve();
-  /** What the engine said last, while nothing was done since that would change it. */
+  /** The cached inspection result. Operations that change the container clear it. */
   #info: ContainerInspectInfo | undefined;
-  /** Open from before the start until somebody waits, so that nothing can happen unseen between the two. */
+  /** Open from before the start until `wait` is called, so that no event is missed in between. */
   #watching: ContainerWatch | undefined;
 
   constructor(task: Task, options: DockerControllerOptions) {
@@ -56,7 +56,7 @@ export class DockerController implements Controller {
     this.#options = options;
   }
 
-  /** A container cannot be changed; what can change about its task does not concern it. */
+  /** Only stores the task. Containers are immutable, and a task's mutable fields do not affect its container. */
   async update(task: Task): Promise<void> {
     this.#task = task;
   }
@@ -113,7 +113,7 @@ export class DockerController implements Controller {
 
   async remove(signal: AbortSignal): Promise<void> {
     const { engine } = this.#options;
-    // A container that is being made now would be there only after the look.
+    // Wait for a pending creation, or the inspection would miss the container.
     await orAborted(this.#creating, signal);
     const info = await this.#find(signal);
     if (info !== undefined) {
@@ -149,7 +149,7 @@ export class DockerController implements Controller {
     if (!this.#isFresh) {
       const info = await this.#look(signal);
       const isCreated = info.State.Status === "created";
-      // Whoever has created it may have been stopped before it was connected to all networks.
+      // The process that created the container may have exited before connecting all networks.
       if (isCreated) await this.#options.networks.connect(this.#task, info, signal);
       this.#isFresh = isCreated;
     }
@@ -160,8 +160,8 @@ export class DockerController implements Controller {
 
   async #startContainer(signal: AbortSignal): Promise<void> {
     this.#info = undefined;
-    // From here on only a look tells whether it was started: the answer may get lost, and a task
-    // that has ended since must not run a second time.
+    // From here on, only an inspection can tell whether the container was started. The response may be lost, and a task
+    // that has since exited must not run twice.
     this.#isFresh = false;
     for (let start = 1; ; start++) {
       try {
@@ -176,7 +176,7 @@ export class DockerController implements Controller {
     }
   }
 
-  /** Whether the container lacked a network, so that another start may succeed. */
+  /** Repairs the container's networks. Returns true if anything changed, so that another start may succeed. */
   async #mendNetworks(signal: AbortSignal): Promise<boolean> {
     const info = await this.#look(signal);
     if (info.State.Status !== "created") return false;
@@ -195,7 +195,7 @@ export class DockerController implements Controller {
         );
         return isInterrupted ? { ...exit, isInterrupted } : exit;
       }
-      // An engine may start a container anew before anybody can see that it had ended.
+      // The engine can restart a container before its exit is observed.
       startedAt ??= info.State.StartedAt;
       if (startedAt !== info.State.StartedAt) throw new ExecutorError("failed", restartedByHand);
       const reason = describeUnhealthy(info);
@@ -210,7 +210,7 @@ export class DockerController implements Controller {
     signal: AbortSignal,
   ): Promise<void> {
     const container = this.#task.spec.container;
-    if (container === undefined) throw new Error(`task ${this.#task.id} runs no container`);
+    if (container === undefined) throw new Error(`task ${this.#task.id} has no container spec`);
     const { image, pullOptions } = container;
     const ensuring = this.#options.images.ensure(image, pullOptions?.registryAuth ?? "");
     const task = nameVolumes(this.#task, await orAborted(ensuring, signal));
@@ -230,7 +230,7 @@ export class DockerController implements Controller {
     try {
       const connected = { ...config, HostConfig, NetworkingConfig: { EndpointsConfig } };
       await this.#askToCreate(connected, signal);
-      // Otherwise the start connects it to the others.
+      // Otherwise the remaining networks are connected at start.
       this.#isFresh = isAtOnce;
     } catch (error) {
       if (statusCodeOf(error) === 409) await this.#adopt(error, signal);
@@ -238,7 +238,7 @@ export class DockerController implements Controller {
     }
   }
 
-  /** The engine finishes what it has begun, also when the asker hangs up; so nobody hangs up. */
+  /** The request is never canceled, because the engine completes it even if the client disconnects. */
   async #askToCreate(config: ContainerCreateOptions, signal: AbortSignal): Promise<string> {
     signal.throwIfAborted();
     const creating = this.#options.engine.createContainer(config);
@@ -246,7 +246,7 @@ export class DockerController implements Controller {
     return await orAborted(creating, signal);
   }
 
-  /** The name is taken: by an earlier attempt of ours, or by somebody else. */
+  /** Handles a name conflict, caused either by an earlier attempt for this task or by an unrelated container. */
   async #adopt(conflict: unknown, signal: AbortSignal): Promise<void> {
     const info = await this.#options.engine.findContainer(this.#name, signal);
     if (info === undefined) {
@@ -255,7 +255,7 @@ export class DockerController implements Controller {
     if (!this.#isOurs(info)) {
       throw new ExecutorError(
         "rejected",
-        `a container named ${this.#name} exists that is not of this task: remove or rename it`,
+        `a container named ${this.#name} already exists and does not belong to this task: remove or rename it`,
       );
     }
     this.#info = info;
@@ -268,13 +268,13 @@ export class DockerController implements Controller {
   async #waitUntilHealthy(signal: AbortSignal): Promise<void> {
     const { State } = await this.#look(signal);
     const health = State.Health?.Status;
-    // Of a container that has not started after all, the watch tells why.
+    // If the container did not start, the watch below reports why.
     if (State.Status !== "created" && health !== "starting" && health !== "unhealthy") return;
     await this.#watch(signal, async (current) => {
       const exit = toExit(current);
       if (exit !== undefined) {
         const code = exit.exitCode;
-        throw new ExecutorError("failed", `task: ended (${code}) before it became healthy`);
+        throw new ExecutorError("failed", `task: exited (${code}) before it became healthy`);
       }
       await this.#stopIfUnhealthy(current, signal);
       return current.State.Health?.Status === "starting" ? undefined : true;
@@ -288,12 +288,12 @@ export class DockerController implements Controller {
     throw new ExecutorError("failed", reason);
   }
 
-  /** Looks at the container now and whenever something may have happened, until there is a result. */
+  /** Inspects the container now and after each event, until `judge` returns a result. */
   async #watch<T>(
     signal: AbortSignal,
     judge: (info: ContainerInspectInfo) => Promise<T | undefined>,
   ): Promise<T> {
-    // What was looked at while the watch was open is still so, unless there is a hint.
+    // An inspection made while the watch was open stays valid until the next event.
     let info = this.#watching && this.#info;
     const watch = this.#openWatch();
     this.#watching = undefined;
@@ -302,7 +302,7 @@ export class DockerController implements Controller {
         info ??= await this.#lookIfThere(signal);
         const result = info && (await judge(info));
         if (result !== undefined) return result;
-        // The engine may be there for its events and still refuse a look: then nobody would hint.
+        // An inspection can fail while the event stream stays open, and then no event would trigger a retry.
         if (info === undefined) watch.hintLater();
         await watch.next(signal);
         info = undefined;
@@ -322,7 +322,7 @@ export class DockerController implements Controller {
     this.#watching = undefined;
   }
 
-  /** An engine that is away says nothing about its containers: the task goes on being waited for. */
+  /** Returns undefined while the engine is down. The container's state is unknown then, so the caller keeps waiting. */
   async #lookIfThere(signal: AbortSignal): Promise<ContainerInspectInfo | undefined> {
     try {
       return await this.#look(signal);
@@ -335,7 +335,7 @@ export class DockerController implements Controller {
   async #look(signal: AbortSignal): Promise<ContainerInspectInfo> {
     this.#info = await this.#find(signal);
     if (this.#info !== undefined) return this.#info;
-    throw new ExecutorError("failed", `the task's container ${this.#name} is gone: it was removed`);
+    throw new ExecutorError("failed", `the task's container ${this.#name} was removed`);
   }
 
   async #lookAgain(): Promise<ContainerInspectInfo | undefined> {
@@ -343,7 +343,7 @@ export class DockerController implements Controller {
     return this.#info;
   }
 
-  /** The task's container, also when somebody has renamed it; one that only has its name is none of our business. */
+  /** Finds the task's container, even if it was renamed. Ignores an unrelated container with the same name. */
   async #find(signal?: AbortSignal): Promise<ContainerInspectInfo | undefined> {
     const { engine } = this.#options;
     const named = await engine.findContainer(this.#name, signal);
@@ -362,7 +362,7 @@ function describeUnhealthy({ State: { Health } }: ContainerInspectInfo): string 
   return `unhealthy container${output === "" ? "" : `: ${output}`}`;
 }
 
-/** The files as the container's users own them. */
+/** Shifts the files' owners into the container's user namespace. */
 function withOwners(
   files: readonly TaskFile[],
   { uidShift, gidShift }: FileRules,
@@ -371,18 +371,18 @@ function withOwners(
 }
 
 const restartedByHand =
-  "the task's container was restarted by somebody: a new task takes its place";
+  "the task's container was restarted outside the swarm: a new task will replace it";
 
 const hiddenFiles =
-  `the engine does not see this node's ${memoryDirectory}, where secrets and configs are: ` +
+  `the Docker Engine cannot access this node's ${memoryDirectory}, which holds secrets and configs: ` +
   `run swarmd on the engine's host, or in a container with --volume ${memoryDirectory}:${memoryDirectory}`;
 
-/** Whether the engine looked for a task's files and found none: it has another host's memory. */
+/** Whether the engine failed to find a task's files, which means that it does not share swarmd's /dev/shm. */
 function hidesFiles(error: unknown): boolean {
   return reasonOf(error).includes(`bind source path does not exist: ${memoryDirectory}/swarmkit-`);
 }
 
-/** How the container ended, if it has. Throws for one that was started in vain, as it will never end. */
+/** Returns the container's exit status, if it has exited. Throws if it failed to start, because it will never exit. */
 function toExit({ State }: ContainerInspectInfo): TaskExit | undefined {
   if (State.Status === "created") {
     const cause = State.Error === "" ? "" : `: ${State.Error}`;

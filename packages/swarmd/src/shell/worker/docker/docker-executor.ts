@@ -32,15 +32,15 @@ import { SocketMounts } from "./socket-mounts.ts";
 import { listTasksWithVolumes, removeVolumes } from "./task-volumes.ts";
 
 export interface DockerExecutorOptions {
-  /** The engine's unix socket. */
+  /** The engine's Unix socket. */
   readonly socketPath: string;
   readonly clock: Clock;
   readonly log: Logger;
-  /** Makes what carries overlay networks on this host; without it tasks cannot join any. */
+  /** Creates this host's overlay network support. If omitted, tasks cannot join overlay networks. */
   readonly overlays?: (engine: NetworkedEngine) => OverlayNetworks;
 }
 
-/** Runs tasks as containers of the Docker engine on this host. */
+/** Runs tasks as containers on this host's Docker Engine. */
 export class DockerExecutor implements Executor {
   readonly kind = "docker";
   readonly engineSocket: string;
@@ -105,7 +105,7 @@ export class DockerExecutor implements Executor {
     });
   }
 
-  /** Containers of this node only: several nodes may share one engine. */
+  /** Lists only this node's tasks, because several nodes can share one engine. */
   async list(): Promise<readonly TaskTrace[]> {
     if (this.#nodeId === undefined) return [];
     const labels = [taskLabels.mark, `${taskLabels.nodeId}=${this.#nodeId}`];
@@ -131,7 +131,7 @@ export class DockerExecutor implements Executor {
   async removeOrphan(taskId: string): Promise<void> {
     const containers = await this.#engine.listContainers([`${taskLabels.taskId}=${taskId}`]);
     for (const container of containers) {
-      // The engine knows the grace period that the container was created with.
+      // The engine uses the grace period that the container was created with.
       await this.#engine.stopContainer(container.Id, undefined);
       await this.#engine.removeContainer(container.Id);
       await this.#localNetworks.releaseOf(container);

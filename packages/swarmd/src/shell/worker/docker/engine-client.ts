@@ -1,4 +1,4 @@
-// The library's client, held to the engine that it is given.
+// Creates dockerode clients that always use the given socket.
 import { type AgentOptions, Agent as HttpAgent } from "node:http";
 import { inspect } from "node:util";
 import Docker from "dockerode";
@@ -6,14 +6,14 @@ import type { Millis } from "../../../core/lib/time.ts";
 
 export interface ClientOptions {
   readonly socketPath: string;
-  /** Undefined is Node's own for all. */
+  /** Defaults to Node's global agent. */
   readonly agent?: HttpAgent;
   readonly timeout?: Millis;
 }
 
 /**
- * dockerode's transport prints its options for a debug log at every call, also when nobody reads it, and
- * without this walks all sockets of the agent: a third of what a container's start cost us.
+ * dockerode's transport formats its options for a debug log on every call, even if that log is disabled. Without this
+ * override it traverses all of the agent's sockets, which is a third of swarmd's cost of starting a container.
  */
 class EngineAgent extends HttpAgent {
   [inspect.custom](): string {
@@ -26,8 +26,8 @@ export function createAgent(options?: AgentOptions): HttpAgent {
 }
 
 /**
- * The library prefers an engine that DOCKER_HOST names to the socket that it is given, and looks at the other
- * variables of Docker's command line only then. So it does not see that one.
+ * Hides DOCKER_HOST while creating the client. dockerode prefers that variable to the given socket, and reads the other
+ * Docker CLI variables only if it is set.
  */
 export function createClient(options: ClientOptions): Docker {
   const host = process.env["DOCKER_HOST"];

@@ -1,16 +1,16 @@
 import { ExecutorError } from "../executor/port.ts";
 
-/** HTTP status of an engine's refusal; undefined when no answer came at all. */
+/** Returns the HTTP status of an engine error, or undefined if there was no response. */
 export function statusCodeOf(error: unknown): number | undefined {
   if (typeof error !== "object" || error === null || !("statusCode" in error)) return undefined;
   return typeof error.statusCode === "number" ? error.statusCode : undefined;
 }
 
-/** What the engine's parts put around the reason why a program cannot be started. */
+/** The boilerplate that the engine and runtime add around the reason for a failed start. */
 const runtimeWords =
   /^.*OCI runtime create failed: (.*unable to start container process: )?|: unknown$/g;
 
-/** The engine's own words, without what surrounds them. */
+/** Returns the engine's error message without boilerplate. */
 export function reasonOf(error: unknown): string {
   return wordsOf(error).replace(runtimeWords, "");
 }
@@ -26,16 +26,16 @@ function wordsOf(error: unknown): string {
   return message.replace(/^\(HTTP code \d+\) .*? - /, "").trim();
 }
 
-/** An engine that cannot be reached: the same call may succeed once it is back. */
+/** Builds a retryable error for an unreachable engine. */
 export function unreachable(socketPath: string, cause: unknown): ExecutorError {
   return new ExecutorError(
     "unavailable",
-    `the Docker engine at ${socketPath} cannot be reached: ${reasonOf(cause)}`,
+    `the Docker Engine at ${socketPath} cannot be reached: ${reasonOf(cause)}`,
     { cause },
   );
 }
 
-/** A refusal that will not change by asking again. */
+/** Builds a permanent error, for which a retry would not help. */
 export function refused(code: "rejected" | "failed", what: string, cause: unknown): ExecutorError {
   const prefix = what === "" ? "" : `${what}: `;
   return new ExecutorError(code, `${prefix}${reasonOf(cause)}`, { cause });

@@ -47,7 +47,7 @@ test("an engine that stays away is told of once, and again after it was there", 
   events.watchStarts(() => undefined);
   await askAgain();
   await askAgain();
-  expect(warnings).toEqual(["the Docker engine's events cannot be followed"]);
+  expect(warnings).toEqual(["cannot read the Docker Engine's event stream"]);
   const stream = new PassThrough();
   streams.push(stream);
   await askAgain();

@@ -1,16 +1,16 @@
-// One event stream for all containers. Events are hints that a container deserves a look, never the
-// truth: after every connection each watcher is told to look, as anything may have been missed. A busy engine
-// leaves out events without a word, so each is told from time to time as well.
+// One event stream for all containers. Events only trigger an inspection and are never the source of truth. All
+// watchers are notified after each reconnect, since events may have been missed. They are also notified periodically,
+// because a busy engine silently drops events.
 import { createInterface } from "node:readline";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { taskLabels } from "./container-config.ts";
 import type { Engine } from "./engine.ts";
 
-/** Pause before a container that could not be looked at is looked at again, in milliseconds. */
+/** Delay before retrying a failed inspection, in milliseconds. */
 const lookAgainDelayMs = 2000;
 
-/** Between two looks at containers of which nothing was heard, in milliseconds. */
+/** Interval between inspections of containers without events, in milliseconds. */
 export const unaskedLookMs = 300_000;
 
 const reconnectDelayMsMin = 100;
@@ -30,7 +30,7 @@ export class EngineEvents {
   #startListener: (() => void) | undefined;
   #cancelLook: CancelTimer | undefined;
   #delayMs = reconnectDelayMsMin;
-  /** The log has been told that nothing is heard of the engine. */
+  /** True once the outage has been logged. */
   #isAway = false;
 
   constructor(options: EngineEventsOptions) {
@@ -51,7 +51,7 @@ export class EngineEvents {
     return watch;
   }
 
-  /** Calls the listener when a container may have been started and no watch has seen to it. */
+  /** Calls the listener when a container that is not being watched may have started. */
   watchStarts(listener: () => void): void {
     this.#startListener = listener;
     this.#begin();
@@ -88,17 +88,17 @@ export class EngineEvents {
     while (!signal.aborted) {
       try {
         await this.#read(await engine.events(taskLabels.mark, signal));
-        this.#tellOnce("the Docker engine ended its events; looking for it again");
+        this.#tellOnce("the Docker Engine closed its event stream; reconnecting");
       } catch (error) {
         if (signal.aborted) return;
-        this.#tellOnce("the Docker engine's events cannot be followed", { error: String(error) });
+        this.#tellOnce("cannot read the Docker Engine's event stream", { error: String(error) });
       }
       engine.connectionLost();
       await this.#pause();
     }
   }
 
-  /** An engine may be away for hours. */
+  /** Warns only once per outage, because an engine can be down for hours. */
   #tellOnce(message: string, fields: Readonly<Record<string, string>> = {}): void {
     const { log } = this.#options;
     if (this.#isAway) log.debug(message, fields);
@@ -110,7 +110,7 @@ export class EngineEvents {
     this.#isAway = false;
     this.#delayMs = reconnectDelayMsMin;
     this.#hintAll();
-    // Lines may come in pieces or several at a time.
+    // A chunk can hold part of a line or several lines.
     for await (const line of createInterface({ input: stream })) {
       const event = parseEvent(line);
       if (event === undefined) continue;
@@ -139,12 +139,12 @@ export class EngineEvents {
   }
 }
 
-/** Hints about one container, kept until they are asked for. */
+/** Buffers change notifications (hints) for one container until they are consumed. */
 export class ContainerWatch {
   readonly #clock: Clock;
   readonly #closed: (last: { readonly wasStarted: boolean }) => void;
   #hasHint = false;
-  /** Since the last hint that was asked for. */
+  /** Whether a start event has arrived since hints were last consumed. */
   #wasStarted = false;
   #wake: (() => void) | undefined;
   #cancelTimer: CancelTimer | undefined;
@@ -154,20 +154,20 @@ export class ContainerWatch {
     this.#closed = closed;
   }
 
-  /** Something may have happened to the container. */
+  /** Signals that the container may have changed. */
   hint({ isStart = false }: { readonly isStart?: boolean } = {}): void {
     this.#hasHint = true;
     this.#wasStarted ||= isStart;
     this.#wake?.();
   }
 
-  /** A look that begins now sees all that was hinted at so far. */
+  /** Discards pending hints. An inspection that starts now covers all of them. */
   forget(): void {
     this.#hasHint = false;
     this.#wasStarted = false;
   }
 
-  /** The last look came to nothing: gives a hint after a pause, unless another comes earlier. */
+  /** Schedules a hint after a failed inspection, unless another hint arrives first. */
   hintLater(): void {
     this.#cancelTimer?.();
     this.#cancelTimer = this.#clock.setTimer(this.#clock.now() + lookAgainDelayMs, () =>
@@ -175,7 +175,7 @@ export class ContainerWatch {
     );
   }
 
-  /** Resolves when there was a hint since the last call; rejects when the signal aborts. */
+  /** Resolves once there has been a hint since the last call. Rejects when the signal aborts. */
   next(signal: AbortSignal): Promise<void> {
     return new Promise((resolve, reject) => {
       const settle = (): void => {
@@ -199,7 +199,7 @@ export class ContainerWatch {
   }
 }
 
-/** As far as it is read. */
+/** The event fields that are used here. */
 interface EngineEvent {
   readonly Action?: string;
   readonly Actor?: { readonly Attributes?: Readonly<Record<string, string>> };
@@ -210,14 +210,14 @@ interface ContainerEvent {
   readonly isStart: boolean;
 }
 
-/** What happened to a task's container; undefined for a line that tells of none. */
+/** Parses a line of the event stream. Returns undefined if it is not about a task's container. */
 function parseEvent(line: string): ContainerEvent | undefined {
   try {
     const event: EngineEvent = JSON.parse(line);
     const taskId = event.Actor?.Attributes?.[taskLabels.taskId];
     return taskId === undefined ? undefined : { taskId, isStart: event.Action === "start" };
   } catch {
-    // A line cut off by the end of the stream; the look after reconnecting makes up for it.
+    // The stream ended mid-line. The inspection after reconnecting covers the lost event.
     return undefined;
   }
 }

@@ -1,5 +1,5 @@
-// Tells a container that the engine stopped while it shut down from one that exited by itself. The engine records no
-// such reason, but it stops all containers before it exits, and it creates its default bridge network when it starts.
+// Distinguishes a container that was stopped by an engine shutdown from one that exited on its own. The engine does not
+// record this, but it stops all containers before it exits and recreates its default bridge network when it starts.
 import { constants } from "node:os";
 import type { ContainerInspectInfo } from "dockerode";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -7,7 +7,7 @@ import { createAgent, createClient } from "./engine-client.ts";
 import { statusCodeOf, unreachable } from "./engine-error.ts";
 import { orAborted } from "./or-aborted.ts";
 
-/** A shell reports the signal that ended a process as this plus the signal's number. */
+/** The exit code of a process killed by a signal is this value plus the signal number. */
 const signalStatusMin = 128;
 const timeoutMs: Millis = 120_000;
 
@@ -21,12 +21,12 @@ export async function wasStoppedByShutdown(
   signal: AbortSignal,
 ): Promise<boolean> {
   if (!hasStoppedGracefully(info)) return false;
-  // An engine that shuts down accepts no new connection, but may still answer on an open one.
+  // Use a new connection. An engine that is shutting down refuses those, but may still respond on open ones.
   const docker = createClient({ socketPath, agent: createAgent(), timeout: timeoutMs });
   try {
     const { Created } = await orAborted(docker.getNetwork("bridge").inspect(), signal);
     const startedAt = Date.parse(Created);
-    // A start in the future means that the clock was set back since.
+    // A start time in the future means that the clock has been set back.
     if (!(Date.parse(info.State.FinishedAt) < startedAt && startedAt <= Date.now())) return false;
     return (await orAborted(docker.info(), signal)).LiveRestoreEnabled !== true;
   } catch (error) {

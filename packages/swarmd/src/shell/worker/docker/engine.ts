@@ -1,5 +1,5 @@
-// The Docker engine as far as the executor needs it: dockerode with bounded concurrency, deadlines,
-// negotiated API version, and failures told apart: away (try again), refused (do not).
+// The Docker Engine API calls that the executor needs. Wraps dockerode with concurrency limits, timeouts and API
+// version negotiation, and classifies errors as retryable or permanent.
 import type { Agent as HttpAgent } from "node:http";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Timestamp } from "@swarmkit/proto/types";
@@ -10,29 +10,29 @@ import { createAgent, createClient } from "./engine-client.ts";
 import { reasonOf, refused, statusCodeOf, unreachable } from "./engine-error.ts";
 import { findPullFailure } from "./pull-progress.ts";
 
-/** Short calls to the engine at a time; the rest queue in the HTTP agent. */
+/** Maximum number of concurrent short calls. The rest queue in the HTTP agent. */
 const shortCallsMax = 32;
 /**
- * Creations and starts at a time. The engine does not get faster with more of them (measured with 20
- * containers on 2 cores: 4 to 8 took no longer than 20), only slower for everybody else.
+ * Maximum number of concurrent creates and starts. More do not increase throughput and slow down other clients (with 20
+ * containers on 2 cores, 4 to 8 at a time were as fast as 20).
  */
 const heavyCallsMax = 8;
-/** Calls that last, i.e. stops and pulls, at a time; they must not hold up the short ones. */
+/** Maximum number of concurrent stops and pulls. They have their own pool so that they do not block short calls. */
 const longCallsMax = 64;
-/** An engine that is busy with many containers may take long to create one. */
+/** A busy engine can take a long time to create a container. */
 const shortCallTimeoutMs = 120_000;
-/** Beyond the task's own grace period. */
+/** Added to the task's grace period. */
 const stopTimeoutMs = 60_000;
 const pullTimeoutMs = 3_600_000;
-/** With these the engine passes on what the registry said, or that it said nothing. */
+/** Statuses with which the engine reports an error from the registry, or an unreachable registry. */
 const pullRefusals: Tolerated = [400, 401, 403, 404, 429, 500, 502, 503, 504];
-/** An engine on its way down answers 500 to anything for so long (measured: 0.7 s), and pings as ever. */
+/** How long an engine that is shutting down returns 500 while still answering pings (measured: 0.7 s). */
 const lastAnswersMs = 1000;
 
-/** Newest API whose meaning is known here; an older engine is spoken to in its own. */
+/** The newest API version that swarmd supports. Older engines are addressed with their own version. */
 const apiVersionMax = "1.47";
 
-/** Which part of a container's log is asked for. */
+/** Selects part of a container's logs. */
 export interface LogQuery {
   readonly stdout: boolean;
   readonly stderr: boolean;
@@ -44,12 +44,12 @@ export interface LogQuery {
 
 const never: AbortSignal = new AbortController().signal;
 
-/** Which of the engine's answers, other than success, a call takes as an answer. */
+/** Error statuses that a call treats as expected results. */
 type Tolerated = readonly number[];
 
 interface CallOptions {
   readonly signal?: AbortSignal | undefined;
-  /** Undefined is the limit of short calls. */
+  /** Defaults to the timeout for short calls. */
   readonly timeoutMs?: Millis | undefined;
   readonly tolerated?: Tolerated;
 }
@@ -60,13 +60,13 @@ export class Engine {
   readonly #short: Docker;
   readonly #heavy: Docker;
   readonly #long: Docker;
-  /** Its streams last as long as somebody reads them, so nobody else shares its sockets. */
+  /** Log streams stay open as long as they are read, so they have their own connection pool. */
   readonly #logs: Docker;
   #negotiated: Promise<void> | undefined;
   #setup: Promise<EngineSetup> | undefined;
-  /** That was agreed on last. */
+  /** The most recently negotiated API version. */
   #apiVersion = "";
-  /** Aborts what was asked of an engine that has gone away since. */
+  /** Aborts pending requests when the connection to the engine is lost. */
   #lost: AbortController = new AbortController();
 
   constructor(socketPath: string) {
@@ -82,15 +82,15 @@ export class Engine {
     this.#long = createClient({ socketPath, agent: long });
   }
 
-  /** The API version has to be agreed on anew, and answers that have not come will not. */
+  /** Aborts pending requests and makes the next call negotiate the API version again. */
   connectionLost(): void {
     this.#negotiated = undefined;
     this.#setup = undefined;
-    this.#lost.abort(new Error("the engine went away"));
+    this.#lost.abort(new Error("the connection to the engine was lost"));
     this.#lost = new AbortController();
   }
 
-  /** Whether the engine speaks this version of its API, or a newer one. */
+  /** Whether the engine supports this API version or a newer one. */
   async hasApi(version: string): Promise<boolean> {
     await this.#negotiate();
     return lowerVersion(version, this.#apiVersion) === version;
@@ -100,7 +100,7 @@ export class Engine {
     return await this.#call({}, () => this.#short.info());
   }
 
-  /** As `info`, but asked once for each connection: an engine takes up its settings when it starts. */
+  /** Like `info`, but cached per connection, because the engine reads these settings only at startup. */
   setup(): Promise<EngineSetup> {
     this.#setup ??= this.info().catch((error: unknown) => {
       this.#setup = undefined;
@@ -113,7 +113,7 @@ export class Engine {
     return (await this.#call({}, () => this.#short.listPlugins())) ?? [];
   }
 
-  /** Creates and returns the container's id; throws the engine's own error when the name is taken. */
+  /** Creates a container and returns its ID. Throws the engine's original error if the name is in use. */
   async createContainer(config: Docker.ContainerCreateOptions): Promise<string> {
     const container = await this.#call({ tolerated: [409] }, (abortSignal) =>
       this.#heavy.createContainer({ ...config, abortSignal }),
@@ -121,7 +121,7 @@ export class Engine {
     return container.id;
   }
 
-  /** The container of this name or id, or undefined. */
+  /** Returns the container with this name or ID, or undefined. */
   async findContainer(
     reference: string,
     signal?: AbortSignal,
@@ -131,7 +131,7 @@ export class Engine {
     );
   }
 
-  /** Starts a container unless it runs. A refusal may be about the container or about something that it needs. */
+  /** Starts a container unless it is running. An error can concern the container or one of its dependencies. */
   async startContainer(reference: string, signal: AbortSignal): Promise<void> {
     await this.#find({ signal, tolerated: [304] }, (abortSignal) =>
       this.#heavy.getContainer(reference).start({ abortSignal }),
@@ -139,8 +139,8 @@ export class Engine {
   }
 
   /**
-   * Stops after the grace period at the latest, by default the one that the container was created
-   * with; of a container that is gone or stopped, nothing.
+   * Stops a container, killing it after the grace period (by default, the one it was created with). Does nothing if the
+   * container is stopped or missing.
    */
   async stopContainer(
     reference: string,
@@ -154,21 +154,21 @@ export class Engine {
     );
   }
 
-  /** Kills a running container; of one that is gone or does not run, nothing. */
+  /** Kills a container. Does nothing if it is stopped or missing. */
   async killContainer(reference: string, signal: AbortSignal): Promise<void> {
     await this.#find({ signal, tolerated: [404, 409] }, (abortSignal) =>
       this.#short.getContainer(reference).kill({ abortSignal }),
     );
   }
 
-  /** Removes a container with its anonymous volumes, running or not, gone or not. */
+  /** Force-removes a container and its anonymous volumes. Does nothing if it is missing. */
   async removeContainer(reference: string, signal?: AbortSignal): Promise<void> {
     await this.#find({ signal }, (abortSignal) =>
       this.#short.getContainer(reference).remove({ force: true, v: true, abortSignal }),
     );
   }
 
-  /** All containers, running or not, that carry every one of the labels and belong to the network, if there is one. */
+  /** Lists running and stopped containers that have all of the labels and, if given, are on the network. */
   async listContainers(
     labels: readonly string[],
     signal?: AbortSignal,
@@ -187,8 +187,8 @@ export class Engine {
   }
 
   /**
-   * Pulls an image. Answers why that failed, in the words of the registry or the engine; undefined when it did not.
-   * An engine that went away under way throws as for any call: the same pull may succeed once it is back.
+   * Pulls an image. Returns the registry's or engine's error message, or undefined on success. Throws a retryable error
+   * if the engine goes down during the pull.
    */
   async pullImage(reference: string, authentication: string): Promise<string | undefined> {
     const auth = authentication === "" ? {} : { key: authentication };
@@ -204,7 +204,7 @@ export class Engine {
     } catch (error) {
       if (error instanceof ExecutorError) throw error;
       const status = statusCodeOf(error);
-      // Only the registry's refusals are certain: an engine on its way down answers 500 and 503 too.
+      // Only 4xx statuses certainly come from the registry. An engine that is shutting down also returns 500 and 503.
       const isCertain = status !== undefined && status < 500;
       if (isCertain || (status !== undefined && (await this.#isStaying(lost)))) {
         return reasonOf(error);
@@ -228,9 +228,9 @@ export class Engine {
     );
   }
 
-  /** Names of all volumes that begin like this. */
+  /** Returns the names of all volumes with this prefix. */
   async listVolumes(prefix: string, signal?: AbortSignal): Promise<readonly string[]> {
-    // The engine looks for the text anywhere in the name.
+    // The engine's filter matches substrings.
     const filters = { name: [prefix] };
     const { Volumes } = await this.#call({ signal }, (abortSignal) =>
       this.#short.listVolumes({ filters, abortSignal }),
@@ -238,21 +238,21 @@ export class Engine {
     return (Volumes ?? []).map(({ Name }) => Name).filter((name) => name.startsWith(prefix));
   }
 
-  /** Removes a volume unless somebody uses it. */
+  /** Removes a volume unless it is in use. */
   async removeVolume(name: string, signal?: AbortSignal): Promise<void> {
     await this.#find({ signal, tolerated: [404, 409] }, (abortSignal) =>
       this.#short.getVolume(name).remove({ abortSignal }),
     );
   }
 
-  /** Makes a network unless one has its name. An engine that is asked several times at once may make several. */
+  /** Creates a network unless the name is in use. Concurrent requests can create duplicates. */
   async createNetwork(options: Docker.NetworkCreateOptions, signal?: AbortSignal): Promise<void> {
     await this.#find({ signal, tolerated: [409] }, (abortSignal) =>
       this.#short.createNetwork({ ...options, abortSignal }),
     );
   }
 
-  /** Has the engine look for a network driver now, by a network that goes at once. Rejects when it finds none. */
+  /** Makes the engine load a network driver by creating a temporary network. Rejects if the driver is not found. */
   async findNetworkDriver(name: string): Promise<void> {
     const Name = `${name}-probe`;
     await this.removeNetwork(Name);
@@ -260,17 +260,17 @@ export class Engine {
     await this.removeNetwork(Name);
   }
 
-  /** The network of this name or id with its running containers, or undefined. */
+  /** Returns the network with this name or ID, including its running containers, or undefined. */
   async findNetwork(reference: string): Promise<Docker.NetworkInspectInfo | undefined> {
     return await this.#find({}, () => this.#short.getNetwork(reference).inspect());
   }
 
-  /** All networks of exactly this name. */
+  /** Returns all networks with exactly this name. */
   async listNetworks(
     name: string,
     signal?: AbortSignal,
   ): Promise<readonly Docker.NetworkInspectInfo[]> {
-    // The engine looks for the text anywhere in the name.
+    // The engine's filter matches substrings.
     const filters = { name: [name] };
     const networks = await this.#call({ signal }, (abortSignal) =>
       this.#short.listNetworks({ filters, abortSignal }),
@@ -293,7 +293,7 @@ export class Engine {
     await this.#call({ signal }, () => this.#short.getNetwork(reference).connect(options));
   }
 
-  /** Takes a container out of a network; one that does not run, also out of one that is gone. */
+  /** Disconnects a container from a network. For a stopped container this works even if the network is gone. */
   async disconnectNetwork(
     reference: string,
     containerId: string,
@@ -303,7 +303,7 @@ export class Engine {
     await this.#call({ signal }, () => network.disconnect({ Container: containerId }));
   }
 
-  /** Removes a network; false when somebody uses it. */
+  /** Removes a network. Returns false if it is in use. */
   async removeNetwork(reference: string, signal?: AbortSignal): Promise<boolean> {
     try {
       await this.#call({ signal, tolerated: [403, 404, 409] }, (abortSignal) =>
@@ -317,20 +317,20 @@ export class Engine {
     }
   }
 
-  /** Events of containers with this label, from now on, until the signal aborts. */
+  /** Streams new events of containers with this label until the signal aborts. */
   async events(label: string, signal: AbortSignal): Promise<NodeJS.ReadableStream> {
     const options = {
       filters: { type: ["container" as const], label: [label] },
       abortSignal: signal,
     };
-    // A socket of its own, outside the bounded agents: it stays in use for as long as we run.
+    // This stream stays open while swarmd runs, so it uses a socket outside the bounded pools.
     const docker = createClient({ socketPath: this.socketPath, agent: createAgent() });
     return await docker.getEvents(options);
   }
 
   /**
-   * The log with timestamps and details, as a stream that ends early when the signal aborts. The library has a
-   * call for it that collects the whole log in memory unless it is followed.
+   * Streams a container's logs with timestamps and details until the signal aborts. dockerode's own method is not used,
+   * because it buffers the whole log in memory unless it is following.
    */
   async containerLogs(
     reference: string,
@@ -369,7 +369,7 @@ export class Engine {
     for (const agent of this.#agents) agent.destroy();
   }
 
-  /** As `#call`, but a tolerated refusal (404 unless given) gives undefined. */
+  /** Like `#call`, but returns undefined for a tolerated status (404 by default). */
   async #find<T>(
     options: CallOptions,
     ask: (abortSignal: AbortSignal) => Promise<T>,
@@ -384,7 +384,7 @@ export class Engine {
     }
   }
 
-  /** Throws an `ExecutorError`, except for tolerated refusals, which come as they are. */
+  /** Throws an `ExecutorError`, except for tolerated statuses, whose errors are rethrown unchanged. */
   async #call<T>(
     { signal = never, timeoutMs = shortCallTimeoutMs, tolerated = [] }: CallOptions,
     ask: (abortSignal: AbortSignal) => Promise<T>,
@@ -404,7 +404,7 @@ export class Engine {
     }
   }
 
-  /** Only an engine that stays means its 500. */
+  /** A 500 is a permanent error only if the engine is not shutting down. */
   async #explain(
     error: unknown,
     status: number | undefined,
@@ -421,7 +421,7 @@ export class Engine {
       await this.#short.ping();
       return true;
     } catch {
-      // It went away meanwhile, and may even be back.
+      // The engine went down in the meantime, although it may be back already.
       return false;
     }
   }
@@ -444,7 +444,7 @@ export class Engine {
   }
 }
 
-/** What `/info` says, as far as it is used; the typings call it `any`. */
+/** The fields of `/info` that swarmd uses. dockerode types the response as `any`. */
 export interface DockerInfo {
   readonly Name: string;
   readonly OSType: string;
@@ -454,19 +454,19 @@ export interface DockerInfo {
   readonly ServerVersion: string;
   readonly Labels: readonly string[] | null;
   readonly DockerRootDir: string;
-  /** The node that the engine itself is in Docker's swarm mode; empty when it is in no swarm. */
+  /** The engine's own node ID in Docker's swarm mode. Empty if the engine is not in a swarm. */
   readonly Swarm?: { readonly NodeID: string };
   /** From the engine's `node-generic-resources`. */
   readonly GenericResources?: readonly DockerGenericResource[] | null;
-  /** As `name=userns`. */
+  /** For example, `name=userns`. */
   readonly SecurityOptions?: readonly string[] | null;
   readonly Plugins: Readonly<Record<string, readonly string[] | null>>;
 }
 
-/** What stays as it is while the engine runs. */
+/** Settings that do not change while the engine is running. */
 export type EngineSetup = Pick<DockerInfo, "DockerRootDir" | "SecurityOptions">;
 
-/** One of the two is set. */
+/** Exactly one of the fields is set. */
 export interface DockerGenericResource {
   readonly NamedResourceSpec?: { readonly Kind: string; readonly Value: string };
   readonly DiscreteResourceSpec?: { readonly Kind: string; readonly Value: number };
@@ -481,7 +481,7 @@ export function lowerVersion(left: string, right: string): string {
   return isLeftLower ? left : right;
 }
 
-/** The client library never settles a call whose connection broke in mid-answer. */
+/** dockerode never settles a call whose connection breaks mid-response. */
 async function orAbort<T>(answer: Promise<T>, signal: AbortSignal): Promise<T> {
   const { promise: aborted, reject } = Promise.withResolvers<never>();
   const abort = (): void => reject(signal.reason);

@@ -1,17 +1,17 @@
 import type { EngineSetup } from "./engine.ts";
 
-/** What a file of the host must be like for an engine's containers to read it. */
+/** The requirements for a host file to be readable in the engine's containers. */
 export interface FileRules {
-  /** How far the containers' users are from the host's users of the same number. */
+  /** The offset from container user IDs to host user IDs. */
   readonly uidShift: number;
   readonly gidShift: number;
-  /** Whether SELinux lets containers open only what is labelled for them. */
+  /** Whether SELinux restricts containers to files that are labeled for them. */
   readonly needsLabels: boolean;
 }
 
 /**
- * An engine with `userns-remap` gives containers a range of users of their own. Where it begins stands in the name of
- * the engine's directory, `UID.GID`: each range has one. Otherwise the users are the host's.
+ * With `userns-remap`, containers get their own range of user IDs. The engine's data directory is named `UID.GID` after
+ * the start of that range. Otherwise containers use the host's IDs.
  */
 export function readFileRules({ DockerRootDir, SecurityOptions }: EngineSetup): FileRules {
   const has = (name: string): boolean =>

@@ -2,10 +2,13 @@ import type { ContainerInfo } from "dockerode";
 import { taskLabels } from "./container-config.ts";
 import type { Engine } from "./engine.ts";
 
-/** By it an engine connects containers to the world whose networks do not lead there. */
+/** The network through which the engine gives external connectivity to containers that have no other gateway. */
 const gatewayBridge = "docker_gwbridge";
 
-/** Where the host reaches the containers of tasks, by the tasks' ids: on the network of their way out to the world. */
+/**
+ * Returns, by task ID, the address at which the host reaches each container: its address on its default gateway's
+ * network.
+ */
 export async function readHostAddresses(
   engine: Pick<Engine, "listContainers" | "findNetwork">,
 ): Promise<ReadonlyMap<string, string>> {
@@ -21,7 +24,7 @@ export async function readHostAddresses(
   );
 }
 
-/** Of several networks with a gateway the first by name is the way out. */
+/** If several networks have a gateway, the first by name provides the default route. */
 function ownGateway({ NetworkSettings }: ContainerInfo): string | undefined {
   const [first] = Object.entries(NetworkSettings.Networks)
     .filter(([, { Gateway, IPAddress }]) => Gateway && IPAddress)

@@ -5,14 +5,14 @@ import { toFileBinds, toFileMounts, toMounts, toTmpfs } from "./mounts.ts";
 import { attachedNetworks } from "./networks.ts";
 import { toPortBindings } from "./ports.ts";
 
-/** How the engine confines a task's container and connects it to the host. */
+/** Builds a container's host configuration: resources, mounts, networking and security. */
 export function toHostConfig(
   task: Task,
   files: readonly TaskFile[] = [],
   needsLabels: boolean,
 ): HostConfig {
   const container = task.spec.container;
-  if (container === undefined) throw new Error(`task ${task.id} runs no container`);
+  if (container === undefined) throw new Error(`task ${task.id} has no container spec`);
   const ports = toPortBindings(task);
   const [network] = attachedNetworks(task);
   const { logDriver } = task;
@@ -25,14 +25,14 @@ export function toHostConfig(
     ...toSecurity(container),
     ...(Object.keys(ports).length > 0 && { PortBindings: ports }),
     ...(network !== undefined && { NetworkMode: network.name }),
-    // Without a name the options are for the engine's own choice.
+    // Without a driver name, the options apply to the engine's default log driver.
     ...(logDriver !== undefined && {
       LogConfig: { Type: logDriver.name, Config: { ...logDriver.options } },
     }),
   };
 }
 
-/** Limits only: reservations are the scheduler's affair. */
+/** Converts limits only. Reservations matter only to the scheduler. */
 function toResources(resources: ResourceRequirements | undefined): HostConfig {
   const { nanoCpus = 0, memoryBytes = 0 } = resources?.limits ?? {};
   const swap = resources?.swapBytes?.value;
@@ -40,7 +40,7 @@ function toResources(resources: ResourceRequirements | undefined): HostConfig {
   return {
     ...(memoryBytes > 0 && { Memory: memoryBytes }),
     ...(nanoCpus > 0 && { NanoCpus: nanoCpus }),
-    // The engine counts memory and swap together; -1 is no limit.
+    // The engine's value is memory plus swap, and -1 means unlimited.
     ...(swap !== undefined && { MemorySwap: swap === -1 ? -1 : memoryBytes + swap }),
     ...(swappiness !== undefined && { MemorySwappiness: swappiness }),
   };
@@ -84,7 +84,7 @@ function toNameResolution({ hosts, dnsConfig }: ContainerSpec): HostConfig {
   };
 }
 
-/** A line `IP host [alias…]` of a hosts file as the engine's `host:IP`; aliases are dropped. */
+/** Converts a hosts file line, `IP host [alias…]`, to the engine's `host:IP`. Aliases are dropped. */
 function toExtraHost(line: string): string[] {
   const [address, host] = line.trim().split(/\s+/);
   return address && host ? [`${host}:${address}`] : [];
@@ -99,7 +99,7 @@ function toSecurity({ capabilityAdd, capabilityDrop, privileges }: ContainerSpec
   };
 }
 
-/** In Docker's order and words, so that a container says the same whoever has made it. */
+/** Uses Docker's order and syntax, so that the container looks the same as one created by Docker. */
 function toSecurityOptions(privileges: Privileges): string[] {
   const { seccomp, apparmor, selinuxContext: selinux } = privileges;
   const options: string[] = [];

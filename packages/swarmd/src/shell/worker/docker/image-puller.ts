@@ -2,7 +2,7 @@ import { registryAuthFor } from "../../base/registry-credentials.ts";
 import { ExecutorError } from "../executor/port.ts";
 import type { Engine } from "./engine.ts";
 
-/** Sees to the images of tasks, to each only once at a time however many tasks want it. */
+/** Pulls the images of tasks. Concurrent requests for the same image share one pull. */
 export class ImagePuller {
   readonly #engine: Engine;
   readonly #ensuring: Map<string, Promise<readonly string[]>> = new Map();
@@ -12,15 +12,14 @@ export class ImagePuller {
   }
 
   /**
-   * Pulls `reference` with the credentials of the task's pull options (may be empty), if this node lacks it.
-   * SwarmKit's agent pulls before every creation; where no registry answers, that costs each task seconds and
-   * gives nothing. A tag that has moved on the registry is seen when the image's digest is part of its name.
+   * Pulls `reference` with the task's credentials (which may be empty) if the image is missing on this node. Go
+   * SwarmKit pulls before every container creation, which delays each task by seconds when the registry is unreachable.
+   * An updated tag is still picked up if the reference includes the digest.
    *
-   * Answers which paths the image wants to be volumes. Throws a `rejected` error with the reason when the image
-   * cannot be had.
+   * Returns the volume paths that the image declares. Throws a `rejected` error if the pull fails.
    */
   async ensure(reference: string, authentication: string): Promise<readonly string[]> {
-    // Credentials decide whether a pull succeeds, so tasks share one only with the same ones.
+    // Whether a pull succeeds depends on the credentials, so only tasks with the same credentials share one.
     const key = JSON.stringify([reference, authentication]);
     const ensuring =
       this.#ensuring.get(key) ??
@@ -47,14 +46,14 @@ export class ImagePuller {
   }
 }
 
-/** Registries do not say whether an image is private or missing, and nobody guesses that a service needs a login. */
+/** Suggests registry authentication, because registries do not distinguish private images from missing ones. */
 function adviceFor(reason: string): string {
   const isRefused = /no basic auth|unauthorized|authentication required|access denied|denied:/i;
   if (!isRefused.test(reason)) return "";
   return "; if it is private, create or update the service with --with-registry-auth";
 }
 
-/** Without a tag or digest the engine would pull every tag there is. */
+/** Without a tag or digest, the engine would pull all tags. */
 function withTag(reference: string): string {
   const last = reference.slice(reference.lastIndexOf("/") + 1);
   return /[:@]/.test(last) ? reference : `${reference}:latest`;

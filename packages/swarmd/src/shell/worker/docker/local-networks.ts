@@ -1,8 +1,8 @@
-// The networks of this engine that tasks join: made for the first of them, and gone with the last.
+// Manages the engine networks that tasks join. Each is created for its first task and removed after its last.
 //
-// Before Docker 25 an engine makes as many networks of one name as are asked for at once, and then finds none of them by
-// that name. So one is made at a time, what is too many is removed, and networks go by their ids wherever the engine
-// takes one. By its name it may even find another network, whose id begins so.
+// Before Docker 25, concurrent requests create several networks with the same name, and the name then becomes
+// ambiguous. Networks are therefore created one at a time, duplicates are removed, and IDs are used wherever the engine
+// accepts them. A lookup by name can also match another network whose ID starts with that name.
 import { createHash } from "node:crypto";
 import { stat } from "node:fs/promises";
 import type { Task } from "@swarmkit/proto/types";
@@ -27,19 +27,19 @@ import {
 import { holdsSubnetOf, isPredecessor } from "./obsolete-networks.ts";
 import { orAborted } from "./or-aborted.ts";
 
-/** The first that makes networks without IPv4. */
+/** The first engine version that supports IPv6-only networks. */
 const version6OnlyEngine = 28;
 
-/** Networks that span the swarm. */
+/** The overlay network operations that are needed here. */
 type Overlays = Pick<OverlayNetworks, "engineRangeOf" | "nameServerOf" | "ready">;
 
 export class LocalNetworks {
   readonly #engine: Engine;
-  /** By name and id in the swarm: who needs the same network meanwhile gets the same. */
+  /** Pending creations by name and swarm network ID. Concurrent callers share one. */
   readonly #making: Map<string, Promise<string>> = new Map();
 
   readonly #overlays: Overlays | undefined;
-  /** Ids of networks. */
+  /** IDs of the networks that the previous `removeUnused` call found unused. */
   #seenUnused: ReadonlySet<string> = new Set();
 
   constructor(engine: Engine, overlays?: Overlays) {
@@ -58,7 +58,7 @@ export class LocalNetworks {
     return server === undefined ? [] : [server];
   }
 
-  /** Where a task's container belongs, in the task's order. Makes the networks that the engine lacks. */
+  /** Returns the endpoints of a task's container, in the task's order. Creates any missing networks. */
   async endpoints(task: Task, signal: AbortSignal): Promise<readonly Endpoint[]> {
     const endpoints: Endpoint[] = [];
     for (const network of attachedNetworks(task)) {
@@ -66,7 +66,7 @@ export class LocalNetworks {
       const id = network.attachment.network?.id ?? "";
       const [address = ""] = network.attachment.addresses;
       if (network.isOverlay) await this.#overlays?.ready(id, address, signal);
-      // The engine's own networks have a new id whenever it starts, and go by their names.
+      // Predefined networks get a new ID on every engine start, so they are referenced by name.
       const NetworkID = network.isPredefined ? undefined : await this.#ensure(network, signal);
       const { name } = network;
       endpoints.push({ name, settings: { ...settings, ...(NetworkID && { NetworkID }) } });
@@ -75,8 +75,8 @@ export class LocalNetworks {
   }
 
   /**
-   * Connects a container that has never run to its task's networks as they are now, and to nothing else. False when
-   * that was so already.
+   * Connects a container that has never run to exactly its task's current networks. Returns false if nothing had to
+   * change.
    */
   async connect(
     task: Task,
@@ -94,7 +94,7 @@ export class LocalNetworks {
     return stale.length + missing.length > 0;
   }
 
-  /** Removes a task's networks, each unless a container is there that belongs to it, started or not. */
+  /** Removes a task's networks, except those that a container still uses, whether running or not. */
   async release(task: Task, signal: AbortSignal): Promise<void> {
     for (const network of attachedNetworks(task)) {
       const isIt = ({ Driver }: NetworkInspectInfo): boolean => Driver === network.driver;
@@ -102,7 +102,7 @@ export class LocalNetworks {
     }
   }
 
-  /** Takes a container that is no task of a service off the network on which the task stands for it. */
+  /** Disconnects a standalone container from the network of its attachment task. */
   async disconnect({ networks: [place] }: Task, signal: AbortSignal): Promise<void> {
     const name = place?.network?.spec.annotations.name ?? "";
     const address = place?.addresses[0];
@@ -114,7 +114,7 @@ export class LocalNetworks {
     }
   }
 
-  /** Does the same for a container that is gone and whose task nobody knows. It tells the first of its networks only. */
+  /** Like `release`, for a removed container whose task is unknown. Only its first network can be determined. */
   async releaseOf({ HostConfig, NetworkSettings }: ContainerInfo): Promise<void> {
     const name = HostConfig.NetworkMode;
     const id = NetworkSettings.Networks[name]?.NetworkID ?? "";
@@ -122,8 +122,8 @@ export class LocalNetworks {
   }
 
   /**
-   * Removes the networks of a driver that is ours alone when this call and the last have found them without a container: a
-   * crash has left them. One that was just made gets its container soon.
+   * Removes networks of swarmd's driver that had no containers in this call and the previous one. Such networks are
+   * left over from a crash, whereas a new network gets its container quickly.
    */
   async removeUnused(driver: string): Promise<void> {
     const containers = await this.#engine.listContainers([taskLabels.mark]);
@@ -160,7 +160,10 @@ export class LocalNetworks {
     if (found.length === 0) await this.#create(network);
     const one = await this.#keepOne(found.length === 0 ? await this.#find(network) : found);
     if (one !== undefined) return one.Id;
-    throw new ExecutorError("unavailable", `network ${network.name} was removed while it was made`);
+    throw new ExecutorError(
+      "unavailable",
+      `network ${network.name} was removed while it was being created`,
+    );
   }
 
   /** Removes networks that have the name or the subnet of this one. The task waits while containers run on them. */
@@ -187,7 +190,7 @@ export class LocalNetworks {
     if (attachment.addresses.some((address) => taken.includes(address))) throw stillInUse(Name);
   }
 
-  /** The engine's own words say nothing of a network. */
+  /** Adds the network's name to errors, because the engine's messages omit it. */
   async #create(network: AttachedNetwork): Promise<void> {
     try {
       if (lacksVersion4(network)) await this.#checkVersion6Only();
@@ -203,11 +206,14 @@ export class LocalNetworks {
   async #checkVersion6Only(): Promise<void> {
     const { ServerVersion: version } = await this.#engine.info();
     if (Number.parseInt(version, 10) >= version6OnlyEngine) return;
-    const why = `its tasks have no IPv4, which needs Docker ${version6OnlyEngine}, and this is ${version}`;
+    const why = `IPv6-only networks require Docker ${version6OnlyEngine} or later, but this node has ${version}`;
     throw new ExecutorError("rejected", why);
   }
 
-  /** Keeps the oldest; those on which containers run stay too, and then the oldest of them counts. */
+  /**
+   * Removes duplicates and returns the oldest network. Networks with running containers cannot be removed, so the
+   * oldest of those takes precedence.
+   */
   async #keepOne(networks: readonly NetworkInspectInfo[]): Promise<NetworkInspectInfo | undefined> {
     let kept: NetworkInspectInfo | undefined;
     for (const [index, network] of [...networks.entries()].reverse()) {
@@ -217,7 +223,7 @@ export class LocalNetworks {
     return kept;
   }
 
-  /** The oldest first. A network of another driver is not ours: it will do if there is no other. */
+  /** Returns matching networks, oldest first. A network with another driver is used only if there is no other. */
   async #find(
     { name, driver }: AttachedNetwork,
     signal?: AbortSignal,
@@ -242,7 +248,7 @@ export class LocalNetworks {
     });
   }
 
-  /** A stopped container refers to its overlay network by id, and could not start on one that was created again. */
+  /** A stopped container refers to its overlay network by ID and could not start if the network were recreated. */
   async #hasStandalone(
     { Driver, Id, Name }: NetworkInspectInfo,
     signal?: AbortSignal,
@@ -254,35 +260,35 @@ export class LocalNetworks {
     );
   }
 
-  /** The engine itself counts running containers only. */
+  /** Includes stopped containers, which the engine's own check ignores. */
   async #isNeeded(name: string, signal?: AbortSignal): Promise<boolean> {
     const containers = await this.#engine.listContainers([taskLabels.mark], signal, name);
-    // The engine looks for ids that begin with the name, too.
+    // The engine's filter also matches network IDs that start with the name.
     return containers.some(({ NetworkSettings }) => Object.hasOwn(NetworkSettings.Networks, name));
   }
 
-  /** What several swarmd on one engine do one after the other. */
+  /** Runs `work` under a lock that all swarmd processes on this engine share. */
   async #inTurn<T>(
     name: string,
     signal: AbortSignal | undefined,
     work: () => Promise<T>,
   ): Promise<T> {
-    // An engine that is away will say so itself.
+    // If the engine is down, the following request reports that.
     const engine = await stat(this.#engine.socketPath).catch(() => undefined);
     const place = `${engine?.dev}-${engine?.ino}-${name}`;
-    // Such names are short.
+    // Lock names have a length limit.
     const digest = createHash("sha256").update(place).digest("hex");
     return await inTurn(`network-${digest}`, signal, work);
   }
 }
 
-/** The agent tries again every second. */
+/** Returns a retryable error. The agent retries every second. */
 function stillInUse(name: string): ExecutorError {
   const message = `waiting for the containers on the removed network ${name} to stop`;
   return new ExecutorError("unavailable", message);
 }
 
-/** All who look agree on the order. */
+/** Breaks ties by ID, so that all processes agree on the order. */
 function byAge(left: NetworkInspectInfo, right: NetworkInspectInfo): number {
   return Date.parse(left.Created) - Date.parse(right.Created) || (left.Id < right.Id ? -1 : 1);
 }

@@ -34,7 +34,7 @@ test.each([
   ["a stream that there is not", frame(9, "2026-01-01T00:00:00Z  a")],
   ["a line without its time", frame(1, "hello there you")],
 ])("%s is refused, and holds no memory", (_, bytes) => {
-  expect(() => new FrameLogParser().push(bytes)).toThrow(/makes no sense/);
+  expect(() => new FrameLogParser().push(bytes)).toThrow(/invalid log stream/);
 });
 
 /** What a terminal's stream comes to: each piece's text behind the seconds of its time. */

@@ -1,39 +1,39 @@
-// The engine's log stream, asked for with timestamps and details. Each piece of output reads
+// Parses the engine's log stream, requested with timestamps and details. Each entry has the form
 //
 //   2026-01-02T03:04:05.000000006Z name=value,other=value text
 //
-// and without a terminal it stands in a frame: the stream's number, three zeros, the length in four bytes.
-// Chunks of the HTTP body end anywhere.
+// Without a TTY, each entry is framed by the stream number, three zero bytes and a 4-byte length. HTTP chunks can end
+// at any byte.
 import type { LogAttr, Timestamp } from "@swarmkit/proto/types";
 import { ExecutorError, type OutputPiece } from "../executor/port.ts";
 
 const headerBytes = 8;
-/** Largest frame that is taken; the engine cuts lines at 16 KiB, log drivers of others may not. */
+/** Maximum frame size. The engine splits lines at 16 KiB, but third-party log drivers may not. */
 const frameBytesMax = 4 * 2 ** 20;
 /**
- * The engine keeps a longer line in records of so many bytes. A terminal's stream has them one after the other, each
- * with a time and details of its own in the middle of the text.
+ * The engine splits longer lines into records of this size. A TTY stream concatenates them, so each record's timestamp
+ * and details appear in the middle of the text.
  */
 const recordBytes = 16 * 2 ** 10;
 
 type Head = Pick<OutputPiece, "timestamp" | "attrs">;
 
 const timeBytesMax = 40;
-/** How a record begins. */
+/** Matches the start of a record. */
 const timePattern = /^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9:.]+(?:Z|[-+][0-9:]+) /;
 
 const newline = 0x0a;
 const blank = 0x20;
 
-/** Takes the bytes of a log stream apart. */
+/** Splits a log stream into entries. */
 export interface LogParser {
-  /** What is complete with this chunk. Throws an `ExecutorError` for what the engine cannot have meant. */
+  /** Returns the entries that this chunk completes. Throws an `ExecutorError` on malformed input. */
   push(chunk: Buffer): readonly OutputPiece[];
-  /** What is left at the end of the stream. */
+  /** Returns any remaining entry at the end of the stream. */
   finish(): readonly OutputPiece[];
 }
 
-/** Containers without a terminal: stdout and stderr in frames. */
+/** Parses the logs of containers without a TTY, which multiplex stdout and stderr in frames. */
 export class FrameLogParser implements LogParser {
   #rest: Buffer = Buffer.alloc(0);
 
@@ -42,7 +42,7 @@ export class FrameLogParser implements LogParser {
     const pieces: OutputPiece[] = [];
     while (rest.length >= headerBytes) {
       const bytes = rest.readUInt32BE(4);
-      if (bytes > frameBytesMax) throw broken(`a piece of ${bytes} bytes`);
+      if (bytes > frameBytesMax) throw broken(`frame of ${bytes} bytes is too large`);
       if (rest.length < headerBytes + bytes) break;
       const payload = rest.subarray(headerBytes, headerBytes + bytes);
       pieces.push({ stream: toStream(rest[0], payload), ...parsePiece(payload) });
@@ -52,18 +52,18 @@ export class FrameLogParser implements LogParser {
     return pieces;
   }
 
-  /** Half a frame is of a stream that broke off: it will come again, or is lost. */
+  /** Drops a partial frame from an interrupted stream. It is either read again or lost. */
   finish(): readonly OutputPiece[] {
     return [];
   }
 }
 
-/** Containers with a terminal: one stream, line after line. */
+/** Parses the logs of containers with a TTY, which are a single stream of lines. */
 export class TerminalLogParser implements LogParser {
   #rest: Buffer = Buffer.alloc(0);
-  /** Of the line that is passed on in parts: it has one time, its first record's. */
+  /** The header of a line that spans several records. All parts use the first record's timestamp. */
   #head: Head | undefined;
-  /** What the present record may still have; 0 where the next one begins. */
+  /** The remaining capacity of the current record, or 0 at a record boundary. */
   #recordBytesLeft = 0;
 
   push(chunk: Buffer): readonly OutputPiece[] {
@@ -81,7 +81,7 @@ export class TerminalLogParser implements LogParser {
 
   finish(): readonly OutputPiece[] {
     if (this.#rest.length === 0) return [];
-    if (this.#recordBytesLeft === 0 && !this.#beginRecord()) throw broken("half a line");
+    if (this.#recordBytesLeft === 0 && !this.#beginRecord()) throw broken("incomplete line");
     return [this.#take(this.#rest.length)];
   }
 
@@ -93,10 +93,10 @@ export class TerminalLogParser implements LogParser {
     return { timestamp, attrs, data, stream: "LOG_STREAM_STDOUT" };
   }
 
-  /** False while too little of it is here. */
+  /** Consumes a record's header. Returns false if more data is needed. */
   #beginRecord(): boolean {
     const beginning = this.#rest.toString("latin1", 0, timeBytesMax);
-    // Log drivers of others may cut lines elsewhere, or nowhere.
+    // Third-party log drivers may split lines at other lengths, or not at all.
     const goesOn = this.#head !== undefined && !timePattern.test(beginning);
     if (goesOn && beginning.length < timeBytesMax && /^[-+0-9T:.Z]*$/.test(beginning)) return false;
     if (!goesOn) {
@@ -111,7 +111,7 @@ export class TerminalLogParser implements LogParser {
   }
 }
 
-/** Behind the time and the details, each with a blank; 0 when not both are here. */
+/** Returns the offset after the timestamp and details, each followed by a space, or 0 if they are incomplete. */
 function findHeadEnd(payload: Buffer): number {
   const timeEnd = payload.indexOf(blank);
   return timeEnd === -1 ? 0 : payload.indexOf(blank, timeEnd + 1) + 1;
@@ -120,21 +120,21 @@ function findHeadEnd(payload: Buffer): number {
 function toStream(number: number | undefined, payload: Buffer): OutputPiece["stream"] {
   if (number === 1) return "LOG_STREAM_STDOUT";
   if (number === 2) return "LOG_STREAM_STDERR";
-  // The engine's own stream: it says why it gives up.
+  // Stream 3 carries an error message from the engine itself.
   if (number === 3) throw new ExecutorError("failed", payload.toString().trim());
-  throw broken(`stream ${number}`);
+  throw broken(`unknown stream ${number}`);
 }
 
 function parsePiece(payload: Buffer): Omit<OutputPiece, "stream"> {
   const timeEnd = payload.indexOf(blank);
   const attrsEnd = payload.indexOf(blank, timeEnd + 1);
   const timestamp = parseTimestamp(payload.toString("latin1", 0, Math.max(0, timeEnd)));
-  if (timestamp === undefined || attrsEnd === -1) throw broken("a line without its time");
+  if (timestamp === undefined || attrsEnd === -1) throw broken("line without a timestamp");
   const attrs = parseAttrs(payload.toString("latin1", timeEnd + 1, attrsEnd));
   return { timestamp, attrs, data: payload.subarray(attrsEnd + 1) };
 }
 
-/** RFC 3339 to the nanosecond; some log drivers give local time. */
+/** Parses RFC 3339 with nanoseconds. Some log drivers use local time. */
 function parseTimestamp(text: string): Timestamp | undefined {
   const match = /^([-0-9]+T[0-9:]+)(?:\.([0-9]{1,9}))?(Z|[-+][0-9]{2}:[0-9]{2})$/.exec(text);
   if (match === null) return undefined;
@@ -144,7 +144,7 @@ function parseTimestamp(text: string): Timestamp | undefined {
   return { seconds, nanos: Number(fraction.padEnd(9, "0")) };
 }
 
-/** Pairs as in a URL's query, but with commas between them. */
+/** Parses URL-encoded pairs separated by commas. */
 function parseAttrs(text: string): readonly LogAttr[] {
   if (text === "") return [];
   return text.split(",").map((pair) => {
@@ -154,5 +154,5 @@ function parseAttrs(text: string): readonly LogAttr[] {
 }
 
 function broken(what: string): ExecutorError {
-  return new ExecutorError("failed", `the engine's log stream makes no sense: ${what}`);
+  return new ExecutorError("failed", `invalid log stream from the Docker Engine: ${what}`);
 }

@@ -1,4 +1,4 @@
-// Places in overlay networks that running containers have lost: somebody has removed their devices.
+// Restores the overlay endpoints of running containers whose network interfaces were deleted.
 import type { LostPlaces } from "../network/networked-engine.ts";
 import { taskLabels } from "./container-config.ts";
 import type { Engine } from "./engine.ts";
@@ -8,7 +8,7 @@ type PlacingEngine = Pick<
   "connectNetwork" | "disconnectNetwork" | "findContainer" | "listContainers" | "listNetworksOf"
 >;
 
-/** Gives containers such places anew, with the addresses that they had, and says which. */
+/** Reconnects the affected containers with their previous addresses, and returns those addresses. */
 export async function giveAgain(
   engine: PlacingEngine,
   { addresses, driver, isLost }: LostPlaces,
@@ -21,7 +21,7 @@ export async function giveAgain(
     for (const place of Object.values(info?.NetworkSettings.Networks ?? {})) {
       const { Aliases, GlobalIPv6Address: IPv6Address, IPAddress, NetworkID } = place;
       if (!(ours.has(NetworkID) && addresses.includes(IPAddress))) continue;
-      // It may have been about to start when its device was missed. Now that it runs, it has one unless that was removed.
+      // Check again, because the container may have been about to start when its interface was found missing.
       if (!(await isLost(IPAddress))) continue;
       await engine.disconnectNetwork(NetworkID, Id);
       const IPAMConfig = { IPv4Address: IPAddress, ...(IPv6Address && { IPv6Address }) };

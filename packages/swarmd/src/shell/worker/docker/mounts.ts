@@ -5,7 +5,7 @@ import type { MountSettings, MountType, VolumeCreateOptions } from "dockerode";
 import { type FilesOwner, filesDirectory } from "../executor/memory-files.ts";
 import type { TaskFile } from "../executor/port.ts";
 
-/** The engine's bind options; newer fields than the typings know are passed all the same. */
+/** The engine's bind options, including fields that are missing from dockerode's types. */
 interface BindOptions {
   readonly Propagation?: string;
   readonly NonRecursive?: boolean;
@@ -14,12 +14,12 @@ interface BindOptions {
   readonly ReadOnlyForceRecursive?: boolean;
 }
 
-/** All but what only `toTmpfs` can say. */
+/** Converts all mounts except those that need `toTmpfs`. */
 export function toMounts(mounts: readonly Mount[]): MountSettings[] {
   return mounts.filter((mount) => !hasTmpfsOptions(mount)).map(toMount);
 }
 
-/** The files of secrets and configs, which the host has in memory. */
+/** Bind-mounts the secret and config files from the host's tmpfs. */
 export function toFileMounts(task: FilesOwner, files: readonly TaskFile[]): MountSettings[] {
   return files.map(({ path }) => ({
     Type: "bind",
@@ -30,14 +30,14 @@ export function toFileMounts(task: FilesOwner, files: readonly TaskFile[]): Moun
 }
 
 /**
- * The same where SELinux decides: `z` has the engine label a file for containers, and mounts have no place for it.
- * (A bind makes a directory of what is not there, which mounts refuse.)
+ * Like `toFileMounts`, for SELinux hosts. The `z` option relabels a file for containers and is available only in
+ * `Binds`. Unlike a mount, a bind creates a directory if its source is missing.
  */
 export function toFileBinds(task: FilesOwner, files: readonly TaskFile[]): string[] {
   return files.map(({ path }) => `${join(filesDirectory(task), path)}:${path}:ro,z`);
 }
 
-/** File systems in memory with options in words, as `exec`: the engine's mount entries have no place for those. */
+/** Converts tmpfs mounts with options such as `exec`, which the engine's `Mounts` field cannot express. */
 export function toTmpfs(mounts: readonly Mount[]): Record<string, string> {
   const tmpfs: Record<string, string> = {};
   for (const { target, readonly, tmpfsOptions } of mounts.filter(hasTmpfsOptions)) {
@@ -50,7 +50,7 @@ function hasTmpfsOptions({ type, tmpfsOptions }: Mount): boolean {
   return type === "TMPFS" && parseTmpfsOptions(tmpfsOptions?.options ?? "").length > 0;
 }
 
-/** Volumes that have to exist first, because they are not of the engine's default driver. */
+/** Returns the volumes that have a driver configuration and must therefore be created before the container. */
 export function driverVolumes(mounts: readonly Mount[]): VolumeCreateOptions[] {
   return mounts.flatMap(({ type, source, volumeOptions }) => {
     const driver = volumeOptions?.driverConfig;
@@ -103,7 +103,7 @@ function toVolumeOptions(
   return {
     NoCopy: nocopy,
     Labels: { ...labels },
-    // The typings want a driver; the engine takes none to mean its default.
+    // dockerode's types require a driver, but the engine uses its default if there is none.
     ...(driverConfig && {
       DriverConfig: { Name: driverConfig.name, Options: { ...driverConfig.options } },
     }),
@@ -118,7 +118,7 @@ function toTmpfsOptions(isReadonly: boolean, options: MountTmpfsOptions | undefi
   return [...parts, ...parseTmpfsOptions(options?.options ?? "")].join(",");
 }
 
-/** Size in the largest unit in which it is whole. */
+/** Formats a size in the largest unit that divides it evenly. */
 function formatSize(sizeBytes: number): string {
   for (const [suffix, unit] of [
     ["g", 2 ** 30],

@@ -9,32 +9,32 @@ import { driverName } from "../network/engine-plugin.ts";
 export interface AttachedNetwork {
   readonly name: string;
   readonly driver: string;
-  /** It spans the swarm. */
+  /** True for a swarm-wide overlay network. */
   readonly isOverlay: boolean;
   /** True for the engine's own networks (`host`, `bridge`, `none`), which need no creation. */
   readonly isPredefined: boolean;
   readonly attachment: NetworkAttachment;
 }
 
-/** On a network of the engine: the id of the swarm's network that it was created for. */
+/** The label on an engine network that holds the ID of the corresponding swarm network. */
 export const networkIdLabel = "swarmkit.ts.network-id";
 
 const predefinedNames: ReadonlySet<string> = new Set(["bridge", "host", "none"]);
 
-/** A container's place in one network. */
+/** A container's endpoint in one network. */
 export interface Endpoint {
-  /** The network's. */
+  /** The network's name. */
   readonly name: string;
-  /** With the network's id, unless it is one of the engine's own. */
+  /** Includes the network ID, except for predefined networks. */
   readonly settings: EndpointSettings;
 }
 
-/** Whether the engine has a network of this name by itself. */
+/** Whether this is one of the engine's built-in networks. */
 export function isPredefined(name: string): boolean {
   return predefinedNames.has(name);
 }
 
-/** The task's networks in the order in which it lists them. */
+/** Returns the task's networks in the order of its spec. */
 export function attachedNetworks(task: Task): readonly AttachedNetwork[] {
   return task.networks.flatMap((attachment) => {
     const { network } = attachment;
@@ -42,18 +42,18 @@ export function attachedNetworks(task: Task): readonly AttachedNetwork[] {
     const { name } = network.spec.annotations;
     const wanted = network.driverState?.name || driverOf(network.spec);
     const isOverlay = wanted === overlayDriver;
-    // The engine's own driver of this name belongs to Docker's swarm mode.
+    // The engine's built-in overlay driver works only in Docker's swarm mode.
     const driver = isOverlay ? driverName : wanted;
     return { name, driver, isOverlay, isPredefined: isPredefined(name), attachment };
   });
 }
 
-/** An overlay whose tasks have IPv6 addresses only. */
+/** Whether this is an IPv6-only overlay network. */
 export function lacksVersion4({ attachment, isOverlay }: AttachedNetwork): boolean {
   return isOverlay && !hasVersion4(attachment.network?.driverState?.options ?? {});
 }
 
-/** What to ask the engine for when it lacks a network; it chooses addresses from `ownRange`, if there is one. */
+/** Builds the request that creates a network. If `ownRange` is given, the engine allocates addresses from it. */
 export function toNetworkOptions(
   attached: AttachedNetwork,
   ownRange?: string,
@@ -63,14 +63,14 @@ export function toNetworkOptions(
   const spec = network?.spec;
   const ipam = network?.ipam ?? spec?.ipam;
   const named = { Name: name, Driver: driver, CheckDuplicate: true };
-  // Each node has settings of its own for it, in a network that was created with --config-only. The engine
-  // takes no others beside them, and its typings do not know the field.
+  // The settings come from a per-node network created with --config-only. The engine accepts no other settings with it,
+  // and dockerode's types lack the field.
   if (spec?.network) return { ...named, ConfigFrom: { Network: spec.network } } as typeof named;
   return {
     ...named,
     Internal: spec?.internal ?? false,
     EnableIPv6: spec?.ipv6Enabled ?? false,
-    // Managers leave those of a node's own network in its spec.
+    // For node-local networks, managers leave the options in the spec.
     Options: { ...spec?.driverConfig?.options, ...network?.driverState?.options },
     Labels: { ...spec?.annotations.labels, [networkIdLabel]: network?.id ?? "" },
     IPAM: {
@@ -95,7 +95,7 @@ function poolsOf(
   return lacksVersion4(network) ? configs.filter(({ subnet }) => isVersion6(subnet)) : configs;
 }
 
-/** The container's place in a network: its addresses there and the names that lead to it. */
+/** Builds a container's endpoint settings: its addresses and aliases in the network. */
 export function toEndpointSettings(network: AttachedNetwork): EndpointSettings {
   const { attachment } = network;
   const addresses = attachment.addresses.map((address) => address.split("/")[0] ?? "");
@@ -113,8 +113,8 @@ export function toEndpointSettings(network: AttachedNetwork): EndpointSettings {
 }
 
 /**
- * What is wrong about the networks of a container that has never run: the names of those to leave, then those to join.
- * One that was made again has another id, and the engine goes on looking for the old one.
+ * Compares the networks of a container that has never run with the wanted ones, and returns those to leave and to join.
+ * A recreated network has a new ID, but the engine keeps looking for the old one.
  */
 export function compareEndpoints(
   actual: Readonly<Record<string, Pick<EndpointSettings, "NetworkID">>>,

@@ -26,7 +26,7 @@ test("a manager hears only of networks that tasks can have here", () => {
 
 test("a manager hears why tasks cannot have overlay networks here", () => {
   const info = { Name: "box", Plugins: {}, Labels: ["disk=ssd"] } as unknown as DockerInfo;
-  const hindrance = "this host lacks nft: install nftables";
+  const hindrance = "nft not found on this host: install nftables";
   const { engine } = toDescription(info, [], { hasOverlays: false, hindrance });
   expect(engine?.labels).toEqual({ disk: "ssd", "swarmkit.ts.networks": hindrance });
 });

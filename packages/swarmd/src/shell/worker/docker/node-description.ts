@@ -14,26 +14,26 @@ import type { PluginInfo } from "dockerode";
 import type { ExecutorDescription } from "../executor/port.ts";
 import type { DockerGenericResource, DockerInfo } from "./engine.ts";
 
-/** SwarmKit's names for the capabilities of managed plug-ins; others keep their own. */
+/** SwarmKit's names for the capabilities of managed plugins. Other capabilities keep their names. */
 const capabilityTypes: Readonly<Record<string, string>> = {
   volumedriver: "Volume",
   networkdriver: "Network",
 };
 
-/** Whether this node carries the swarm's overlay networks, and what keeps it from that. */
+/** Whether this node supports overlay networks, and any problems with them. */
 export interface OverlayFacts {
   readonly hasOverlays: boolean;
   readonly hindrance?: string | undefined;
-  /** Nodes that it does not reach there. */
+  /** The nodes that this node cannot reach over overlay networks. */
   readonly pathFaults?: ReadonlyMap<string, PathFault> | undefined;
-  /** With which others encrypt for it. */
+  /** This node's WireGuard public key. */
   readonly tunnelKey?: string | undefined;
-  /** Published ports that do not lead to their services there. */
+  /** Published ports that are in use by other programs on this node. */
   readonly takenPorts?: TakenPorts | undefined;
   readonly problems?: NetworkProblems | undefined;
 }
 
-/** The engine's host as SwarmKit's agent describes it. */
+/** Describes the engine's host in the same way as Go SwarmKit's agent. */
 export function toDescription(
   info: DockerInfo,
   plugins: readonly PluginInfo[],
@@ -79,8 +79,8 @@ function toGenericResource({
 }
 
 /**
- * Built-in and managed plug-ins that tasks can use, sorted: equal engines give equal descriptions. The engine's own
- * overlays belong to Docker's swarm mode, and count only when this node carries the swarm's itself.
+ * Lists the built-in and managed plugins that tasks can use, sorted so that the description is stable. The engine's
+ * overlay driver belongs to Docker's swarm mode, so it is listed only if swarmd provides overlay networks itself.
  */
 function toPlugins(
   info: DockerInfo,
@@ -101,7 +101,7 @@ function toPlugins(
 }
 
 function toManagedPlugins({ Name, Config }: PluginInfo): PluginDescription[] {
-  // `docker.volumedriver/1.0`; the typings call the list `any`.
+  // For example, `docker.volumedriver/1.0`. dockerode types the list as `any`.
   const types: readonly string[] = Config?.Interface?.Types ?? [];
   return types.map((type) => {
     const capability = type.replace(/^docker\./, "").replace(/\/.*$/, "");

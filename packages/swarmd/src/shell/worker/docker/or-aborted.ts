@@ -1,4 +1,4 @@
-/** Waits no longer than it has to, and leaves what it waited for alone. */
+/** Waits for a promise until the signal aborts. The underlying operation is not canceled. */
 export async function orAborted<T>(promise: Promise<T>, signal: AbortSignal): Promise<T> {
   const { promise: aborted, reject } = Promise.withResolvers<never>();
   const abort = (): void => reject(signal.reason);

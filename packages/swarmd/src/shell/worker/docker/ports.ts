@@ -7,7 +7,7 @@ export function portKey({ targetPort, protocol }: PortConfig): string {
   return `${targetPort}/${protocol.toLowerCase()}`;
 }
 
-/** Engine's port bindings; without a published port the engine chooses one. */
+/** Builds the engine's port bindings. If no published port is set, the engine chooses one. */
 export function toPortBindings(task: Task): Record<string, { HostPort: string }[]> {
   const bindings: Record<string, { HostPort: string }[]> = {};
   for (const port of hostPorts(task)) {

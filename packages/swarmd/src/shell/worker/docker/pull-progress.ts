@@ -1,8 +1,8 @@
 import { createInterface } from "node:readline";
 
 /**
- * Reads a pull's progress to its end; the engine answers 200 before it knows whether the pull works. Answers why it
- * failed, or undefined. Throws when the engine ends in the middle.
+ * Reads a pull's progress stream to the end, because the engine returns 200 before it knows the outcome. Returns the
+ * error message, or undefined on success. Throws if the stream is interrupted.
  */
 export async function findPullFailure(
   progress: NodeJS.ReadableStream,

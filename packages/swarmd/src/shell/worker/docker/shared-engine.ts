@@ -1,5 +1,5 @@
-// Several nodes may have one engine: those of a quickstart, a node and its own former self, a swarmd beside a dockerd
-// in swarm mode. Containers tell by their labels whose they are.
+// Several nodes can share one engine: the nodes of a quickstart, a node that rejoined under a new ID, or swarmd next to
+// a dockerd in swarm mode. Container labels identify the owning node.
 import { removeFiles } from "../executor/memory-files.ts";
 import type { ForeignTrace, SharedHost } from "../executor/port.ts";
 import { taskLabels } from "./container-config.ts";
@@ -7,7 +7,7 @@ import { isRunning } from "./container-state.ts";
 import type { Engine } from "./engine.ts";
 import { removeVolumes } from "./task-volumes.ts";
 
-/** Where `docker` looks for the engine by itself. */
+/** The `docker` command's default socket. */
 const socketPathDefault = "/var/run/docker.sock";
 
 export class SharedEngine implements SharedHost {
@@ -19,7 +19,7 @@ export class SharedEngine implements SharedHost {
     this.#ownNodeId = ownNodeId;
   }
 
-  /** What belongs to the engine's own swarm mode is the engine's affair. */
+  /** Lists the tasks of other nodes, except those of the engine's own swarm mode. */
   async list(): Promise<readonly ForeignTrace[]> {
     const own = this.#ownNodeId();
     if (own === undefined) return [];
@@ -39,7 +39,7 @@ export class SharedEngine implements SharedHost {
   async remove({ nodeId, taskId }: ForeignTrace): Promise<void> {
     const labels = [`${taskLabels.taskId}=${taskId}`, `${taskLabels.nodeId}=${nodeId}`];
     for (const { Id } of await this.#engine.listContainers(labels)) {
-      // The engine knows the grace period that the container was created with.
+      // The engine uses the grace period that the container was created with.
       await this.#engine.stopContainer(Id, undefined);
       await this.#engine.removeContainer(Id);
     }

@@ -13,7 +13,7 @@ import { replaceMount, statMount } from "./container-socket.ts";
 import type { Engine } from "./engine.ts";
 import { reasonOf } from "./engine-error.ts";
 
-/** Per mount. The socket behind the relay has its own limit for all clients together. */
+/** Maximum number of connections per mount. The socket behind the relay has its own overall limit. */
 const connectionsMax = 1024;
 /** With live restore, containers run while the engine is down. */
 const engineRetryMs: Millis = 2000;
@@ -136,7 +136,7 @@ export class SocketMounts {
     this.#relays.set(key, { server: server.unref() });
     await replaceMount({ pid, target }, server, original);
     this.#relays.set(key, { server, socket: await statMount({ pid, target }) });
-    // A failed accept, for example at the limit of open files, affects one client only.
+    // A failed accept, for example at the open file limit, affects only one client.
     server.on("error", () => undefined);
   }
 

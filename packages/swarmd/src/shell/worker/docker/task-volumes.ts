@@ -1,19 +1,20 @@
-// Volumes that nobody has given a name: they are a task's own, and go with it.
+// Anonymous volumes, which belong to one task and are removed with it.
 //
-// The engine makes them before it has noted their container, and removes them after it has forgotten it. Killed in
-// between, it keeps them for ever and knows nobody to whom they belong. So their names say it.
+// The engine creates them before it records their container, and removes them after it deletes that record. If it is
+// killed in between, the volumes leak and have no known owner. swarmd therefore gives them names that identify the
+// task.
 import { randomBytes } from "node:crypto";
 import { posix } from "node:path";
 import type { Mount, Task } from "@swarmkit/proto/types";
 import type { Engine } from "./engine.ts";
 
-/** Bytes that tell attempts to create one container apart: none may find what another has left half full. */
+/** Random bytes that distinguish creation attempts, so that no attempt reuses another's partially populated volume. */
 const attemptBytes = 4;
 
-/** Whose volumes these are. */
+/** The task that owns the volumes. */
 export type VolumesOwner = Pick<Task, "id" | "nodeId">;
 
-/** Names all volumes of a container that have none, also those that its image declares by their paths. */
+/** Assigns names to a container's anonymous volumes, including those that its image declares. */
 export function nameVolumes(task: Task, imageVolumes: readonly string[]): Task {
   const container = task.spec.container;
   if (container === undefined) return task;
@@ -28,7 +29,7 @@ export function nameVolumes(task: Task, imageVolumes: readonly string[]): Task {
   return { ...task, spec: { ...task.spec, container: { ...container, mounts } } };
 }
 
-/** Removes what `nameVolumes` has named for a task, unless somebody else uses it by now. */
+/** Removes the volumes that `nameVolumes` named for a task, unless they are in use. */
 export async function removeVolumes(
   engine: Engine,
   owner: VolumesOwner,
@@ -39,7 +40,7 @@ export async function removeVolumes(
   }
 }
 
-/** The tasks of a node that have such volumes. */
+/** Returns the IDs of a node's tasks that have anonymous volumes. */
 export async function listTasksWithVolumes(
   engine: Engine,
   nodeId: string,
@@ -49,7 +50,7 @@ export async function listTasksWithVolumes(
   return names.map((name) => name.slice(prefix.length, name.lastIndexOf(".")));
 }
 
-/** Of one task's volumes, or of all that a node's tasks have. */
+/** Returns the name prefix for one task's volumes, or for those of all tasks on a node. */
 function prefixOf({ id, nodeId }: Pick<Task, "nodeId"> & Partial<VolumesOwner>): string {
   return `swarmkit.${nodeId}.${id === undefined ? "" : `${id}.`}`;
 }
@@ -58,7 +59,7 @@ function toVolume(target: string): Mount {
   return { type: "VOLUME", source: "", target, readonly: false, consistency: "DEFAULT" };
 }
 
-/** As the engine compares paths. */
+/** Normalizes a path as the engine does. */
 function toPlace(path: string): string {
   return posix.resolve("/", path);
 }

@@ -6,11 +6,11 @@ import { findUnsupported } from "./unsupported.ts";
 const image = "web:1";
 
 test.each<[string, DeepPartial<Task>, RegExp]>([
-  ["no image", { spec: { container: { image: "" } } }, /names no image.*--image/],
+  ["no image", { spec: { container: { image: "" } } }, /has no image.*--image/],
   [
     "a cluster volume that did not come with the task",
     { spec: { container: { image, mounts: [{ type: "CLUSTER" }] } } },
-    /gave the task no volume/,
+    /did not assign a cluster volume to the task/,
   ],
   [
     "an overlay network",
@@ -25,7 +25,7 @@ test.each<[string, DeepPartial<Task>, RegExp]>([
   [
     "a health check without a command",
     { spec: { container: { image, healthcheck: { test: ["CMD"] } } } },
-    /names no command after CMD/,
+    /has no command after CMD/,
   ],
   [
     "a host name that a template has made too long",

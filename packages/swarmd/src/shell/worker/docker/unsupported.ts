@@ -5,8 +5,8 @@ import { hasUnknownSettings, unknownSettings } from "../executor/unknown-setting
 import { type AttachedNetwork, attachedNetworks } from "./networks.ts";
 
 /**
- * Why this executor cannot run a task as it is specified, or undefined. What it does not do is
- * refused and never left out in silence: a task without its secret or network would run, and be wrong.
+ * Returns the reason why this executor cannot run a task as specified, or undefined. Unsupported settings are rejected
+ * rather than ignored, because a task would run incorrectly without its secret or network.
  */
 export function findUnsupported(
   task: Task,
@@ -17,33 +17,33 @@ export function findUnsupported(
   if (generic !== undefined) {
     return `the docker executor runs containers, not tasks of kind "${generic.kind}"`;
   }
-  if (container === undefined) return "the task says nothing about what to run";
-  if (container.image === "") return "the task names no image: give one with --image";
+  if (container === undefined) return "the task does not specify what to run";
+  if (container.image === "") return "the task has no image: specify one with --image";
   const network = attachedNetworks(task).find(({ isOverlay }) => isOverlay && !hasOverlays);
   return findUnsupportedSetting(container) ?? (network && refuseNetwork(network));
 }
 
 function findUnsupportedSetting(container: ContainerSpec): string | undefined {
   const { mounts, privileges, isolation, healthcheck } = container;
-  // Managers cannot know what a template comes to.
+  // Managers cannot validate the result of a template.
   const hostNameFault = findHostNameFault(container.hostname);
   if (hostNameFault !== undefined) return `${hostNameFault}; shorten --hostname`;
-  // Those that came with the task are bind mounts by now.
+  // Cluster volumes that were assigned to the task have already been converted to bind mounts.
   if (mounts.some(({ type }) => type === "CLUSTER")) {
-    return "the manager gave the task no volume of the cluster: use a volume or bind mount";
+    return "the manager did not assign a cluster volume to the task: use a volume or bind mount";
   }
-  // Engines before Docker 26 would mount the whole volume and say nothing.
+  // Engines before Docker 26 would silently mount the whole volume.
   if (mounts.some(({ volumeOptions }) => (volumeOptions?.subpath ?? "") !== "")) {
-    return "a folder of a volume cannot be mounted: leave out volume-subpath";
+    return "mounting a subdirectory of a volume is not supported: remove volume-subpath";
   }
   if (privileges?.credentialSpec !== undefined) {
-    return "credential specs are for Windows, which is not supported";
+    return "credential specs require Windows, which is not supported";
   }
   if (healthcheck !== undefined && lacksCommand(healthcheck)) {
-    return `the health check names no command after ${healthcheck.test[0]}`;
+    return `the health check has no command after ${healthcheck.test[0]}`;
   }
   if (isolation !== "ISOLATION_DEFAULT") {
-    return "isolation modes are for Windows, which is not supported: leave out --isolation";
+    return "isolation modes require Windows, which is not supported: remove --isolation";
   }
   return hasUnknownSettings(container) ? unknownSettings : undefined;
 }
@@ -51,7 +51,7 @@ function findUnsupportedSetting(container: ContainerSpec): string | undefined {
 function refuseNetwork({ name, attachment }: AttachedNetwork): string {
   if (attachment.network?.spec.ingress) return lacksRoutingMesh;
   return (
-    `network ${name} is an overlay, which this node does not carry: 'swarmctl node inspect' says why; ` +
-    "use --network host or ports with mode=host, or run the service elsewhere"
+    `network ${name} is an overlay network, which this node does not support ('swarmctl node inspect' shows why): ` +
+    "use --network host or ports with mode=host, or run the service on another node"
   );
 }

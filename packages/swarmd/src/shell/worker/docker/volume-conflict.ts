@@ -9,7 +9,7 @@ const defaultDriver = "local";
 
 export interface ExistingVolume {
   readonly Driver: string;
-  /** As they were passed to this engine at creation. None for a plugin's volume that was created elsewhere. */
+  /** The options that this engine received at creation. Absent for a plugin volume that was created elsewhere. */
   readonly Options?: Readonly<Record<string, string>> | null;
 }
 
@@ -33,10 +33,12 @@ export async function ensureVolume(
   const existing = await engine.findVolume(name, signal);
   const keys = existing === undefined ? [] : findDifferentOptions(existing, wanted);
   // Values can contain passwords.
-  return keys.length === 0 ? undefined : explain(name, `other driver options (${keys.join(", ")})`);
+  return keys.length === 0
+    ? undefined
+    : explain(name, `different driver options (${keys.join(", ")})`);
 }
 
-/** The keys, sorted. A mount without options accepts any volume. */
+/** Returns the sorted keys of the options that differ. A mount without options accepts any volume. */
 export function findDifferentOptions(
   existing: ExistingVolume,
   wanted: VolumeCreateOptions,

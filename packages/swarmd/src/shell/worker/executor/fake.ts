@@ -1,15 +1,15 @@
-// An executor that runs nothing: for tests, and for load on managers (`--executor fake`).
+// An executor that runs nothing, for tests and for load-testing managers (`--executor fake`).
 //
-// A task runs for ever unless its container's labels say otherwise:
-//   swarmkit.fake.prepare-ms      how long preparing takes (0)
-//   swarmkit.fake.reject          reason for which preparing is refused
-//   swarmkit.fake.duration-ms     how long the task runs (for ever)
-//   swarmkit.fake.exit-code       with what it ends (0)
-//   swarmkit.fake.reads           PATH=TEXT: the task ends at once, with 0 if it has this file, else with 1
-//   swarmkit.fake.ignore-stop     any value: only a kill or the end of its grace period ends it
-//   swarmkit.fake.output          lines that it writes to stdout when it starts
-//   swarmkit.fake.errors          lines that it writes to stderr when it starts
-//   swarmkit.fake.last-output     lines that it writes to stdout when it is asked to stop
+// A task runs forever unless its container labels say otherwise:
+//   swarmkit.fake.prepare-ms      how long preparation takes (default: 0)
+//   swarmkit.fake.reject          reject the task with this reason
+//   swarmkit.fake.duration-ms     how long the task runs (default: forever)
+//   swarmkit.fake.exit-code       the exit code (default: 0)
+//   swarmkit.fake.reads           PATH=TEXT: exit immediately, with 0 if this file exists with this text, else 1
+//   swarmkit.fake.ignore-stop     any value: keep running until killed or until the grace period expires
+//   swarmkit.fake.output          lines to write to stdout at startup
+//   swarmkit.fake.errors          lines to write to stderr at startup
+//   swarmkit.fake.last-output     lines to write to stdout when asked to stop
 import type { ContainerStatus, Task } from "@swarmkit/proto/types";
 import {
   compareTimestamps,
@@ -41,14 +41,14 @@ const terminatedExitCode = 143;
 interface FakeProcess {
   readonly state: "created" | "running" | "ended";
   readonly exit?: TaskExit;
-  /** While it has not ended. */
+  /** The task's secrets and configs, present until it exits. */
   readonly files?: readonly TaskFile[];
 }
 
-/** Lines of a task that are kept; older ones are dropped. */
+/** The number of log lines kept per task. Older lines are dropped. */
 const outputLinesMax = 1000;
 
-/** What runs on the fake host. It outlives executors, as a real host outlives swarmd. */
+/** The state of a fake host. It outlives executors, just as a real host outlives swarmd. */
 export class FakeHost {
   readonly #processes: Map<string, FakeProcess> = new Map();
   readonly #output: Map<string, OutputPiece[]> = new Map();
@@ -73,24 +73,26 @@ export class FakeHost {
     this.#notify();
   }
 
-  /** What a task has written, oldest first. */
+  /** Returns a task's log entries, oldest first. */
   output(taskId: string): readonly OutputPiece[] {
     return this.#output.get(taskId) ?? [];
   }
 
-  /** Has a task write lines, all at one time, which is later than that of earlier ones. */
+  /** Appends lines to a task's log. They share one timestamp, which is later than that of any earlier line. */
   write(taskId: string, stream: OutputStream, lines: readonly string[], now: Millis): void {
     const newest = this.output(taskId).at(-1)?.timestamp;
     const timestamp = toTimestamp(newest ? Math.max(now, fromTimestamp(newest) + 1) : now);
     const added = lines.map((line) => ({
-      ...{ timestamp, stream, attrs: [] },
+      timestamp,
+      stream,
+      attrs: [],
       data: new TextEncoder().encode(`${line}\n`),
     }));
     this.#output.set(taskId, [...this.output(taskId), ...added].slice(-outputLinesMax));
     this.#notify();
   }
 
-  /** Ends a running task from outside, as a crash of its process would. */
+  /** Makes a running task exit, as if its process had crashed. */
   end(taskId: string, exitCode: number): void {
     if (this.find(taskId)?.state !== "running") return;
     this.set(taskId, { state: "ended", exit: { exitCode } });
@@ -124,7 +126,7 @@ export class FakeHost {
 export interface FakeExecutorOptions {
   readonly clock: Clock;
   readonly hostname: string;
-  /** Shared by executors that stand for one host before and after a restart. */
+  /** Share a host between executors to simulate a swarmd restart. */
   readonly host?: FakeHost;
 }
 
@@ -171,7 +173,10 @@ export class FakeExecutor implements Executor {
   ): AsyncGenerator<readonly OutputPiece[], void, undefined> {
     const { streams, isFollowed, linesMax, since } = wanted;
     if (this.#host.find(id) === undefined) {
-      throw new ExecutorError("failed", "its container is gone, and its output with it");
+      throw new ExecutorError(
+        "failed",
+        "the task's container has been removed, along with its logs",
+      );
     }
     const isWanted = ({ stream }: OutputPiece): boolean =>
       streams.some((wantedStream) => wantedStream === stream);
@@ -235,7 +240,7 @@ class FakeController implements Controller {
     if (wanted !== undefined) this.#host.end(id, hasFile(process, wanted) ? 0 : 1);
     const durationMs = this.#number("duration-ms");
     if (durationMs === undefined) return;
-    // Not ended by `close`: the host's processes live on without swarmd.
+    // `close` does not cancel this timer, because the host's processes outlive swarmd.
     const exitCode = this.#number("exit-code") ?? 0;
     this.#clock.setTimer(this.#clock.now() + durationMs, () => this.#host.end(id, exitCode));
   }
@@ -287,7 +292,7 @@ class FakeController implements Controller {
   }
 
   #gone(): ExecutorError {
-    return new ExecutorError("failed", `no container of task ${this.#task.id}`);
+    return new ExecutorError("failed", `task ${this.#task.id} has no container`);
   }
 
   #write(label: string, stream: OutputStream): void {
@@ -305,7 +310,7 @@ class FakeController implements Controller {
     if (/^\d+$/.test(label)) return Number(label);
     throw new ExecutorError(
       "rejected",
-      `label ${fakeLabelPrefix}${name} is "${label}": give a whole number`,
+      `label ${fakeLabelPrefix}${name} is "${label}": expected an integer`,
     );
   }
 

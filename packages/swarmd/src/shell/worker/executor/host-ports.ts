@@ -1,9 +1,9 @@
 import type { PortConfig, Task } from "@swarmkit/proto/types";
 
-/** Why a node refuses a task whose ports are in the routing mesh. */
+/** The error for a task that publishes ports in the routing mesh on a node that does not support it. */
 export const lacksRoutingMesh: string =
-  "ports of the routing mesh are not supported on this node yet: " +
-  "publish them with mode=host, or run the service elsewhere";
+  "the routing mesh is not supported on this node: " +
+  "publish the ports with mode=host, or run the service on another node";
 
 /** Ports that the task publishes on its own host, without the routing mesh. */
 export function hostPorts(task: Task): readonly PortConfig[] {

@@ -33,13 +33,15 @@ test("files are written, written again, listed and removed, for this user only",
 
 test("a directory that others can look into is not used", () => {
   mkdirSync(directory, { mode: 0o755 });
-  expect(() => writeFiles(task, [file], { owners: false })).toThrow("somebody else's: remove it");
+  expect(() => writeFiles(task, [file], { owners: false })).toThrow(
+    "wrong owner or permissions: remove it",
+  );
 });
 
 test("ids that lead elsewhere are refused, and nothing is removed for them", () => {
   const sly = { id: "../t2", nodeId };
   writeFiles({ id: "t2", nodeId }, [file], { owners: false });
-  expect(() => writeFiles(sly, [file], { owners: false })).toThrow("make no names of directories");
+  expect(() => writeFiles(sly, [file], { owners: false })).toThrow("is not a valid directory name");
   removeFiles(sly);
   removeFiles({ id: "..", nodeId });
   expect(listTasksWithFiles(nodeId)).toEqual(["t2"]);
@@ -47,6 +49,6 @@ test("ids that lead elsewhere are refused, and nothing is removed for them", () 
 
 test("files that cannot be together leave nothing behind", () => {
   const inside = { ...file, path: "/run/secrets/key/inside" };
-  expect(() => writeFiles(task, [file, inside], { owners: false })).toThrow("cannot be made");
+  expect(() => writeFiles(task, [file, inside], { owners: false })).toThrow("cannot write");
   expect(listTasksWithFiles(nodeId)).toEqual([]);
 });

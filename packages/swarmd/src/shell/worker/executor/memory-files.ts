@@ -1,7 +1,7 @@
-// Files of tasks that must never be on a disk: each node has a directory in the memory that every Linux
-// shares at one place, and each task one below it, in which a file has the path that the task knows.
+// Task files that must never be written to disk. Each node has a directory in /dev/shm with a subdirectory per task, in
+// which each file has the same path as in the container.
 //
-// Everything is synchronous. In memory it takes microseconds, and no call can come between the steps.
+// All operations are synchronous. They take microseconds on tmpfs, and cannot interleave with other calls.
 import {
   chmodSync,
   chownSync,
@@ -17,32 +17,32 @@ import { dirname, join } from "node:path";
 import { isFileName } from "../../base/file-name.ts";
 import { ExecutorError, type TaskFile } from "./port.ts";
 
-/** Memory that is a file system, for every user and on every Linux; an engine on this host sees it too. */
+/** A tmpfs that every Linux system provides to all users. A local engine can access it too. */
 export const memoryDirectory = "/dev/shm";
 
-/** What statfs calls the file systems that have no disk: tmpfs and ramfs. */
+/** The statfs magic numbers of tmpfs and ramfs. */
 const memoryTypes: ReadonlySet<number> = new Set([0x01021994, 0x858458f6]);
 
-/** Whose files these are. */
+/** The task that owns the files. */
 export interface FilesOwner {
   readonly id: string;
   readonly nodeId: string;
 }
 
-/** Where a task's files are, as the beginning of their paths. */
+/** Returns the directory that contains a task's files. */
 export function filesDirectory({ id, nodeId }: FilesOwner): string {
   return join(nodeDirectory(nodeId), id);
 }
 
-/** Who is to get at a task's files. */
+/** Controls access to a task's files. */
 export interface FilesAccess {
-  /** Whether files get the owners that they name; else they belong to this process's user. */
+  /** Whether to apply each file's owner. Otherwise the files belong to swarmd's user. */
   readonly owners: boolean;
-  /** A group whose members may, by the files' own rights, beside this process's user. */
+  /** A group that may also enter the task's directory. The files' own permissions still apply. */
   readonly group?: number | undefined;
 }
 
-/** Writes a task's files, also those that are there. Throws an `ExecutorError` when this host cannot have them. */
+/** Writes a task's files, replacing existing ones. Throws an `ExecutorError` on failure. */
 export function writeFiles(
   task: FilesOwner,
   files: readonly TaskFile[],
@@ -54,9 +54,9 @@ export function writeFiles(
     if (group !== undefined) openDirectory(task, group);
     for (const file of files) {
       const path = join(filesDirectory(task), file.path);
-      // The task's directory above decides who gets here.
+      // Access is controlled by the task's directory, further up.
       mkdirSync(dirname(path), { recursive: true, mode: 0o711 });
-      // A new file each time: the old one may be read-only, and in use.
+      // Always create a new file, because the old one may be read-only or in use.
       rmSync(path, { force: true });
       writeFileSync(path, file.data, { mode: 0o600, flag: "wx" });
       if (owners && !isForAll(file)) chownSync(path, file.uid, file.gid);
@@ -68,18 +68,18 @@ export function writeFiles(
   }
 }
 
-/** Removes what `writeFiles` has made; nothing when there is nothing. */
+/** Removes the files that `writeFiles` created, if any. */
 export function removeFiles(task: FilesOwner): void {
   if (!isFileName(task.id) || !isFileName(task.nodeId)) return;
   rmSync(filesDirectory(task), { recursive: true, force: true });
   try {
     rmdirSync(nodeDirectory(task.nodeId));
   } catch {
-    // Other tasks have files there, or nobody has.
+    // The directory is still in use by other tasks, or does not exist.
   }
 }
 
-/** Waits for a call on a task: one that fails for good is the task's end, and its files go. */
+/** Awaits a task operation, and removes the task's files if it fails permanently. */
 export async function endingFiles<T>(
   task: FilesOwner,
   signal: AbortSignal,
@@ -94,7 +94,7 @@ export async function endingFiles<T>(
   }
 }
 
-/** The tasks of a node that have files. */
+/** Returns the IDs of a node's tasks that have files. */
 export function listTasksWithFiles(nodeId: string): readonly string[] {
   if (!isFileName(nodeId)) return [];
   try {
@@ -109,30 +109,36 @@ function nodeDirectory(nodeId: string): string {
   return join(memoryDirectory, `swarmkit-${nodeId}`);
 }
 
-/** A file of root's that everybody may read is as good when it is ours, and we need not be root. */
+/** A world-readable file for root can be owned by swarmd's user instead, so swarmd need not run as root. */
 function isForAll({ uid, gid, mode }: TaskFile): boolean {
   return process.getuid?.() !== 0 && uid === 0 && gid === 0 && (mode & 0o004) !== 0;
 }
 
-/** Anybody may write to the place that all share: what is there already has to be our own. */
+/** /dev/shm is world-writable, so verify that an existing directory belongs to swarmd's user. */
 function claimDirectory({ id, nodeId }: FilesOwner): void {
   if (!isFileName(id) || !isFileName(nodeId)) {
-    throw new ExecutorError("rejected", `"${nodeId}" and "${id}" make no names of directories`);
+    throw new ExecutorError(
+      "rejected",
+      `node ID "${nodeId}" or task ID "${id}" is not a valid directory name`,
+    );
   }
   if (!memoryTypes.has(statfsSync(memoryDirectory).type)) {
-    const why = `${memoryDirectory} is not in memory: mount a tmpfs there`;
-    throw new ExecutorError("rejected", `no place for secrets and configs: ${why}`);
+    const why = `${memoryDirectory} is not an in-memory file system: mount a tmpfs there`;
+    throw new ExecutorError("rejected", `cannot store secrets and configs: ${why}`);
   }
   const directory = nodeDirectory(nodeId);
   mkdirSync(directory, { recursive: true, mode: 0o700 });
   const { uid, mode } = lstatSync(directory);
   if (uid !== process.getuid?.() || (mode & 0o170066) !== 0o040000) {
-    throw new ExecutorError("rejected", `${directory} is somebody else's: remove it`);
+    throw new ExecutorError(
+      "rejected",
+      `${directory} has the wrong owner or permissions: remove it`,
+    );
   }
   mkdirSync(filesDirectory({ id, nodeId }), { recursive: true, mode: 0o700 });
 }
 
-/** Lets a group pass through: its members reach what they know the name of, and can list nothing. */
+/** Lets a group traverse the directories. Its members can open files by name but cannot list them. */
 function openDirectory(task: FilesOwner, group: number): void {
   const directory = filesDirectory(task);
   chmodSync(nodeDirectory(task.nodeId), 0o711);
@@ -143,15 +149,15 @@ function openDirectory(task: FilesOwner, group: number): void {
 function explain(error: NodeJS.ErrnoException): ExecutorError {
   const options = { cause: error };
   if (error.code === "ENOSPC") {
-    const message = `${memoryDirectory} has no room for the task's secrets and configs`;
+    const message = `${memoryDirectory} has no space left for the task's secrets and configs`;
     return new ExecutorError("unavailable", message, options);
   }
   if (error.code === "EPERM") {
     const message =
-      "only a swarmd that runs as root can give secrets and configs an owner: " +
-      "run it so, or let everybody read them (mode 0444)";
+      "swarmd must run as root to set the owner of secrets and configs: " +
+      "run it as root, or make them world-readable (mode 0444)";
     return new ExecutorError("rejected", message, options);
   }
-  const message = `the task's secrets and configs cannot be made as files: ${error.message}`;
+  const message = `cannot write the task's secrets and configs: ${error.message}`;
   return new ExecutorError("rejected", message, options);
 }

@@ -1,8 +1,8 @@
-// What runs tasks: the docker, process and fake executors stand behind these two interfaces, and one
-// contract suite (`testing/executor-contract.ts`) holds all of them to what is written here.
+// The interfaces for running tasks. The docker, process and fake executors implement them, and one contract suite
+// (`testing/executor-contract.ts`) tests all three.
 //
-// Every call may come again after a crash of swarmd, so each asks for an end state instead of an act:
-// what is already so is success.
+// Any call can be repeated after a swarmd crash, so all calls are idempotent: if the desired state already holds, the
+// call succeeds.
 import type {
   AttachNetworkRequest,
   AttachNetworkResponse,
@@ -26,83 +26,83 @@ import type { ExecutorKind } from "../../base/swarmd-flags.ts";
 
 export type { TaskFile };
 
-/** The part of a node's description that its executor knows. */
+/** The part of the node description that the executor provides. */
 export type ExecutorDescription = Pick<
   NodeDescription,
   "hostname" | "platform" | "resources" | "engine"
 >;
 
-/** A trace of a task on the host: a container, a process or its directory, running or not. */
+/** Evidence of a task on the host, running or not: a container, a process or its directory. */
 export interface TaskTrace {
   readonly taskId: string;
-  /** Whether anything of it runs. */
+  /** Whether any part of the task is running. */
   readonly isRunning: boolean;
 }
 
-/** A trace of another node's task. */
+/** Evidence of another node's task. */
 export interface ForeignTrace extends TaskTrace {
   readonly nodeId: string;
 }
 
-/** What several nodes have in common, as the engine of a host. */
+/** A resource that several nodes share, such as a host's Docker Engine. */
 export interface SharedHost {
-  /** All that tasks of other nodes have there, but for a node that is certainly at work. */
+  /** Lists the tasks of other nodes, except those of a node that is known to be active. */
   list(): Promise<readonly ForeignTrace[]>;
-  /** Stops a task that has lost its node, and removes all of it. Gone already: success. */
+  /** Stops and removes an orphaned task. Succeeds if it is already gone. */
   remove(trace: ForeignTrace): Promise<void>;
-  /** What an operator types to end a node's tasks in order; what they have written stays. */
+  /** Returns the command with which an operator can stop a node's tasks gracefully, without deleting their data. */
   stopCommand(nodeId: string): string;
 }
 
-/** Which part of a task's output is wanted. */
+/** Selects part of a task's logs. */
 export interface OutputOptions {
-  /** One of them, or both. */
+  /** stdout, stderr or both. */
   readonly streams: readonly OutputStream[];
-  /** Go on until the task has ended; wait for it if it has not been started. */
+  /** Follow the logs until the task exits, waiting for it to start if necessary. */
   readonly isFollowed: boolean;
-  /** Of what is there already, the last lines of both streams together; Infinity is all. */
+  /** The number of existing lines to return from the end, counted across both streams. Infinity means all. */
   readonly linesMax: number;
-  /** Nothing older. */
+  /** Omit entries older than this. */
   readonly since: Timestamp | undefined;
 }
 
 export type OutputStream = "LOG_STREAM_STDOUT" | "LOG_STREAM_STDERR";
 
-/** A line with its end, or a part of a long one, and when it was written. */
+/** A timestamped log entry: a line including its newline, or part of a long line. */
 export type OutputPiece = Pick<LogMessage, "timestamp" | "stream" | "data" | "attrs">;
 
-/** A manager that tells who is in the node's overlay networks. */
+/** The manager RPCs that overlay networks use. */
 export interface EndpointSource {
   followEndpoints(
     request: FollowEndpointsRequest,
     signal: AbortSignal,
   ): AsyncIterable<EndpointsMessage>;
-  /** Gives a container of this node, which is no task of a service, a place on a network. */
+  /** Allocates an endpoint for a standalone container on this node. */
   attachNetwork(request: AttachNetworkRequest): Promise<AttachNetworkResponse>;
   detachNetwork(request: DetachNetworkRequest): Promise<void>;
-  /** This node leads no new connections to these tasks. */
+  /** Reports that this node no longer routes new connections to these tasks. */
   reportDrained(request: ReportDrainedRequest): Promise<void>;
-  /** Resolves when no node does so for a task of this one. */
+  /** Resolves when no node routes new connections to a local task. */
   awaitDrained(request: AwaitDrainedRequest): Promise<void>;
 }
 
-/** Overlay networks, as far as this host can carry them. */
+/** This host's overlay networks. */
 export interface HostNetworks {
-  /** For whoever watches the node. */
+  /** Counters for monitoring. */
   readonly facts: NetworkFacts;
-  /** A task of this node is new, or has another status. */
+  /** Called when a task is added to this node or its status changes. */
   taskChanged(task: Task): void;
-  /** The node has nothing more to do with the task. */
+  /** Called when a task has been removed from this node. */
   taskGone(taskId: string): void;
-  /** Listens to this manager from now on. `keys` are the swarm's, which managers renew. */
+  /** Starts receiving updates from this manager. `keys` are the swarm's network keys, which managers rotate. */
   follow(source: EndpointSource, keys: readonly EncryptionKey[]): void;
-  /** What is known goes on to count: tasks talk to each other without managers. */
+  /** Called when the manager is lost. The last known state stays in effect, so tasks can still communicate. */
   sourceLost(): void;
-  /** Resolves when no node leads new connections to the task. Rejects when nobody can tell. */
+  /** Resolves when no node routes new connections to the task. Rejects if that cannot be confirmed. */
   drained(taskId: string): Promise<void>;
-  /** The node has left its swarm: nothing of the networks stays. */
+  /** Removes all networks after the node has left the swarm. */
   leave(): Promise<void>;
-  /** Calls `listener` when the executor's description is another, as the host can carry networks now, or no more. */
+  /** Calls `listener` when the node description changes, for example when overlay networks become available. */
   watch(listener: () => void): void;
 }
 
@@ -111,89 +111,89 @@ export interface Executor {
   readonly kind: ExecutorKind;
   /** Undefined where tasks cannot join networks. */
   readonly networks?: HostNetworks;
-  /** The unix socket of the Docker engine that runs the tasks; undefined where there is none. */
+  /** The Unix socket of the Docker Engine that runs the tasks, if any. */
   readonly engineSocket?: string;
-  /** Undefined where each node has its tasks for itself. */
+  /** Undefined if the executor shares nothing with other nodes. */
   readonly shared?: SharedHost;
-  /** What this host offers. Throws a retryable `ExecutorError` while the engine cannot be reached. */
+  /** Describes this host. Throws a retryable `ExecutorError` while the engine is unreachable. */
   describe(): Promise<ExecutorDescription>;
-  /** Told when the cluster's view of this node changes; the first call precedes any `list`. */
+  /** Called when the node object changes. The first call precedes any call to `list`. */
   configure(node: Node): Promise<void>;
-  /** A handle on one task; it touches nothing until one of its calls is made. */
+  /** Returns a controller for one task. Creating it has no side effects. */
   controller(task: Task): Controller;
-  /** All that is on the host for this node, so that leftovers of unknown tasks can be found. */
+  /** Lists this node's tasks on the host, so that orphaned tasks can be found. */
   list(): Promise<readonly TaskTrace[]>;
   /**
-   * Calls `listener` whenever something may run that no call waits for, as what an operator has started. It is a hint
-   * to `list` soon. An executor whose tasks nobody else can start has none to give.
+   * Calls `listener` when an untracked task may be running, such as a container that an operator started. The agent
+   * should then call `list`. Executors whose tasks cannot be started externally omit this method.
    */
   watch?(listener: () => void): void;
   /** Called after swarmd has created the unix socket at `path`, so that containers that mount the old file get the new one. */
   socketCreated?(path: string): void;
-  /** Removes whatever is left of a task that the agent does not know. */
+  /** Removes an orphaned task, which the agent does not know. */
   removeOrphan(taskId: string): Promise<void>;
   /**
-   * What a task has written, in groups of at most about 100 KiB. Nothing is read ahead of the consumer but the
-   * next group. Throws an `ExecutorError` when there is no output to be had, and ends early when the
-   * signal aborts. Any number of these may run beside the task's other calls.
+   * Streams a task's logs in batches of up to about 100 KiB, reading at most one batch ahead. Throws an `ExecutorError`
+   * if the logs are unavailable, and ends early when the signal aborts. Any number of streams can run concurrently with
+   * the task's other calls.
    */
   logs(
     task: Task,
     options: OutputOptions,
     signal: AbortSignal,
   ): AsyncIterable<readonly OutputPiece[]>;
-  /** Lets go of connections and timers. Tasks keep running. */
+  /** Releases connections and timers. Tasks keep running. */
   close(): Promise<void>;
 }
 
-/** How a task's main process ended. */
+/** How a task's main process exited. */
 export interface TaskExit {
-  /** 0 is success; 128 + signal when a signal ended it. */
+  /** 0 means success. A process killed by a signal has 128 plus the signal number. */
   readonly exitCode: number;
-  /** The executor's own words, when it has any beyond the code. */
+  /** Further details from the executor, if any. */
   readonly cause?: string | undefined;
   /** The engine stopped the task when it shut down: the task has neither completed nor failed. */
   readonly isInterrupted?: boolean;
 }
 
 /**
- * One task on the executor. At most one call runs at a time; each observes its signal and then rejects
- * soon, leaving a state from which any call may follow. Failures are `ExecutorError`s.
+ * Controls one task. At most one call runs at a time. When its signal aborts, a call rejects promptly and leaves a
+ * state in which any call is valid. Failures are `ExecutorError`s.
  */
 export interface Controller {
-  /** Takes over a changed task (same id). */
+  /** Applies a new version of the same task. */
   update(task: Task): Promise<void>;
   /**
-   * Makes all ready to start, e.g. image and container, with `files` where the task finds them: never on a
-   * disk, and gone once the task has ended. Exists already: success.
+   * Prepares the task to start, for example by pulling the image and creating the container. `files` are kept in memory
+   * only and are removed when the task exits. Succeeds if the task is already prepared.
    */
   prepare(signal: AbortSignal, files?: readonly TaskFile[]): Promise<void>;
-  /** Starts it, and waits for its health check if it has one. Runs or has ended already: success. */
+  /** Starts the task and waits for its health check, if any. Succeeds if the task is already running or has exited. */
   start(signal: AbortSignal): Promise<void>;
-  /** Resolves when the task has ended, also when that was while swarmd was away. */
+  /** Resolves when the task has exited, even if that happened while swarmd was down. */
   wait(signal: AbortSignal): Promise<TaskExit>;
-  /** Asks the task to stop, and kills it after its grace period. Gone or never there: success. */
+  /** Stops the task gracefully, and kills it after its grace period. Succeeds if the task does not exist. */
   shutdown(signal: AbortSignal): Promise<void>;
-  /** Kills it at once. Gone or never there: success. */
+  /** Kills the task immediately. Succeeds if the task does not exist. */
   terminate(signal: AbortSignal): Promise<void>;
-  /** Shuts down, then removes all that belongs to the task. Gone already: success. */
+  /** Shuts the task down and removes all of its resources. Succeeds if the task does not exist. */
   remove(signal: AbortSignal): Promise<void>;
-  /** What to report as the task's container, once there is one. */
+  /** Returns the status of the task's container, once it exists. */
   containerStatus(): Promise<ContainerStatus | undefined>;
   /** Ports published on this host, once known. */
   portStatus(): Promise<PortStatus | undefined>;
-  /** Lets go of timers and listeners. The task keeps running. */
+  /** Releases timers and listeners. The task keeps running. */
   close(): void;
 }
 
 /**
- * - `unavailable`: the engine is away or busy; the same call may succeed later.
- * - `rejected`: this task cannot run here as it is specified.
- * - `failed`: the task or the engine failed for good.
+ * - `unavailable`: the engine is down or busy, and a retry may succeed.
+ * - `rejected`: the task cannot run on this node as specified.
+ * - `failed`: the task or the engine failed permanently.
  */
 export type ExecutorErrorCode = "unavailable" | "rejected" | "failed";
 
-/** Refusal or failure of an executor's call; the message is shown to users as the task's error. */
+/** A failed executor call. Users see the message as the task's error. */
 export class ExecutorError extends Error {
   override readonly name = "ExecutorError";
   readonly code: ExecutorErrorCode;
@@ -203,7 +203,7 @@ export class ExecutorError extends Error {
     this.code = code;
   }
 
-  /** True when repeating the call may help. */
+  /** True if a retry may succeed. */
   get retryable(): boolean {
     return this.code === "unavailable";
   }

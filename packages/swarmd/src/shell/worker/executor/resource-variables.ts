@@ -1,6 +1,6 @@
 import type { GenericResource } from "@swarmkit/proto/types";
 
-/** The resources that the scheduler assigned, as SwarmKit names them to the program. */
+/** Returns the environment variables that tell a task its assigned generic resources, named as in Go SwarmKit. */
 export function resourceVariables(resources: readonly GenericResource[]): readonly string[] {
   const values = new Map<string, string[]>();
   for (const { namedResourceSpec: named, discreteResourceSpec: discrete } of resources) {

@@ -1,5 +1,5 @@
-// Containers that somebody has started by hand on an attachable network. Managers know each as a task without a service,
-// which keeps its address. The engine has chosen that among its own: somebody else in the swarm may have it.
+// Standalone containers on attachable networks. Managers represent each as a task without a service, which reserves its
+// address. The local engine chooses that address, so it may already be in use elsewhere in the swarm.
 import type { Clock } from "../../base/clock.ts";
 import type { EndpointSource } from "../executor/port.ts";
 import { AttachedNames } from "./attached-names.ts";
@@ -8,7 +8,7 @@ import type { NetworkedEngine } from "./networked-engine.ts";
 export interface Attachment {
   readonly networkId: string;
   readonly address: string;
-  /** The engine's, of the container's place. */
+  /** The engine's ID for the container's endpoint. */
   readonly endpointId: string;
 }
 
@@ -20,11 +20,11 @@ export interface AttachedContainersOptions {
 
 export class AttachedContainers {
   readonly #options: AttachedContainersOptions;
-  /** By endpoint id, until their containers have joined. */
+  /** Attachments whose containers have not joined yet, by endpoint ID. */
   readonly #joining = new Map<string, Attachment & { readonly attachmentId: string }>();
   readonly #names: AttachedNames;
   #source: EndpointSource | undefined;
-  /** By address: who waits until the container has left. */
+  /** Callbacks that wait for a container to leave, by address. */
   readonly #waiting = new Map<string, Set<() => void>>();
   #absent: ReadonlySet<string> = new Set();
 
@@ -37,14 +37,14 @@ export class AttachedContainers {
     this.#source = source;
   }
 
-  /** Asks managers for the address, and gives the attachment's id. The node hears of the place as of any task's. */
+  /** Requests the address from a manager and returns the attachment ID. The endpoint then arrives like any task's. */
   async ask(attachment: Attachment): Promise<string> {
     const attachmentId = await this.#request(attachment, []);
     this.#joining.set(attachment.endpointId, { ...attachment, attachmentId });
     return attachmentId;
   }
 
-  /** The container's DNS names follow in the background. */
+  /** Publishes the container's DNS names in the background. */
   joined(endpointId: string, networkName: string): void {
     const { engine, signal } = this.#options;
     const attachment = this.#joining.get(endpointId);
@@ -54,7 +54,7 @@ export class AttachedContainers {
       engine.readContainerNames(networkName, endpointId);
     const publish = async (names: readonly string[]): Promise<void> => {
       const attachmentId = await this.#request(attachment, names);
-      // Docker's managers and those of earlier releases create a second attachment instead.
+      // Docker Engine managers and older swarmd managers create a second attachment instead of updating the first.
       if (attachmentId !== attachment.attachmentId) await this.giveUp(attachmentId);
     };
     void this.#names.add(attachment.address, { readNames, publish }, signal);
@@ -63,7 +63,8 @@ export class AttachedContainers {
   async #request(attachment: Attachment, aliases: readonly string[]): Promise<string> {
     const { address, endpointId, networkId: target } = attachment;
     const source = this.#source;
-    if (source === undefined) throw new Error("no manager can give it an address now: try again");
+    if (source === undefined)
+      throw new Error("cannot allocate an address because no manager is reachable: try again");
     const config = { target, addresses: [address], aliases, driverAttachmentOpts: {} };
     return (await source.attachNetwork({ config, containerId: endpointId })).attachmentId;
   }
@@ -74,20 +75,23 @@ export class AttachedContainers {
     }
   }
 
-  /** The container does not start after all. Its manager may not hear of it: the next checks do the same. */
+  /** Releases the attachment of a container that will not start. If the request fails, the periodic check cleans up. */
   async giveUp(attachmentId: string): Promise<void> {
     this.#forget((attachment) => attachment.attachmentId === attachmentId);
     await this.#source?.detachNetwork({ attachmentId }).catch(() => undefined);
   }
 
-  /** The container with this address has gone. */
+  /** Called when the container with this address has left. */
   left(address: string): void {
     this.#names.remove(address);
     this.#forget((attachment) => attachment.address === address);
     for (const settle of this.#waiting.get(address) ?? []) settle();
   }
 
-  /** Of this node's places, those without a container. One that starts has none yet at one check, and has one at the next. */
+  /**
+   * Receives the local endpoints that have no container. An endpoint must be absent twice, because its container may be
+   * starting.
+   */
   checked(absentAddresses: readonly string[]): void {
     for (const address of absentAddresses) {
       if (this.#absent.has(address)) this.left(address);

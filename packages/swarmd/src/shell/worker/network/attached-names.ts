@@ -1,11 +1,12 @@
-// Publishes the DNS names of standalone containers to the other nodes. The engine tells them only after its driver has responded.
+// Publishes the DNS names of standalone containers to the other nodes. The engine provides the names only after the
+// network driver has responded.
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
 
 const retryDelayMs: Millis = 200;
-/** After these, the periodic check takes over. */
+/** After this many attempts, the periodic check takes over. */
 const attemptsMax = 50;
 
 export interface NamedContainer {
@@ -37,7 +38,7 @@ export class AttachedNames {
     this.#containers.delete(address);
   }
 
-  /** Follows `docker rename`, of which the driver is not told. */
+  /** Picks up `docker rename`, of which the network driver is not notified. */
   async refreshAll(): Promise<void> {
     for (const [address, container] of [...this.#containers])
       await this.#refresh(address, container);
@@ -52,7 +53,7 @@ export class AttachedNames {
       await container.publish(names);
       this.#published.set(container, names);
     } catch {
-      // The engine or the manager is unavailable, and the next attempt follows.
+      // The engine or the manager is unavailable. The next refresh retries.
     }
   }
 }

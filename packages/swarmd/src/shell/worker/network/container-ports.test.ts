@@ -4,20 +4,22 @@ import { ManualClock } from "../../../testing/manual-clock.ts";
 import { ContainerPorts } from "./container-ports.ts";
 
 const plan: NetworkPlan = {
-  ...{
-    id: "backid",
-    name: "back",
-    namespace: "sk-backid",
-    isIngress: false,
-    isInternal: false,
-    isEncrypted: false,
-    hasVersion4: true,
-    isAttachable: false,
-    version6Address: undefined,
-    mtu: 1450,
-  },
-  ...{ address: "10.0.1.2/24", mac: "02:42:0a:00:01:02" },
-  ...{ tunnels: [], neighbours: [], balancers: [], localAddresses: ["10.0.1.7"] },
+  id: "backid",
+  name: "back",
+  namespace: "sk-backid",
+  isIngress: false,
+  isInternal: false,
+  isEncrypted: false,
+  hasVersion4: true,
+  isAttachable: false,
+  version6Address: undefined,
+  mtu: 1450,
+  address: "10.0.1.2/24",
+  mac: "02:42:0a:00:01:02",
+  tunnels: [],
+  neighbours: [],
+  balancers: [],
+  localAddresses: ["10.0.1.7"],
 };
 
 function open(first: readonly NetworkPlan[]) {
@@ -60,7 +62,7 @@ test("a task's container gets its place, also when its manager tells of it a mom
 test("a container that was started by hand is refused: others may have its address", async () => {
   const { clock, ports } = open([plan]);
   const refused = expect(ports.create("one", "10.0.1.3/24")).rejects.toThrow(
-    "network back is for tasks of the swarm, and 10.0.1.3 belongs to none of this node: run it as a service",
+    "network back is not attachable, and 10.0.1.3 does not belong to a task on this node: run the container as a service",
   );
   clock.advance(5000);
   await refused;

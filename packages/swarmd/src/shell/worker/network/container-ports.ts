@@ -1,4 +1,4 @@
-// The places of containers in overlay networks, as the engine asks for them.
+// Creates and removes the overlay network endpoints of containers at the engine's request.
 import { isInSubnet, parseIpv4, parseSubnet } from "@swarmkit/spec";
 import { isVersion6, toVersion4 } from "@swarmkit/spec/addresses";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -12,7 +12,7 @@ import type { KernelNetworks } from "./kernel-networks.ts";
 import { changeLinks } from "./kernel-tools.ts";
 import type { Port } from "./network-namespace.ts";
 
-/** A task may be here before its manager has told of its place. */
+/** How long to wait for an endpoint record. A task can arrive before the manager has sent it. */
 const newsMsMax: Millis = 5000;
 
 export interface ContainerPortsOptions {
@@ -21,9 +21,9 @@ export interface ContainerPortsOptions {
   readonly plans: () => readonly NetworkPlan[];
   readonly attached: Pick<AttachedContainers, "ask" | "giveUp" | "joined">;
   readonly dns: Pick<SwarmDns, "addressOf" | "join" | "leave">;
-  /** Whether a task of this node is to have the address. */
+  /** Whether the address is assigned to a task on this node. */
   readonly isMet: (address: string) => boolean;
-  /** The container with this address has gone. Nobody waits for what is done then. */
+  /** Called when the container with this address has left. Any work that it starts is not awaited. */
   readonly left: (address: string) => void;
 }
 
@@ -34,7 +34,7 @@ interface ContainerPort extends Port {
 
 export class ContainerPorts implements NetworkPorts {
   readonly #options: ContainerPortsOptions;
-  /** From when the engine has named them until it lets go of them. */
+  /** Endpoints by ID, from the engine's create request until its delete request. */
   readonly #ports = new Map<string, ContainerPort>();
 
   constructor(options: ContainerPortsOptions) {
@@ -51,8 +51,8 @@ export class ContainerPorts implements NetworkPorts {
   }
 
   /**
-   * No two networks have an address in common, so that it says which network is meant. The engine has chosen that of a
-   * container which somebody has started by hand, and knows nothing of those on other nodes: managers are asked for it.
+   * Finds the network by address, since networks never overlap. For a standalone container, the engine chose the
+   * address without knowing about other nodes, so it is first requested from a manager.
    */
   async #findPlan(address: string, endpointId: string): Promise<NetworkPlan> {
     const { attached, isMet, plans } = this.#options;
@@ -69,11 +69,11 @@ export class ContainerPorts implements NetworkPorts {
     const given = await this.#waitForPlace(address);
     if (given !== undefined) return given;
     await attached.giveUp(attachmentId);
-    const why = `address ${bare(address)} of network ${plan.name} is somebody else's in the swarm`;
+    const why = `address ${bare(address)} on network ${plan.name} is already allocated elsewhere in the swarm`;
     throw new Error(`${why}: try again, or choose another with --ip`);
   }
 
-  /** Undefined when no manager tells of a task with this address. */
+  /** Returns undefined if no manager reports a local task with this address in time. */
   async #waitForPlace(address: string): Promise<NetworkPlan | undefined> {
     const { clock, networks, plans } = this.#options;
     const endAt = clock.now() + newsMsMax;
@@ -92,7 +92,9 @@ export class ContainerPorts implements NetworkPorts {
     const port = this.#ports.get(endpointId);
     const namespace = port && this.#options.networks.find(port.networkId);
     if (port === undefined || namespace?.plan === undefined) {
-      throw new Error("swarmd was started meanwhile: start the container again");
+      throw new Error(
+        "swarmd restarted while the container was starting: start the container again",
+      );
     }
     const { address, device, networkId } = port;
     const { hasVersion4, isInternal, name } = namespace.plan;
@@ -126,10 +128,11 @@ export class ContainerPorts implements NetworkPorts {
 }
 
 function refuse(plan: NetworkPlan | undefined, address: string): Error {
-  if (plan === undefined) return new Error(`no network of this node has the address ${address}`);
-  const why = `network ${plan.name} is for tasks of the swarm, and ${bare(address)} belongs to none of this node`;
+  if (plan === undefined)
+    return new Error(`no overlay network on this node contains the address ${address}`);
+  const why = `network ${plan.name} is not attachable, and ${bare(address)} does not belong to a task on this node`;
   return new Error(
-    `${why}: run it as a service ('swarmctl service create --network ${plan.name}')`,
+    `${why}: run the container as a service ('swarmctl service create --network ${plan.name}')`,
   );
 }
 
@@ -141,7 +144,7 @@ async function removeDevice(device: string): Promise<void> {
   await changeLinks([`link del ${device}`], { isForced: true });
 }
 
-/** The address by which managers count it: on a network without IPv4 the engine knows the other one only. */
+/** Returns the IPv4 address that managers track. On an IPv6-only network, the engine knows only the IPv6 address. */
 function toOwn({ version6Address = "" }: NetworkPlan, address: string): string {
   return isVersion6(address) ? (toVersion4(bare(address), version6Address) ?? "") : bare(address);
 }

@@ -1,5 +1,5 @@
-// This node's WireGuard device: what it sends to other nodes for encrypted networks leaves the host by it, and by nothing
-// else. The device stays when swarmd ends, and has the node's key, which is on no disk.
+// This node's WireGuard interface, the only way for traffic of encrypted networks to leave the host. The interface
+// outlives swarmd and holds the node's private key, which is never written to disk.
 import { createPrivateKey, createPublicKey, generateKeyPairSync, hkdfSync } from "node:crypto";
 import type { EncryptionKey } from "@swarmkit/proto/types";
 import {
@@ -22,19 +22,19 @@ import {
 } from "./kernel-tools.ts";
 import { findMissingPrograms } from "./needed-programs.ts";
 
-/** Linux answers nobody by a device without an address. No packet has this one. */
+/** Linux does not reply on an interface without an address. This address never appears in packets. */
 const ownAddress = "169.254.253.5/32";
-/** What the shared key is for: the swarm's own has other uses. */
+/** The HKDF context for deriving the preshared key, because the swarm's key also has other uses. */
 const purpose = "swarmkit encrypted overlay";
 const keyBytes = 32;
-/** Before the 32 bytes of a private key of X25519 (RFC 8410). */
+/** The DER prefix of a 32-byte X25519 private key (RFC 8410). */
 const privateKeyHead = Buffer.from("302e020100300506032b656e04220420", "hex");
 
 export class EncryptedTunnel {
   readonly #privateKey: string;
   readonly publicKey: string;
   #sharedKey: string | undefined;
-  /** What the device was brought to last; undefined when that is not known. */
+  /** The last applied configuration, or undefined if the interface's state is unknown. */
   #last: string | undefined;
 
   private constructor(privateKey: string) {
@@ -42,7 +42,7 @@ export class EncryptedTunnel {
     this.publicKey = toPublicKey(privateKey);
   }
 
-  /** Rejects with what this host lacks. An earlier swarmd may have left the device: it keeps its key. */
+  /** Rejects if the host lacks WireGuard. Reuses the key of an interface left by a previous swarmd process. */
   static async open(): Promise<EncryptedTunnel> {
     const missing = await findMissingPrograms(["wg"]);
     if (missing !== undefined) throw new KernelError(missing);
@@ -55,7 +55,7 @@ export class EncryptedTunnel {
     return new EncryptedTunnel(raw.toString("base64"));
   }
 
-  /** Those that managers have given out. */
+  /** Sets the network keys received from the managers. */
   setKeys(keys: readonly EncryptionKey[]): void {
     const key = chooseSwarmKey(keys);
     if (key === undefined) return;
@@ -63,14 +63,15 @@ export class EncryptedTunnel {
     this.#sharedKey = Buffer.from(shared).toString("base64");
   }
 
-  /** The next call does all of it: somebody may have changed something. */
+  /** Makes the next `apply` reconfigure everything, in case of external changes. */
   doubt(): void {
     this.#last = undefined;
   }
 
   async apply(plan: EncryptionPlan | undefined): Promise<void> {
     if (plan === undefined) return await this.#remove();
-    if (this.#sharedKey === undefined) throw new KernelError("no manager has told the keys yet");
+    if (this.#sharedKey === undefined)
+      throw new KernelError("the encryption keys have not been received from a manager yet");
     const keys = { privateKey: this.#privateKey, sharedKey: this.#sharedKey };
     const settings = tunnelSettings(plan, keys);
     const next = `${plan.host} ${plan.mtu}\n${settings}`;
@@ -86,7 +87,7 @@ export class EncryptedTunnel {
       `link set ${tunnelDevice} mtu ${plan.mtu} up`,
       `route replace default dev ${tunnelDevice} src ${plan.host} table ${routeTables.tunnel}`,
     ]);
-    // The others' addresses belong to another device.
+    // Use loose reverse path filtering, because the peers' addresses are routed through another interface.
     await changeSettings([`net.ipv4.conf.${tunnelDevice}.rp_filter=2`]);
     this.#last = next;
   }
@@ -99,7 +100,10 @@ export class EncryptedTunnel {
   }
 }
 
-/** By the kernel, or else by a program that does the same, only slower. One without a key was not finished. */
+/**
+ * Creates the interface in the kernel, or else with the slower wireguard-go. Deletes any half-configured interface
+ * first.
+ */
 async function makeDevice(): Promise<void> {
   await changeLinks([`link del ${tunnelDevice}`], { isForced: true });
   try {
@@ -108,15 +112,17 @@ async function makeDevice(): Promise<void> {
     if (!(error instanceof KernelError)) throw error;
     const missing = await findMissingPrograms(["wireguard-go"]);
     if (missing !== undefined) {
-      const remedy = "load the kernel's module wireguard, or install wireguard-go";
-      throw new KernelError(`this host has no WireGuard: ${remedy} (${error.message})`, {
-        cause: error,
-      });
+      const remedy = "load the wireguard kernel module, or install wireguard-go";
+      throw new KernelError(
+        `WireGuard is not available on this host: ${remedy} (${error.message})`,
+        {
+          cause: error,
+        },
+      );
     }
     await startTunnelProgram(tunnelDevice).catch((cause: unknown) => {
-      // Its own words are a drawing.
-      const reason =
-        "wireguard-go does not start: it needs /dev/net/tun, and the right to change networks";
+      // The program's own error output is only a banner.
+      const reason = "wireguard-go failed to start: it requires /dev/net/tun and CAP_NET_ADMIN";
       throw new KernelError(reason, { cause });
     });
   }

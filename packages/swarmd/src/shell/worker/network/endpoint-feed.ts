@@ -12,13 +12,13 @@ export interface EndpointFeedOptions {
   readonly map: EndpointMap;
   readonly clock: Clock;
   readonly log: Logger;
-  /** The map is another. `hasEngines`: Docker's engines carry the networks, too. */
+  /** Called when the map has changed. `hasEngines` is true if the swarm has Docker Engine nodes. */
   readonly changed: (news: { readonly hasEngines: boolean }) => void;
-  /** This manager tells nobody of networks, as those of Docker's. */
+  /** Called if the manager does not stream endpoints, as with Docker Engine managers. */
   readonly unserved: () => void;
 }
 
-/** Keeps a node's map to what its manager tells. What is known goes on to count while there is no manager. */
+/** Updates a node's endpoint map from its manager. The last known state stays in effect while there is no manager. */
 export class EndpointFeed {
   readonly #options: EndpointFeedOptions;
   #source: EndpointSource | undefined;
@@ -57,7 +57,7 @@ export class EndpointFeed {
           return;
         }
         const reason = error instanceof Error ? error.message : String(error);
-        log.info("this node's networks are not told of; asking again", { reason });
+        log.info("the manager's endpoint stream failed; reconnecting", { reason });
       }
       await pause(clock, retryDelayMs, signal);
     }

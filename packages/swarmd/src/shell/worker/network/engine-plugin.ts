@@ -1,5 +1,5 @@
-// Docker's remote network driver: the engine asks here, over a socket of its own, for each container that joins an overlay
-// network. It waits for the answer, so nothing here may ask the engine.
+// A Docker remote network driver. The engine calls it over a Unix socket for each container that joins an overlay
+// network. The engine blocks on the response, so handlers must not call the engine.
 
 import { once } from "node:events";
 import { mkdir, rm } from "node:fs/promises";
@@ -12,9 +12,9 @@ import {
 } from "node:http";
 import { dirname } from "node:path";
 
-/** What the driver is called in the engine; its socket has the same name. */
+/** The driver's name in the engine, and the name of its socket. */
 export const driverName = "swarmkit";
-/** Where engines look for their plug-ins' sockets. */
+/** The directory in which the engine looks for plugin sockets. */
 export const pluginFolder = "/run/docker/plugins";
 
 const bodyBytesMax = 1024 * 1024;
@@ -30,14 +30,14 @@ export interface JoinedPort {
   readonly routes: readonly string[];
 }
 
-/** What a container's place needs. Each may be asked for again. */
+/** The operations on a container's endpoint. Each must be idempotent. */
 export interface NetworkPorts {
-  /** `address` has the length of its prefix, and says which network it is. */
+  /** `address` is in CIDR notation and identifies the network. */
   create(endpointId: string, address: string): Promise<{ readonly mac: string }>;
   /** `sandbox` is the path of the container's network namespace, which may not exist yet. */
   join(endpointId: string, sandbox: string): Promise<JoinedPort>;
   leave(endpointId: string): Promise<void>;
-  /** The container has gone, and its device is back from it. */
+  /** Called when the container is gone and its interface is back in the host namespace. */
   remove(endpointId: string): Promise<void>;
 }
 
@@ -64,7 +64,7 @@ export class EnginePlugin {
     this.#server = createServer((request, response) => void answer(handlers, request, response));
   }
 
-  /** Undefined when another swarmd of this host carries its networks. */
+  /** Returns undefined if another swarmd on this host already serves the socket. */
   static async open(path: string, ports: NetworkPorts): Promise<EnginePlugin | undefined> {
     if (await isServedBySwarmd(path)) return undefined;
     await mkdir(dirname(path), { recursive: true });
@@ -86,7 +86,7 @@ function toHandlers(ports: NetworkPorts): Readonly<Record<string, Handler>> {
   const nothing = (): Answer => ({});
   return {
     "Plugin.Activate": () => ({ Implements: ["NetworkDriver"] }),
-    // The engine keeps such networks for itself; who else is on them is the managers' affair.
+    // The engine treats these networks as local. The managers track their membership across nodes.
     "NetworkDriver.GetCapabilities": () => ({ Scope: "local", ConnectivityScope: "global" }),
     "NetworkDriver.CreateNetwork": nothing,
     "NetworkDriver.DeleteNetwork": nothing,
@@ -96,7 +96,7 @@ function toHandlers(ports: NetworkPorts): Readonly<Record<string, Handler>> {
       return Interface?.MacAddress ? {} : { Interface: { MacAddress: mac } };
     },
     "NetworkDriver.EndpointOperInfo": () => ({ Value: {} }),
-    // Without a gateway the engine gives the container one more device, by which it reaches the world.
+    // If no gateway is returned, the engine adds another interface for external connectivity.
     "NetworkDriver.Join": async ({ EndpointID, SandboxKey = "" }) => {
       const { device, isInternal, routes } = await ports.join(EndpointID, SandboxKey);
       return {
@@ -130,7 +130,7 @@ async function answer(
     const text = await readBody(request);
     const name = (request.url ?? "").replace(/^\//, "");
     const handle = Object.hasOwn(handlers, name) ? handlers[name] : undefined;
-    if (handle === undefined) throw new Error(`there is no ${name}`);
+    if (handle === undefined) throw new Error(`unknown method ${name}`);
     response.end(JSON.stringify(await handle(text === "" ? {} : JSON.parse(text))));
   } catch (error) {
     const Err = error instanceof Error ? error.message : String(error);
@@ -143,13 +143,13 @@ async function readBody(request: IncomingMessage): Promise<string> {
   let length = 0;
   for await (const chunk of request as AsyncIterable<Buffer>) {
     length += chunk.length;
-    if (length > bodyBytesMax) throw new Error(`a request has more than ${bodyBytesMax} bytes`);
+    if (length > bodyBytesMax) throw new Error(`the request is larger than ${bodyBytesMax} bytes`);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks).toString("utf8");
 }
 
-/** A swarmd that is started by hand finds the socket of swarmd-standby.socket, and takes it over. */
+/** A manually started swarmd takes the socket over from swarmd-standby.socket. */
 async function isServedBySwarmd(socketPath: string): Promise<boolean> {
   const signal = AbortSignal.timeout(probeTimeoutMs);
   const probe = sendRequest({ socketPath, method: "POST", path: "/Plugin.Activate", signal });

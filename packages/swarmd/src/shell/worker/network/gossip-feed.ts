@@ -1,5 +1,5 @@
-// Shares this node's overlay networks with Docker's engines: takes over what their gossip says of them, and tells there of this
-// node and its tasks.
+// Shares overlay networks with Docker Engine nodes: imports their endpoints from gossip, and announces this node and
+// its tasks.
 import { randomBytes } from "node:crypto";
 import type { NetworkDb } from "../../../core/gossip/network-db.ts";
 import { readEndpoints } from "../../../core/gossip/records.ts";
@@ -11,35 +11,35 @@ import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
 import type { GossipListener, SwarmGossip } from "../../gossip/swarm-gossip.ts";
 
-/** Until the others know that this node is in a network. */
+/** Time for peers to learn that this node has joined a network. */
 const settleMs: Millis = 1000;
-/** Until nobody has to be there to tell what this node has said in a former life. */
+/** How long to wait, when alone in a network, for a peer that has this node's entries from before a restart. */
 const aloneMs: Millis = 3000;
-/** And until that does not matter any more. */
+/** The maximum wait for those entries. */
 const settleMsMax: Millis = 10_000;
-/** Between two looks. */
+/** The polling interval while a network settles. */
 const lookMs: Millis = 250;
-/** News come in bursts. */
+/** Updates arrive in bursts and are batched for this long. */
 const gatherMs: Millis = 50;
-/** As long as engines give each other before a container is stopped. */
+/** The delay that Docker Engine nodes allow between disabling a container and stopping it. */
 const drainMs: Millis = 2000;
 
 export interface GossipFeedOptions {
   readonly clock: Clock;
   readonly gossip: SwarmGossip;
   readonly map: EndpointMap;
-  /** The map is another, or this node has come to know a network. */
+  /** Called when the map has changed or the networks have settled. */
   readonly changed: () => void;
-  /** There is an engine that can be reached. */
+  /** Called when the first Docker Engine node is reached. */
   readonly met: () => void;
 }
 
 export class GossipFeed implements GossipListener {
   readonly #options: GossipFeedOptions;
   readonly #closing = new AbortController();
-  /** When this node has told that it is in a network. */
+  /** When this node joined each network. */
   readonly #joinedAt = new Map<string, Millis>();
-  /** Revisions of networks, as they were announced. */
+  /** The last announced revision of each network. */
   readonly #announced = new Map<string, number>();
   readonly #withdrawn = new Set<string>();
   readonly #heardOf = new Set<string>();
@@ -53,7 +53,7 @@ export class GossipFeed implements GossipListener {
     options.gossip.listen(this);
   }
 
-  /** The swarm has engines that carry its networks. */
+  /** Starts gossiping. Call this once the swarm has Docker Engine nodes. */
   start(): void {
     if (this.#isStarted) return;
     this.#isStarted = true;
@@ -65,7 +65,7 @@ export class GossipFeed implements GossipListener {
     this.#closing.abort();
   }
 
-  /** True when what the engines say of this node's networks has been heard. */
+  /** True once the gossip state of all of this node's networks has been received. */
   get isSettled(): boolean {
     const { gossip } = this.#options;
     const isSettled = gossip.act(({ networks }, now) =>
@@ -82,7 +82,7 @@ export class GossipFeed implements GossipListener {
     return isAlone && sinceMs >= aloneMs;
   }
 
-  /** The map may be another. */
+  /** Joins, leaves and announces networks after a possible change to the map. */
   update(nodeId: string): void {
     this.#nodeId = nodeId;
     if (!this.#isStarted || this.#closing.signal.aborted) return;
@@ -116,7 +116,7 @@ export class GossipFeed implements GossipListener {
     }
   }
 
-  /** Resolves when engines lead nobody new to a task of this node. */
+  /** Resolves when Docker Engine nodes have stopped routing new connections to a local task. */
   async drained(taskId: string): Promise<void> {
     const { clock, gossip, map } = this.#options;
     const places = map.placesOfTask(taskId);
@@ -180,7 +180,7 @@ export class GossipFeed implements GossipListener {
     });
   }
 
-  /** In which this node has a place of its own. */
+  /** Returns the networks in which this node has an endpoint of its own. */
   #networkIds(): readonly string[] {
     const { map } = this.#options;
     return [...map.networks.keys()].filter((id) =>

@@ -1,5 +1,5 @@
-// A namespace of Linux's for one network. Running containers have their other ends there, so that it must outlive its name:
-// whoever removes that (`ip netns delete`) gets the same namespace back.
+// Holds a network's Linux namespace open. It contains the veth peers of running containers, so it must survive the
+// removal of its name. After `ip netns delete`, the name is restored for the same namespace.
 import { execFile } from "node:child_process";
 import { type FileHandle, open, stat } from "node:fs/promises";
 import { join } from "node:path";
@@ -9,14 +9,14 @@ import { listLinks, removeNamespace, type ShownLink } from "./namespaces.ts";
 
 export class HeldNamespace {
   readonly #name: string;
-  /** Linux keeps what is open. */
+  /** An open file descriptor keeps the namespace alive. */
   #handle: FileHandle | undefined;
 
   constructor(name: string) {
     this.#name = name;
   }
 
-  /** Makes the namespace unless it is there, and gives its devices. */
+  /** Creates the namespace if necessary and returns its interfaces. */
   async open(): Promise<readonly ShownLink[]> {
     const path = join(namespacesFolder, this.#name);
     const named = await stat(path).catch(() => undefined);
@@ -28,7 +28,7 @@ export class HeldNamespace {
     try {
       links = await listLinks(this.#name);
     } catch {
-      // A name may be all that is left of it.
+      // The name may exist without a namespace behind it.
       await removeNamespace(this.#name);
       await changeLinks([`netns add ${this.#name}`]);
       links = await listLinks(this.#name);
@@ -37,7 +37,7 @@ export class HeldNamespace {
     return links;
   }
 
-  /** Lets go of it: without a name it ends. */
+  /** Releases the namespace. The kernel destroys it if it also has no name. */
   async close(): Promise<void> {
     const handle = this.#handle;
     this.#handle = undefined;
@@ -46,7 +46,7 @@ export class HeldNamespace {
 
   async #nameAgain(path: string): Promise<void> {
     await removeNamespace(this.#name);
-    // Makes the file, and the folder as iproute2 wants it.
+    // Let iproute2 create the file and set up its directory.
     await changeLinks([`netns add ${this.#name}`]);
     await promisify(execFile)("umount", [path]);
     const source = `/proc/${process.pid}/fd/${this.#handle?.fd}`;

@@ -1,4 +1,5 @@
-// How this host encrypts what it sends for encrypted networks: by WireGuard to nodes of ours, and by IPsec to those of Docker's.
+// Encrypts this host's traffic on encrypted networks: with WireGuard to swarmd nodes, and with IPsec to Docker Engine
+// nodes.
 import type { EncryptionKey } from "@swarmkit/proto/types";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { EncryptionPlan } from "../../../core/network/encryption.ts";
@@ -16,10 +17,10 @@ export interface EncryptionPlans {
 export class HostEncryption {
   readonly #ipsec = new IpsecKernel();
   #tunnel: EncryptedTunnel | undefined;
-  #whyNoIpsec: string | undefined = "it was not tried yet";
+  #whyNoIpsec: string | undefined = "IPsec support has not been checked yet";
   #keys: readonly EncryptionKey[] = [];
 
-  /** Finds out what the host can do. */
+  /** Detects which kinds of encryption the host supports. */
   async open(log: Logger): Promise<void> {
     this.#whyNoIpsec = await findWhyNoIpsec();
     try {
@@ -27,22 +28,25 @@ export class HostEncryption {
       this.#tunnel.setKeys(this.#keys);
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      log.info("this node carries no encrypted networks", { reason });
+      log.info("encrypted networks are unavailable on this node", { reason });
     }
   }
 
-  /** With which others encrypt for this node; undefined where it cannot. */
+  /** This node's WireGuard public key, or undefined if WireGuard is unavailable. */
   get publicKey(): string | undefined {
     return this.#tunnel?.publicKey;
   }
 
-  /** Why it cannot encrypt for Docker's nodes; undefined where it can. */
+  /** The reason why IPsec is unavailable, or undefined if it works. */
   get hindrance(): string | undefined {
     const reason = this.#whyNoIpsec;
-    return reason && `Docker's nodes encrypt by IPsec, which this host cannot: ${reason}`;
+    return (
+      reason &&
+      `Docker Engine nodes encrypt with IPsec, which this host does not support: ${reason}`
+    );
   }
 
-  /** Those that managers have given out. True when they are others than before. */
+  /** Sets the network keys received from the managers. Returns true if they changed. */
   setKeys(keys: readonly EncryptionKey[]): boolean {
     if (isEqual(keys, this.#keys)) return false;
     this.#keys = keys;
@@ -51,7 +55,7 @@ export class HostEncryption {
     return true;
   }
 
-  /** The next call does all of it: somebody may have changed something. */
+  /** Makes the next `apply` reconfigure everything, in case of external changes. */
   doubt(): void {
     this.#tunnel?.doubt();
     this.#ipsec.doubt();
@@ -61,7 +65,7 @@ export class HostEncryption {
     if (this.#whyNoIpsec === undefined) await this.#ipsec.apply(ipsec);
     else if (ipsec !== undefined) throw new KernelError(this.hindrance);
     if (this.#tunnel === undefined && encryption !== undefined && encryption.peers.length > 0) {
-      throw new KernelError("this host cannot encrypt what it sends to others");
+      throw new KernelError("this host cannot encrypt traffic to other nodes");
     }
     await this.#tunnel?.apply(encryption);
   }

@@ -33,7 +33,7 @@ const problemKey = "iptables";
 export interface WantedHostRules extends WantedRouting {
   /** The FORWARD chain lets the routing mesh through. */
   readonly forwardsMesh: boolean;
-  /** As `hasTunnel`, on a node with an IPv6 data-path address. */
+  /** Like `hasTunnel`, for a node with an IPv6 data path address. */
   readonly hasVersion6Tunnel?: boolean;
 }
 
@@ -45,7 +45,7 @@ export interface HostRulesOptions {
 
 export class HostRules {
   readonly #options: HostRulesOptions;
-  /** Undefined when the host may have other rules. */
+  /** The last applied rules, or undefined if the host's state is unknown. */
   #last: WantedHostRules | undefined;
 
   constructor(options: HostRulesOptions) {
@@ -58,7 +58,7 @@ export class HostRules {
 
   async apply(wanted: WantedHostRules): Promise<void> {
     if (isEqual(wanted, this.#last)) return;
-    // Set first, so that a doubt that comes up meanwhile is not lost.
+    // Set this first, so that an invalidation during the update is not lost.
     this.#last = wanted;
     await this.#applyForwarding(wanted);
     try {
@@ -72,7 +72,7 @@ export class HostRules {
 
   /** Calls `changed` when a program has changed the FORWARD chain or the routing rules. */
   async watch(changed: () => void, signal: AbortSignal): Promise<void> {
-    // Two polls back: a second reload can undo a repair before a poll has seen the repaired rules.
+    // Compare with the last two polls, because a second reload can undo a repair before a poll has seen it.
     let [older, last] = ["", ""];
     while (!signal.aborted) {
       const checksum = await readHostRulesChecksum().catch(() => last);
@@ -82,7 +82,7 @@ export class HostRules {
     }
   }
 
-  /** A failure does not hold up the networks: a host that forwards by default does not need the rules. */
+  /** A failure does not block network setup, because a host that forwards by default does not need the rules. */
   async #applyForwarding({ forwardsMesh }: WantedHostRules): Promise<void> {
     const { log, problems } = this.#options;
     try {
@@ -100,7 +100,7 @@ export class HostRules {
   }
 }
 
-/** Whether an earlier swarmd preserved client addresses: such connections may still be open. */
+/** Whether a previous swarmd process preserved source IPs. Such connections may still be open. */
 export async function hasKeptCallers(): Promise<boolean> {
   return (await readRouting()).some(({ table }) => table === String(routeTables.mesh));
 }

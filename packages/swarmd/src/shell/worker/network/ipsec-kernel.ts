@@ -9,10 +9,10 @@ import {
 import { changeLinks, changeRules, KernelError, readStatesOfIpsec } from "./kernel-tools.ts";
 import { tryInNamespace } from "./namespaces.ts";
 
-/** Keeps the kernel's IPsec to a plan. What is there goes on when swarmd ends. */
+/** Reconciles the kernel's IPsec configuration with a plan. The configuration outlives swarmd. */
 export class IpsecKernel {
   #keys: readonly EncryptionKey[] = [];
-  /** Undefined when the kernel may have something else. */
+  /** The last applied configuration, or undefined if the kernel's state is unknown. */
   #last: ReadonlyMap<string, string> | undefined;
   #lastRules = "";
 
@@ -20,7 +20,7 @@ export class IpsecKernel {
     this.#keys = keys;
   }
 
-  /** The next call does all of it. */
+  /** Makes the next `apply` reconfigure everything. */
   doubt(): void {
     this.#last = undefined;
   }
@@ -28,17 +28,17 @@ export class IpsecKernel {
   async apply(plan: IpsecPlan | undefined): Promise<void> {
     const lines = plan === undefined ? new Map<string, string>() : ipsecLines(plan, this.#keys);
     if (plan !== undefined && lines.size === 0) {
-      throw new KernelError("no manager has told the keys yet");
+      throw new KernelError("the encryption keys have not been received from a manager yet");
     }
     const last = this.#last;
     const rules = plan === undefined ? removeIpsecRules : ipsecRules(plan);
     if (last !== undefined && rules === this.#lastRules && isSame(last, lines)) return;
     this.#last = undefined;
-    // Nothing leaves in clear meanwhile.
+    // Install the rules first, so that no unencrypted traffic leaves in the meantime.
     if (last === undefined || rules !== this.#lastRules) await changeRules(rules);
     const known = last === undefined ? readStates(await readStatesOfIpsec()) : [...last.keys()];
     const isKnown = new Set(known);
-    // A state cannot be replaced, and has all that is in it in its name.
+    // States cannot be replaced, but a state's identifier determines its contents, so known states are skipped.
     const added = [...lines].filter(([what]) => what.startsWith("policy") || !isKnown.has(what));
     await changeLinks(added.map(([what, how]) => toCommand(what, how)));
     const gone = known.filter((what) => !lines.has(what));
@@ -49,7 +49,7 @@ export class IpsecKernel {
   }
 }
 
-/** Why this host cannot do it; undefined where it can. */
+/** Returns the reason why this host does not support IPsec, or undefined. */
 export async function findWhyNoIpsec(): Promise<string | undefined> {
   const other = { from: "192.0.2.1", to: "192.0.2.2" };
   const key = { subsystem: "networking:ipsec", algorithm: "AES_128_GCM" as const };
@@ -66,7 +66,7 @@ export async function findWhyNoIpsec(): Promise<string | undefined> {
     return undefined;
   } catch (error) {
     if (!(error instanceof KernelError)) throw error;
-    return `load the kernel's modules esp4 and xfrm_user (${error.message})`;
+    return `load the esp4 and xfrm_user kernel modules (${error.message})`;
   }
 }
 

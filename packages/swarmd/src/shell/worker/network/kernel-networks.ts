@@ -1,4 +1,5 @@
-// Keeps the kernel to what the endpoint map wants: one change at a time, and what changes meanwhile comes with the next.
+// Reconciles the kernel with the endpoint map. One round runs at a time, and changes made during a round are applied in
+// the next.
 import { isVersion6 } from "@swarmkit/spec/addresses";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { MeshPlan } from "../../../core/network/mesh.ts";
@@ -16,15 +17,15 @@ import { NetworkNamespace } from "./network-namespace.ts";
 import type { ProblemReports } from "./problem-reports.ts";
 import type { PublishedPorts } from "./published-ports.ts";
 
-/** Between two looks at whether somebody has changed what is ours: firewalls are loaded anew, and people tidy up. */
+/** The interval between checks for external changes, such as a firewall reload or a manual cleanup. */
 const checkIntervalMs: Millis = 30_000;
 const retryDelayMs: Millis = 1000;
 
-/** What there shall be. */
+/** The desired state. */
 export interface WantedNetworks extends EncryptionPlans {
   readonly plans: readonly NetworkPlan[];
   readonly mesh: MeshPlan | undefined;
-  /** Tasks to which nothing new leads then. */
+  /** Tasks that receive no new connections once this state is applied. */
   readonly drainingTaskIds: readonly string[];
 }
 
@@ -35,13 +36,13 @@ export interface KernelNetworksOptions {
   readonly encryption: HostEncryption;
   readonly ports: PublishedPorts;
   readonly problems: ProblemReports;
-  /** Asked each time. */
+  /** Returns the desired state. Called in each round. */
   readonly wanted: () => WantedNetworks;
-  /** Called after each regular check, with the addresses of this node's tasks that have no device in their network. */
+  /** Called after each periodic check, with the addresses of local tasks that have no interface in their network. */
   readonly checked: (absentAddresses: readonly string[]) => void;
-  /** The mesh is as the plan says. */
+  /** Called when the routing mesh matches the plan. */
   readonly meshDone: (mesh: MeshPlan) => void;
-  /** Called when the kernel has all of it. */
+  /** Called when the whole desired state has been applied. */
   readonly done: (wanted: WantedNetworks) => void;
 }
 
@@ -51,7 +52,7 @@ export class KernelNetworks {
   readonly #mesh: MeshKernel;
   readonly #hostRules: HostRules;
   readonly #closing = new AbortController();
-  /** Why networks are not as they should be, by their names: of the last round, and of the one under way. */
+  /** Errors by network name, for the last round and for the current one. */
   #failures: ReadonlyMap<string, string> = new Map();
   #newFailures = new Map<string, string>();
   #seenUnderWay: ReadonlySet<string> = new Set();
@@ -59,7 +60,7 @@ export class KernelNetworks {
   #isStarted = false;
   #isStale = false;
   #isAtWork = false;
-  /** How many changes there have been, and how many of them have been tried. */
+  /** The number of requested changes, and how many of them have been attempted. */
   #asked = 0;
   #tried = 0;
   /** Settles after each round. */
@@ -74,11 +75,11 @@ export class KernelNetworks {
   stop(): void {
     this.#closing.abort();
     this.#round.resolve();
-    // There is no other round: who asks for one now has to give up by himself.
+    // No more rounds will run, so later waiters must rely on their own timeouts.
     this.#round = Promise.withResolvers();
   }
 
-  /** Takes all of it out of this host; nobody needs it any more. */
+  /** Removes all overlay network state from this host. */
   async removeAll(): Promise<void> {
     await removeMesh();
     await this.#hostRules.apply({ forwardsMesh: false, hasMesh: false, hasTunnel: false });
@@ -86,7 +87,7 @@ export class KernelNetworks {
     for (const namespace of await listUnused(new Set())) await removeNamespace(namespace);
   }
 
-  /** Something else may be wanted now. Nothing is touched before the first call. */
+  /** Schedules a round. The kernel is not modified before the first call. */
   changed(): void {
     this.#isStale = true;
     this.#asked += 1;
@@ -98,25 +99,25 @@ export class KernelNetworks {
     if (!this.#isAtWork) void this.#work();
   }
 
-  /** A network that tasks can join; undefined for one that is not there yet. */
+  /** Returns a network that is ready for tasks, or undefined if it is not set up yet. */
   find(networkId: string): NetworkNamespace | undefined {
     const namespace = this.#namespaces.get(networkId);
     return namespace?.plan === undefined ? undefined : namespace;
   }
 
-  /** Looks whether a task of this node has no device in its network now. */
+  /** Checks whether a local task currently has no interface in its network. */
   async isAbsent(address: string): Promise<boolean> {
     const namespaces = [...this.#namespaces.values()];
     const home = namespaces.find(({ plan }) => plan?.localAddresses.includes(address));
     return (await home?.findAbsent())?.includes(address) ?? false;
   }
 
-  /** How often a network could not be made as it should be. */
+  /** The total number of failed attempts to configure a network. */
   get failureCount(): number {
     return this.#failureCount;
   }
 
-  /** Why networks are not as they should be, by their names. */
+  /** The errors of the last round, by network name. */
   get failures(): ReadonlyMap<string, string> {
     return this.#failures;
   }
@@ -126,7 +127,7 @@ export class KernelNetworks {
     return this.#round.promise;
   }
 
-  /** Resolves when all that is wanted now has been tried. */
+  /** Resolves when the current desired state has been attempted. */
   async catchUp(): Promise<void> {
     this.changed();
     const asked = this.#asked;
@@ -154,7 +155,7 @@ export class KernelNetworks {
 
   async #bringAbout(wanted: WantedNetworks): Promise<boolean> {
     const { encryption, mesh, plans } = wanted;
-    const hasHostRules = await this.#try("of the host", () =>
+    const hasHostRules = await this.#try("host rules", () =>
       this.#hostRules.apply({
         forwardsMesh: mesh !== undefined,
         hasMesh: mesh?.callers !== undefined,
@@ -172,14 +173,14 @@ export class KernelNetworks {
           if (plan.isEncrypted && problem !== undefined) throw problem;
           await this.#apply(plan);
         });
-        // The mesh leads there, and nowhere else.
+        // The routing mesh depends only on the ingress network.
         const isMeshDone = plan.id !== mesh?.networkId || (await this.#applyMesh(mesh, plan));
         if (!isDone || !isMeshDone) return false;
         return await this.#try(plan.name, async () => await this.find(plan.id)?.moveUdpFlows(mesh));
       }),
     );
     if (mesh === undefined) done.push(await this.#try("ingress", () => this.#mesh.remove()));
-    done.push(await this.#try("of former tasks", () => this.#removeUnused(plans)));
+    done.push(await this.#try("unused namespaces", () => this.#removeUnused(plans)));
     this.#failures = this.#newFailures;
     this.#newFailures = new Map();
     this.#options.problems.noteKernelFailures(this.#failures);
@@ -192,7 +193,7 @@ export class KernelNetworks {
       return true;
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      this.#options.log.warn("a network is not as it should be; trying again", { network, reason });
+      this.#options.log.warn("cannot configure a network; retrying", { network, reason });
       this.#newFailures.set(network, reason);
       this.#failureCount += 1;
       return false;
@@ -212,7 +213,7 @@ export class KernelNetworks {
     await this.#options.names.serve(plan);
   }
 
-  /** Networks that this node has left, and those that an earlier swarmd had. */
+  /** Removes the networks that this node has left, including those from a previous swarmd process. */
   async #removeUnused(plans: readonly NetworkPlan[]): Promise<void> {
     this.#options.names.keepOnly(new Set(plans.map(({ id }) => id)));
     for (const [id, namespace] of [...this.#namespaces]) {
@@ -224,7 +225,10 @@ export class KernelNetworks {
     for (const namespace of await listUnused(kept)) await removeNamespace(namespace);
   }
 
-  /** Devices that an engine has left when it or swarmd was killed. One that it is just taking is gone at the next look. */
+  /**
+   * Removes interfaces that leaked when the engine or swarmd was killed. An interface must be seen twice, because the
+   * engine may be about to move it into a container.
+   */
   async #removeLeftDevices(): Promise<void> {
     const found = await listUnderWay();
     const left = found.filter((device) => this.#seenUnderWay.has(device));
@@ -235,7 +239,7 @@ export class KernelNetworks {
     );
   }
 
-  /** Whatever has changed the host's rules may have flushed the mesh's table too. */
+  /** Whatever changed the host's rules may also have flushed the routing mesh's table. */
   #recheckHost(): void {
     this.#hostRules.doubt();
     this.#mesh.doubt();
@@ -250,8 +254,8 @@ export class KernelNetworks {
       this.#mesh.doubt();
       this.#hostRules.doubt();
       this.#options.encryption.doubt();
-      await this.#try("of former containers", () => this.#removeLeftDevices());
-      // A round that is under way may have looked long ago.
+      await this.#try("unused interfaces", () => this.#removeLeftDevices());
+      // Wait for a new round, because one in progress may have read the kernel's state long ago.
       await this.catchUp();
       checked([...this.#namespaces.values()].flatMap(({ absentAddresses }) => absentAddresses));
       await pause(clock, checkIntervalMs, signal);

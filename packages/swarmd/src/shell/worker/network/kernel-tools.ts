@@ -1,4 +1,4 @@
-// All that touches the kernel's networks goes through here: iproute2 and nftables, whole batches at a time.
+// All changes to kernel networking go through this module, which runs iproute2 and nftables in batches.
 import { execFile } from "node:child_process";
 import { isVersion6 } from "@swarmkit/spec/addresses";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -6,11 +6,11 @@ import type { StaleFlows } from "../../../core/network/udp-flows.ts";
 import { ToolShell } from "./tool-shell.ts";
 
 const toolTimeoutMs: Millis = 30_000;
-/** Of what a tool prints: a network may have thousands of neighbours. */
+/** Maximum size of a tool's output. A network can have thousands of neighbors. */
 const outputBytesMax = 64 * 1024 * 1024;
-/** Of a program that a signal has ended, as a shell tells it: it may have done half of its work. */
+/** Exit statuses from here up mean that the program was killed by a signal and may have done only part of its work. */
 const signalStatusMin = 128;
-/** Where iproute2 keeps namespaces by name. */
+/** The directory in which iproute2 keeps named namespaces. */
 export const namespacesFolder = "/run/netns";
 
 /** EX_TEMPFAIL. */
@@ -18,17 +18,17 @@ export const notYetStatus = 75;
 
 const shell = new ToolShell();
 
-/** A tool has refused, or is not there. */
+/** A tool failed or is not installed. */
 export class KernelError extends Error {
   override readonly name = "KernelError";
 }
 
-/** In a namespace by its name, or in the one that swarmd runs in. */
+/** Selects a named namespace. The default is swarmd's own. */
 export interface Place {
   readonly namespace?: string | undefined;
 }
 
-/** Lines for `ip -batch`, without the program's name. `isForced` goes on behind lines that fail. */
+/** Runs commands with `ip -batch`. With `isForced`, failing commands are ignored. */
 export async function changeLinks(
   lines: readonly string[],
   { namespace, isForced = false }: Place & { readonly isForced?: boolean } = {},
@@ -38,12 +38,12 @@ export async function changeLinks(
   await change("ip", [...inNamespace(namespace), ...force, "-batch", "-"], lines, isForced);
 }
 
-/** Forced lines for `ip -6 -batch`: the text of a routing rule does not select its IP version. */
+/** Runs commands with `ip -6 -force -batch`, because the text of a routing rule does not select its IP version. */
 export async function changeVersion6Rules(lines: readonly string[]): Promise<void> {
   await change("ip", ["-6", "-force", "-batch", "-"], lines, true);
 }
 
-/** Lines for `bridge -batch`. */
+/** Runs commands with `bridge -batch`. */
 export async function changeBridge(
   lines: readonly string[],
   { namespace, isForced = false }: Place & { readonly isForced?: boolean } = {},
@@ -53,7 +53,7 @@ export async function changeBridge(
   await change("bridge", [...inNamespace(namespace), ...force, "-batch", "-"], lines, isForced);
 }
 
-/** One transaction of nftables. */
+/** Runs one nftables transaction. */
 export async function changeRules(script: string, place: Place = {}): Promise<void> {
   if (script === "") return;
   await change(...within(place, "nft", ["-f", "-"]), [script]);
@@ -72,7 +72,7 @@ export async function hasTable(table: string): Promise<boolean> {
   return (await run("nft", ["list", "tables"], [])).split("\n").includes(`table ${table}`);
 }
 
-/** Settings as `sysctl` takes them. */
+/** Applies `sysctl` settings. */
 export async function changeSettings(
   settings: readonly string[],
   place: Place = {},
@@ -80,7 +80,7 @@ export async function changeSettings(
   await run(...within(place, "sysctl", ["-qw", ...settings]), []);
 }
 
-/** The same for settings that not every kernel has. */
+/** Like `changeSettings`, but ignores settings that the kernel lacks. */
 export async function changeKnownSettings(
   settings: readonly string[],
   place: Place = {},
@@ -88,7 +88,7 @@ export async function changeKnownSettings(
   await run(...within(place, "sysctl", ["-qew", ...settings]), []);
 }
 
-/** What `ip -json` or `bridge -json` shows. */
+/** Returns the parsed output of `ip -json` or `bridge -json`. */
 export async function readKernel<Shown>(
   tool: "ip" | "bridge",
   words: readonly string[],
@@ -98,7 +98,7 @@ export async function readKernel<Shown>(
   return text.trim() === "" ? [] : (JSON.parse(text) as readonly Shown[]);
 }
 
-/** Forgets connections to an address that is nobody's any more; none is as good. */
+/** Deletes the conntrack entries for a released address. Succeeds if there are none. */
 export async function forgetConnections(address: string, place: Place): Promise<void> {
   const words = ["-D", "-f", familyOf(address), "--reply-src", address];
   await change(...within(place, "conntrack", words), [], true);
@@ -124,7 +124,7 @@ export async function forgetUdpFlows(
   await change(...within(place, "conntrack", words), [], true);
 }
 
-/** In the mesh's namespace, the flows that keep their client's address have a mark. */
+/** Deletes unmarked flows only. In the ingress namespace, flows that preserve their source IP have a mark. */
 export async function forgetMasqueradedUdpFlows(backend: string, place: Place): Promise<void> {
   const words = ["-D", "-p", "udp", "--reply-src", backend, "--mark", "0"];
   await change(...within(place, "conntrack", words), [], true);
@@ -136,7 +136,7 @@ export async function readFirewallChain(chain: string): Promise<readonly string[
   return listing.split("\n").filter((line) => line.startsWith("-"));
 }
 
-/** One transaction of iptables. */
+/** Runs one iptables transaction. */
 export async function changeFirewall(lines: readonly string[]): Promise<void> {
   if (lines.length > 0) await change("iptables-restore", ["-w", "--noflush"], lines);
 }
@@ -157,28 +157,28 @@ export async function loadBridgeNetfilter(place: Required<Place>): Promise<void>
   await change(...within(place, "iptables", rule), [], true);
 }
 
-/** Settings of a WireGuard device. They hold secrets: so they are on no command line and no disk. */
+/** Configures a WireGuard interface. The settings contain keys, so they never appear on a command line or on disk. */
 export async function changeTunnel(device: string, settings: string): Promise<void> {
-  // The tool opens a file, and cannot open what Node gives it for its input. Not every /dev has a stdin.
+  // `wg` opens a file and cannot open the stdin that Node provides, so use a pipe. /dev/stdin may not exist.
   await run("sh", ["-c", 'cat | wg syncconf "$0" /proc/self/fd/0', device], [settings]);
 }
 
-/** The private key of a WireGuard device; undefined when there is no device, or no key. */
+/** Returns a WireGuard interface's private key, or undefined if the interface or key is missing. */
 export async function readTunnelKey(device: string): Promise<string | undefined> {
   const key = (await run("wg", ["show", device, "private-key"], [], true)).trim();
   return key === "" || key === "(none)" ? undefined : key;
 }
 
-/** WireGuard outside the kernel. It goes on by itself until its device is removed. */
+/** Starts userspace WireGuard, which keeps running until its interface is deleted. */
 export async function startTunnelProgram(device: string): Promise<void> {
   await run("wireguard-go", [device], []);
-  // It has gone into the background, and takes a moment to listen.
+  // The program has daemonized and needs a moment to start listening.
   const answering =
     'for _ in $(seq 100); do wg show "$0" > /dev/null 2>&1 && exit; sleep 0.05; done; exit 1';
   await run("sh", ["-c", answering, device], []);
 }
 
-/** As `ip xfrm` shows them. */
+/** Returns the output of `ip xfrm state list`. */
 export async function readStatesOfIpsec(): Promise<string> {
   return await run("ip", ["xfrm", "state", "list", "nokeys"], []);
 }
@@ -191,7 +191,7 @@ function inNamespace(namespace: string | undefined): readonly string[] {
   return namespace === undefined ? [] : ["-netns", namespace];
 }
 
-/** `nsenter` changes nothing but the network; `ip netns exec` would hide control groups. */
+/** `nsenter` changes only the network namespace, whereas `ip netns exec` would also hide cgroups. */
 function within(
   { namespace }: Place,
   program: string,
@@ -201,7 +201,7 @@ function within(
   return ["nsenter", [`--net=${namespacesFolder}/${namespace}`, "--", program, ...words]];
 }
 
-/** What endpoints change all the time. */
+/** Runs a tool through the persistent shell, for the frequent changes that endpoints cause. */
 async function change(
   program: string,
   words: readonly string[],
@@ -231,7 +231,7 @@ function run(
       const reason = complaint.trim().split("\n")[0] || error.message;
       reject(new KernelError(`${program}: ${reason}`, { cause: error }));
     });
-    // A tool that ends before it has read everything says why itself.
+    // A tool that exits before reading all of its input reports its own error.
     child.stdin?.on("error", () => undefined);
     child.stdin?.end(input.map((line) => `${line}\n`).join(""));
   });

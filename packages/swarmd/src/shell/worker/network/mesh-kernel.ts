@@ -1,4 +1,4 @@
-// The routing mesh in this host's kernel: from the host's own network into the namespace of the mesh's.
+// Configures the routing mesh in this host's kernel, from the host namespace into the ingress namespace.
 import { changeChains } from "../../../core/network/changed-chains.ts";
 import { bridgeDevice } from "../../../core/network/kernel-network.ts";
 import type { MeshPlan } from "../../../core/network/mesh.ts";
@@ -18,7 +18,7 @@ import { listDevices } from "./namespaces.ts";
 import type { PublishedPorts } from "./published-ports.ts";
 import { UdpFlows } from "./udp-flows.ts";
 
-/** Routing tables in the mesh's namespace. */
+/** Routing table IDs in the ingress namespace. */
 const [nodeTable, taskTable] = [29548, 29549];
 const { toHost, toNode } = meshMarks;
 const insideWays = [
@@ -31,11 +31,11 @@ export class MeshKernel {
   readonly #flows = new UdpFlows({});
   #namespace = "";
   #isLinked = false;
-  /** For packets with marks. */
+  /** Whether the routes for marked packets are installed. */
   #hasWays = false;
-  /** Rules of the namespace, and of the host. */
+  /** The last applied scripts for the namespace and for the host. */
   #last: readonly string[] = [];
-  /** Nothing of it is left in this host. */
+  /** True once the routing mesh has been removed from this host. */
   #isRemoved = false;
 
   constructor(ports: PublishedPorts) {
@@ -56,7 +56,7 @@ export class MeshKernel {
     const [inside, host] = [insideMeshScript(plan), hostMeshScript({ ...plan, ports })];
     const last = this.#last;
     this.#last = [];
-    // What leads there comes last.
+    // Update the namespace before the host rules that send traffic into it.
     await changeRules(changeChains(last[0], inside), { namespace });
     await changeRules(changeChains(last[1], host));
     this.#last = [inside, host];
@@ -64,7 +64,7 @@ export class MeshKernel {
     await this.#flows.follow(hostTranslations(ports));
   }
 
-  /** The swarm has no mesh any more, or this node no part in it. */
+  /** Removes the routing mesh, when the swarm has none or this node has left it. */
   async remove(): Promise<void> {
     if (this.#isRemoved) return;
     await removeMesh();
@@ -75,7 +75,7 @@ export class MeshKernel {
     this.#isRemoved = true;
   }
 
-  /** Somebody may have taken something away: the next call does all of it. */
+  /** Makes the next `apply` reconfigure everything, in case of external changes. */
   doubt(): void {
     this.#isLinked = false;
     this.#hasWays = false;
@@ -85,7 +85,7 @@ export class MeshKernel {
   }
 }
 
-/** Takes the mesh out of the host's own network. */
+/** Removes the routing mesh from the host namespace. */
 export async function removeMesh(): Promise<void> {
   await changeRules("table ip swarmkit-mesh\ndelete table ip swarmkit-mesh\n");
   await changeLinks([`link del ${meshLink.host.device}`], { isForced: true });
@@ -110,7 +110,7 @@ async function link(namespace: string): Promise<void> {
     ],
     { namespace },
   );
-  // A caller on this host may have called 127.0.0.1.
+  // `route_localnet` lets local clients connect to 127.0.0.1.
   await changeSettings([
     "net.ipv4.ip_forward=1",
     `net.ipv4.conf.${host.device}.route_localnet=1`,
@@ -118,10 +118,10 @@ async function link(namespace: string): Promise<void> {
   ]);
 }
 
-/** Routes that marks of packets lead to. */
+/** Installs the policy routes for marked packets. */
 async function layWays({ tunnel }: CallersPlan, namespace: string): Promise<void> {
   const { host, inside } = meshLink;
-  // Those that are there already are refused.
+  // Adding an existing rule fails, so errors are ignored.
   const add = (way: string): string => `rule add ${way}`;
   await changeLinks(insideWays.map(add), { namespace, isForced: true });
   await changeLinks([
@@ -137,8 +137,9 @@ async function layWays({ tunnel }: CallersPlan, namespace: string): Promise<void
     { namespace },
   );
   await changeBridge([`fdb replace ${anyNode.mac} dev ${tunnel} master static`], { namespace });
-  // Callers are then looked for where their answers go, however strict the host is.
+  // Make reverse path filtering use the mark, so that it passes even in strict mode.
   await changeSettings([`net.ipv4.conf.${host.device}.src_valid_mark=1`]);
-  // The host tells its MAC to nobody whom it does not know, as to the stranger.
+  // The host ignores ARP requests from unknown addresses, such as the probe address, so send them from the link's
+  // address.
   await changeSettings([`net.ipv4.conf.${inside.device}.arp_announce=2`], { namespace });
 }

@@ -1,5 +1,5 @@
-// What a node finds out about its own tasks of the mesh, so that they can see who calls them: where the host reaches their
-// containers, and whether they answer strangers that come that way.
+// Probes local tasks in the routing mesh for source IP preservation: finds the address at which the host reaches each
+// container, and checks that it replies to external clients on that path.
 import { execFile } from "node:child_process";
 import { formatSubnet, parseSubnet } from "@swarmkit/spec";
 import type { NetworkProblem } from "@swarmkit/spec/overlay";
@@ -14,11 +14,12 @@ import { hasTable, namespacesFolder, readKernel } from "./kernel-tools.ts";
 import type { ProblemReports } from "./problem-reports.ts";
 import { restoreClientAddresses } from "./udp-flows.ts";
 
-/** Where the engine connects containers to the world. */
+/** Matches the names of the engine's bridge interfaces. */
 const engineBridge = /^(docker0|docker_gwbridge|br-[0-9a-f]{12})$/;
 const answerMsMax: Millis = 2000;
 const problemKey = "source-ip";
-const sourceIpLost = "tasks see a node's address instead of the client's on published ports";
+const sourceIpLost =
+  "tasks see a node's address instead of the client's source IP on published ports";
 const acceptedMark = `${meshMarks.throughHost}/${meshMarks.throughHost}`;
 /** No rule in another table can override a drop in Docker's, so only the engine's own setting helps. */
 const droppedByEngine: NetworkProblem = {
@@ -35,20 +36,20 @@ const droppedByFirewall: NetworkProblem = {
 export interface MeshTasksOptions {
   readonly log: Logger;
   readonly problems: ProblemReports;
-  /** Where the host reaches the containers of tasks, by the tasks' ids. */
+  /** Returns the address at which the host reaches each task's container, by task ID. */
   readonly readHostAddresses: () => Promise<ReadonlyMap<string, string>>;
-  /** As it is with what is known. */
+  /** Returns the current routing mesh plan. */
   readonly plan: () => MeshPlan | undefined;
-  /** Something else is known; resolves when the kernel has it. */
+  /** Called when the results change. Resolves when the kernel has been updated. */
   readonly changed: () => Promise<void>;
 }
 
 export class MeshTasks {
   readonly #options: MeshTasksOptions;
   #own: OwnTasks = { hostAddresses: new Map(), answering: new Set(), hostSubnets: [] };
-  /** Ids of tasks that are called. */
+  /** IDs of the tasks that receive traffic from the routing mesh. */
   #noted: ReadonlySet<string> = new Set();
-  /** Ids of those that have not answered. */
+  /** IDs of the tasks that did not answer the last probe. */
   #silent: ReadonlySet<string> = new Set();
   #isLooking = false;
   #isStale = false;
@@ -61,20 +62,20 @@ export class MeshTasks {
     return this.#own;
   }
 
-  /** Looks again if one of these tasks is new. */
+  /** Probes again if any of these tasks is new. */
   note(taskIds: readonly string[]): void {
     const isNew = taskIds.some((id) => !this.#noted.has(id));
     this.#noted = new Set(taskIds);
     if (isNew) this.look();
   }
 
-  /** Looks at all of them. */
+  /** Probes all tasks. */
   look(): void {
     this.#isStale = true;
     if (!this.#isLooking) void this.#work();
   }
 
-  /** The container with this address has gone; where the host reached it, somebody else may be soon. */
+  /** Called when the container with this address has left. Its host address may be reused soon. */
   forget(address: string): void {
     const here = this.#options.plan()?.callers?.here ?? [];
     const gone = here.find((task) => task.address === address);
@@ -84,7 +85,7 @@ export class MeshTasks {
     void this.#set({ ...this.#own, hostAddresses });
   }
 
-  /** Finds out what needs no task to answer. */
+  /** Reads the host's subnets and the containers' addresses, without probing any task. */
   async readHost(): Promise<void> {
     const hostSubnets = await readHostSubnets();
     const hostAddresses = await this.#options.readHostAddresses();
@@ -99,9 +100,9 @@ export class MeshTasks {
         await this.readHost();
         await this.#ask();
       } catch (error) {
-        // The engine may be away; then what was known goes on to count until the next look.
+        // The engine may be down. The previous results stay in effect until the next probe.
         const reason = error instanceof Error ? error.message : String(error);
-        this.#options.log.debug("this node's tasks of the mesh cannot be looked at", { reason });
+        this.#options.log.debug("cannot probe this node's tasks in the routing mesh", { reason });
       }
     }
     this.#isLooking = false;
@@ -129,7 +130,7 @@ export class MeshTasks {
     await restoreClientAddresses(addresses, plan?.callers?.ambiguous ?? [], { namespace });
   }
 
-  /** A task that stops during a probe is silent too, so only those that are silent twice are reported. */
+  /** A task that stops during a probe also fails it, so only tasks that fail twice are reported. */
   async #report(silentIds: readonly string[]): Promise<void> {
     const { log, problems } = this.#options;
     const before = this.#silent;
@@ -172,7 +173,7 @@ async function readHostSubnets(): Promise<readonly string[]> {
   return subnets.map(formatSubnet).sort();
 }
 
-/** A refusal is an answer too. The port is hardly anybody's. */
+/** Connects to the rarely used discard port. A refused connection counts as a reply. */
 const program = `
 const { connect } = require("node:net");
 const [, from, ...addresses] = process.argv;
@@ -184,7 +185,7 @@ for (const host of addresses) {
 }
 `;
 
-/** Calls tasks from within the mesh as a stranger would, and gives the addresses of those that answer. */
+/** Probes tasks from the ingress namespace as an external client, and returns the addresses that reply. */
 async function askTasks(
   namespace: string,
   addresses: readonly string[],

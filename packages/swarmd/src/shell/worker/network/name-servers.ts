@@ -20,7 +20,7 @@ export type ServedNetwork = Pick<
 export interface NameServersOptions {
   readonly clock: Clock;
   readonly respond: (query: Buffer, client: DnsClient) => Promise<Buffer | undefined>;
-  /** A response to a query that was sent from one of these sockets. */
+  /** Receives responses to queries that were sent from these sockets. */
   readonly heard: (response: Buffer, from: RemoteInfo) => void;
 }
 
@@ -48,7 +48,7 @@ export class NameServers {
     return this.#servers.get(networkId)?.sockets[0]?.udp;
   }
 
-  /** Listens in a network. False when it does so already. */
+  /** Starts listening in a network. Returns false if it is already listening. */
   async serve({
     address,
     hasVersion4,

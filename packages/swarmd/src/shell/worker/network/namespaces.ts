@@ -1,18 +1,18 @@
-// The namespaces of overlay networks that there are on this host, and the devices of containers.
+// Lists and removes this host's overlay network namespaces and container interfaces.
 import { readdir } from "node:fs/promises";
 import { changeLinks, namespacesFolder, readKernel } from "./kernel-tools.ts";
 
-/** A network's id behind `sk-`, as `namespaceOf` makes it. */
+/** Matches the names that `namespaceOf` generates: `sk-` followed by a network ID. */
 const ours = /^sk-[a-z0-9]{12}$/;
-/** The end of a container's device. */
+/** Matches the bridge side of a container's veth pair. */
 const port = /^v[0-9a-f]{8}$/;
-/** Its other end, on its way between the host and the container. */
+/** Matches the container side while it is in the host namespace. */
 const underWay = /^sk[0-9a-f]{8}$/;
 
-/** One in which a process tries what its host can do. */
+/** Matches the temporary namespaces in which a process tests kernel features. */
 const trial = /^sk-probe-(?:[a-z]+-)?(?<pid>[0-9]+)$/;
 
-/** A device, as `ip -json link` shows it. */
+/** An interface in the output of `ip -json link`. */
 export interface ShownLink {
   readonly ifname: string;
   readonly flags: readonly string[];
@@ -21,12 +21,12 @@ export interface ShownLink {
   readonly ifalias?: string;
 }
 
-/** The devices of a namespace, or of the host. */
+/** Lists the interfaces of a namespace, or of the host. */
 export async function listLinks(namespace?: string): Promise<readonly ShownLink[]> {
   return await readKernel<ShownLink>("ip", ["link"], { namespace });
 }
 
-/** The names of a namespace's devices. */
+/** Lists the names of a namespace's interfaces. */
 export async function listDevices(namespace: string): Promise<readonly string[]> {
   return (await listLinks(namespace)).map(({ ifname }) => ifname);
 }
@@ -35,17 +35,17 @@ export function isPort({ ifname }: ShownLink): boolean {
   return port.test(ifname);
 }
 
-/** Devices of containers that are in no container. An engine takes and gives them back at once. */
+/** Lists container interfaces that are in the host namespace. Normally they are there only briefly. */
 export async function listUnderWay(): Promise<readonly string[]> {
   return (await listLinks()).map(({ ifname }) => ifname).filter((name) => underWay.test(name));
 }
 
-/** Whether this host has carried networks since it was started. */
+/** Whether this host has any overlay network namespaces. */
 export async function hasNetworks(): Promise<boolean> {
   return (await listOurs()).length > 0;
 }
 
-/** Ours that are not to be kept, and have no task any more. */
+/** Lists the overlay network namespaces that are not in `kept` and have no containers. */
 export async function listUnused(kept: ReadonlySet<string>): Promise<readonly string[]> {
   const unused: string[] = [];
   for (const namespace of (await listOurs()).filter((name) => !kept.has(name))) {
@@ -64,7 +64,7 @@ async function listAll(): Promise<readonly string[]> {
   return await readdir(namespacesFolder).catch((): string[] => []);
 }
 
-/** Tries something in a namespace that is gone afterwards; a process that was killed meanwhile leaves its own to the next one. */
+/** Runs a test in a temporary namespace. Also removes temporary namespaces left by killed processes. */
 export async function tryInNamespace<Result>(
   purpose: "esp" | "overlay",
   attempt: (namespace: string) => Promise<Result>,
@@ -90,7 +90,7 @@ function isRunning(pid: number): boolean {
   }
 }
 
-/** Removes a network from this host, with all that is in it. */
+/** Removes a namespace and everything in it. */
 export async function removeNamespace(namespace: string): Promise<void> {
   await changeLinks([`netns del ${namespace}`], { isForced: true });
 }

@@ -2,7 +2,7 @@ import { access, constants } from "node:fs/promises";
 import { delimiter, join } from "node:path";
 import { type NetworkProgram, packagesOf } from "@swarmkit/spec/overlay";
 
-/** What this host lacks and what to do, in one sentence; undefined when all is there. */
+/** Returns a message that names the missing programs and their packages, or undefined if none are missing. */
 export async function findMissingPrograms(
   wanted: readonly NetworkProgram[],
   path: string = process.env["PATH"] ?? "",
@@ -14,5 +14,5 @@ export async function findMissingPrograms(
     await Promise.any(found).catch(() => missing.push(program));
   }
   if (missing.length === 0) return undefined;
-  return `this host lacks ${missing.join(", ")}: install ${packagesOf(missing).join(", ")}`;
+  return `${missing.join(", ")} not found on this host: install ${packagesOf(missing).join(", ")}`;
 }

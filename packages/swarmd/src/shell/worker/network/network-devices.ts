@@ -1,5 +1,5 @@
-// Devices and settings of a network's namespace. What is there already stays as it is, and what somebody has removed comes
-// back with all that belongs to it.
+// Configures the interfaces and settings of a network's namespace. Existing interfaces are kept, and deleted ones are
+// recreated with their configuration.
 import { networkInterfaces } from "node:os";
 import { addAddress, bridgeDevice } from "../../../core/network/kernel-network.ts";
 import { anySource, type NetworkPlan } from "../../../core/network/network-plan.ts";
@@ -8,7 +8,7 @@ import { isPort, type ShownLink } from "./namespaces.ts";
 
 export interface AttachedPort {
   readonly device: string;
-  /** Of the container; nobody has to learn it. */
+  /** The container's MAC, which is installed statically instead of being learned. */
   readonly mac: string;
 }
 
@@ -17,7 +17,7 @@ type WantedDevices = Pick<
   "address" | "isIngress" | "mac" | "mtu" | "namespace" | "tunnels" | "version6Address"
 >;
 
-/** `present`: the devices that the namespace has. */
+/** `present` lists the namespace's existing interfaces. */
 export async function setUpDevices(
   { address, isIngress, mac, mtu, namespace, tunnels, version6Address }: WantedDevices,
   present: readonly ShownLink[],
@@ -25,11 +25,12 @@ export async function setUpDevices(
   const names = new Set(present.map(({ ifname }) => ifname));
   await setUpTunnels({ namespace, tunnels }, present);
   const bridge = names.has(bridgeDevice) ? [] : [`link add ${bridgeDevice} type bridge`];
-  // With its MAC a device forgets whom it reaches, even if the MAC is the same.
+  // Setting the MAC flushes the interface's neighbor entries, even if the MAC is unchanged.
   const hasMac = present.some((link) => link.ifname === bridgeDevice && link.address === mac);
   if (!hasMac) bridge.push(`link set ${bridgeDevice} address ${mac}`);
-  // Between tasks packets meet the rules that lead to services, and answers those that undo it. That costs a tenth of what a
-  // connection carries, and the mesh has no use for it: all of its connections are routed.
+  // Bridged traffic between tasks must pass through netfilter, so that load balancing is applied and reversed for
+  // replies. That costs 10% of throughput, and the ingress network does not need it because all of its traffic is
+  // routed.
   const filtered = isIngress ? 0 : 1;
   await changeLinks(
     [
@@ -45,7 +46,7 @@ export async function setUpDevices(
   await changeSettings(settings, { namespace });
   await changeKnownSettings(bridgesDecide, { namespace });
   if (version6Address !== undefined) {
-    // Hosts may have it turned off for new devices.
+    // The host may disable IPv6 on new interfaces by default.
     await changeSettings(version6Settings, { namespace });
     await changeLinks(
       [
@@ -58,7 +59,7 @@ export async function setUpDevices(
   await attachPorts(present.filter(isLoose).map(toAttachedPort), { mtu, namespace });
 }
 
-/** Creates missing VXLAN devices, and replaces those with another source address or IP version. */
+/** Creates missing VXLAN interfaces, and replaces those with a different source address or IP version. */
 async function setUpTunnels(
   { namespace, tunnels }: Pick<NetworkPlan, "namespace" | "tunnels">,
   present: readonly ShownLink[],
@@ -67,10 +68,10 @@ async function setUpTunnels(
     // Behind NAT, the address that other nodes send to is not on this host.
     const source = isOnHost(wanted) ? wanted : anySource(wanted);
     const known = present.find(({ ifname }) => ifname === device);
-    // The kernel does not show the IP version of a device without a source address, so the alias records it.
+    // The kernel does not show the IP version of an interface without a source address, so the alias records it.
     if (known !== undefined && (known.ifalias ?? "0.0.0.0") === source) continue;
     if (known !== undefined) await changeLinks([`link del ${device}`], { namespace });
-    // Created from here, its packets leave by the host's own network.
+    // Create the interface from the host namespace, so that its encapsulated packets use the host's network.
     await changeLinks([
       `link add ${device} netns ${namespace} type vxlan id ${vxlanId} local ${source} dstport ${port} nolearning proxy`,
     ]);
@@ -84,19 +85,19 @@ function isOnHost(address: string): boolean {
   );
 }
 
-/** Joins tasks' devices to the network. */
+/** Attaches the veth peers of tasks to the bridge. */
 export async function attachPorts(
   ports: readonly AttachedPort[],
   { mtu, namespace }: Pick<NetworkPlan, "mtu" | "namespace">,
 ): Promise<void> {
   const links = ports.flatMap(({ device, mac }) => [
-    // Whoever has to do this again reads the container's MAC there.
+    // The alias stores the container's MAC for reattaching the interface later.
     ...(mac === "" ? [] : [`link set ${device} alias ${mac}`]),
     `link set ${device} mtu ${mtu} master ${bridgeDevice} up`,
   ]);
   await changeLinks(links, { namespace });
   const lines = ports.flatMap(({ device, mac }) => [
-    // A task that calls its own service may get itself.
+    // Enable hairpin mode, because a task that connects to its own service may be balanced to itself.
     `link set dev ${device} hairpin on learning off`,
     ...(mac === "" ? [] : [`fdb replace ${mac} dev ${device} master static`]),
   ]);
@@ -105,7 +106,7 @@ export async function attachPorts(
 
 const settings: readonly string[] = [
   "net.ipv4.ip_forward=1",
-  // The node's own address may change, and those of services stay.
+  // Keep the virtual IPs when the node's own address changes.
   "net.ipv4.conf.all.promote_secondaries=1",
   ...["all", "default", bridgeDevice].flatMap((device) => [
     `net.ipv4.conf.${device}.send_redirects=0`,
@@ -113,7 +114,7 @@ const settings: readonly string[] = [
   ]),
 ];
 
-/** These are for all bridges of a namespace, whatever one of them says. */
+/** Disables the namespace-wide settings, which would override each bridge's own. */
 const bridgesDecide: readonly string[] = [
   "net.bridge.bridge-nf-call-iptables=0",
   "net.bridge.bridge-nf-call-ip6tables=0",
@@ -125,7 +126,7 @@ const version6Settings: readonly string[] = [
   `net.ipv6.conf.${bridgeDevice}.accept_ra=0`,
 ];
 
-/** Whoever removes a bridge leaves its ports behind. */
+/** Whether a port is detached or down, as happens when its bridge is deleted. */
 function isLoose(link: ShownLink): boolean {
   return isPort(link) && !(link.master === bridgeDevice && link.flags.includes("UP"));
 }

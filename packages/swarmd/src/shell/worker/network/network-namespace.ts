@@ -1,5 +1,5 @@
-// One overlay network on this host: a namespace of Linux's with a bridge for its tasks, tunnels to the other nodes, and the
-// addresses of its services. What is there stays when swarmd ends, and is found again.
+// One overlay network on this host: a Linux namespace with a bridge for tasks, VXLAN tunnels to the other nodes, and
+// the virtual IPs of services. It outlives swarmd and is adopted after a restart.
 
 import { isVersion6 } from "@swarmkit/spec/addresses";
 import { isEqual } from "../../../core/lib/equal.ts";
@@ -19,11 +19,11 @@ import { attachPorts, setUpDevices } from "./network-devices.ts";
 import { readBack } from "./read-back.ts";
 import { UdpFlows } from "./udp-flows.ts";
 
-/** A task's place, as the engine asks for it. */
+/** The veth pair of a task's endpoint. */
 export interface Port {
-  /** Of the device that the engine puts into the container. */
+  /** The name of the interface that the engine moves into the container. */
   readonly device: string;
-  /** Of its other end, in the network's namespace. */
+  /** The name of its peer in the network's namespace. */
   readonly peer: string;
   readonly mac: string;
 }
@@ -31,36 +31,36 @@ export interface Port {
 export class NetworkNamespace {
   readonly #held: HeldNamespace;
   readonly #flows: UdpFlows;
-  /** The last that the kernel was brought to. */
+  /** The last applied plan. */
   #plan: NetworkPlan | undefined;
-  /** What of it changes with endpoints. */
+  /** The part of the applied state that depends on endpoints. */
   #last: KernelNetwork | undefined;
-  /** Whether the kernel may have something else by now. */
+  /** Whether the kernel may differ from the last applied plan. */
   #isInDoubt = true;
   #absentAddresses: readonly string[] = [];
 
-  /** By its name, as the plan has it. */
+  /** `name` is the namespace name from the plan. */
   constructor(name: string) {
     this.#held = new HeldNamespace(name);
     this.#flows = new UdpFlows({ namespace: name });
   }
 
-  /** Undefined until tasks can join. */
+  /** Undefined until the network is ready for tasks. */
   get plan(): NetworkPlan | undefined {
     return this.#plan;
   }
 
-  /** The next call looks at what there is. */
+  /** Makes the next `apply` read the kernel's actual state. */
   doubt(): void {
     this.#isInDoubt = true;
     this.#flows.doubt();
   }
 
-  /** Brings the kernel to what the plan says. */
+  /** Reconciles the kernel with the plan. */
   async apply(plan: NetworkPlan): Promise<void> {
     if (plan === this.#plan && !this.#isInDoubt) return;
     const known = this.#isInDoubt || !hasSameDevices(this.#plan, plan) ? undefined : this.#plan;
-    // Doubts that come up meanwhile are for the next call.
+    // Reset this first, so that an invalidation during the update applies to the next call.
     this.#isInDoubt = false;
     try {
       if (known === undefined) await this.#setUp(plan);
@@ -79,18 +79,20 @@ export class NetworkNamespace {
     if (this.#plan !== undefined) await this.#flows.follow(networkTranslations(this.#plan, mesh));
   }
 
-  /** Of the plan's tasks that had no device here at the last look: they have not started, or lost it. */
+  /**
+   * The addresses of local tasks that had no interface at the last check, because they had not started or had lost it.
+   */
   get absentAddresses(): readonly string[] {
     return this.#absentAddresses;
   }
 
-  /** The same by a look at what is here now. */
+  /** Like `absentAddresses`, but reads the current state. */
   async findAbsent(): Promise<readonly string[]> {
     const plan = this.#plan;
     return plan === undefined ? [] : absentOf(plan, await listLinks(plan.namespace));
   }
 
-  /** Lets go of the namespace, which may end now. */
+  /** Releases the namespace, so that it can be destroyed. */
   async close(): Promise<void> {
     this.#plan = undefined;
     await this.#held.close();
@@ -98,7 +100,7 @@ export class NetworkNamespace {
 
   async addPort({ device, peer, mac }: Port): Promise<void> {
     const plan = this.#plan;
-    if (plan === undefined) throw new Error("the network is not there yet");
+    if (plan === undefined) throw new Error("the network is not set up yet");
     const { mtu, namespace } = plan;
     await changeLinks([
       `link add ${device} mtu ${mtu} type veth peer name ${peer} netns ${namespace}`,
@@ -120,7 +122,7 @@ export class NetworkNamespace {
     const { namespace } = plan;
     const after = toKernelNetwork(plan);
     const { bridge, goneAddresses, ip } = changeKernelNetwork(before, after);
-    // New ways are there before anything leads to them.
+    // Add the forwarding entries before the rules that send traffic to them.
     await changeLinks(ip, { namespace, isForced: true });
     await changeBridge(bridge, { namespace, isForced: true });
     await changeRules(balancerScript(balanced, plan), { namespace });

@@ -1,4 +1,5 @@
-// What overlay networks need from the Docker engine, and the chores that keep the engine in step with the kernel.
+// The Docker Engine operations that overlay networks need, and the maintenance that keeps the engine consistent with
+// the kernel.
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
@@ -12,11 +13,11 @@ const retryDelayMs: Millis = 1000;
 export interface LostPlaces {
   readonly driver: string;
   readonly addresses: readonly string[];
-  /** Checks again, because reconnecting cuts a container off for seconds. */
+  /** Checks again, because reconnecting interrupts a container's network for seconds. */
   readonly isLost: (address: string) => Promise<boolean>;
 }
 
-/** The engine whose containers join. It is never called while it waits for a response from its driver. */
+/** The local Docker Engine. It must not be called while it is waiting for a response from the network driver. */
 export interface NetworkedEngine {
   /** Makes the engine look for the driver of this name. Rejects when it finds none, or does not respond. */
   findDriver(name: string): Promise<void>;
@@ -59,9 +60,9 @@ export async function repairEngine(
     if (lost.addresses.length === 0) return;
     const addresses = await engine.giveAgain({ ...lost, driver: driverName });
     if (addresses.length === 0) return;
-    log.warn("containers had lost their network devices and got new ones", { addresses });
+    log.warn("restored the missing network interfaces of containers", { addresses });
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    log.info("the engine's networks are not tidied up", { reason });
+    log.info("cannot clean up the Docker Engine's networks", { reason });
   }
 }

@@ -1,5 +1,5 @@
-// The overlay networks that this node takes part in: managers tell who is there, the kernel is kept to it, and the engine's
-// containers get their places.
+// This node's overlay networks. Receives endpoints from the managers, reconciles the kernel with them, and connects the
+// engine's containers.
 import { join } from "node:path";
 import type { EncryptionKey, Node, Task } from "@swarmkit/proto/types";
 import {
@@ -52,17 +52,17 @@ import { ProblemReports } from "./problem-reports.ts";
 import { PublishedPorts } from "./published-ports.ts";
 import { noConntrack } from "./udp-flows.ts";
 
-/** A task does not wait longer for its network: its manager may know a better node. */
+/** How long a task waits for its network. After that, the manager may find a better node. */
 const readyMsMax: Millis = 60_000;
 const retryDelayMs: Millis = 1000;
-/** The node's description waits so long for an engine that does not find the driver yet. */
+/** How long the node description waits for the engine to find the network driver. */
 const openingMsMax: Millis = 10_000;
 
 export interface OverlayNetworksOptions {
   readonly clock: Clock;
   readonly log: Logger;
   readonly engine: NetworkedEngine;
-  /** Of Docker's nodes, if the swarm has some. */
+  /** The gossip with Docker Engine nodes, if the swarm has any. */
   readonly gossip: SwarmGossip;
 }
 
@@ -70,7 +70,7 @@ export class OverlayNetworks implements HostNetworks {
   readonly #options: OverlayNetworksOptions;
   readonly #map = new EndpointMap();
   readonly #planner = new NetworkPlanner();
-  /** Addresses of tasks from before their containers are there until these have gone. */
+  /** The addresses of local tasks, from before their containers are created until they are removed. */
   readonly #met = new Set<string>();
   readonly #dns: SwarmDns;
   readonly #paths: PathProbes;
@@ -81,7 +81,7 @@ export class OverlayNetworks implements HostNetworks {
   readonly #own: OwnFeed;
   readonly #meshTasks: MeshTasks;
   readonly #drains: DrainReports;
-  /** Containers on its networks that are no tasks of a service. */
+  /** Standalone containers on this node's networks. */
   readonly attached: AttachedContainers;
   readonly problems: ProblemReports = new ProblemReports(() => this.#describe());
   readonly #closing = new AbortController();
@@ -89,18 +89,18 @@ export class OverlayNetworks implements HostNetworks {
   #plugin: EnginePlugin | undefined;
   readonly #encryption = new HostEncryption();
   #turn: Turn | undefined;
-  /** This host can carry networks. */
+  /** Whether this host supports overlay networks. */
   #isAble = false;
-  /** A manager tells of them, or engines do; undefined before one has spoken. */
+  /** Whether a manager or a Docker Engine node provides endpoints. Undefined until that is known. */
   #isWanted: boolean | undefined;
   #isTold = false;
   readonly #opened = Promise.withResolvers<void>();
   #hasEngines = false;
-  /** What this host lacks. */
+  /** The reason why this host does not support overlay networks. */
   #lack: string | undefined;
-  /** This host can tell tasks who calls them through the mesh. */
+  /** Whether this host can preserve source IPs in the routing mesh. */
   #canKeepCallers = false;
-  /** And it does. */
+  /** Whether it currently preserves them. */
   #takesCallers = false;
   #describe: () => void = () => undefined;
 
@@ -141,13 +141,18 @@ export class OverlayNetworks implements HostNetworks {
     this.#feed = new EndpointFeed({ map: this.#map, clock, log, changed, unserved });
     this.#own = new OwnFeed({ map: this.#map, changed: isTold });
     this.#gossip = new GossipFeed({
-      ...{ clock, gossip: options.gossip, map: this.#map },
+      clock,
+      gossip: options.gossip,
+      map: this.#map,
       changed: () => this.#changed(),
       met: () => this.#set({ isWanted: true }),
     });
     this.#drains = new DrainReports(log);
     this.#kernel = new KernelNetworks({
-      ...{ clock, log, names: this.#dns, ports: this.#ports },
+      clock,
+      log,
+      names: this.#dns,
+      ports: this.#ports,
       encryption: this.#encryption,
       problems: this.problems,
       wanted: () => ({
@@ -179,7 +184,7 @@ export class OverlayNetworks implements HostNetworks {
     void this.#open().finally(() => this.#opened.resolve());
   }
 
-  /** Whether tasks of overlay networks may come. */
+  /** Whether this node accepts tasks with overlay networks. */
   async isOffered(): Promise<boolean> {
     const waiting = new AbortController();
     const late = pause(this.#options.clock, openingMsMax, waiting.signal);
@@ -192,37 +197,37 @@ export class OverlayNetworks implements HostNetworks {
     return this.#isAble && this.#isWanted === true;
   }
 
-  /** Why they may not; undefined while they may, or while that is not known yet. */
+  /** The reason why overlay networks are unavailable, or undefined if they are available or still starting. */
   get hindrance(): string | undefined {
     return this.#lack ?? this.#whyNoEngines;
   }
 
-  /** Whether calls through the mesh may come here with the callers' own addresses. */
+  /** Whether other nodes may forward routing mesh traffic to this node with the client's source IP. */
   get takesCallers(): boolean {
     return this.#isOffered && this.#takesCallers;
   }
 
-  /** What keeps this node from encrypted networks in a swarm that has Docker's nodes. */
+  /** The reason why this node cannot share encrypted networks with the swarm's Docker Engine nodes. */
   get #whyNoEngines(): string | undefined {
     return this.#hasEngines && this.#isAble ? this.#encryption.hindrance : undefined;
   }
 
-  /** With which others encrypt for this node; undefined where it cannot. */
+  /** This node's WireGuard public key, or undefined if WireGuard is unavailable. */
   get tunnelKey(): string | undefined {
     return this.#encryption.publicKey;
   }
 
-  /** Other nodes that this one does not reach. */
+  /** The nodes that this node cannot reach. */
   get pathFaults(): ReadonlyMap<string, PathFault> {
     return this.#paths.faults;
   }
 
-  /** Published ports that something else of this host has. */
+  /** Published ports that are in use by other programs on this host. */
   get takenPorts(): TakenPorts {
     return this.#ports.taken;
   }
 
-  /** For whoever watches the node. */
+  /** Counters for monitoring. */
   get facts(): NetworkFacts {
     return {
       networks: this.#plans().length,
@@ -273,13 +278,15 @@ export class OverlayNetworks implements HostNetworks {
     await Promise.all([byManagers, this.#gossip.drained(taskId)]);
   }
 
-  /** Resolves when the task with this address can join the network. Until then the node's own address there may change. */
+  /**
+   * Resolves when the task with this address can join the network. Until then, the node's own address in it may change.
+   */
   async ready(networkId: string, address: string, signal: AbortSignal): Promise<void> {
     const { clock } = this.#options;
     const endAt = clock.now() + readyMsMax;
     while (!this.#kernel.find(networkId)?.plan?.localAddresses.includes(bare(address))) {
       signal.throwIfAborted();
-      // Managers of Docker's do not know it, and may find another node for the task.
+      // Docker Engine managers do not know about this limitation. Rejecting the task lets them try another node.
       const { options = {} } = this.#map.networks.get(networkId) ?? {};
       const hindrance = isEncrypted(options) ? this.#whyNoEngines : undefined;
       if (hindrance !== undefined) throw new ExecutorError("rejected", hindrance);
@@ -304,11 +311,11 @@ export class OverlayNetworks implements HostNetworks {
       const remedy = "stop tasks on it, or use one with a larger subnet";
       return `network ${name} has no free address for this node: ${remedy}`;
     }
-    const reason = this.#kernel.failures.get(name) ?? "the kernel takes long";
-    return `network ${name} cannot be made on this node: ${reason}`;
+    const reason = this.#kernel.failures.get(name) ?? "configuring the kernel is taking too long";
+    return `cannot set up network ${name} on this node: ${reason}`;
   }
 
-  /** The DNS server with which a task on this network has to be created; undefined where its queries are redirected. */
+  /** Returns the DNS server to configure for a task on this network, or undefined if its queries are redirected. */
   nameServerOf(networkId: string): string | undefined {
     if (this.#dns.canRedirect) return undefined;
     const plan = this.#kernel.find(networkId)?.plan;
@@ -316,13 +323,16 @@ export class OverlayNetworks implements HostNetworks {
     return address && bare(address);
   }
 
-  /** From where the engine chooses addresses for containers that are no tasks; undefined when anywhere. */
+  /**
+   * Returns the range from which the engine allocates addresses for standalone containers, or undefined for the whole
+   * subnet.
+   */
   engineRangeOf(networkId: string): string | undefined {
     const plan = this.#kernel.find(networkId)?.plan;
     return plan?.isAttachable ? chooseEngineRange(plan) : undefined;
   }
 
-  /** Tells of a task of this node before it asks for names. */
+  /** Registers a local task before its container starts. */
   meet(task: Task): void {
     this.#dns.taskAdded(task);
     for (const { addresses } of task.networks) {
@@ -332,13 +342,15 @@ export class OverlayNetworks implements HostNetworks {
 
   async leave(): Promise<void> {
     const { engine } = this.#options;
-    // The engine asks the driver, which has to be there still; what is new to it goes at the second call.
+    // Run this while the driver is still available to the engine. A network is removed only on the second call.
     for (const _ of [1, 2]) await engine.removeUnused(driverName).catch(() => undefined);
     await this.#options.gossip.leave();
     await this.#close({ isUsed: false });
   }
 
-  /** Networks stay as they are, so that tasks go on; without any, and without ports of others', they go. */
+  /**
+   * Leaves the networks in place so that tasks keep working. Removes them if there are no tasks and no published ports.
+   */
   async close(): Promise<void> {
     const isUsed =
       this.#planMesh()?.ports.length !== 0 ||
@@ -360,15 +372,16 @@ export class OverlayNetworks implements HostNetworks {
     this.#turn?.end();
   }
 
-  /** A host that cannot carry networks goes on without. */
+  /** Sets up overlay networking. If the host does not support it, the node runs without it. */
   async #open(): Promise<void> {
     const { log } = this.#options;
     const { signal } = this.#closing;
-    // A node that comes back without networks would lose its places in them, and with these the published ports.
+    // After a restart, delay the description. Reporting no overlay support would release the node's endpoints and
+    // interrupt its published ports.
     const hadNetworks = await hasNetworks();
     if (!hadNetworks) this.#opened.resolve();
     try {
-      // First of all, because containers' queries are waiting.
+      // Resume DNS first, because queries from containers are being held.
       if (hadNetworks && process.getuid?.() === 0) {
         await this.#takeTurn(signal);
         signal.throwIfAborted();
@@ -377,17 +390,21 @@ export class OverlayNetworks implements HostNetworks {
       const { whyNoCallers: reason } = await probeKernel();
       this.#canKeepCallers = reason === undefined;
       if (reason !== undefined) {
-        log.warn("tasks see a node's address in place of their callers' through the mesh", {
-          reason,
-        });
+        log.warn(
+          "cannot preserve client source IPs in the routing mesh; tasks see a node's address instead",
+          {
+            reason,
+          },
+        );
       }
       if (this.#turn === undefined) await this.#takeTurn(signal);
       signal.throwIfAborted();
-      // Other nodes go on to send such calls as they have begun.
+      // Other nodes are still forwarding traffic with preserved source IPs.
       this.#takesCallers = hadNetworks && this.#canKeepCallers && (await hasKeptCallers());
       await this.#encryption.open(log);
       const ports = new ContainerPorts({
-        ...{ clock: this.#options.clock, networks: this.#kernel },
+        clock: this.#options.clock,
+        networks: this.#kernel,
         plans: () => this.#plans(),
         attached: this.attached,
         dns: this.#dns,
@@ -399,13 +416,14 @@ export class OverlayNetworks implements HostNetworks {
         },
       });
       this.#plugin = await EnginePlugin.open(join(pluginFolder, `${driverName}.sock`), ports);
-      if (this.#plugin === undefined) throw new Error("another swarmd of this host carries them");
+      if (this.#plugin === undefined)
+        throw new Error("another swarmd on this host manages overlay networks");
       if (signal.aborted) await this.#plugin.close();
       await registerDriver(this.#options.engine, this.#options.clock, signal);
       await this.#dns.probe();
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      if (!signal.aborted) log.info("this node carries no overlay networks", { reason });
+      if (!signal.aborted) log.info("overlay networks are unavailable on this node", { reason });
       await this.#plugin?.close();
       await this.#dns.close({ isUsed: true });
       this.#turn?.end();
@@ -425,7 +443,9 @@ export class OverlayNetworks implements HostNetworks {
     }
   }
 
-  /** One swarmd at a time carries the networks of a host. When it ends, another that is there goes on. */
+  /**
+   * Acquires the host's network lock. Only one swarmd manages a host's networks, and another takes over when it exits.
+   */
   async #takeTurn(signal: AbortSignal): Promise<void> {
     const { clock, log } = this.#options;
     const taking = takeTurn("networks", signal);
@@ -434,8 +454,8 @@ export class OverlayNetworks implements HostNetworks {
       pause(clock, retryDelayMs, signal).then(() => false),
     ]);
     if (!isTaken && !signal.aborted) {
-      const reason = "another swarmd of this host carries them";
-      log.info("this node carries no overlay networks yet", { reason });
+      const reason = "another swarmd on this host manages overlay networks";
+      log.info("overlay networks are not available on this node yet", { reason });
       this.#lack = reason;
       this.#opened.resolve();
       this.#describe();
@@ -459,7 +479,7 @@ export class OverlayNetworks implements HostNetworks {
     return planMesh(this.#map, { id: this.#nodeId, ownTasks });
   }
 
-  /** What an earlier swarmd has left stays until a manager has said what there shall be. */
+  /** The kernel state from a previous swarmd process is left alone until the endpoint map is complete. */
   #changed(): void {
     this.#gossip.update(this.#nodeId);
     if (!this.#isTold || (this.#own.isOn && !this.#gossip.isSettled)) return;

@@ -4,11 +4,11 @@ import { toOwnRecords } from "../../../core/network/own-records.ts";
 
 export interface OwnFeedOptions {
   readonly map: EndpointMap;
-  /** The map is another. */
+  /** Called when the map has changed. */
   readonly changed: () => void;
 }
 
-/** Keeps a node's map to what it knows itself, while no manager tells it of networks. */
+/** Fills the endpoint map from the node's own assignments while the manager does not stream endpoints. */
 export class OwnFeed {
   readonly #options: OwnFeedOptions;
   readonly #tasks = new Map<string, Task>();

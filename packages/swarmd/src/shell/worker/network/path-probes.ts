@@ -1,4 +1,5 @@
-// Tries the ways to other nodes now and then, so that operators hear of a closed port before their users do.
+// Periodically probes overlay connectivity to other nodes, so that operators learn of a blocked port before their users
+// do.
 import type { PathFault } from "@swarmkit/spec/overlay";
 import type { Millis } from "../../../core/lib/time.ts";
 import { type Path, PathBook } from "../../../core/network/paths.ts";
@@ -11,11 +12,11 @@ const intervalMs: Millis = 20_000;
 export interface PathProbesOptions {
   readonly clock: Clock;
   readonly names: Pick<NameServers, "paths" | "socketOf">;
-  /** Asked each time. */
+  /** Returns the paths to probe. Called in each round. */
   readonly paths: () => readonly Path[];
-  /** Of the packets in a network. */
+  /** Returns a network's MTU. */
   readonly mtuOf: (networkId: string) => number | undefined;
-  /** `faults` is another. */
+  /** Called when `faults` changes. */
   readonly changed: () => void;
 }
 
@@ -28,7 +29,7 @@ export class PathProbes {
     this.#options = options;
   }
 
-  /** By the ids of the nodes that are not reached. */
+  /** The faults by ID of the unreachable node. */
   get faults(): ReadonlyMap<string, PathFault> {
     return this.#book.faults;
   }
@@ -38,7 +39,7 @@ export class PathProbes {
     while (!signal.aborted) {
       await pause(this.#options.clock, intervalMs, signal);
       const tried = this.#options.paths().map((path) => this.#try(path));
-      // Of several faults of one node, the first counts.
+      // If a node has several faults, the first is reported.
       const found = new Map((await Promise.all(tried)).flat().reverse());
       if (!signal.aborted && this.#book.note(found)) this.#options.changed();
     }
@@ -48,7 +49,7 @@ export class PathProbes {
     this.#closing.abort();
   }
 
-  /** Nothing where the path works, or this node is not in the network yet. */
+  /** Returns no fault if the path works or this node has not joined the network yet. */
   async #try({
     address,
     networkId,

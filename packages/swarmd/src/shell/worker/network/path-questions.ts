@@ -1,17 +1,17 @@
-// Whether another node hears this one in a network of the swarm. The name servers of both are in it already, and their
-// packets take the way of the tasks': one asks, the other answers.
+// Tests connectivity to another node over an overlay network by sending it a DNS query. Both nodes already have a DNS
+// server in the network, and its packets take the same path as task traffic.
 import type { RemoteInfo, Socket } from "node:dgram";
 import { encode } from "dns-packet";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 
-/** What is asked for; no service's name has a dot behind which nothing is. */
+/** The name that probes query. It cannot collide with a service name, because those contain no dots. */
 export const pathName = "path.swarmkit";
 
 const port = 53;
 const answerMsMax: Millis = 1000;
 const triesMax = 3;
-/** Headers of IP and UDP. */
+/** The size of the IP and UDP headers. */
 const headerBytes = 28;
 
 export class PathQuestions {
@@ -23,12 +23,12 @@ export class PathQuestions {
     this.#clock = clock;
   }
 
-  /** Takes a response that has arrived on a server's socket. */
+  /** Handles a response that arrived on a server socket. */
   hear(response: Buffer, from: RemoteInfo): void {
     if (from.port === port) this.#open.get(response.readUInt16BE(0))?.();
   }
 
-  /** Whether the node at this address answers a packet of so many bytes, or of as few as possible. */
+  /** Whether the node at this address answers a probe of `packetBytes` bytes (by default, the smallest possible). */
   async ask(socket: Socket, address: string, packetBytes = 0): Promise<boolean> {
     for (let count = 0; count < triesMax; count += 1) {
       if (await this.#askOnce(socket, address, packetBytes)) return true;
@@ -50,7 +50,7 @@ export class PathQuestions {
       };
       const cancel = this.#clock.setTimer(this.#clock.now() + answerMsMax, () => end(false));
       this.#open.set(id, () => end(true));
-      // One that cannot be sent has no answer either.
+      // A failed send is treated as a timeout.
       socket.send(message, port, address, () => undefined);
     });
   }

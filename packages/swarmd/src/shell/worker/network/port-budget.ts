@@ -1,5 +1,5 @@
-// How many published ports swarmd can listen on. Without a bound they use up its file descriptors, and then it can
-// neither configure networks nor write its log.
+// Limits the number of published ports that swarmd listens on. Otherwise they could exhaust its file descriptors, and
+// it could neither configure networks nor write its log.
 import type { NetworkProblem } from "@swarmkit/spec/overlay";
 import type { MeshPort } from "../../../core/network/mesh.ts";
 

@@ -1,12 +1,12 @@
 import { execFile } from "node:child_process";
 import type { TakenPorts } from "@swarmkit/spec/overlay";
 
-/** `tcp LISTEN 0 128 [::]:22 [::]:* users:(("sshd",pid=718,fd=3))`. A port of the kernel's own has no users. */
+/** Matches `tcp LISTEN 0 128 [::]:22 [::]:* users:(("sshd",pid=718,fd=3))`. Kernel sockets have no `users` field. */
 const line = /^(tcp|udp)\s+\S+\s+\d+\s+\d+\s+\S+:(\d+)\s+\S+(?:\s+users:\(\("([^"]*)",pid=(\d+))?/;
 
 /**
- * Of these ports (`22/tcp`) those on which somebody listens. The others belong to connections that programs of this host
- * have made themselves.
+ * Returns those of the ports (such as `22/tcp`) that have a listener. The others are source ports of outgoing
+ * connections.
  */
 export async function findPortUsers(ports: ReadonlySet<string>): Promise<TakenPorts> {
   if (ports.size === 0) return new Map();
@@ -15,7 +15,7 @@ export async function findPortUsers(ports: ReadonlySet<string>): Promise<TakenPo
   return readListeners(output, ports);
 }
 
-/** The first program of each port. */
+/** Returns the first program that listens on each port. */
 export function readListeners(output: string, ports: ReadonlySet<string>): TakenPorts {
   const users = new Map<string, string>();
   for (const text of output.split("\n")) {
@@ -27,7 +27,7 @@ export function readListeners(output: string, ports: ReadonlySet<string>): Taken
   return users;
 }
 
-/** Undefined where they cannot be listed. */
+/** Returns undefined if `ss` fails. */
 function listListeners(): Promise<string | undefined> {
   const options = { maxBuffer: 64 * 1024 * 1024, timeout: 10_000 };
   return new Promise((resolve) => {

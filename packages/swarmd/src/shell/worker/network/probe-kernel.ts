@@ -8,9 +8,9 @@ import { changeLinks, changeRules, KernelError, loadBridgeNetfilter } from "./ke
 import { tryInNamespace } from "./namespaces.ts";
 import { findMissingPrograms } from "./needed-programs.ts";
 
-/** What a kernel can do beyond what networks need. */
+/** Optional kernel features. */
 export interface KernelAbilities {
-  /** Why it cannot tell tasks who calls them through the mesh; undefined when it can. */
+  /** The reason why the kernel cannot preserve source IPs in the routing mesh, or undefined if it can. */
   readonly whyNoCallers: string | undefined;
 }
 
@@ -29,16 +29,17 @@ const someCallers: CallersPlan = {
   ambiguous: ["10.0.0.0/24"],
 };
 
-/** Makes what an overlay network needs, and removes it. Rejects with what this host lacks, and what to do. */
+/** Creates and removes a test overlay network. Rejects with what the host lacks and how to fix it. */
 export async function probeKernel(): Promise<KernelAbilities> {
-  if (process.getuid?.() !== 0) throw new KernelError("it needs root: run swarmd as root");
+  if (process.getuid?.() !== 0)
+    throw new KernelError("overlay networks require root privileges: run swarmd as root");
   const missing = await findMissingPrograms(neededPrograms);
   if (missing !== undefined) throw new KernelError(missing);
   const abilities = await tryInNamespace("overlay", tryOverlay).catch((error: unknown) => {
     if (!(error instanceof KernelError)) throw error;
-    const why = `the kernel refuses a network with VXLAN, a bridge and nftables (${error.message})`;
+    const why = `cannot create a test network with VXLAN, a bridge and nftables (${error.message})`;
     const remedy =
-      "load the modules vxlan, br_netfilter and nf_tables, and let swarmd change networks";
+      "load the vxlan, br_netfilter and nf_tables kernel modules, and give swarmd CAP_NET_ADMIN";
     throw new KernelError(`${why}: ${remedy}`, { cause: error });
   });
   if (!existsSync(bridgeSettings)) throw new KernelError(noBridgeNetfilter);
@@ -47,7 +48,7 @@ export async function probeKernel(): Promise<KernelAbilities> {
 
 async function tryOverlay(namespace: string): Promise<KernelAbilities> {
   if (!existsSync(bridgeSettings)) await loadBridgeNetfilter({ namespace });
-  // On a host no two have the same id and port, be they a network's or another process's.
+  // The VXLAN ID and port must be unique on the host, so use the PID and a port that no network uses.
   await changeLinks([
     `link add probe netns ${namespace} type vxlan id ${process.pid} dstport 1 nolearning proxy`,
   ]);

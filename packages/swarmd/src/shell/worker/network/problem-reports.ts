@@ -1,4 +1,5 @@
-// The network problems that this node has now. They become part of its description, where `swarmctl network doctor` reads them.
+// This node's current network problems. They are part of the node description, where `swarmctl network doctor` reads
+// them.
 import {
   type NetworkProblem,
   type NetworkProblems,
@@ -7,7 +8,7 @@ import {
 import { isEqual } from "../../../core/lib/equal.ts";
 
 const kernelPrefix = "kernel.";
-/** When every network fails, there is still room for the cause. */
+/** Leaves room to report the root cause when every network fails. */
 const kernelFailuresMax = networkProblemsMax / 2;
 
 export class ProblemReports {
@@ -36,7 +37,10 @@ export class ProblemReports {
     if (this.#problems.delete(key)) this.#changed();
   }
 
-  /** Takes the errors of one round of kernel changes, by network name. A failure is reported once its retry has failed too. */
+  /**
+   * Records the errors of one reconciliation round, by network name. A failure is reported once its retry has failed
+   * too.
+   */
   noteKernelFailures(failures: ReadonlyMap<string, string>): void {
     for (const key of [...this.#problems.keys()]) {
       if (key.startsWith(kernelPrefix) && !failures.has(key.slice(kernelPrefix.length))) {

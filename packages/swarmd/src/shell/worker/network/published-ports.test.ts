@@ -18,7 +18,8 @@ function open(descriptorsMax = Infinity) {
   const problems = new ProblemReports(() => undefined);
   const told: string[] = [];
   const ports = new PublishedPorts({
-    ...{ clock: new ManualClock(), log: silentLogger },
+    clock: new ManualClock(),
+    log: silentLogger,
     problems,
     descriptorsMax: () => descriptorsMax,
     changed: () => told.push([...ports.taken.keys()].join()),

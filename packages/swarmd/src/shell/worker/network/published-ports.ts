@@ -1,6 +1,6 @@
-// This host's side of ports that services publish on every node. Each is listened on, so that nobody else takes it, and
-// callers by IPv6 are heard. One that somebody else has is left to him: else a service that publishes 22 would lock out
-// whoever runs the host.
+// The host side of published ports. swarmd listens on each port to reserve it and to serve IPv6 clients. A port that
+// another program uses is left to that program. Otherwise a service that publishes port 22 would lock out the
+// administrator.
 import { type NetworkProblem, portLimitProblem, type TakenPorts } from "@swarmkit/spec/overlay";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { MeshPort } from "../../../core/network/mesh.ts";
@@ -16,17 +16,17 @@ import { UdpRelay } from "./udp-relay.ts";
 export interface PublishedPortsOptions {
   readonly clock: Clock;
   readonly log: Logger;
-  /** `taken` is another. */
+  /** Called when `taken` changes. */
   readonly changed: () => void;
-  /** The limit of open files. */
+  /** Returns the open file limit. */
   readonly descriptorsMax: () => number;
   readonly problems: ProblemReports;
 }
 
-/** A port that this node has. */
+/** A port that swarmd has bound. */
 interface HeldPort {
   close(): void;
-  /** Listens on these addresses and no others, where it matters. */
+  /** Updates the addresses to listen on, for ports that bind each address separately. */
   follow?(addresses: readonly string[]): Promise<void>;
 }
 
@@ -35,7 +35,7 @@ export class PublishedPorts {
   readonly #tcp: TcpRelay;
   readonly #udp: UdpRelay;
   readonly #held = new Map<string, HeldPort>();
-  /** Ports past the limit of open files that were free when they were published. The kernel still forwards IPv4. */
+  /** Ports beyond the open file limit that were free when they were published. The kernel still forwards IPv4. */
   #unreserved: ReadonlySet<string> = new Set();
   #limitProblem: NetworkProblem | undefined;
   #taken: TakenPorts = new Map();
@@ -48,12 +48,12 @@ export class PublishedPorts {
     this.#udp = new UdpRelay(options.clock);
   }
 
-  /** Those that something else of this host has. */
+  /** The ports that are in use by other programs on this host. */
   get taken(): TakenPorts {
     return this.#taken;
   }
 
-  /** Takes these ports as far as they are free, and gives those that may lead into the mesh. */
+  /** Binds the ports that are free, and returns those that may be forwarded into the routing mesh. */
   async claim(ports: readonly MeshPort[]): Promise<readonly MeshPort[]> {
     const addresses = readIpv6Addresses();
     const refused = new Set<string>();
@@ -62,7 +62,7 @@ export class PublishedPorts {
       ipv6AddressCount: addresses.length,
     });
     this.#noteLimit(problem);
-    // The excess first, which frees descriptors for the others.
+    // Handle the excess ports first, which frees descriptors for the others.
     for (const port of new Set([...excess, ...ports])) {
       const name = nameOf(port);
       if (excess.has(port) && this.#unreserved.has(name)) continue;
@@ -74,12 +74,12 @@ export class PublishedPorts {
     return ports.filter((port) => !this.#taken.has(nameOf(port)));
   }
 
-  /** Others may have the taken ports by now. */
+  /** Makes the next `claim` look up again which programs use the ports. */
   doubt(): void {
     this.#isDoubted = true;
   }
 
-  /** Lets go of all other ports. Connections that are there go on. */
+  /** Releases all other ports. Established connections stay open. */
   keepOnly(ports: readonly MeshPort[]): void {
     const kept = new Set(ports.map(nameOf));
     for (const name of this.#held.keys()) {
@@ -111,11 +111,11 @@ export class PublishedPorts {
     }
   }
 
-  /** False when somebody else has it. */
+  /** Returns false if another program uses the port. */
   async #hold(port: MeshPort, addresses: readonly string[]): Promise<boolean> {
     const name = nameOf(port);
     const { protocol, published } = port;
-    // Node has no sockets for it.
+    // Node has no SCTP sockets.
     if (protocol === "sctp") return true;
     const known = this.#held.get(name);
     if (known !== undefined) {
@@ -133,8 +133,8 @@ export class PublishedPorts {
     } catch (error) {
       const { code, message: reason } = error as NodeJS.ErrnoException;
       if (code === "EADDRINUSE") return false;
-      // That is no reason to keep callers by IPv4 away.
-      this.#options.log.warn("callers by IPv6 do not reach a published port", {
+      // IPv4 clients can still be served.
+      this.#options.log.warn("a published port is unreachable for IPv6 clients", {
         port: name,
         reason,
       });
@@ -142,7 +142,7 @@ export class PublishedPorts {
     }
   }
 
-  /** To ask takes a while, in which callers wait for what is new in the mesh. */
+  /** Caches the result, because the lookup is slow and delays routing mesh updates. */
   async #findUsers(refused: ReadonlySet<string>): Promise<TakenPorts> {
     const isNew = [...refused].some((port) => !this.#taken.has(port));
     if (!isNew && !this.#isDoubted) {
@@ -156,7 +156,8 @@ export class PublishedPorts {
     if (isEqual([...taken].sort(), [...this.#taken].sort())) return;
     for (const [port, program] of taken) {
       if (this.#taken.has(port)) continue;
-      const what = "a published port does not lead to its service here: something else has it";
+      const what =
+        "a published port is in use by another program, so this node does not route it to the service";
       this.#options.log.warn(what, { port, program });
     }
     this.#taken = taken;
@@ -164,7 +165,7 @@ export class PublishedPorts {
   }
 }
 
-/** As in `TakenPorts`. */
+/** Formats a port as a key of `TakenPorts`. */
 function nameOf({ protocol, published }: MeshPort): string {
   return `${published}/${protocol}`;
 }

@@ -1,4 +1,4 @@
-// What a namespace has of its network: an earlier swarmd has left it, or somebody has changed it since.
+// Reads a namespace's actual state, which may come from a previous swarmd process or have been changed externally.
 import {
   bridgeDevice,
   type KernelNetwork,
@@ -10,13 +10,18 @@ import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import { readKernel } from "./kernel-tools.ts";
 
 interface ShownAddresses {
-  /** One of another scope is there too, with nothing in it. */
+  /** Addresses of other scopes appear as empty objects. */
   readonly addr_info: readonly { readonly local?: string; readonly prefixlen?: number }[];
 }
 
-/** Linux gives each device addresses of its own for IPv6, in the scope of its link. */
+/** Lists global addresses only, because Linux gives every interface an IPv6 link-local address. */
 const addressesOf = (device: string): readonly string[] => [
-  ...["addr", "show", "dev", device, "scope", "global"],
+  "addr",
+  "show",
+  "dev",
+  device,
+  "scope",
+  "global",
 ];
 
 export async function readBack({

@@ -1,12 +1,12 @@
-// Connections of callers by IPv6 to published ports: they go on to the same port by IPv4, which the kernel leads into the
-// mesh. So tasks see this node as their caller.
+// Relays TCP connections from IPv6 clients to the same published port over IPv4, which the kernel forwards into the
+// routing mesh. Tasks therefore see this node's address as the source IP.
 import { connect, createServer, isIPv6, type Server, type Socket } from "node:net";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Logger } from "../../base/log.ts";
 
-/** Of this node, at a time. Each takes two of the files that swarmd may have open. */
+/** Maximum number of concurrent connections per node. Each uses two file descriptors. */
 const connectionsMax = 1000;
-/** After such a silence a caller or task that has gone without a word is looked for. */
+/** The idle time after which TCP keepalive probes start. */
 const silenceMsMax: Millis = 60_000;
 
 const behaviour = {
@@ -25,24 +25,24 @@ export class TcpRelay {
     this.#log = log;
   }
 
-  /** Takes the port on all addresses. Rejects when somebody has it on one of them. */
+  /** Listens on all addresses. Rejects if the port is in use on any of them. */
   listen(port: number): Promise<Server> {
     return new Promise((resolve, reject) => {
       const server = createServer(behaviour, (caller) => this.take(caller, port));
       server.once("error", reject);
-      // Without an address Node takes those of IPv6 and IPv4, or of IPv4 where there are no others.
+      // Without an address, Node listens on both IPv6 and IPv4, or only on IPv4 if IPv6 is unavailable.
       server.listen(port, () => {
         server.off("error", reject);
-        // A connection that cannot be accepted now is no reason to give up the port.
+        // A failed accept must not close the listener.
         server.on("error", () => undefined);
         resolve(server);
       });
     });
   }
 
-  /** Has the caller talk to whoever has the port by IPv4. */
+  /** Connects a client to the same port over IPv4. */
   take(caller: Socket, port: number): void {
-    // Callers by IPv4 come here while the kernel does not lead them into the mesh. A relay would call itself.
+    // IPv4 clients arrive here only while the kernel is not forwarding the port. Relaying them would loop.
     if (!isByIpv6(caller) || !this.#hasRoom()) {
       caller.resetAndDestroy();
       return;
@@ -54,7 +54,7 @@ export class TcpRelay {
     handOn(task, caller);
   }
 
-  /** Ends all connections. */
+  /** Resets all connections. */
   close(): void {
     for (const caller of this.#callers) caller.resetAndDestroy();
   }
@@ -62,7 +62,9 @@ export class TcpRelay {
   #hasRoom(): boolean {
     const isFull = this.#callers.size >= connectionsMax;
     if (isFull && !this.#isFull) {
-      this.#log.warn("callers by IPv6 are refused: there are too many", { connectionsMax });
+      this.#log.warn("too many connections from IPv6 clients; refusing new ones", {
+        connectionsMax,
+      });
     }
     this.#isFull = isFull;
     return !isFull;
@@ -73,10 +75,10 @@ function isByIpv6({ remoteAddress = "" }: Socket): boolean {
   return isIPv6(remoteAddress) && !remoteAddress.startsWith("::ffff:");
 }
 
-/** What one side says, that it has no more to say, and that it has broken off. */
+/** Forwards data, half-close and reset from one socket to the other. */
 function handOn(from: Socket, to: Socket): void {
   from.pipe(to);
-  // What is broken closes next.
+  // An error is always followed by a close event.
   from.on("error", () => undefined);
   from.once("close", () => {
     if (from.readableEnded && from.writableFinished) return;

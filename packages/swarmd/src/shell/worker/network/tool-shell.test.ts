@@ -22,9 +22,9 @@ test("a program gets its input as it is, however long", async () => {
 test("programs run side by side, and a shell that is lost is replaced", async () => {
   const slow = run("sleep 100");
   expect(await run("exit 1")).toMatchObject({ status: 1 });
-  const lost = expect(slow).rejects.toThrow("did not end");
+  const lost = expect(slow).rejects.toThrow("timed out");
   // The shell, and whatever it runs, are a group of processes of their own.
-  await expect(run("kill -9 0")).rejects.toThrow("did not end");
+  await expect(run("kill -9 0")).rejects.toThrow("timed out");
   await lost;
   expect(await run("exit 2")).toMatchObject({ status: 2 });
 });

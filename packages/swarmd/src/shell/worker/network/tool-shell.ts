@@ -1,17 +1,17 @@
-// Starts programs by a shell that is there already: it is small. Linux copies much of a process that starts another one, and
-// swarmd would stand still for longer than most tools run.
+// Spawns programs from a small, persistent shell. Forking swarmd itself would block it for longer than most tools take
+// to run.
 import { type ChildProcess, spawn } from "node:child_process";
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import type { Millis } from "../../../core/lib/time.ts";
 
 const timeoutMs: Millis = 30_000;
-/** Of a complaint. Shorter than what Linux writes to a pipe in one piece, as tools run side by side. */
+/** Maximum length of an error message. It is below PIPE_BUF, so that results of concurrent tools do not interleave. */
 const complaintCharactersMax = 500;
 
 export interface Ended {
   readonly status: number;
-  /** The first line of it; empty when there is none. */
+  /** The first line of stderr, or an empty string. */
   readonly complaint: string;
 }
 
@@ -25,12 +25,12 @@ export class ToolShell {
   readonly #waiting = new Map<string, Waiting>();
   #count = 0;
 
-  /** Gives the program this input, which ends with a line, and drops what it prints. Rejects when nobody knows how it went. */
+  /** Runs a program and discards its stdout. `input` must end with a newline. Rejects if the outcome is unknown. */
   run(program: string, words: readonly string[], input: string): Promise<Ended> {
     this.#count += 1;
     const id = String(this.#count);
     const { promise, resolve, reject } = Promise.withResolvers<Ended>();
-    // The shell remembers all that has ended until it is told to wait for it.
+    // The shell remembers finished jobs until `wait` is called.
     const tidying = this.#waiting.size === 0 ? "wait\n" : "";
     this.#waiting.set(id, { resolve, reject });
     const late = AbortSignal.timeout(timeoutMs);
@@ -42,7 +42,7 @@ export class ToolShell {
   }
 
   #start(): ChildProcess {
-    // It ends with its input, and so with swarmd.
+    // The shell exits when its stdin closes, and therefore when swarmd exits.
     const shell = spawn("sh", [], { stdio: ["pipe", "pipe", "ignore"], detached: true });
     shell.stdin.on("error", () => undefined);
     shell.once("error", () => this.#forget(shell));
@@ -58,7 +58,7 @@ export class ToolShell {
     this.#keepAlive();
   }
 
-  /** Swarmd ends with the shell there, but not while a program runs. */
+  /** Keeps the event loop alive only while a program is running. */
   #keepAlive(): void {
     const shell = this.#shell;
     const pipes = [shell?.stdin, shell?.stdout] as readonly (Socket | undefined)[];
@@ -68,25 +68,25 @@ export class ToolShell {
     }
   }
 
-  /** With all that it runs: a tool that hangs would do so for ever. */
+  /** Kills the shell and all of its programs, because a hung tool would never exit. */
   #end(): void {
     const pid = this.#shell?.pid;
     try {
       if (pid !== undefined) process.kill(-pid, "SIGKILL");
     } catch {
-      // It has just ended by itself.
+      // The shell has already exited.
     }
   }
 
   #forget(shell: ChildProcess): void {
     if (shell !== this.#shell) return;
     this.#shell = undefined;
-    for (const { reject } of this.#waiting.values()) reject(new Error("it did not end in time"));
+    for (const { reject } of this.#waiting.values()) reject(new Error("timed out"));
     this.#waiting.clear();
   }
 }
 
-/** The shell reads on while the program runs. */
+/** The program runs in the background, so that the shell can accept further commands. */
 function toScript(id: string, command: readonly string[], input: string): string {
   const quoted = command.map((word) => `'${word.replaceAll("'", `'\\''`)}'`).join(" ");
   const end = `end-of-input-${id}`;

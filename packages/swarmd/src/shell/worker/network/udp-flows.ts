@@ -32,7 +32,10 @@ export class UdpFlows {
     this.#place = place;
   }
 
-  /** The rules may have been missing for a while, and flows that began then are not translated. */
+  /**
+   * Makes the next update check all flows. The rules may have been missing, and flows that started then are not
+   * translated.
+   */
   doubt(): void {
     this.#isInDoubt = true;
   }

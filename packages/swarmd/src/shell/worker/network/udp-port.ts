@@ -1,17 +1,17 @@
-// A published port of UDP on this host's addresses. Each address of IPv6 has a socket, since an answer has to come from the
-// address that was called.
+// A published UDP port on this host. Each IPv6 address has its own socket, because a reply must come from the address
+// that the client sent to.
 import { createSocket, type Socket } from "node:dgram";
 import { isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import type { UdpRelay } from "./udp-relay.ts";
 
-/** Callers by IPv4 do not arrive here, as the kernel leads them into the mesh: this keeps others from the port. */
+/** Bound only to reserve the port. The kernel forwards IPv4 traffic into the routing mesh before it gets here. */
 const allOfIpv4 = "0.0.0.0";
 
 export class UdpPort {
   readonly #port: number;
   readonly #relay: UdpRelay;
-  /** By their addresses. */
+  /** By address. */
   readonly #sockets = new Map<string, Socket>();
 
   private constructor(port: number, relay: UdpRelay) {
@@ -19,7 +19,7 @@ export class UdpPort {
     this.#relay = relay;
   }
 
-  /** Rejects when somebody has the port on one of the addresses. */
+  /** Rejects if the port is in use on any of the addresses. */
   static async open(port: number, addresses: readonly string[], relay: UdpRelay): Promise<UdpPort> {
     const opened = new UdpPort(port, relay);
     try {
@@ -31,13 +31,13 @@ export class UdpPort {
     return opened;
   }
 
-  /** The host may have other addresses now. */
+  /** Updates the sockets after a possible change to the host's addresses. */
   async follow(addresses: readonly string[]): Promise<void> {
     for (const address of [...this.#sockets.keys()]) {
       if (address !== allOfIpv4 && !addresses.includes(address)) this.#drop(address);
     }
     for (const address of addresses) {
-      // One that somebody else was faster to take is his.
+      // Skip an address on which another program has bound the port first.
       if (!this.#sockets.has(address)) await this.#listen(address).catch(() => undefined);
     }
   }
@@ -57,7 +57,7 @@ export class UdpPort {
       });
     } catch (error) {
       socket.close();
-      // The host has got rid of the address, or is still finding out whether it is its own.
+      // The address has been removed, or duplicate address detection is still running.
       if ((error as NodeJS.ErrnoException).code === "EADDRNOTAVAIL") return;
       throw error;
     }
@@ -71,7 +71,8 @@ export class UdpPort {
     socket.on("message", (message, from) => {
       this.#relay.take({
         caller: `${from.address} ${from.port} ${address} ${port}`,
-        ...{ message, port },
+        message,
+        port,
         answer: (text) => {
           if (this.#sockets.get(address) !== socket) return;
           socket.send(text, from.port, from.address, () => undefined);
@@ -86,7 +87,7 @@ export class UdpPort {
   }
 }
 
-/** This host's own by IPv6, but for those that mean something else on each of its networks. */
+/** Returns this host's IPv6 addresses, except link-local ones. */
 export function readIpv6Addresses(): readonly string[] {
   const interfaces = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
   const own = interfaces.filter(({ family, scopeid }) => family === "IPv6" && !scopeid);

@@ -1,19 +1,19 @@
-// Datagrams of callers by IPv6 to published ports. Each caller gets a socket by IPv4, by which the task's answers find the
-// way back to it.
+// Relays UDP datagrams from IPv6 clients to published ports. Each client gets its own IPv4 socket, which routes the
+// task's replies back to it.
 import { createSocket, type Socket } from "node:dgram";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
 
-/** As long as Linux remembers whom a datagram was from. */
+/** Matches the conntrack timeout for UDP flows. */
 const idleMsMax: Millis = 120_000;
-/** Of this node, at a time. When there is one more, the one that was silent for longest ends. */
+/** Maximum number of sessions per node. Beyond it, the least recently active session is evicted. */
 const sessionsMax = 1000;
-/** Of one caller. What comes when so much waits to be sent is lost. */
+/** Maximum size of one client's send queue. Further datagrams are dropped. */
 const waitingBytesMax = 256 * 1024;
 
-/** A datagram, and the way back. */
+/** A datagram and the means to reply to it. */
 export interface Call {
-  /** Tells the caller, and the address that it has called, from all others. */
+  /** Identifies the flow: the client and the destination address. */
   readonly caller: string;
   readonly port: number;
   readonly message: Buffer;
@@ -27,7 +27,7 @@ interface Session extends Pick<Call, "answer"> {
 
 export class UdpRelay {
   readonly #clock: Clock;
-  /** The one that was silent for longest is the first. */
+  /** Ordered from least to most recently active. */
   readonly #sessions = new Map<string, Session>();
   #cancel: (() => void) | undefined;
 

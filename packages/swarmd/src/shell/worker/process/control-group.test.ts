@@ -43,9 +43,9 @@ test("of a tree for each, those that are needed are used", () => {
 
 test("a limit that this host cannot keep is refused, with what would help", () => {
   const group = new ControlGroup("g", [aTree("cpu", 1, ["cpu"])]);
-  expect(() => group.create(limits)).toThrow("a limit on memory cannot be kept on this node: run");
+  expect(() => group.create(limits)).toThrow("a memory limit cannot be enforced on this node: run");
   expect(() => new ControlGroup("g", []).create({ ...limits, memoryBytes: 0 })).toThrow(
-    "a limit on CPU",
+    "a CPU limit",
   );
   new ControlGroup("g", []).create({ nanoCpus: 0, memoryBytes: 0, pids: 0 });
 });
@@ -70,7 +70,7 @@ test("limits that the host has dropped are set again, where the group is", () =>
   // The kernel has the file anew, without a limit, or not at all.
   writeFileSync(join(old.path, "g/cpu.max"), "max 100000\n");
   rmSync(join(old.path, "g/memory.max"));
-  expect(group.restore(limits)).toEqual(["a limit on memory", "a limit on CPU"]);
+  expect(group.restore(limits)).toEqual(["a memory limit", "a CPU limit"]);
   expect(read("old", "g", "cpu.max")).toBe("150000 100000");
   expect(group.restore(limits)).toEqual([]);
 });
@@ -80,7 +80,7 @@ test("processes that the host has moved out of a tree's group are brought back",
   const group = new ControlGroup("g", trees);
   group.create({ ...limits, pids: 0 });
   writeFileSync(join(root, "memory/g/cgroup.procs"), "77\n");
-  expect(group.restore({ ...limits, pids: 0 })).toEqual(["a limit on CPU"]);
+  expect(group.restore({ ...limits, pids: 0 })).toEqual(["a CPU limit"]);
   expect(read("cpu", "g", "cgroup.procs")).toBe("77");
   expect(group.restore({ ...limits, pids: 0 })).toEqual([]);
 });

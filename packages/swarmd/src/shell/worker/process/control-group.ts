@@ -1,20 +1,20 @@
-// A task's control group: it has every process of the task, also one that has left the task's process group as daemons
-// do, and keeps them within the task's limits.
+// A task's cgroup. It enforces the task's limits and contains all of its processes, including daemons that have left
+// the process group.
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ExecutorError } from "../executor/port.ts";
 import { type Controller, type ControlTree, enableController } from "./control-trees.ts";
 import { signalIfThere } from "./host-process.ts";
 
-/** 0 is no limit. */
+/** 0 means unlimited. */
 export interface ControlLimits {
   readonly nanoCpus: number;
   readonly memoryBytes: number;
-  /** Processes and threads. */
+  /** The maximum number of processes and threads. */
   readonly pids: number;
 }
 
-/** A setting of a group: the file that holds it, by the tree's version, and what to write there. */
+/** A cgroup setting: the files and values to write for each cgroup version. */
 interface Setting {
   readonly controller: Controller;
   readonly name: string;
@@ -25,23 +25,22 @@ export class ControlGroup {
   readonly #name: string;
   readonly #trees: readonly ControlTree[];
 
-  /** The name is the group's own on this host; without trees there is no group, and nothing can be limited. */
+  /** The name must be unique on this host. Without any hierarchy there is no cgroup, and no limits can be set. */
   constructor(name: string, trees: readonly ControlTree[]) {
     this.#name = name;
     this.#trees = trees;
   }
 
-  /** Makes the group if need be. Throws an `ExecutorError` when a limit cannot be kept here. */
+  /** Creates the cgroup if necessary. Throws an `ExecutorError` if a limit cannot be enforced. */
   create(limits: ControlLimits): void {
-    // One tree is enough to find the task's processes; others are for limits.
+    // One hierarchy is enough to track the task's processes. The others are needed only for limits.
     for (const tree of this.#trees.slice(0, 1)) mkdirSync(this.#in(tree), { recursive: true });
     for (const setting of toSettings(limits)) this.#set(setting);
   }
 
   /**
-   * Sets the limits again that are gone, and names them. Systemd has its own mind about groups that are not a unit's: with
-   * version 2 it takes controllers away that no unit needs, with version 1 it moves processes out of them. Throws when
-   * the kernel refuses.
+   * Restores lost limits and returns their names. systemd interferes with cgroups that belong to no unit: on cgroup v2
+   * it disables controllers that no unit needs, and on v1 it moves processes out. Throws if the kernel rejects a limit.
    */
   restore(limits: ControlLimits): readonly string[] {
     const pids = new Set(this.#directories.flatMap(readPids));
@@ -56,7 +55,7 @@ export class ControlGroup {
     });
   }
 
-  /** Files through which a process that writes `0` there enters the group. */
+  /** The `cgroup.procs` files. A process joins the cgroup by writing `0` to each. */
   get entrances(): readonly string[] {
     return this.#trees.flatMap((tree) => {
       const place = this.#placeIn(tree);
@@ -64,7 +63,7 @@ export class ControlGroup {
     });
   }
 
-  /** Whether a process was killed since the group had no memory left. */
+  /** Whether the OOM killer has killed a process in the cgroup. */
   get hasRunOutOfMemory(): boolean {
     const files = ["memory.events", "memory.oom_control"];
     return this.#directories.some((directory) =>
@@ -72,7 +71,7 @@ export class ControlGroup {
     );
   }
 
-  /** Kills all that is in the group, and removes it; false while something of it is still ending. */
+  /** Kills all processes in the cgroup and removes it. Returns false while some are still exiting. */
   remove(): boolean {
     const pids = new Set(this.#directories.flatMap(readPids));
     for (const pid of pids) signalIfThere(Number(pid), "SIGKILL");
@@ -95,7 +94,7 @@ export class ControlGroup {
       .filter(existsSync);
   }
 
-  /** Where the group is in a tree. */
+  /** Returns the cgroup's parent directory in a hierarchy. */
   #placeIn(tree: ControlTree): string | undefined {
     return placesOf(tree).find((place) => existsSync(join(place, this.#name)));
   }
@@ -107,14 +106,14 @@ export class ControlGroup {
   #set(setting: Setting): void {
     const { controller, name } = setting;
     const tree = this.#trees.find((candidate) => candidate.controllers.includes(controller));
-    const remedy = "run swarmd as root on a host with control groups, or use a node with Docker";
+    const remedy = "run swarmd as root on a host with cgroups, or use a node with Docker";
     if (tree === undefined) {
-      throw new ExecutorError("rejected", `${name} cannot be kept on this node: ${remedy}`);
+      throw new ExecutorError("rejected", `${name} cannot be enforced on this node: ${remedy}`);
     }
     try {
       this.#write(setting, tree.path, tree.version);
     } catch (error) {
-      const message = `${name} cannot be kept on this node: ${(error as Error).message}; ${remedy}`;
+      const message = `${name} cannot be enforced on this node: ${(error as Error).message}; ${remedy}`;
       throw new ExecutorError("rejected", message, { cause: error });
     }
   }
@@ -136,10 +135,10 @@ function toSettings({ nanoCpus, memoryBytes, pids }: ControlLimits): readonly Se
   if (memoryBytes > 0) {
     const value = String(memoryBytes);
     const files = { 1: [["memory.limit_in_bytes", value]], 2: [["memory.max", value]] } as const;
-    settings.push({ controller: "memory", name: "a limit on memory", files });
+    settings.push({ controller: "memory", name: "a memory limit", files });
   }
   if (nanoCpus > 0) {
-    // The kernel gives a group at least 1 ms of time in each period, which is a second at most.
+    // The kernel's minimum quota is 1 ms per period, and its maximum period is one second.
     const periodUs = nanoCpus < 1e7 ? 1e6 : 1e5;
     const quotaUs = Math.round((nanoCpus * periodUs) / 1e9);
     const files = {
@@ -149,7 +148,7 @@ function toSettings({ nanoCpus, memoryBytes, pids }: ControlLimits): readonly Se
       ],
       2: [["cpu.max", `${quotaUs} ${periodUs}`] as const],
     };
-    settings.push({ controller: "cpu", name: "a limit on CPU", files });
+    settings.push({ controller: "cpu", name: "a CPU limit", files });
   }
   if (pids > 0) {
     const file = ["pids.max", String(pids)] as const;
@@ -170,7 +169,10 @@ function removeGroup(directory: string): boolean {
   }
 }
 
-/** The processes of a group. 0 stands for one that another container hides, and would mean ourselves. */
+/**
+ * Lists a cgroup's processes. Skips 0, which stands for a process in another PID namespace and would signal swarmd
+ * itself.
+ */
 function readPids(directory: string): readonly string[] {
   return readOrEmpty(join(directory, "cgroup.procs")).match(/^[1-9]\d*$/gm) ?? [];
 }
@@ -179,7 +181,7 @@ function enterIfThere(directory: string, pid: string): void {
   try {
     writeFileSync(join(directory, "cgroup.procs"), pid);
   } catch (error) {
-    // It ended since somebody looked.
+    // The process has exited in the meantime.
     if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
   }
 }
@@ -188,7 +190,7 @@ function readOrEmpty(path: string): string {
   try {
     return readFileSync(path, "utf8");
   } catch {
-    // Groups have the files of their tree's controllers only.
+    // A cgroup has files only for the controllers of its hierarchy.
     return "";
   }
 }

@@ -1,10 +1,10 @@
-// The kernel's control groups on this host: one tree for all controllers (version 2), or one for each (version 1).
+// This host's cgroup hierarchies: one for all controllers (cgroup v2), or one per controller (cgroup v1).
 import { execFileSync } from "node:child_process";
 import { accessSync, constants, existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Millis } from "../../../core/lib/time.ts";
 
-/** What can be limited. */
+/** The cgroup controllers that enforce task limits. */
 export type Controller = "cpu" | "memory" | "pids";
 
 const systemctlTimeoutMs: Millis = 5000;
@@ -12,18 +12,18 @@ const systemctlTimeoutMs: Millis = 5000;
 const controllers: readonly Controller[] = ["cpu", "memory", "pids"];
 
 export interface ControlTree {
-  /** Tasks' groups are made here. */
+  /** The directory in which task cgroups are created. */
   readonly path: string;
-  /** Groups of tasks may be here that run since before swarmd's unit was changed, or swarmd itself. */
+  /** Another directory that can hold task cgroups, created before swarmd or its systemd unit was changed. */
   readonly otherPath?: string;
   readonly version: 1 | 2;
-  /** What groups of this tree can limit. */
+  /** The controllers available in this hierarchy. */
   readonly controllers: readonly Controller[];
 }
 
 /**
- * The trees in which this process may make groups, version 2 first. Where systemd has left a group to swarmd's unit, the
- * place is there: at the root systemd may take controllers away, and limits with them.
+ * Returns the hierarchies in which this process can create cgroups, v2 first. Prefers a cgroup that systemd has
+ * delegated to swarmd's unit, because at the root systemd may disable controllers and thereby drop limits.
  */
 export function findControlTrees(): readonly ControlTree[] {
   const mounts = readFileSync("/proc/self/mounts", "utf8").split("\n");
@@ -41,16 +41,16 @@ export function findControlTrees(): readonly ControlTree[] {
   return trees.sort((left, right) => right.version - left.version);
 }
 
-/** The control group of the service that swarmd is to systemd. */
+/** The cgroup of swarmd's systemd unit. */
 export interface UnitGroup {
   readonly unit: string;
-  /** Below the root of each tree. */
+  /** The path relative to the root of each hierarchy. */
   readonly path: string;
-  /** Swarmd is in a group below it (`DelegateSubgroup=`). */
+  /** True if swarmd runs in a child cgroup (`DelegateSubgroup=`). */
   readonly isAbove: boolean;
 }
 
-/** Reads it from what the kernel says of a process: `/proc/PID/cgroup`. */
+/** Parses the unit's cgroup from the contents of `/proc/PID/cgroup`. */
 export function findUnitGroup(groups: string): UnitGroup | undefined {
   for (const line of groups.split("\n")) {
     const path = line.split(":").slice(2).join(":");
@@ -62,8 +62,8 @@ export function findUnitGroup(groups: string): UnitGroup | undefined {
 }
 
 /**
- * With version 2, a group whose members are limited has no processes of its own: systemd could not start swarmd there
- * again while tasks run.
+ * On cgroup v2, a cgroup that enables controllers for its children cannot contain processes. systemd could not restart
+ * swarmd in it while tasks are running.
  */
 export function canHoldTasks(
   { controllers: limited, version }: Pick<ControlTree, "controllers" | "version">,
@@ -72,7 +72,7 @@ export function canHoldTasks(
   return version === 1 || limited.length === 0 || isAbove;
 }
 
-/** Whether systemd runs this host, and so has the groups at the roots of the trees. */
+/** Whether systemd manages this host, and therefore the root cgroups. */
 export function hasSystemd(): boolean {
   return existsSync("/run/systemd/system");
 }
@@ -84,12 +84,12 @@ function isDelegated(unit: string): boolean {
     const options = { encoding: "utf8", timeout: systemctlTimeoutMs, stdio: "pipe" } as const;
     return execFileSync("systemctl", words, options).trim() === "yes";
   } catch {
-    // It is not for us to ask, and the root has to do.
+    // If systemd cannot be queried, fall back to the root cgroup.
     return false;
   }
 }
 
-/** Lets the groups at a place in a tree limit something; throws when the kernel refuses. */
+/** Enables a controller for the children of a cgroup. Throws if the kernel refuses. */
 export function enableController(
   path: string,
   version: ControlTree["version"],
@@ -112,7 +112,7 @@ function isWritable(path: string): boolean {
     accessSync(path, constants.W_OK);
     return true;
   } catch {
-    // Not root, or a container that may not.
+    // swarmd is not root, or runs in a container without write access.
     return false;
   }
 }

@@ -2,17 +2,19 @@ import type { Task } from "@swarmkit/proto/types";
 import { filesDirectory } from "../executor/memory-files.ts";
 import { resourceVariables } from "../executor/resource-variables.ts";
 
-/** Tells a task where its secrets and configs are: each has its path in a container below this one. */
+/**
+ * The variable that points a task to its secrets and configs. Each file has its container path below that directory.
+ */
 const filesVariable = "SWARMKIT_FILES";
 
-/** Where commands are looked for when swarmd itself has no PATH. */
+/** The default search path if swarmd has no PATH. */
 export const searchPathDefault = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 export type Environment = Readonly<Record<string, string>>;
 
 /**
- * What a task finds in its environment: nothing of swarmd's own but the search path. An entry without a value
- * takes a variable away, as with Docker.
+ * Builds a task's environment. Only PATH is inherited from swarmd. As in Docker, an entry without a value unsets the
+ * variable.
  */
 export function toEnvironment(task: Task, home: string | undefined): Environment {
   const { container, generic } = task.spec;

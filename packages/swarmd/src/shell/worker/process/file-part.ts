@@ -1,11 +1,11 @@
 import { closeSync, openSync, readSync, statSync } from "node:fs";
 
-/** Size of a file in bytes; 0 when there is none. */
+/** Returns a file's size in bytes, or 0 if it does not exist. */
 export function sizeOf(path: string): number {
   return statSync(path, { throwIfNoEntry: false })?.size ?? 0;
 }
 
-/** Bytes of a file from an offset on, as far as there are any. */
+/** Reads up to `bytesMax` bytes of a file, starting at an offset. */
 export function readPart(
   path: string,
   { offset, bytesMax }: { readonly offset: number; readonly bytesMax: number },

@@ -1,14 +1,14 @@
-// Tasks of kinds that are neither containers nor attachments. SwarmKit passes them to its nodes as they are; here, a
-// program of the host runs each kind, as git finds its commands.
+// Generic tasks, which are neither containers nor attachments. SwarmKit passes them to nodes unchanged. Here, each kind
+// is run by a host program that is found by name, like a git subcommand.
 import { getCodec } from "@swarmkit/proto";
 import type { Task } from "@swarmkit/proto/types";
 import { filesDirectory } from "../executor/memory-files.ts";
 import type { TaskFile } from "../executor/port.ts";
 
-/** Where such a task finds what its service says of it, below the directory of its files. */
+/** The path of the task's payload, relative to its files directory. */
 const payloadPath = "/payload";
 
-/** The task as one that runs a command: for a kind of its own, that is `swarmkit-runtime-KIND`. */
+/** Converts a generic task to one that runs the command `swarmkit-runtime-KIND`. */
 export function toCommandTask(task: Task): Task {
   const { generic } = task.spec;
   if (generic === undefined) return task;
@@ -22,7 +22,7 @@ export function toCommandTask(task: Task): Task {
   return { ...task, spec: { ...task.spec, container } };
 }
 
-/** The payload as a file that only the task's user can read: it may hold what configs would. */
+/** Returns the payload as a file that only the task's user can read, because it may be sensitive. */
 export function payloadFiles({ spec }: Task): readonly TaskFile[] {
   const { payload } = spec.generic ?? {};
   if (payload === undefined) return [];

@@ -8,10 +8,10 @@ import { startAsUsual } from "../../base/priority.ts";
 import { readPart } from "./file-part.ts";
 import { signalIfThere } from "./host-process.ts";
 
-/** Of a check's output, what is read, in bytes. */
+/** Maximum number of bytes read from a health check's output. */
 const outputBytesMax = 4096;
 
-/** A program that is ready to be run. */
+/** A fully resolved command. */
 export interface ReadyCommand {
   readonly words: readonly string[];
   readonly directory: string;
@@ -22,9 +22,9 @@ export interface HealthWatchOptions {
   readonly config: HealthConfig;
   /** When the task was started. */
   readonly startedAt: Millis;
-  /** Has a command run as the task's runs. Rejects when that cannot be. */
+  /** Prepares a command to run in the task's environment. Rejects if that fails. */
   readonly beside: (command: readonly string[]) => Promise<ReadyCommand>;
-  /** Takes each check's output, in place of the last one's. */
+  /** The file for the health check's output, which each check overwrites. */
   readonly outputPath: string;
   readonly clock: Clock;
 }
@@ -40,7 +40,7 @@ export class HealthWatch {
     this.monitor = new HealthMonitor(config, { startedAt, now: clock.now() });
   }
 
-  /** Runs the check once; one that is broken off does not count. */
+  /** Runs the check once. The result of an aborted check is ignored. */
   async check(signal: AbortSignal): Promise<void> {
     const { config, beside, clock } = this.#options;
     let report: HealthReport;
@@ -57,7 +57,7 @@ export class HealthWatch {
     const { timeoutMs } = this.monitor;
     const [program = "", ...args] = command.words;
     const output = openSync(outputPath, "w");
-    // Whoever the check runs as may open /dev/stderr anew.
+    // The check's user must be able to reopen /dev/stderr.
     fchmodSync(output, 0o622);
     const child = startAsUsual(() =>
       spawn(program, args, {
@@ -73,14 +73,14 @@ export class HealthWatch {
       if (child.pid !== undefined) signalIfThere(-child.pid, "SIGKILL");
       ended.resolve({ isHealthy: false, output: reason });
     };
-    const abort = (): void => kill("broken off");
+    const abort = (): void => kill("aborted");
     child.on("error", ended.reject);
     child.on("exit", (code) => {
       const said = readPart(outputPath, { offset: 0, bytesMax: outputBytesMax }).toString();
       ended.resolve({ isHealthy: code === 0, output: said });
     });
     const cancelTimer = clock.setTimer(clock.now() + timeoutMs, () =>
-      kill(`the health check took longer than ${timeoutMs / 1000} s`),
+      kill(`the health check timed out after ${timeoutMs / 1000} s`),
     );
     signal.addEventListener("abort", abort);
     if (signal.aborted) abort();
@@ -91,7 +91,7 @@ export class HealthWatch {
   }
 }
 
-/** Program and arguments; `CMD-SHELL` has a line for the shell. */
+/** Returns the program and its arguments. `CMD-SHELL` runs its command in a shell. */
 function toCommand({ test: [kind, ...words] }: HealthConfig): readonly string[] {
   return kind === "CMD-SHELL" ? ["/bin/sh", "-c", words.join(" ")] : words;
 }

@@ -1,11 +1,10 @@
-// Processes of the host as /proc shows them. A process id alone says little, as ids are used again:
-// together with its start time and the boot it is unique.
+// Host processes, as seen in /proc. PIDs are reused, so a process is identified by its PID, start time and boot ID.
 import { readFileSync } from "node:fs";
 
-/** A process, for ever distinct from any other on this host. */
+/** Uniquely identifies a process on this host. */
 export interface HostProcess {
   readonly pid: number;
-  /** Clock ticks after boot. */
+  /** The start time, in clock ticks since boot. */
   readonly startTicks: string;
   readonly bootId: string;
 }
@@ -17,28 +16,28 @@ interface ProcessStat {
   readonly startTicks: string;
 }
 
-/** Parses `/proc/PID/stat` as far as it is needed; undefined if it is no such line. */
+/** Parses the needed fields of `/proc/PID/stat`. Returns undefined for a malformed line. */
 export function parseStat(line: string): ProcessStat | undefined {
-  // The program's name stands in parentheses and may hold anything, also blanks and parentheses.
+  // The command name is in parentheses and can itself contain spaces and parentheses.
   const match = /^(\d+) \(.*\) (\S) -?\d+ (-?\d+) ((?:\S+ ){16})(\d+)/s.exec(line);
   if (match === null) return undefined;
   const [, pid, state = "", groupId, , startTicks = ""] = match;
   return { pid: Number(pid), state, groupId: Number(groupId), startTicks };
 }
 
-/** True while the process has not ended; one that nobody has collected yet has ended. */
+/** Whether the process is still running. A zombie is not. */
 export function isAlive({ pid, startTicks, bootId }: HostProcess): boolean {
   const stat = parseStat(readOrEmpty(`/proc/${pid}/stat`));
   if (stat === undefined || stat.startTicks !== startTicks) return false;
   return stat.state !== "Z" && stat.state !== "X" && bootId === currentBootId();
 }
 
-/** Sends a signal to a process, or to a group by its negative number. */
+/** Sends a signal to a process, or to a process group if `pid` is negative. */
 export function signalIfThere(pid: number, signal: NodeJS.Signals | number): void {
   try {
     process.kill(pid, signal);
   } catch (error) {
-    // It ended since somebody looked.
+    // The process has exited in the meantime.
     if ((error as NodeJS.ErrnoException).code !== "ESRCH") throw error;
   }
 }
@@ -54,7 +53,7 @@ function readOrEmpty(path: string): string {
   try {
     return readFileSync(path, "utf8");
   } catch {
-    // Processes come and go between being listed and being read.
+    // A process can exit between being listed and being read.
     return "";
   }
 }

@@ -1,4 +1,4 @@
-// What a task's specification comes to on this host: which command runs where, as whom and within which limits.
+// Resolves a task's spec on this host: the command, working directory, user and limits.
 import { statSync } from "node:fs";
 import type { ContainerSpec, Task } from "@swarmkit/proto/types";
 import { ExecutorError } from "../executor/port.ts";
@@ -12,21 +12,21 @@ export interface Launch {
   /** Working directory. */
   readonly directory: string;
   readonly environment: Environment;
-  /** Undefined for swarmd's own. */
+  /** Undefined to run as swarmd's user. */
   readonly user: TaskUser | undefined;
-  /** Lines of a shell, run with swarmd's rights by the process that becomes the command. */
+  /** Shell commands that run with swarmd's privileges, in the process that then executes the command. */
   readonly preparations: readonly string[];
-  /** Program and arguments that give up rights and then run what follows. */
+  /** A command prefix that sets limits, drops privileges and runs its remaining arguments. */
   readonly wrapper: readonly string[];
 }
 
 /**
- * Plans the start of a task, which works in `workDirectory` unless it says where. Throws an `ExecutorError` that says
- * what this host lacks.
+ * Plans the launch of a task. `workDirectory` is the default working directory. Throws an `ExecutorError` if the host
+ * lacks something that the task needs.
  */
 export async function planLaunch(task: Task, workDirectory: string): Promise<Launch> {
   const { container } = task.spec;
-  if (container === undefined) throw new Error(`task ${task.id} runs no command`);
+  if (container === undefined) throw new Error(`task ${task.id} has no command`);
   const { dir, user: name, groups } = container;
   if (dir !== "" && statSync(dir, { throwIfNoEntry: false })?.isDirectory() !== true) {
     throw refuse(`working directory not found on this node: ${dir}`);
@@ -50,16 +50,16 @@ export async function planLaunch(task: Task, workDirectory: string): Promise<Lau
   };
 }
 
-/** Without a wish of its own a task is an ordinary process, also where swarmd is protected. */
+/** Resets the OOM score by default, so that tasks do not inherit swarmd's OOM protection. */
 function toOomScore({ oomScoreAdj }: ContainerSpec): string {
   if (oomScoreAdj < 0 && process.getuid?.() !== 0) {
-    throw refuse("only a swarmd that runs as root can protect a task when memory runs out");
+    throw refuse("swarmd must run as root to set a negative OOM score adjustment");
   }
   const line = `echo ${oomScoreAdj} >/proc/self/oom_score_adj`;
   return oomScoreAdj === 0 ? `{ ${line}; } 2>/dev/null` : `${line} || exit 125`;
 }
 
-/** Limits come first, as only root may raise them. */
+/** Limits are set before privileges are dropped, because only root can raise them. */
 function toLimits({ ulimits }: ContainerSpec): readonly string[] {
   if (ulimits.length === 0) return [];
   const limits = ulimits.map(
@@ -85,7 +85,8 @@ function toRights({ privileges }: ContainerSpec, user: TaskUser | undefined): re
 
 function findTool(name: string): string {
   const path = findExecutable(name, { searchPath: searchPathDefault, directory: "/" });
-  if (path === undefined) throw refuse(`this node needs ${name} for that: install util-linux`);
+  if (path === undefined)
+    throw refuse(`the task's settings require ${name} on this node: install util-linux`);
   return path;
 }
 

@@ -1,22 +1,22 @@
-// One of a task's outputs. The task appends to a file by itself, with nobody in between who could hold it up
-// or be missing. swarmd cuts the file when it grows too long, and notes from time to time how long it is: a
-// line counts as written when it was first seen.
+// One of a task's log files. The task's output is appended to it without swarmd, so swarmd can neither block the task
+// nor lose output by being down. swarmd rotates the file when it grows too large and periodically records its size. A
+// line's timestamp is the time at which it was first seen.
 //
-//   stdout.log        what the task appends to
-//   stdout.log.1      the end of what was before
-//   stdout.log.times  the notes
+//   stdout.log        the current file
+//   stdout.log.1      the tail of the previous file
+//   stdout.log.times  the recorded sizes and times (marks)
 import { appendFileSync, truncateSync, writeFileSync } from "node:fs";
 import type { Millis } from "../../../core/lib/time.ts";
 import { readPart, sizeOf } from "./file-part.ts";
 import { type MarkTable, type OutputMark, OutputMarks } from "./output-marks.ts";
 
-/** Size at which an output file is set aside (one older piece is kept) and begun anew. */
+/** The size at which a log file is rotated. One previous file is kept. */
 export const logBytesMax: number = 8 * 2 ** 20;
 
-/** Of output that is set aside, the end that is kept: what a task writes in a hurry has no bound. */
+/** Maximum size of the tail that is kept on rotation. A task can write any amount between two checks. */
 const keptBytesMax = 2 * logBytesMax;
 
-/** Marks at which the file is set aside as well: of a task that writes a little all the time. */
+/** The number of marks at which the file is also rotated, for tasks that write a little all the time. */
 export const marksMax = 50_000;
 
 export class OutputFile {
@@ -28,7 +28,7 @@ export class OutputFile {
     this.#marks = new OutputMarks(`${path}.times`);
   }
 
-  /** Notes what has come since, if anything has. Only what is noted is read. */
+  /** Records the file's size if it has grown. Readers see only recorded output. */
   mark(now: Millis): OutputMark {
     const last = this.#marks.last();
     const end = last.start + sizeOf(this.path);
@@ -39,9 +39,9 @@ export class OutputFile {
   }
 
   /**
-   * Sets aside output that has grown too long, and of that the end: a task may have written more than
-   * there is time or room to copy. What comes between the last look and the cut is lost: some microseconds, as nothing
-   * but the task itself can hold it up.
+   * Rotates the file if it is too large. Only the tail is kept, because a task may have written more than there is time
+   * or space to copy. Output written in the few microseconds between the last read and the truncation is lost, because
+   * the task is never blocked.
    */
   trim(now: Millis): void {
     const { start, end } = this.mark(now);
@@ -50,15 +50,15 @@ export class OutputFile {
     const kept = readPart(this.path, { offset, bytesMax: keptBytesMax });
     writeFileSync(`${this.path}.1`, kept, { mode: 0o600 });
     const newStart = end + this.#setAsideRest(end - start);
-    // The task has it open for appending, and goes on at the new end.
+    // The file is open in append mode, so writing continues at the new end.
     truncateSync(this.path);
     this.#marks.renew(marksMax / 2, { atMs: now, start: newStart, end: newStart });
   }
 
-  /** Copies what has come while the rest was copied, until there is no more. Gives its size in bytes. */
+  /** Copies the output that arrived during the first copy, and returns its size in bytes. */
   #setAsideRest(offset: number): number {
     let bytes = 0;
-    // A task that writes faster than it can be copied is not waited for.
+    // Give up if the task writes faster than the copy can keep up.
     while (bytes < keptBytesMax) {
       const part = readPart(this.path, { offset: offset + bytes, bytesMax: keptBytesMax - bytes });
       if (part.length === 0) break;
@@ -68,7 +68,7 @@ export class OutputFile {
     return bytes;
   }
 
-  /** Bytes from a position on; where those are gone, from the first that is there. */
+  /** Reads from a position, or from the oldest available byte if that position has been rotated away. */
   read(position: number, bytesMax: number): { readonly position: number; readonly bytes: Buffer } {
     const { start, end } = this.#marks.last();
     if (position >= start) {

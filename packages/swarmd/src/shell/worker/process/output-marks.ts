@@ -1,14 +1,14 @@
-// When an output file was how long. Records of 3 doubles, oldest first, in a file of their own. Positions
-// count from the task's first byte on, whatever was cut off since.
+// Records the size of a log file over time, in a separate file with three doubles per record, oldest first. Positions
+// count from the task's first byte of output and are not affected by rotation.
 import { appendFileSync, writeFileSync } from "node:fs";
 import type { Timestamp } from "@swarmkit/proto/types";
 import { type Millis, toTimestamp } from "../../../core/lib/time.ts";
 import { readPart, sizeOf } from "./file-part.ts";
 
-/** The output file at one moment. */
+/** The extent of the log file at one point in time. */
 export interface OutputMark {
   readonly atMs: Millis;
-  /** Position of its first byte. */
+  /** The position of the file's first byte. */
   readonly start: number;
   readonly end: number;
 }
@@ -37,7 +37,7 @@ export class OutputMarks {
     appendFileSync(this.#path, encode([atMs, start, end]), { mode: 0o600 });
   }
 
-  /** Drops the marks before the newest `keptMax`, and adds one. */
+  /** Keeps only the newest `keptMax` marks and appends a new one. */
   renew(keptMax: number, { atMs, start, end }: OutputMark): void {
     const offset = Math.max(0, this.count - keptMax) * markBytes;
     const kept = readPart(this.#path, { offset, bytesMax: keptMax * markBytes });
@@ -66,15 +66,15 @@ export class MarkTable {
     };
   }
 
-  /** Position up to which there are times. */
+  /** The last position that has a timestamp. */
   get end(): number {
     const { length } = this.#bytes;
     return length === 0 ? 0 : this.at(length / markBytes - 1).end;
   }
 
   /**
-   * When the byte before this position was first seen, and as many nanoseconds later as bytes were seen with it and
-   * before it: so no two lines have one time, and whoever has read up to one can go on behind it.
+   * Returns the time at which the byte before this position was first seen, plus one nanosecond per byte since the
+   * previous mark. Every line thus has a unique timestamp, from which a reader can resume.
    */
   timeOf(position: number): Timestamp {
     let [low, high] = [0, this.#bytes.length / markBytes - 1];

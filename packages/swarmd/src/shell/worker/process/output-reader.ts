@@ -2,18 +2,18 @@ import type { OutputPiece, OutputStream } from "../executor/port.ts";
 import type { OutputFile } from "./output-file.ts";
 import type { MarkTable } from "./output-marks.ts";
 
-/** Bytes that are read at a time. */
+/** The number of bytes per read. */
 const chunkBytes = 64 * 1024;
-/** Longer lines are passed on in parts, as Docker does. */
+/** Longer lines are split, as in Docker. */
 const pieceBytesMax = 16 * 1024;
 
 export const newline = 0x0a;
 
-/** Reads one output piece by piece, as far as it is marked. */
+/** Reads one log file entry by entry, up to its last mark. */
 export class OutputReader {
   readonly #file: OutputFile;
   readonly #stream: OutputStream;
-  /** Bytes that are read and not passed on, and the position of the first of them. */
+  /** Buffered bytes that have not been returned yet, and the position of the first one. */
   #rest: Buffer = Buffer.alloc(0);
   #position = 0;
   #times: MarkTable;
@@ -26,8 +26,8 @@ export class OutputReader {
   }
 
   /**
-   * The next piece, which stays the next until it is taken. None while a line is not complete, unless nothing
-   * more can come (`isOver`).
+   * Returns the next entry without consuming it. An incomplete line is returned only if no more output can follow
+   * (`isOver`).
    */
   peek(isOver: boolean): OutputPiece | undefined {
     this.#head ??= this.#read(isOver);
@@ -47,12 +47,12 @@ export class OutputReader {
     }
   }
 
-  /** False when there is no more for now. */
+  /** Returns false if no more data is available yet. */
   #fill(): boolean {
     const end = this.#position + this.#rest.length;
     const { position, bytes } = this.#file.read(end, chunkBytes);
     if (bytes.length === 0) return false;
-    // What was between is gone: the file was cut faster than it was read.
+    // There is a gap if the file was rotated faster than it was read.
     const isGap = position !== end;
     this.#position = isGap ? position : this.#position;
     this.#rest = isGap ? bytes : Buffer.concat([this.#rest, bytes]);

@@ -23,23 +23,23 @@ import { toCompanion, toShellEnvironment, toSupervisor } from "./task-script.ts"
 import type { TaskUser } from "./task-user.ts";
 import { findImage, findUnsupported, isHealthCheck } from "./unsupported.ts";
 
-/** How often a process is looked at that this swarmd has not started and so is not told about. */
+/** The polling interval for a process that an earlier swarmd started, whose exit this process is not notified of. */
 const adoptedPollIntervalMs = 250;
-/** How often a running task's limits are looked at. */
+/** How often a running task's limits are verified. */
 const limitsCheckIntervalMs: Millis = 10_000;
 
 export interface ProcessControllerOptions {
   readonly directory: TaskDirectory;
-  /** Where control groups can be made. */
+  /** The hierarchies in which cgroups can be created. */
   readonly trees: readonly ControlTree[];
   readonly keepsImagesOut: boolean;
-  /** A start waits for it; never rejects. */
+  /** Awaited before the task starts. Never rejects. */
   readonly cleared?: Promise<void>;
   readonly clock: Clock;
   readonly log: Logger;
 }
 
-/** One task as processes of the host. */
+/** Runs one task as host processes. */
 export class ProcessController implements Controller {
   #task: Task;
   readonly #directory: TaskDirectory;
@@ -75,7 +75,7 @@ export class ProcessController implements Controller {
     const { user } = await this.#plan();
     this.#makeReady(user);
     const all = [...files, ...payloadFiles(this.#task)];
-    // Who cannot give files away owns what is root's.
+    // Without root, swarmd cannot change owners, so it keeps the files that are meant for root.
     const owners = process.getuid?.() === 0 || all.some(({ uid, gid }) => uid !== 0 || gid !== 0);
     writeFiles(this.#task, all, { owners, group: user?.gid });
   }
@@ -88,7 +88,7 @@ export class ProcessController implements Controller {
     while (this.#findHealthWatch()?.monitor.health === "starting") {
       const exit = await this.#watch(signal);
       if (exit === undefined) continue;
-      throw new ExecutorError("failed", `task: ended (${exit.exitCode}) before it became healthy`);
+      throw new ExecutorError("failed", `task: exited (${exit.exitCode}) before it became healthy`);
     }
   }
 
@@ -141,7 +141,7 @@ export class ProcessController implements Controller {
     return { containerId: this.#task.id, pid, exitCode };
   }
 
-  /** A process has the ports that it listens on, so one that is free to choose is the target. */
+  /** A process listens directly on the host, so the published port is always the target port. */
   async portStatus(): Promise<PortStatus | undefined> {
     const ports = hostPorts(this.#task);
     if (ports.length === 0) return undefined;
@@ -167,17 +167,18 @@ export class ProcessController implements Controller {
 
   #restoreLimits(): void {
     const remedy =
-      "give swarmd's unit a control group of its own, as docs/how-to/install.md has it";
+      "delegate a cgroup to swarmd's systemd unit, as described in docs/how-to/install.md";
     const task = this.#task.id;
     try {
       const limits = this.#processes.restoreLimits(this.#limits);
       if (limits.length === 0) return;
-      this.#log.warn(`the host had dropped limits of a task, which hold again: ${remedy}`, {
-        ...{ task, limits },
+      this.#log.warn(`restored task limits that the host had removed: ${remedy}`, {
+        task,
+        limits,
       });
     } catch (error) {
       const reason = (error as Error).message;
-      this.#log.error(`limits of a task no longer hold: ${remedy}`, { task, reason });
+      this.#log.error(`task limits are no longer enforced: ${remedy}`, { task, reason });
     }
   }
 
@@ -190,33 +191,33 @@ export class ProcessController implements Controller {
       spawn(program, args, {
         cwd: launch.directory,
         env: toShellEnvironment(launch.environment),
-        // A session of its own: signals for swarmd's terminal and service do not reach it.
+        // Use a new session, so that signals for swarmd's terminal or service do not reach the task.
         detached: true,
         stdio: ["ignore", "ignore", "ignore", "pipe"],
       }),
     );
-    // Swarmd may end before the task does.
+    // swarmd can exit before the task does.
     this.#child.unref();
     await untilStarted(this.#child);
   }
 
   /**
-   * Waits for the task's end, or until its health was checked once more; then undefined. Throws an `ExecutorError` when
-   * it is unhealthy, and ends it first.
+   * Waits for the task to exit, or returns undefined after the next health check. If the task is unhealthy, stops it
+   * and throws an `ExecutorError`.
    */
   async #watch(signal: AbortSignal): Promise<TaskExit | undefined> {
     const watch = this.#findHealthWatch();
     const exit = await this.#untilEnd(watch?.monitor.nextAt ?? Infinity, signal);
     if (exit !== undefined) return exit;
     if (this.#directory.findSupervisor() === undefined) {
-      throw new ExecutorError("failed", `the process of task ${this.#task.id} is gone`);
+      throw new ExecutorError("failed", `the process of task ${this.#task.id} no longer exists`);
     }
     if (watch !== undefined) await this.#checkHealth(watch, signal);
     return undefined;
   }
 
   async #checkHealth(watch: HealthWatch, signal: AbortSignal): Promise<void> {
-    // What the task's end leaves of a check is no verdict.
+    // Discard the result of a check that the task's exit interrupts.
     const ended = new AbortController();
     const either = AbortSignal.any([signal, ended.signal]);
     const end = this.#untilEnd(Infinity, either).then(
@@ -233,7 +234,7 @@ export class ProcessController implements Controller {
     throw new ExecutorError("failed", `unhealthy process${output === "" ? "" : `: ${output}`}`);
   }
 
-  /** None for a task without a check, or before its start. */
+  /** Returns undefined if the task has no health check or has not started. */
   #findHealthWatch(): HealthWatch | undefined {
     const { healthcheck } = this.#task.spec.container ?? {};
     const startedAt = this.#directory.findStart();
@@ -260,7 +261,7 @@ export class ProcessController implements Controller {
     };
   }
 
-  /** Ends what the task has left behind, and waits for the last of its output. */
+  /** Kills the task's remaining processes and waits for the last of its output. */
   async #clear(signal: AbortSignal): Promise<void> {
     for (let pauseMs = 10; !this.#processes.end(); pauseMs = Math.min(2 * pauseMs, 1000)) {
       signal.throwIfAborted();
@@ -269,7 +270,7 @@ export class ProcessController implements Controller {
     removeFiles(this.#task);
   }
 
-  /** Resolves with the exit, or with undefined when the task has not ended by then or there is none. */
+  /** Resolves with the exit status, or with undefined if the deadline passes or the task was never started. */
   #untilEnd(deadline: Millis, signal: AbortSignal): Promise<TaskExit | undefined> {
     const { promise, resolve, reject } = Promise.withResolvers<TaskExit | undefined>();
     let cancelTimer: CancelTimer = () => undefined;
@@ -282,7 +283,7 @@ export class ProcessController implements Controller {
       if (exit !== undefined || !isThere || now >= deadline) resolve(exit);
       else if (signal.aborted) reject(signal.reason);
       else {
-        // Node tells of the end of its own child; anybody else's has to be looked at.
+        // Node reports the exit of its own child. Any other process has to be polled.
         const isOwn = child !== undefined && child.exitCode === null && child.signalCode === null;
         const pollAt = isOwn ? Infinity : now + adoptedPollIntervalMs;
         const lookAt = Math.min(pollAt, deadline);
@@ -300,21 +301,21 @@ export class ProcessController implements Controller {
   }
 }
 
-/** Resolves when the command runs; what the shells say instead is why it does not. */
+/** Resolves when the command is running. Any other output from the launcher is the reason for the failure. */
 async function untilStarted(child: ChildProcess): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   const fail = (reason: string): void =>
     reject(new ExecutorError("failed", `starting the process failed: ${reason}`));
-  // First of all: an error that nobody hears ends the process.
+  // Attach this handler first, because an unhandled error event would crash swarmd.
   child.on("error", (error) => fail(error.message));
-  // Without file descriptors left there is no pipe either.
+  // The pipe is missing if swarmd has run out of file descriptors.
   const told = child.stdio?.[3] as Readable | undefined;
   let text = "";
   told?.on("data", (data: Buffer) => {
     text += data;
     if (text.endsWith("started\n")) resolve();
   });
-  told?.once("end", () => fail(text.trim() || "its shell ended first"));
+  told?.once("end", () => fail(text.trim() || "the launcher shell exited early"));
   told?.on("error", (error) => fail(error.message));
   await promise.finally(() => told?.destroy());
 }

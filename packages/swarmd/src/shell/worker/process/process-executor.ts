@@ -22,21 +22,21 @@ import { endForgotten } from "./strays.ts";
 import { TaskDirectory } from "./task-directory.ts";
 import { hostNetwork, logDrivers } from "./unsupported.ts";
 
-/** How often the tasks' output is looked at, in milliseconds: the times of lines are as exact. */
+/** How often task logs are checked, in milliseconds. This is also the precision of their timestamps. */
 const logCheckIntervalMs = 1000;
-/** How long a task without a directory, and so without a specification, may take to end, in milliseconds. */
+/** The grace period, in milliseconds, for a task whose directory and spec are gone. */
 const forgottenGraceMs = 10_000;
 
-/** By these managers place tasks with networks and log drivers here, or elsewhere. */
+/** The scheduler uses these plugins to decide which networks and log drivers this node supports. */
 const plugins: readonly PluginDescription[] = [
   { type: "Network", name: hostNetwork },
   ...logDrivers.map((name) => ({ type: "Log", name })),
 ];
 
 export interface ProcessExecutorOptions {
-  /** Where each task has a directory of its own; made if need be. */
+  /** The parent of the per-task directories. It is created if necessary. */
   readonly directory: string;
-  /** Refuse new tasks that name an image: their commands are meant for a container. */
+  /** Reject new tasks that specify an image, because their commands are meant for a container. */
   readonly keepsImagesOut?: boolean;
   readonly clock: Clock;
   readonly log: Logger;
@@ -47,7 +47,7 @@ export class ProcessExecutor implements Executor {
   readonly kind = "process";
   readonly #options: ProcessExecutorOptions;
   readonly #trees: readonly ControlTree[] = findControlTrees();
-  /** Resolves when nothing runs any more that an earlier node has left in the same place. */
+  /** Resolves when the tasks that an earlier node left in this state directory have stopped. */
   readonly #cleared: Promise<void>;
   readonly #closing = new AbortController();
   #cancelTimer: CancelTimer;
@@ -75,7 +75,7 @@ export class ProcessExecutor implements Executor {
 
   controller(task: Task): Controller {
     if (!isFileName(task.id)) {
-      throw new ExecutorError("rejected", `task id "${task.id}" makes no directory name`);
+      throw new ExecutorError("rejected", `task ID "${task.id}" is not a valid directory name`);
     }
     const directory = this.#directoryOf(task.id);
     const { clock, keepsImagesOut = false, log } = this.#options;
@@ -106,7 +106,10 @@ export class ProcessExecutor implements Executor {
   ): AsyncGenerator<readonly OutputPiece[], void, undefined> {
     const directory = this.#directoryOf(task.id);
     if (!isFileName(task.id) || !directory.exists()) {
-      throw new ExecutorError("failed", "its directory is gone, and its output with it");
+      throw new ExecutorError(
+        "failed",
+        "the task's directory has been removed, along with its logs",
+      );
     }
     const files = { LOG_STREAM_STDOUT: directory.stdout, LOG_STREAM_STDERR: directory.stderr };
     const { clock } = this.#options;
@@ -126,10 +129,10 @@ export class ProcessExecutor implements Executor {
       const { signal } = this.#closing;
       const ended = await endForgotten(directory, { clock, graceMs: forgottenGraceMs, signal });
       if (ended.length > 0) {
-        log.warn("ended tasks that an earlier node in this state directory had left", { ended });
+        log.warn("stopped orphaned tasks of an earlier node in this state directory", { ended });
       }
     } catch (error) {
-      log.warn("what earlier nodes have left cannot be ended", { error: String(error) });
+      log.warn("cannot stop orphaned tasks of earlier nodes", { error: String(error) });
     }
   }
 
@@ -154,8 +157,8 @@ export class ProcessExecutor implements Executor {
       const now = this.#options.clock.now();
       for (const taskId of this.#directories()) this.#directoryOf(taskId).trimOutput(now);
     } catch (error) {
-      // Output that grows too long must not stop what else swarmd does.
-      this.#options.log.warn("tasks' output cannot be cut", { error: String(error) });
+      // A failed rotation must not crash swarmd.
+      this.#options.log.warn("cannot rotate task logs", { error: String(error) });
     }
   }
 }

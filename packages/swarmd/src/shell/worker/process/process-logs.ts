@@ -1,4 +1,4 @@
-// What a task of the process executor has written, read from its files.
+// Reads the logs of a process executor task from its files.
 import { setImmediate } from "node:timers/promises";
 import { compareTimestamps } from "../../../core/lib/time.ts";
 import type { Clock } from "../../base/clock.ts";
@@ -7,16 +7,16 @@ import type { OutputOptions, OutputPiece, OutputStream } from "../executor/port.
 import type { OutputFile } from "./output-file.ts";
 import { newline, OutputReader } from "./output-reader.ts";
 
-/** How often files that are followed are looked at, in milliseconds. */
+/** The polling interval when following logs, in milliseconds. */
 const pollIntervalMs = 200;
-/** Size at which a group of pieces is passed on. */
+/** The size in bytes at which a batch of entries is emitted. */
 const groupBytes = 64 * 1024;
-/** Pieces that are looked at in one go, whether or not they are wanted. */
+/** Maximum number of entries per batch, including those that are filtered out. */
 const groupPiecesMax = 1000;
-/** Bytes that are searched for line ends in one go. */
+/** The number of bytes scanned for newlines at a time. */
 const countedBytes = 2 ** 20;
 
-/** Before all output. */
+/** A timestamp earlier than any entry. */
 const beginning = { seconds: 0, nanos: 0 };
 
 export interface ProcessLogsOptions {
@@ -24,11 +24,11 @@ export interface ProcessLogsOptions {
   readonly files: Readonly<Record<OutputStream, OutputFile>>;
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  /** Whether the task has ended, so that nothing more can come. */
+  /** Whether the task has exited and no more output can follow. */
   hasEnded(): boolean;
 }
 
-/** As `Executor.logs` says. */
+/** Implements `Executor.logs`. */
 export async function* readProcessLogs(
   options: ProcessLogsOptions,
 ): AsyncGenerator<readonly OutputPiece[], void, undefined> {
@@ -44,13 +44,13 @@ export async function* readProcessLogs(
   const isWanted = ({ stream, timestamp }: OutputPiece): boolean =>
     wanted.streams.some((wantedStream) => wantedStream === stream) &&
     compareTimestamps(timestamp ?? beginning, since) >= 0;
-  // Both, since lines are counted over both.
+  // Always read both streams, because the line limit counts both.
   const readers = [
     new OutputReader(files.LOG_STREAM_STDOUT, "LOG_STREAM_STDOUT"),
     new OutputReader(files.LOG_STREAM_STDERR, "LOG_STREAM_STDERR"),
   ];
   while (!signal.aborted) {
-    // In this order: what is written before the end is there after it.
+    // Check for the exit before marking, so that all output written before the exit is included.
     const isOver = !wanted.isFollowed || options.hasEnded();
     for (const file of Object.values(files)) file.mark(clock.now());
     for (const group of groupsOf(readers, isOver)) {
@@ -68,12 +68,12 @@ export async function* readProcessLogs(
   }
 }
 
-/** Pieces of all readers in the order of their times, as far as there are any. */
+/** Merges the available entries of all readers in timestamp order, in batches. */
 function* groupsOf(
   readers: readonly OutputReader[],
   isOver: boolean,
 ): Generator<readonly OutputPiece[], void, undefined> {
-  // One that has no more now is not asked again for each piece of the others.
+  // An exhausted reader is not polled again for each entry of the others.
   const unread = new Set(readers);
   let group: OutputPiece[] = [];
   let bytes = 0;

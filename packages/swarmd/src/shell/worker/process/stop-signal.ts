@@ -1,9 +1,9 @@
 import { constants } from "node:os";
 
-/** Numbers of the first and the last signal that programs may give a meaning of their own. */
+/** The first and last real-time signal numbers. */
 const [realTimeFirst, realTimeLast] = [34, 64];
 
-/** The number of a signal as services name it: `SIGINT`, `int`, `2`, `RTMIN+3`; undefined for what is none. */
+/** Parses a signal such as `SIGINT`, `int`, `2` or `RTMIN+3` into its number. Returns undefined if it is invalid. */
 export function parseSignal(text: string): number | undefined {
   if (/^\d+$/.test(text)) return inRange(Number(text), 1);
   const name = text.toUpperCase().replace(/^SIG/, "");

@@ -1,4 +1,5 @@
-// Processes of tasks where swarmd may make no control groups: each has the task's directory in its environment.
+// Finds a task's processes where swarmd cannot create cgroups. Each process has the task's directory in its
+// environment.
 import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { isAbsolute } from "node:path";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -6,13 +7,13 @@ import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
 import { signalIfThere } from "./host-process.ts";
 
-/** Between two looks whether processes have ended, in milliseconds. */
+/** The polling interval while waiting for processes to exit, in milliseconds. */
 const lookIntervalMs = 100;
 
-/** Names the directory of the task that a process belongs to. */
+/** The environment variable that holds the directory of a process's task. */
 export const taskVariable = "SWARMKIT_TASK";
 
-/** Kills all processes of a task; false while there were some. */
+/** Kills all processes of a task. Returns true if there were none. */
 export function killStrays(taskDirectory: string): boolean {
   const mark = `${taskVariable}=${taskDirectory}`;
   const strays = listPids().filter((pid) => readEnvironment(pid).includes(mark));
@@ -21,8 +22,8 @@ export function killStrays(taskDirectory: string): boolean {
 }
 
 /**
- * Ends the tasks whose directories are gone from `root`: somebody has emptied the state directory, and its node has come
- * back as another. They get the time to end by themselves. Answers which there were.
+ * Stops the tasks whose directories are missing from `root`, which happens when the state directory is emptied and the
+ * node rejoins under a new ID. The tasks get a grace period. Returns their directories.
  */
 export async function endForgotten(
   root: string,
@@ -47,7 +48,7 @@ export async function endForgotten(
 function findForgotten(
   root: string,
 ): readonly { readonly pid: string; readonly directory: string }[] {
-  // Other processes may have a directory of the same relative path elsewhere.
+  // A relative path could refer to another directory in another process.
   if (!isAbsolute(root)) return [];
   const mark = `${taskVariable}=${root}/`;
   return listPids().flatMap((pid) => {
@@ -58,13 +59,13 @@ function findForgotten(
   });
 }
 
-/** In a container the same path is another directory. */
+/** Whether the process has the same root directory. In a container, the same path is a different directory. */
 function hasOurFiles(pid: string): boolean {
   try {
     const [own, other] = ["/", `/proc/${pid}/root`].map((path) => statSync(path));
     return own?.dev === other?.dev && own?.ino === other?.ino;
   } catch {
-    // It has ended, or is another user's.
+    // The process has exited or belongs to another user.
     return false;
   }
 }
@@ -77,7 +78,7 @@ function readEnvironment(pid: string): readonly string[] {
   try {
     return readFileSync(`/proc/${pid}/environ`, "utf8").split("\0");
   } catch {
-    // It has ended, or is another user's.
+    // The process has exited or belongs to another user.
     return [];
   }
 }

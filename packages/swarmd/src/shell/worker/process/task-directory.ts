@@ -1,14 +1,14 @@
-// A task's traces on disk, written partly by swarmd and partly by the shells that run the task, so
-// that neither the task nor its exit code depends on swarmd being there:
+// A task's state on disk. It is written partly by swarmd and partly by the shells that run the task, so that neither
+// the task nor its exit code depends on swarmd running:
 //
-//   process     boot id and /proc stat line of the task's supervisor, which it writes before all else
-//   group       number of the task's process group, which is that of its first process
-//   exit        the exit code, which the supervisor writes when the command has ended
-//   stdout      pipe from the task to the keeper of its output
-//   stdout.log  output, with files of its own beside it (`output-file.ts`)
+//   process     boot ID and /proc stat line of the task's supervisor, which writes this file first
+//   group       the task's process group ID, which is the PID of its first process
+//   exit        the exit code, written by the supervisor when the command exits
+//   stdout      pipe from the task to its log writer
+//   stdout.log  the log, with related files next to it (`output-file.ts`)
 //   stderr, stderr.log
-//   health      what the last health check has said
-//   work/       the task's working directory, unless it names one
+//   health      output of the last health check
+//   work/       the task's default working directory
 import {
   chownSync,
   closeSync,
@@ -26,7 +26,7 @@ import { type HostProcess, isAlive, parseStat } from "./host-process.ts";
 import { OutputFile } from "./output-file.ts";
 import type { TaskUser } from "./task-user.ts";
 
-/** Killed by a signal that left no time to write an exit code. */
+/** Reported when the supervisor was killed before it could write an exit code. */
 const killedExitCode = 137;
 
 export class TaskDirectory {
@@ -44,7 +44,7 @@ export class TaskDirectory {
     return new OutputFile(join(this.path, "stderr.log"));
   }
 
-  /** Where the last health check's output is. */
+  /** The file that holds the output of the last health check. */
   get health(): string {
     return join(this.path, "health");
   }
@@ -53,9 +53,9 @@ export class TaskDirectory {
     return join(this.path, "work");
   }
 
-  /** Makes it for a task of this user, or of swarmd's own. */
+  /** Creates the directory. The working directory belongs to `user`, or else to swarmd's user. */
   create(user: TaskUser | undefined): void {
-    // Output may hold anything: for the owner only.
+    // Logs can contain sensitive data, so only the owner has access.
     mkdirSync(this.work, { recursive: true, mode: 0o700 });
     if (user !== undefined) chownSync(this.work, user.uid, user.gid);
   }
@@ -77,7 +77,7 @@ export class TaskDirectory {
     return stat && { pid: stat.pid, startTicks: stat.startTicks, bootId: line.slice(0, blank) };
   }
 
-  /** Number of the task's first process and of its group. Its own only until the task has ended. */
+  /** Returns the task's process group ID, which is also its first PID. It can be reused after the task exits. */
   findGroup(): number | undefined {
     const line = this.#readLine("group");
     return line === undefined ? undefined : Number(line);
@@ -88,11 +88,11 @@ export class TaskDirectory {
     return statSync(join(this.path, "process"), { throwIfNoEntry: false })?.mtimeMs;
   }
 
-  /** How the task ended, or undefined while it runs or was never started. */
+  /** Returns the task's exit status, or undefined if it is running or was never started. */
   findExit(): TaskExit | undefined {
     const supervisor = this.findSupervisor();
     if (supervisor === undefined) return undefined;
-    // In this order: the supervisor writes the code before it ends.
+    // Check liveness first, because the supervisor writes the exit code before it exits.
     const isRunning = isAlive(supervisor);
     const code = this.#readLine("exit");
     if (code !== undefined) return { exitCode: Number(code) };
@@ -100,12 +100,12 @@ export class TaskDirectory {
     return { exitCode: killedExitCode, cause: "killed" };
   }
 
-  /** Whether output of the task may still be on its way to the files. */
+  /** Whether the log writers are still running, so that more output may reach the files. */
   get hasKeepers(): boolean {
     return ["stdout", "stderr"].some((name) => isRead(join(this.path, name)));
   }
 
-  /** Keeps the output within its bounds, and notes when it came. */
+  /** Rotates the logs if necessary and records timestamps for new output. */
   trimOutput(now: Millis): void {
     // The task may be removed at any moment.
     if (!this.exists()) return;
@@ -113,7 +113,7 @@ export class TaskDirectory {
     this.stderr.trim(now);
   }
 
-  /** First line of a file, once it is there in full. */
+  /** Returns the first line of a file, once it is complete. */
   #readLine(name: string): string | undefined {
     let content: string;
     try {
@@ -127,7 +127,7 @@ export class TaskDirectory {
   }
 }
 
-/** Whether anybody reads from a pipe: only then can it be opened for writing without a wait. */
+/** Whether a pipe has a reader. A non-blocking open for writing succeeds only if it does. */
 function isRead(path: string): boolean {
   try {
     closeSync(openSync(path, constants.O_WRONLY | constants.O_NONBLOCK));

@@ -1,4 +1,4 @@
-// All processes of one task, wherever they have gone.
+// Tracks all processes of one task, including those that have left its process group.
 import { createHash } from "node:crypto";
 import { ControlGroup, type ControlLimits } from "./control-group.ts";
 import type { ControlTree } from "./control-trees.ts";
@@ -13,13 +13,13 @@ export class TaskProcesses {
 
   constructor(directory: TaskDirectory, trees: readonly ControlTree[]) {
     this.#directory = directory;
-    // Several nodes may be on this host, and a path is one task's for ever.
+    // Several nodes can share this host, but the directory path is unique to the task.
     const name = createHash("sha256").update(directory.path).digest("hex").slice(0, 32);
     this.#group = new ControlGroup(`swarmkit-${name}`, trees);
     this.#isGrouped = trees.length > 0;
   }
 
-  /** As `ControlGroup` has them. */
+  /** See `ControlGroup.entrances`. */
   get entrances(): readonly string[] {
     return this.#group.entrances;
   }
@@ -28,25 +28,25 @@ export class TaskProcesses {
     return this.#group.hasRunOutOfMemory;
   }
 
-  /** Makes ready for the first one. Throws an `ExecutorError` when a limit cannot be kept here. */
+  /** Prepares for the task's first process. Throws an `ExecutorError` if a limit cannot be enforced. */
   prepare(limits: ControlLimits): void {
     this.#group.create(limits);
   }
 
-  /** Sets limits again that the host has dropped, and names them. Throws when it refuses. */
+  /** Restores limits that the host has removed and returns their names. Throws if that fails. */
   restoreLimits(limits: ControlLimits): readonly string[] {
     return this.#group.restore(limits);
   }
 
-  /** Signals the task's process group, unless the task has ended: by then its number may be somebody else's. */
+  /** Signals the task's process group. Does nothing after the task has exited, because the ID may have been reused. */
   signal(signal: NodeJS.Signals | number): void {
     const supervisor = this.#directory.findSupervisor();
     if (supervisor === undefined || this.#directory.findExit() !== undefined) return;
-    // Without a group of its own the task is only being started, by the supervisor's.
+    // A task that is still starting has no group of its own yet and is in the supervisor's.
     signalIfThere(-(this.#directory.findGroup() ?? supervisor.pid), signal);
   }
 
-  /** Kills whatever a task that has ended left behind; false while something of it is still ending. */
+  /** Kills the remaining processes of an exited task. Returns false while some are still exiting. */
   end(): boolean {
     const hasEnded = this.#isGrouped ? this.#group.remove() : killStrays(this.#directory.path);
     return hasEnded && !this.#directory.hasKeepers;

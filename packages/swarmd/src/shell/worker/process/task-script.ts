@@ -1,15 +1,17 @@
-// How a task's command becomes a process that depends on nobody: shells that run it, keep its output and write
-// down how it ended.
+// The shell scripts that run a task independently of swarmd: they start its command, store its output and record its
+// exit code.
 import type { Environment } from "./environment.ts";
 import type { Launch } from "./launch.ts";
 import { taskVariable } from "./strays.ts";
 
 /**
- * The supervisor. `$0` is the task's directory, `$1` the launcher, the rest what the launcher runs. No one can start
- * a task twice: who finds the file `process` there gives up. Signals for swarmd's own group must end neither the
- * supervisor nor the keepers of the output; the task is in a group of its own, and what it leaves behind there ends with
- * it, as it would in a container. Output goes through pipes: a program that opens /dev/stderr anew would empty a file.
- * A keeper that cannot write, as on a full disk, drops output and not the task.
+ * The supervisor. `$0` is the task's directory, `$1` is the launcher, and the rest are the launcher's arguments.
+ *
+ * - A task cannot start twice: the supervisor exits if the file `process` exists.
+ * - Signals for swarmd's process group must not kill the supervisor or the log writers.
+ * - The task has its own process group, which is killed when the command exits, as in a container.
+ * - Output goes through pipes, because a program that reopens /dev/stderr would truncate a regular file.
+ * - A log writer that cannot write, for example on a full disk, drops output and the task keeps running.
  */
 const superviseScript = `
 trap : HUP INT QUIT TERM USR1 USR2 PIPE
@@ -36,7 +38,7 @@ read -r swarmkit_group <"$0/group" && kill -KILL "-$swarmkit_group"
 echo "$swarmkit_exit" >"$0/exit"
 `;
 
-/** Tells swarmd that the command comes now; until then, whatever goes wrong is told instead. */
+/** Notifies swarmd that the command is about to run. Until then, errors are sent to swarmd on the same descriptor. */
 const tellStart = `
 trap '' PIPE
 echo started >&3
@@ -44,7 +46,7 @@ trap - PIPE
 exec 2>&4 3>&- 4>&-
 `;
 
-/** Becomes the command, with the environment that `toShellEnvironment` has packed. */
+/** Executes the command with the environment that `toShellEnvironment` encoded. */
 const becomeCommand = `
 while [ "$swarmkit_variables" -gt 0 ]; do
   eval "command export \\"\\$swarmkit_variable_$swarmkit_variables\\""
@@ -56,8 +58,8 @@ exec "$@"
 `;
 
 /**
- * The task's environment as its shells get it. It counts from the moment on in which rights are given up: programs that
- * run as root must not load what LD_LIBRARY_PATH and the like name, as the task's user may have put it there.
+ * Encodes the task's environment so that it takes effect only after privileges are dropped. Programs that run as root
+ * must not honor variables such as LD_LIBRARY_PATH, which may point to files that the task's user controls.
  */
 export function toShellEnvironment(environment: Environment): Environment {
   const variables = Object.entries(environment).map(([name, value], index) => [
@@ -67,7 +69,7 @@ export function toShellEnvironment(environment: Environment): Environment {
   return { swarmkit_variables: String(variables.length), ...Object.fromEntries(variables) };
 }
 
-/** Program and arguments that run a task under its supervisor; file descriptor 3 tells that it runs, or why not. */
+/** Returns the command line that runs a task under its supervisor. File descriptor 3 reports success or the error. */
 export function toSupervisor(
   directory: string,
   entrances: readonly string[],
@@ -78,7 +80,7 @@ export function toSupervisor(
   return ["/bin/sh", "-c", superviseScript, directory, script, ...words];
 }
 
-/** Program and arguments that run another command as the task's is run, and within the same limits. */
+/** Returns the command line that runs another command with the task's user and limits. */
 export function toCompanion(
   entrances: readonly string[],
   launch: Launch,
@@ -89,7 +91,7 @@ export function toCompanion(
   return ["/bin/sh", "-c", script, "sh", ...words];
 }
 
-/** A script that takes some steps and then runs the last one with fewer rights, and the script's arguments. */
+/** Returns a script and its arguments. The script runs `steps`, drops privileges and then runs `last`. */
 function toLauncher(
   steps: readonly string[],
   { wrapper }: Launch,

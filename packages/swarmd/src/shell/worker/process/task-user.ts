@@ -1,49 +1,50 @@
-// Whom a task runs as. Names are looked up by the host's own tools, since users may be in a directory service.
+// Resolves the user that a task runs as. Names are looked up with the host's tools, because users may come from a
+// directory service.
 import { execFile } from "node:child_process";
 import { userInfo } from "node:os";
 import { promisify } from "node:util";
 import { parseUserNumber } from "../../../core/container/user-number.ts";
 import { ExecutorError } from "../executor/port.ts";
 
-/** Numbers of a user and its groups. */
+/** A user's numeric IDs. */
 export interface TaskUser {
   readonly uid: number;
   readonly gid: number;
-  /** Groups beside the first. */
+  /** Supplementary groups. */
   readonly groups: readonly number[];
-  /** Its home directory, if the host knows one. */
+  /** The home directory, if the host has one for this user. */
   readonly home?: string | undefined;
 }
 
-/** What is known of a user; only a name or an entry in the host's database leads to a group. */
+/** The result of a user lookup. The group is known only if the user is in the host's database. */
 type FoundUser = Omit<TaskUser, "gid"> & { readonly gid?: number | undefined };
 
 const run = promisify(execFile);
 
 /**
- * Finds who is meant by `user` (`NAME`, `UID`, or either with `:GROUP`; empty for swarmd's own) with more `groups`.
- * Undefined when swarmd is that user and can be no other. Throws an `ExecutorError` when there is nobody like that, or
- * swarmd may not become them.
+ * Resolves `user` (`NAME` or `UID`, optionally with `:GROUP`; empty for swarmd's user) and supplementary `groups`.
+ * Returns undefined if swarmd is unprivileged and already runs as that user. Throws an `ExecutorError` if the user does
+ * not exist or swarmd cannot switch to it.
  */
 export async function findTaskUser(
   user: string,
   groups: readonly string[],
 ): Promise<TaskUser | undefined> {
   const [name = "", group = "", ...rest] = user.split(":");
-  if (rest.length > 0) throw refuse(`"${user}" is no user: write NAME or NAME:GROUP`);
+  if (rest.length > 0) throw refuse(`invalid user "${user}": use NAME or NAME:GROUP`);
   const self = findSelf();
   const found = name === "" ? self : await findByName(name);
   const gid = group === "" ? found.gid : await findGroup(group);
   if (gid === undefined) {
-    throw refuse(`user ${name} is not known on this node: name its group too, as ${name}:GROUP`);
+    throw refuse(`user ${name} does not exist on this node: specify a group too, as ${name}:GROUP`);
   }
   const added = await Promise.all(groups.map(findGroup));
-  // Who names a group wants to be in no other.
+  // An explicit group replaces the user's own groups.
   const own = group === "" ? found.groups : [];
   const taskUser = { ...found, gid, groups: [...new Set([...own, ...added])] };
   if (self.uid === 0) return taskUser;
   if (isWithin(taskUser, self)) return undefined;
-  throw refuse("only a swarmd that runs as root can run tasks as another user or group");
+  throw refuse("swarmd must run as root to run tasks as another user or group");
 }
 
 /** The home directory of swarmd's own user, if the host knows one. */
@@ -51,14 +52,14 @@ export function findOwnHome(): string | undefined {
   try {
     return userInfo().homedir;
   } catch {
-    // A number without a name, as in many containers.
+    // The UID has no passwd entry, as in many containers.
     return undefined;
   }
 }
 
 function findSelf(): TaskUser {
   const { getuid, getgid, getgroups } = process;
-  if (!getuid || !getgid || !getgroups) throw refuse("this host has no users");
+  if (!getuid || !getgid || !getgroups) throw refuse("this platform does not support user IDs");
   return { uid: getuid(), gid: getgid(), groups: getgroups(), home: findOwnHome() };
 }
 
@@ -66,7 +67,7 @@ async function findByName(name: string): Promise<FoundUser> {
   const entry = await lookUp("passwd", name);
   if (entry === undefined) {
     const uid = parseUserNumber(name);
-    if (uid === undefined) throw refuse(`there is no user "${name}" on this node`);
+    if (uid === undefined) throw refuse(`user "${name}" does not exist on this node`);
     return { uid, groups: [] };
   }
   const [login = "", , uid, gid, , home] = entry;
@@ -76,19 +77,19 @@ async function findByName(name: string): Promise<FoundUser> {
 
 async function findGroup(name: string): Promise<number> {
   const gid = parseUserNumber(name) ?? parseUserNumber((await lookUp("group", name))?.[2] ?? "");
-  if (gid === undefined) throw refuse(`there is no group "${name}" on this node`);
+  if (gid === undefined) throw refuse(`group "${name}" does not exist on this node`);
   return gid;
 }
 
-/** Fields of an entry in one of the host's databases. */
+/** Returns the fields of an entry in one of the host's `getent` databases. */
 async function lookUp(database: string, key: string): Promise<readonly string[] | undefined> {
-  // Nothing that getent would take for an option.
+  // Reject keys that getent would parse as an option.
   if (!/^[\w.][^:\0]*$/.test(key)) return undefined;
   try {
     const { stdout } = await run("getent", [database, key]);
     return stdout.trimEnd().split(":");
   } catch (error) {
-    // What getent says when there is no such entry.
+    // getent exits with 2 if the key is not found.
     if ((error as { readonly code?: unknown }).code === 2) return undefined;
     throw error;
   }

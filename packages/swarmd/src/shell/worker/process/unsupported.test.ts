@@ -11,30 +11,30 @@ test("settings that ask for nothing, as Docker's CLI sends them, are no obstacle
 });
 
 test.each([
-  [{ dnsConfig: { nameservers: ["10.0.0.1"] } }, /^DNS settings/],
+  [{ dnsConfig: { nameservers: ["10.0.0.1"] } }, /^DNS configuration/],
   [{ privileges: { selinuxContext: { disable: true } } }, /^a security profile/],
-  [{ dir: "work" }, /^the working directory does not begin/],
-  [{ env: ["A\0B"] }, /zero byte/],
-  [{ env: ["spring.port=1"] }, /^a variable's name has other signs/],
-  [{ stopSignal: "SIGNO" }, /^there is no such stop signal/],
-  [{ healthcheck: { test: ["CMD"] } }, /^the health check is no CMD/],
-  [{ healthcheck: { test: ["NO", "x"] } }, /^the health check is no CMD/],
-  [{ healthcheck: { interval: { seconds: -1, nanos: 0 } } }, /below 1 ms/],
-  [{ healthcheck: { timeout: { seconds: 0, nanos: 1 } } }, /below 1 ms/],
+  [{ dir: "work" }, /^the working directory is not an absolute path/],
+  [{ env: ["A\0B"] }, /NUL byte/],
+  [{ env: ["spring.port=1"] }, /^environment variable names may contain only/],
+  [{ stopSignal: "SIGNO" }, /^the stop signal is invalid/],
+  [{ healthcheck: { test: ["CMD"] } }, /^the health check must be CMD/],
+  [{ healthcheck: { test: ["NO", "x"] } }, /^the health check must be CMD/],
+  [{ healthcheck: { interval: { seconds: -1, nanos: 0 } } }, /at least 1 ms/],
+  [{ healthcheck: { timeout: { seconds: 0, nanos: 1 } } }, /at least 1 ms/],
   [{ oomScoreAdj: -1001 }, /^the OOM score/],
-  [{ ulimits: [{ name: "nofile", soft: 3, hard: 2 }] }, /^a ulimit is unknown/],
-  [{ ulimits: [{ name: "nofile", soft: -1, hard: 2 }] }, /^a ulimit is unknown/],
-  [{ ulimits: [{ name: "no-such", soft: 1, hard: 2 }] }, /^a ulimit is unknown/],
+  [{ ulimits: [{ name: "nofile", soft: 3, hard: 2 }] }, /^a ulimit has an unknown name/],
+  [{ ulimits: [{ name: "nofile", soft: -1, hard: 2 }] }, /^a ulimit has an unknown name/],
+  [{ ulimits: [{ name: "no-such", soft: 1, hard: 2 }] }, /^a ulimit has an unknown name/],
 ])("what no process can have is refused: %j", (asked, reason) => {
   const task = aTask({ spec: { container: { command, ...asked } } });
   expect(findUnsupported(task)).toMatch(reason);
 });
 
 test.each([
-  [{ resources: { swapBytes: { value: 0 } } }, /^a limit on swap needs a container/],
-  [{ container: undefined, generic: { kind: "../vm" } }, /is no kind of task/],
+  [{ resources: { swapBytes: { value: 0 } } }, /^a swap limit requires a container/],
+  [{ container: undefined, generic: { kind: "../vm" } }, /invalid task kind/],
   [{ container: undefined, attachment: { containerId: "c" } }, /^attaching containers/],
-  [{ container: undefined }, /^the task says nothing/],
+  [{ container: undefined }, /^the task does not specify/],
 ])("a task that asks for what is not there is refused: %j", (spec, reason) => {
   const task = toCommandTask(aTask({ spec: { container: { command }, ...spec } }));
   expect(findUnsupported(task)).toMatch(reason);
@@ -42,8 +42,8 @@ test.each([
 
 test.each([
   ["host", {}, undefined],
-  ["front", {}, "a network of its own needs a container"],
-  ["ingress", { ingress: true }, "ports of the routing mesh are not supported on this node yet"],
+  ["front", {}, "a network other than host requires a container"],
+  ["ingress", { ingress: true }, "the routing mesh is not supported on this node"],
 ])("of networks, the host's alone will do: %s %j", (name, spec, reason) => {
   const network = { spec: { annotations: { name }, ...spec } };
   const task = aTask({ spec: { container: { command } }, networks: [{ network }] });
@@ -54,16 +54,16 @@ test.each([
 
 test.each([
   ["none", {}, "log driver none"],
-  ["json-file", { "max-size": "1m" }, "an option of the log driver"],
+  ["json-file", { "max-size": "1m" }, "a log driver option"],
 ])("logs cannot go elsewhere: %s %j", (name, options, what) => {
   const task = aTask({ spec: { container: { command } }, logDriver: { name, options } });
-  expect(findUnsupported(task)).toContain(`${what} needs a container`);
+  expect(findUnsupported(task)).toContain(`${what} requires a container`);
 });
 
 test.each([
   [8080, 8080, undefined],
   [8080, 0, undefined],
-  [80, 8080, "port 8080 cannot lead to port 80: "],
+  [80, 8080, "cannot map port 8080 to port 80: "],
 ])(
   "a port that is published is the one listened on: %i as %i",
   (targetPort, publishedPort, reason) => {

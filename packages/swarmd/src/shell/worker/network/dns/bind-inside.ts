@@ -1,4 +1,5 @@
-// Opens DNS sockets inside a network namespace. Node cannot enter one, so a child process binds them there and hands them over.
+// Opens DNS sockets inside a network namespace. Node cannot enter a namespace, so a child process binds the sockets and
+// passes them back.
 import { spawn } from "node:child_process";
 import type { Socket } from "node:dgram";
 import { readdir, readFile, stat } from "node:fs/promises";

@@ -1,4 +1,4 @@
-// The containers of this node whose DNS queries come to swarmd first.
+// Tracks the local containers whose DNS queries are redirected to swarmd.
 import type { Clock } from "../../../base/clock.ts";
 import { type ContainerEndpoint, RedirectedContainer } from "./redirected-container.ts";
 import { inspectSandbox } from "./sandbox.ts";
@@ -6,9 +6,9 @@ import { SavedState } from "./saved-state.ts";
 
 export interface ContainerRedirectsOptions {
   readonly clock: Clock;
-  /** A container has come, gone, or changed its networks. */
+  /** Called when a container is added or removed, or changes its networks. */
   readonly changed: () => void;
-  /** Reports each attempt to set a container up: with undefined when it has succeeded. */
+  /** Called after each attempt to set up a container, with undefined on success. */
   readonly completed: (error: unknown) => void;
 }
 
@@ -32,7 +32,7 @@ export class ContainerRedirects {
     return this.#byAddress.get(address);
   }
 
-  /** Takes over the containers of the previous swarmd. */
+  /** Restores the containers saved by the previous swarmd process. */
   restore(): void {
     for (const { endpoints, sandbox } of this.#saved.read() ?? []) {
       if (inspectSandbox(sandbox) === "visible") this.#add(sandbox, endpoints);
@@ -40,14 +40,17 @@ export class ContainerRedirects {
     this.#index();
   }
 
-  /** The previous swarmd may have been killed while one was starting, or the engine may have restarted since. */
+  /**
+   * Rewrites all rules. The previous swarmd may have been killed during a container start, or the engine may have
+   * restarted.
+   */
   async refreshAll(): Promise<void> {
     for (const container of this.all) await container.apply().catch(this.#options.completed);
   }
 
-  /** Where the namespace exists already, the container's queries are redirected when this resolves. */
+  /** If the namespace already exists, the container's queries are redirected by the time this resolves. */
   async join(sandbox: string, endpoint: ContainerEndpoint): Promise<void> {
-    // An engine that was killed has not said that the last owner of the address has left.
+    // An engine that was killed never reported that the address's previous owner left.
     this.#remove(({ address }) => address === endpoint.address);
     const known = this.#bySandbox.get(sandbox);
     const container = known ?? this.#add(sandbox, []);
@@ -71,7 +74,7 @@ export class ContainerRedirects {
     if (container.endpoints.length === 0) await container.settled;
   }
 
-  /** Follows a change of the node's own address in a network. */
+  /** Applies a change of the node's own address in a network. */
   moveServer(networkId: string, serverAddress: string): void {
     const isStale = (endpoint: ContainerEndpoint): boolean =>
       endpoint.networkId === networkId && endpoint.serverAddress !== serverAddress;
@@ -85,7 +88,7 @@ export class ContainerRedirects {
     if (stale.length > 0) this.#update();
   }
 
-  /** Forgets the containers that have gone without the engine saying so. */
+  /** Removes containers that disappeared without a notification from the engine. */
   async prune(): Promise<void> {
     for (const container of this.all) {
       await container.settled;
@@ -98,7 +101,7 @@ export class ContainerRedirects {
     for (const container of this.all) container.close();
   }
 
-  /** For a node without containers on overlay networks. */
+  /** Deletes the saved state, for a node without containers on overlay networks. */
   clear(): void {
     this.#saved.remove();
   }
@@ -109,7 +112,7 @@ export class ContainerRedirects {
     return container;
   }
 
-  /** Returns the container that had such an endpoint. */
+  /** Removes the matching endpoint and returns its container. */
   #remove(isIt: (endpoint: ContainerEndpoint) => boolean): RedirectedContainer | undefined {
     const container = this.all.find(({ endpoints }) => endpoints.some(isIt));
     if (container === undefined) return undefined;

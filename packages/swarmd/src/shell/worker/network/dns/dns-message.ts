@@ -1,4 +1,4 @@
-// DNS messages as bytes.
+// Encodes and decodes DNS messages.
 import {
   decode,
   encode,
@@ -19,7 +19,7 @@ const answerCountOffset = 6;
 const pointerToQuestion = Buffer.from([0xc0, headerBytes]);
 const responseFlag = 0x8000;
 const responseCodeMask = 0x000f;
-/** Of a UDP response to a client that does not use EDNS. */
+/** Maximum size of a UDP response to a client that does not use EDNS. */
 const plainBytesMax = 512;
 const messageBytesMax = 65_000;
 
@@ -41,14 +41,16 @@ export function isTruncated(response: Buffer): boolean {
   return (flagsOf(response) & TRUNCATED_RESPONSE) !== 0;
 }
 
-/** Whether another server may know better. */
+/** Whether the query should be retried on another server. */
 export function isFailure(response: Buffer): boolean {
   const code = flagsOf(response) & responseCodeMask;
   const { refused, serverFailure } = responseCodes;
   return !isResponse(response) || code === serverFailure || code === refused;
 }
 
-/** A response that is too large has the records that fit, and tells the client to ask again over TCP. */
+/**
+ * An oversized response is truncated to the records that fit, with the TC flag set so that the client retries over TCP.
+ */
 export function writeAnswer(
   query: Packet,
   records: readonly NameRecord[],
@@ -71,7 +73,7 @@ export function writeAnswer(
   return Buffer.concat([head, ...answers]);
 }
 
-/** dns-packet does not compress names, and clients that never use TCP see only the records that fit. */
+/** Compresses the name, which dns-packet does not do. Clients that never use TCP see only the records that fit. */
 function writeRecord(record: NameRecord): Buffer {
   const withRootName = encode({ answers: [{ ...record, name: "." }] });
   return Buffer.concat([pointerToQuestion, withRootName.subarray(headerBytes + 1)]);
@@ -86,7 +88,7 @@ export function writeError({ flags = 0, id = 0, questions = [] }: Packet, code: 
   });
 }
 
-/** A copy of a message with another id. */
+/** Returns a copy of a message with a different ID. */
 export function withId(message: Buffer, id: number): Buffer {
   const copy = Buffer.from(message);
   copy.writeUInt16BE(id);
@@ -104,7 +106,7 @@ function flagsOf(message: Buffer): number {
   return message.length < headerBytes ? 0 : message.readUInt16BE(flagsOffset);
 }
 
-/** Most clients use the first address. */
+/** Rotates the records randomly, because most clients use the first address. */
 function rotate<T>(items: readonly T[]): readonly T[] {
   const start = Math.floor(Math.random() * items.length);
   return [...items.slice(start), ...items.slice(0, start)];

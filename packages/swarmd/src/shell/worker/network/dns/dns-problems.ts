@@ -1,4 +1,4 @@
-// Tells the log and `swarmctl network doctor` what is wrong with DNS on this node.
+// Reports this node's DNS problems to the log and to `swarmctl network doctor`.
 import { dirname } from "node:path";
 import type { Logger } from "../../../base/log.ts";
 import type { NetworkedEngine } from "../networked-engine.ts";
@@ -27,7 +27,7 @@ export class DnsProblems {
     return this.#areSandboxesHidden;
   }
 
-  /** Tries the namespace of one running container. A swarmd that runs in a container finds at least its own. */
+  /** Checks access to one running container's namespace. A swarmd that runs in a container finds at least its own. */
   async probe(): Promise<void> {
     for await (const sandbox of this.#engine.listSandboxes()) {
       if (inspectSandbox(sandbox) !== "visible") await this.#suspect(sandbox);
@@ -35,7 +35,7 @@ export class DnsProblems {
     }
   }
 
-  /** Takes the outcome of setting up a container. */
+  /** Records the outcome of setting up a container. */
   noteRedirect(error: unknown): void {
     if (error instanceof HiddenSandboxError) this.#suspect(error.sandbox).catch(() => undefined);
     else if (error === undefined) this.#reports.clear("dns.redirect");
@@ -45,17 +45,17 @@ export class DnsProblems {
     }
   }
 
-  /** One failure is expected when a network is removed meanwhile. */
+  /** Reports only repeated failures, because one is expected when a network is removed concurrently. */
   noteGuard(error: unknown): void {
     if (error === undefined) this.#reports.clear("dns.restart");
     else if (this.#hasGuardFailed) {
       const why = `DNS lookups will fail while swarmd restarts: ${messageOf(error)}`;
-      this.#report("dns.restart", why, "check that the kernel has the module nft_socket");
+      this.#report("dns.restart", why, "check that the nft_socket kernel module is available");
     }
     this.#hasGuardFailed = error !== undefined;
   }
 
-  /** The container may just have stopped, or never started. */
+  /** Confirms that a namespace is hidden. Its container may simply have stopped, or never started. */
   async #suspect(sandbox: string): Promise<void> {
     for await (const running of this.#engine.listSandboxes()) {
       if (running === sandbox && inspectSandbox(sandbox) !== "visible") this.#noteHidden(sandbox);
@@ -68,7 +68,7 @@ export class DnsProblems {
     this.#report(
       "dns.namespaces",
       `swarmd cannot enter the containers' network namespaces in ${directory}, so the engine's resolver answers first: ` +
-        "standalone containers and tasks with 'ndots' do not find services, and no name resolves while swarmd is stopped",
+        "standalone containers and tasks with 'ndots' cannot resolve services, and no name resolves while swarmd is stopped",
       `if swarmd runs in a container, add '-v ${directory}:${directory}:rslave'; then replace the node's tasks`,
     );
   }

@@ -1,5 +1,5 @@
-// Forwards queries to the engine's resolver in the container that asked. Only the engine knows that container's upstream
-// servers, and the names on the node's own networks.
+// Forwards queries to the engine's resolver inside the querying container. Only the engine knows that container's
+// upstream servers and the names on node-local networks.
 import { execFile } from "node:child_process";
 import { randomInt } from "node:crypto";
 import type { RemoteInfo, Socket } from "node:dgram";
@@ -15,7 +15,7 @@ const timeoutMs: Millis = 13_000;
 /** After this long without a response, the engine may have restarted and listen on other ports. */
 const suspectAfterMs: Millis = 500;
 const refreshIntervalMs: Millis = 10_000;
-/** So that one container cannot use up the node's limit. */
+/** Prevents one container from exhausting the node's limit. */
 const queriesPerContainerMax = 512;
 const tcpExchangesMax = 4;
 
@@ -36,7 +36,7 @@ socket.on("close", () => process.exit(1)).on("data", (chunk) => {
 /** How swarmd reaches a container. */
 export interface EngineRoute {
   readonly container: RedirectedContainer;
-  /** The container's, in the network of the socket. */
+  /** The container's address in the socket's network. */
   readonly address: string;
   readonly namespace: string;
   readonly socket: Socket;
@@ -48,7 +48,7 @@ interface Pending {
 }
 
 interface ContainerQueries {
-  /** By the id under which each was forwarded. */
+  /** Pending queries by their forwarded ID. */
   readonly pending: Map<number, Pending>;
   refreshedAt: Millis;
 }
@@ -63,7 +63,7 @@ export class EngineResolvers {
     this.#clock = clock;
   }
 
-  /** Undefined without a response. */
+  /** Forwards a query. Resolves with undefined if there is no response. */
   async ask(query: Buffer, transport: Transport, route: EngineRoute): Promise<Buffer | undefined> {
     const { pending } = this.#queriesOf(route.container);
     if (pending.size >= queriesPerContainerMax) return undefined;
@@ -87,13 +87,16 @@ export class EngineResolvers {
     }
   }
 
-  /** Takes a response that has arrived on a server's socket. */
+  /** Handles a response that arrived on a server socket. */
   hear(response: Buffer, from: RemoteInfo, container: RedirectedContainer): void {
     if (from.port !== engineResolverPort) return;
     this.#containers.get(container)?.pending.get(response.readUInt16BE(0))?.settle(response);
   }
 
-  /** Whether the engine has sent one of these queries back: swarmd is the upstream server of containers from earlier releases. */
+  /**
+   * Whether the engine has forwarded a pending query back. Containers from earlier releases use swarmd as their
+   * upstream server.
+   */
   isEcho(query: Buffer, container: RedirectedContainer): boolean {
     const pending = this.#containers.get(container)?.pending.get(query.readUInt16BE(0));
     return pending?.query.equals(query) ?? false;

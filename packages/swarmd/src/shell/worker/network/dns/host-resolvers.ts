@@ -6,13 +6,13 @@ import { connect, isIPv6 } from "node:net";
 import type { Millis } from "../../../../core/lib/time.ts";
 import { isFailure, type Transport, withLength } from "./dns-message.ts";
 
-/** Three unreachable resolvers must not use up the 4 seconds for which an engine waits. */
+/** Short enough that three unreachable resolvers do not exhaust the engine's 4-second timeout. */
 const nextResolverAfterMs: Millis = 1000;
 const resolverTimeoutMs: Millis = 4000;
 const port = 53;
 const answerBytesMax = 65_537;
 
-/** The first response that is neither SERVFAIL nor REFUSED; undefined without one. */
+/** Returns the first response that is neither SERVFAIL nor REFUSED, or undefined if there is none. */
 export async function askHostResolvers(
   query: Buffer,
   transport: Transport,
@@ -32,7 +32,7 @@ export async function askHostResolvers(
   return await Promise.any(asked).catch(() => undefined);
 }
 
-/** Read each time: a host may move from one network to another. */
+/** Reads the file on every query, because the host's resolvers can change. */
 async function readResolvers(): Promise<readonly string[]> {
   const text = await readFile("/etc/resolv.conf", "utf8").catch(() => "");
   return [...text.matchAll(/^[ \t]*nameserver[ \t]+(\S+)/gm)].map(([, address = ""]) => address);
@@ -55,7 +55,7 @@ async function askByUdp(query: Buffer, resolver: string): Promise<Buffer> {
 
 async function askByTcp(query: Buffer, resolver: string): Promise<Buffer> {
   const socket = connect({ port, host: resolver });
-  socket.setTimeout(resolverTimeoutMs, () => socket.destroy(new Error("no answer")));
+  socket.setTimeout(resolverTimeoutMs, () => socket.destroy(new Error("timed out")));
   socket.write(withLength(query));
   let answer = Buffer.alloc(0);
   try {

@@ -6,8 +6,9 @@ import { KernelError } from "../kernel-tools.ts";
 import { inspectSandbox, redirectQueries, removeRedirect } from "./sandbox.ts";
 
 /**
- * Engines before 28 create the namespace after they have called the driver, and tell it nothing more. They still have to start
- * their resolver and move the interfaces before the container's process runs, which takes many times this interval.
+ * Engines before Docker 28 create the namespace after calling the driver, without a further notification. They must
+ * still start their resolver and move the interfaces before the container's process runs, which takes much longer than
+ * this interval.
  */
 const sandboxPollMs: Millis = 4;
 const resolverPollMs: Millis = 40;
@@ -16,10 +17,10 @@ const startTimeoutMs: Millis = 120_000;
 const mountTimeoutMs: Millis = 5000;
 
 export interface ContainerEndpoint {
-  /** The engine's. */
+  /** The engine's ID for the endpoint. */
   readonly endpointId: string;
   readonly networkId: string;
-  /** IPv4, also in a network that gives containers none. */
+  /** The IPv4 address, which exists even on an IPv6-only network. */
   readonly address: string;
   /** The node's own address in that network. */
   readonly serverAddress: string;
@@ -36,11 +37,11 @@ export class HiddenSandboxError extends KernelError {
 }
 
 export class RedirectedContainer {
-  /** The path of its network namespace. */
+  /** The path of the container's network namespace. */
   readonly sandbox: string;
   readonly #clock: Clock;
   readonly #closing = new AbortController();
-  /** The first one carries its queries. */
+  /** DNS queries use the first endpoint. */
   endpoints: readonly ContainerEndpoint[];
   #last: Promise<unknown> = Promise.resolve();
 
@@ -50,7 +51,7 @@ export class RedirectedContainer {
     this.#clock = clock;
   }
 
-  /** Resolves when no change of its rules is under way. */
+  /** Resolves when no rule update is in progress. */
   get settled(): Promise<unknown> {
     return this.#last;
   }

@@ -1,4 +1,4 @@
-// Answers one DNS query: from the swarm's names, or from whoever resolves the others.
+// Answers one DNS query, either from the swarm's names or by forwarding it upstream.
 import type { Socket } from "node:dgram";
 import type { Packet } from "dns-packet";
 import { answerQuestion, readReversed } from "../../../../core/network/answer-question.ts";
@@ -18,11 +18,11 @@ import { askHostResolvers } from "./host-resolvers.ts";
 
 const forwardedQueriesMax = 2048;
 
-/** Where a query has come from. */
+/** The origin of a query. */
 export interface DnsClient {
   readonly address: string;
   readonly transport: Transport;
-  /** Of the overlay network. */
+  /** The overlay network's namespace. */
   readonly namespace: string;
   /** The server's UDP socket in that network. */
   readonly socket: Socket;
@@ -44,17 +44,17 @@ export class Responder {
     this.#options = options;
   }
 
-  /** How many queries there have been. */
+  /** The total number of queries received. */
   get questions(): number {
     return this.#questions;
   }
 
-  /** Resolves when the queries that are forwarded now have their responses. */
+  /** Resolves when all currently forwarded queries have completed. */
   async finish(): Promise<void> {
     await Promise.all(this.#forwarded);
   }
 
-  /** Undefined for a message that is not a query. */
+  /** Returns undefined if the message is not a query. */
   async respond(bytes: Buffer, client: DnsClient): Promise<Buffer | undefined> {
     const { containers, engines, profileOf } = this.#options;
     const { address, transport } = client;

@@ -1,5 +1,5 @@
-// Keeps DNS prepared for an exit of swarmd at any moment: the kernel knows which names to hold back, and the next swarmd
-// finds what it needs to answer them before it has reached a manager.
+// Keeps DNS working across a swarmd exit at any moment. The kernel knows which queries to hold, and the next swarmd
+// process finds the state it needs to answer them before it reaches a manager.
 import {
   standbyNamesScript,
   stopServingScript,
@@ -36,10 +36,10 @@ interface SavedNames {
 
 export class RestartGuard {
   readonly #saved = new SavedState<SavedNames>("names");
-  /** By network id: the names that its kernel has. */
+  /** By network ID: the names script that was last loaded into the kernel. */
   readonly #scripts = new Map<string, string>();
 
-  /** What the previous swarmd knew last. */
+  /** Returns the state that the previous swarmd process saved. */
   restore(): Omit<DnsState, "nodeId"> | undefined {
     const saved = this.#saved.read();
     if (saved === undefined) return undefined;
@@ -47,7 +47,7 @@ export class RestartGuard {
     return { map, networks: saved.networks, profiles: new Map(saved.profiles) };
   }
 
-  /** For a network whose server listens: sets up its rules, and delivers the queries that have waited. */
+  /** Sets up a network's rules and delivers the held queries. Call this once its server is listening. */
   async serve({ address, id, namespace }: ServedNetwork): Promise<void> {
     this.#scripts.delete(id);
     await setUpStandby(namespace, bare(address));
@@ -58,7 +58,7 @@ export class RestartGuard {
     this.#scripts.delete(networkId);
   }
 
-  /** Saves the state, and tells the kernel the names that the containers can resolve. */
+  /** Saves the state, and loads the names that the containers can resolve into the kernel. */
   async update(state: DnsState, containers: readonly RedirectedContainer[]): Promise<void> {
     if (containers.length === 0 && state.profiles.size === 0) this.clear();
     else this.#save(state);
@@ -77,12 +77,12 @@ export class RestartGuard {
     }
   }
 
-  /** From now on the kernel handles new queries. */
+  /** Hands new queries over to the kernel. */
   async handOver({ namespace }: ServedNetwork): Promise<void> {
     await changeRules(stopServingScript, { namespace });
   }
 
-  /** For a node without containers on overlay networks. */
+  /** Deletes the saved state, for a node without containers on overlay networks. */
   clear(): void {
     this.#saved.remove();
   }

@@ -1,4 +1,4 @@
-// The network namespace of a container, which the engine calls its sandbox and names by a path.
+// A container's network namespace, which the engine calls a sandbox and identifies by a path.
 import { existsSync, statfsSync } from "node:fs";
 import {
   type DnsRedirect,
@@ -12,7 +12,7 @@ const namespaceFileSystem = 0x6e736673;
 
 /** `hidden`: the engine has created the path, but no namespace is mounted on it as far as swarmd can see. */
 export function inspectSandbox(path: string): "absent" | "hidden" | "visible" {
-  // It is polled, and an exception costs a stack trace.
+  // Check first, because this function is polled and exceptions are expensive.
   if (!existsSync(path)) return "absent";
   try {
     return statfsSync(path).type === namespaceFileSystem ? "visible" : "hidden";
@@ -38,7 +38,10 @@ echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet
 [ $udp != 0 ] && [ $tcp != 0 ] || exit ${notYetStatus}
 `;
 
-/** Sends the container's queries to swarmd. False while the engine has not started its resolver: call again then. */
+/**
+ * Redirects the container's queries to swarmd. Returns false if the engine's resolver has not started yet, and must
+ * then be called again.
+ */
 export async function redirectQueries(
   path: string,
   redirect: DnsRedirect,

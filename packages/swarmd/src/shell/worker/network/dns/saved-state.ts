@@ -1,4 +1,5 @@
-// What DNS needs at once after a restart of swarmd. Like the namespaces that it describes, it is gone after a reboot.
+// The state that DNS needs immediately after a swarmd restart. Like the namespaces it describes, it does not survive a
+// reboot.
 import {
   existsSync,
   mkdirSync,
@@ -11,7 +12,7 @@ import {
 } from "node:fs";
 import { join } from "node:path";
 
-/** Beside the engine's own runtime state. A swarmd in a container shares this directory with its host. */
+/** Next to the engine's runtime state. A swarmd in a container shares this directory with its host. */
 const directory = "/run/docker/plugins/swarmkit-dns";
 /** A file of another version is ignored. */
 const version = 1;
@@ -23,7 +24,7 @@ export class SavedState<Content> {
     this.#path = join(directory, `${name}.state`);
   }
 
-  /** Undefined when there is nothing usable. */
+  /** Returns undefined if the file is missing or unusable. */
   read(): Content | undefined {
     try {
       const saved = JSON.parse(readFileSync(this.#path, "utf8"));

@@ -1,4 +1,4 @@
-// Sets up the kernel of an overlay network to handle DNS queries while swarmd is not running.
+// Configures an overlay network's namespace to handle DNS queries while swarmd is not running.
 import {
   addHoldDevices,
   holdDevice,
@@ -17,21 +17,23 @@ import {
 } from "../kernel-tools.ts";
 import { listOurs } from "../namespaces.ts";
 
-/** Queries go back to their containers with the node's own address as source, which Linux would not forward. */
+/**
+ * Queries return to their containers with the node's own source address, which Linux forwards only with `accept_local`.
+ */
 const setUpProgram = `
 ip link show ${holdDevice} > /dev/null 2>&1 || ip ${addHoldDevices}
 echo 1 > /proc/sys/net/ipv4/conf/${bridgeDevice}/accept_local
 ip -batch -
 `;
 
-/** Idempotent. `address` is the node's own in the network. */
+/** Idempotent. `address` is the node's own address in the network. */
 export async function setUpStandby(namespace: string, address: string): Promise<void> {
   const lines = holdDeviceLines.map((line) => `${line}\n`);
   await runInside(`${namespacesFolder}/${namespace}`, setUpProgram, lines.join(""));
   await changeRules(standbyScript(address), { namespace });
 }
 
-/** Delivers the queries that have waited for a server. */
+/** Delivers the queries that were held while no server was listening. */
 export async function releaseQueries(namespace: string): Promise<void> {
   await changeLinks(releaseLines, { namespace });
 }
@@ -41,13 +43,13 @@ interface ShownAddresses {
   readonly addr_info: readonly { readonly local?: string; readonly prefixlen?: number }[];
 }
 
-/** Does for a running swarmd of an earlier release what this one does by itself. Returns the number of networks. */
+/** Sets up the standby rules on behalf of a running swarmd of an earlier release. Returns the number of networks. */
 export async function setUpStandbyEverywhere(): Promise<number> {
   const namespaces = await listOurs();
   for (const namespace of namespaces) {
     const links = await readKernel<ShownAddresses>("ip", ["-4", "addr"], { namespace });
     const bridge = links.filter(({ ifname }) => ifname === bridgeDevice);
-    // The others are virtual IPs.
+    // The /32 addresses are virtual IPs.
     const own = bridge
       .flatMap(({ addr_info }) => addr_info)
       .find(({ prefixlen }) => prefixlen !== 32);

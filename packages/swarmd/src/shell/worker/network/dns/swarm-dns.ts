@@ -1,4 +1,4 @@
-// DNS for the containers on this node's overlay networks. The design and its reasons: docs/inside/decisions/0006-dns.md.
+// DNS for the containers on this node's overlay networks. See docs/inside/decisions/0006-dns.md for the design.
 import type { Task } from "@swarmkit/proto/types";
 import type { Millis } from "../../../../core/lib/time.ts";
 import { type DnsProfile, dnsProfileOf } from "../../../../core/network/dns-upstream.ts";
@@ -20,7 +20,7 @@ import { RestartGuard } from "./restart-guard.ts";
 
 /** Changes are saved in batches. */
 const saveDelayMs: Millis = 250;
-/** With thousands of tasks a save is slow: the next one waits this many times as long. */
+/** Saving is slow with thousands of tasks, so the next save is delayed by this multiple of the last one's duration. */
 const savePauseFactor = 10;
 /** How long an exiting swarmd waits for upstream servers. */
 const finishTimeoutMs: Millis = 300;
@@ -42,7 +42,7 @@ export class SwarmDns {
   readonly #problems: DnsProblems;
   /** By task id. */
   readonly #profiles = new Map<string, DnsProfile>();
-  /** What the previous swarmd knew. It answers until the node's own map is complete. */
+  /** The state saved by the previous swarmd process. It answers queries until the endpoint map is complete. */
   #restored:
     | { readonly names: Names; readonly profiles: ReadonlyMap<string, DnsProfile> }
     | undefined;
@@ -95,29 +95,30 @@ export class SwarmDns {
     return !this.#problems.areSandboxesHidden;
   }
 
-  /** Finds out `canRedirect`. An engine that does not respond leaves that to the first container. */
+  /** Determines `canRedirect`. If the engine does not respond, the first container determines it instead. */
   async probe(): Promise<void> {
     await this.#problems.probe().catch(() => undefined);
   }
 
-  /** Answers with what the previous swarmd knew, without waiting for a manager or the engine. */
+  /** Starts serving from the saved state, without waiting for a manager or the engine. */
   async resume(): Promise<void> {
     this.#isResumed = true;
     this.#containers.restore();
     const state = this.#guard.restore();
     if (state !== undefined) {
       this.#restored = { names: new Names(state.map), profiles: state.profiles };
-      // Where this fails, the network is gone or the regular setup reports why.
+      // If this fails, either the network is gone or the regular setup reports the error.
       this.#resuming = Promise.allSettled(state.networks.map((network) => this.#serve(network)));
       await this.#resuming;
     }
     void this.#containers.refreshAll();
   }
 
-  /** The node's map has changed, and is complete. */
+  /** Called when the endpoint map has changed and is complete. */
   changed(nodeId: string, networks: () => readonly ServedNetwork[]): void {
     if (this.#nodeId === undefined && this.#isResumed) {
-      // An earlier release has saved nothing. Its containers' queries must not wait for the first round of kernel changes too.
+      // Earlier releases saved no state. Start serving now, so that held queries do not also wait for the first kernel
+      // update.
       const serveAll = (): Promise<unknown> =>
         Promise.allSettled(networks().map((network) => this.#serve(network)));
       this.#resuming = this.#resuming.then(serveAll);
@@ -127,13 +128,13 @@ export class SwarmDns {
     this.#saveSoon();
   }
 
-  /** Idempotent. */
+  /** Starts serving DNS on a network. Idempotent. */
   async serve(network: ServedNetwork): Promise<void> {
     await this.#resuming;
     await this.#serve(network);
   }
 
-  /** An open socket would keep the namespace of any other network alive. */
+  /** Stops the servers of all other networks, because an open socket would keep their namespaces alive. */
   keepOnly(networkIds: ReadonlySet<string>): void {
     for (const { id } of this.servers.networks.filter(({ id }) => !networkIds.has(id))) {
       this.servers.stop(id);
@@ -151,7 +152,7 @@ export class SwarmDns {
     await this.#containers.prune();
   }
 
-  /** Before the task's container starts. */
+  /** Call this before the task's container starts. */
   taskAdded(task: Task): void {
     if (task.networks.length > 0) this.#profiles.set(task.id, dnsProfileOf(task));
   }
@@ -164,7 +165,7 @@ export class SwarmDns {
     if (this.canRedirect) await this.#containers.join(sandbox, endpoint);
   }
 
-  /** Also knows the endpoints that joined under the previous swarmd. */
+  /** Also covers endpoints that joined under the previous swarmd process. */
   addressOf(endpointId: string): string | undefined {
     const endpoints = this.#containers.all.flatMap((container) => container.endpoints);
     return endpoints.find((endpoint) => endpoint.endpointId === endpointId)?.address;
@@ -174,7 +175,10 @@ export class SwarmDns {
     await this.#containers.leave(endpointId);
   }
 
-  /** Hands new queries over to the kernel, and finishes the others. `isUsed`: containers stay on the networks. */
+  /**
+   * Hands new queries over to the kernel and finishes pending ones. `isUsed` means that containers remain on the
+   * networks.
+   */
   async close({ isUsed }: { readonly isUsed: boolean }): Promise<void> {
     await this.#resuming;
     const last = this.#guardInTurn(async () => {
