@@ -40,14 +40,14 @@ async function loadVerbs(verbs: readonly Verb[], before: string): Promise<readon
 /** The page swarmctl(1). */
 export function makeSwarmctlManual(commands: readonly NamedCommand[], version: string): string {
   return [
-    ...beginPage("swarmctl", 1, version, "drive a swarm from the command line"),
+    ...beginPage("swarmctl", 1, version, "manage a swarm from the command line"),
     ".SH SYNOPSIS",
     ".B swarmctl",
     escapeText("[options] command [argument...]"),
     ".SH DESCRIPTION",
     "It speaks to the socket of a manager, and works on any of them.",
     escapeText("swarmctl COMMAND --help shows the same as this page."),
-    ".SH OPTIONS OF EVERY COMMAND",
+    ".SH GLOBAL OPTIONS",
     ...describeFlags(globalFlags),
     ".SH COMMANDS",
     ...commands.flatMap(describeCommand),

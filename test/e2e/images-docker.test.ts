@@ -57,7 +57,7 @@ describe.runIf(hasEngineFor(title) && hasProgramsFor(title, ["docker-registry"])
     const image = `${registry.address}/team/other:1`;
     const flags = ["--name", "other", "--image", image, "--restart-condition", "none"];
     const { stderr } = await swarm.ctl("service", "create", "--detach", ...flags);
-    expect(stderr).toContain("--with-registry-auth gives yours");
+    expect(stderr).toContain("use --with-registry-auth to send your credentials");
     const task = await swarm.until("the task to be rejected", async () =>
       (await swarm.tasks()).find(({ status }) => status.state === "REJECTED"),
     );

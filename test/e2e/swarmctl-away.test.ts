@@ -60,13 +60,13 @@ class RunningCommand {
 
 /** The one line that is said about it. */
 const away =
-  /^No news at present: cannot reach swarmd at .+: nobody listens there; trying again for 60 s\n$/;
+  /^Connection interrupted: cannot reach swarmd at .+: nothing is listening on the socket; retrying for 60 s\n$/;
 
 /** Kills the manager, and starts it again when the command has noticed. */
 async function restart(command: RunningCommand): Promise<void> {
   const { manager } = swarm.local;
   await swarm.kill(manager);
-  await command.untilWritten("stderr", /No news/);
+  await command.untilWritten("stderr", /Connection interrupted/);
   manager.start();
   await manager.waitUntilReady();
 }
@@ -92,12 +92,12 @@ test("who waits for a service waits on", async () => {
   await swarm.untilRunning(id, 1);
   const scaling = new RunningCommand("service", "scale", "slow=2");
   running = scaling;
-  await scaling.untilWritten("stderr", /slow\.2 runs on/);
+  await scaling.untilWritten("stderr", /slow\.2 is running on/);
   // A new task has to run for five seconds to count.
   await restart(scaling);
   expect(await scaling.ended()).toBe(0);
   expect(scaling.stderr).toMatch(
-    /^slow\.2 runs on .+\nNo news .+\nslow: 2\/2 tasks run as asked\n$/,
+    /^slow\.2 is running on .+\nConnection interrupted: .+\nslow: 2\/2 tasks running\n$/,
   );
 });
 

@@ -32,12 +32,12 @@ const update = ["service", "update", "web"] as const;
 const wholeNumber = "give a whole number from 0 in digits, for example 3";
 const tooMany =
   "Number of replicas must be at most 100000, not 1000000000: ask for fewer, or split the service; " +
-  "correct that and try again";
+  "fix the problem and try again";
 const taken =
   "service create failed: name conflicts with an existing object: service web already exists; " +
-  "choose another, or change the one that is there";
+  "choose another name, or update the existing object";
 const badConstraint = (expression: string): string =>
-  `constraint expected one operator from ==, !=: "${expression}"; correct that and try again`;
+  `constraint expected one operator from ==, !=: "${expression}"; fix the problem and try again`;
 
 /** What is wrong, the words, the exit code, and the line after "Error: ". */
 const refusals: readonly (readonly [string, readonly string[], number, string])[] = [
@@ -46,7 +46,7 @@ const refusals: readonly (readonly [string, readonly string[], number, string])[
     [...create, "--zzz", "x"],
     2,
     "unknown option '--zzz': 'swarmctl service create' has no such flag; " +
-      "'swarmctl service create --help' shows what there is",
+      "run 'swarmctl service create --help' for usage",
   ],
   [
     "a misspelt flag",
@@ -64,7 +64,7 @@ const refusals: readonly (readonly [string, readonly string[], number, string])[
     "a flag that is missing",
     ["service", "create", "--name", "new"],
     2,
-    "the image is missing: a service needs one; name it after all flags, or with --image <image>",
+    "the image is missing: every service requires one; specify it after all flags, or with --image <image>",
   ],
   [
     "replicas below 0",
@@ -113,14 +113,14 @@ const refusals: readonly (readonly [string, readonly string[], number, string])[
     "a name that is none",
     ["service", "create", "--name", "two words", "--image", "x"],
     1,
-    "service create failed: name must be valid as a DNS name component; correct that and try again",
+    "service create failed: name must be valid as a DNS name component; fix the problem and try again",
   ],
   [
     "an image that is none",
     ["service", "create", "--name", "new", "--image", "Not An Image"],
     1,
     'service create failed: ContainerSpec: "Not An Image" is not a valid repository/tag: ' +
-      "it has a space, a line end or an invisible character; correct that and try again",
+      "it has a space, a line end or an invisible character; fix the problem and try again",
   ],
   [
     "a constraint that does not parse",
@@ -138,21 +138,21 @@ const refusals: readonly (readonly [string, readonly string[], number, string])[
     "an update that changes nothing",
     [...update, "--replicas", "0"],
     1,
-    "no changes detected: service web is that way already; " +
-      "change something, or give --force to replace its tasks",
+    "no changes detected: service web already has these settings; " +
+      "change a setting, or use --force to replace its tasks",
   ],
   [
     "a service that is not there",
     ["service", "update", "webb", "--replicas", "2"],
     3,
-    "service webb not found: nothing has that id or name, or an id that begins so; did you mean web?",
+    "service webb not found: no name, ID or ID prefix matches; did you mean web?",
   ],
   [
     "a task that is not there",
     ["task", "inspect", "nothing"],
     3,
-    "task nothing not found: nothing has that id or name, or an id that begins so; " +
-      "'swarmctl task ls' shows what there is",
+    "task nothing not found: no name, ID or ID prefix matches; " +
+      "run 'swarmctl task ls' to list tasks",
   ],
   [
     "a format that is none",
@@ -182,7 +182,7 @@ test("a manager cannot be removed while it is one", async () => {
     stdout: "",
     stderr:
       `Error: node remove failed: node ${node?.id} is a cluster manager and is a member of the ` +
-      "raft cluster. It must be demoted to worker before removal; change that first, then try again\n",
+      "raft cluster. It must be demoted to worker before removal; resolve this first, then try again\n",
   });
 });
 
@@ -211,8 +211,8 @@ test("without a socket swarmctl says so", async () => {
     signal: undefined,
     stdout: "",
     stderr:
-      `Error: cannot reach swarmd at ${socket}: there is no such socket; is swarmd running? ` +
-      "start it, or name its socket with --socket or $SWARM_SOCKET\n",
+      `Error: cannot reach swarmd at ${socket}: the socket does not exist; ` +
+      "start swarmd, or specify its socket with --socket or $SWARM_SOCKET\n",
   });
 });
 
@@ -227,8 +227,8 @@ test("without anybody behind the socket swarmctl says so", async () => {
     signal: undefined,
     stdout: "",
     stderr:
-      `Error: cannot reach swarmd at ${node.controlSocket}: nobody listens there; ` +
-      "is swarmd running? start it, then try again\n",
+      `Error: cannot reach swarmd at ${node.controlSocket}: nothing is listening on the socket; ` +
+      "start swarmd, then try again\n",
   });
 });
 
@@ -240,7 +240,7 @@ test("where no manager takes commands swarmctl says how the node is", async () =
     stdout: "",
     stderr:
       `Error: cannot reach swarmd at ${worker.controlSocket}: this node is a worker, and only ` +
-      "managers take commands; run this on a manager (127.0.0.1), or have this node promoted " +
+      "managers accept commands; run this command on a manager (127.0.0.1), or promote this node from " +
       "there with 'swarmctl node promote'\n",
   });
   const [, address = ""] = await swarm.joinFlags("worker");
@@ -254,6 +254,6 @@ test("where no manager takes commands swarmctl says how the node is", async () =
   // Where it asks from is all that is known of it.
   expect(listed).toMatch(/ \(127\.0\.0\.1\) +PENDING /);
   expect((await swarm.ctlOn(waiting, "node", "ls")).stderr).toContain(
-    "it runs, but this node is in no swarm yet and waits to be let in; on a manager (127.0.0.1) ",
+    "swarmd is running, but this node is still waiting to join a swarm; on a manager (127.0.0.1), ",
   );
 });

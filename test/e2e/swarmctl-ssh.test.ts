@@ -106,6 +106,8 @@ describe.runIf(isPossible)("a manager behind ssh", () => {
     const worker = await swarm.startWorker("two");
     await worker.waitUntilReady();
     const { stderr } = await ctl("--host", `ssh://manager${worker.controlSocket}`, "node", "ls");
-    expect(stderr).toContain("two.sock on manager: this node is a worker, and only managers take");
+    expect(stderr).toContain(
+      "two.sock on manager: this node is a worker, and only managers accept",
+    );
   });
 });

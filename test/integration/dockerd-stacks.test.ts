@@ -75,14 +75,14 @@ describe.runIf(isPossible)(title, { timeout: 120_000 }, () => {
       "never",
       "shop",
     );
-    expect(stdout).toBe("Stack shop is as its files say\n");
-    expect((await typeSwarmctl(...deploy)).stdout).toBe("Stack shop is as its files say\n");
+    expect(stdout).toBe("Stack shop is up to date\n");
+    expect((await typeSwarmctl(...deploy)).stdout).toBe("Stack shop is up to date\n");
   });
 
   test("is docker's again after swarmctl has changed it", async () => {
     writeFileSync(join(engine.path, "stack.yml"), composeFile.replace('B: "2"', 'B: "3"'));
     const { stdout } = await typeSwarmctl(...deploy);
-    expect(stdout).toMatch(/^~ service shop_web +environment \(B\); new tasks\n/);
+    expect(stdout).toMatch(/^~ service shop_web +environment \(B\); replaces tasks\n/);
     const before = await listTasks();
     await typeDocker();
     expect(await listTasks()).toEqual(before);

@@ -126,7 +126,7 @@ describe.runIf(isPossible)("the routing mesh", () => {
     expect(await call("two")).toMatch(/^10\.0\.0\.\d+$/);
     await shell("two", `nft insert rule ${chain} meta mark and ${mask} == ${mark} accept`);
     await ctl("service", "scale", "web=4");
-    await hosts.until("no finding", doctor, /nothing that is wrong/);
+    await hosts.until("no finding", doctor, /report no problems/);
     await untilSeen("two");
   }, 120_000);
 });

@@ -140,8 +140,8 @@ async function testSwarmctl(): Promise<void> {
   const place = ["--constraint", "node.hostname==ours", "--command", "true"];
   const created = await swarmctl("service", "create", ...job, "--replicas", "2", ...place);
   expect(created).toMatchObject({ status: 0 });
-  expect(created.stderr).toMatch(/^job.1 has completed on ours$/m);
-  expect(created.stderr).toMatch(/^job: 2\/2 tasks have completed$/m);
+  expect(created.stderr).toMatch(/^job.1 completed on ours$/m);
+  expect(created.stderr).toMatch(/^job: 2\/2 tasks completed$/m);
   // Docker's manager forgets the job; before version 26 it keeps its tasks.
   const tasks = (await swarmctl("service", "ps", "job", "--quiet")).stdout.trim().split("\n");
   expect(await swarmctl("service", "rm", "job")).toMatchObject({ status: 0, stdout: "job\n" });

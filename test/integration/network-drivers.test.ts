@@ -80,8 +80,8 @@ describe.runIf(isPossible)("networks on two hosts", () => {
       `add rule ${chain} udp dport 4789 drop`,
     ];
     await hosts.runOn("two", "nft", rules.join("; "));
-    await hosts.until("the port to be named", doctor, /let UDP port 4789 through/);
+    await hosts.until("the port to be named", doctor, /allow UDP port 4789 between/);
     await hosts.runOn("two", "nft", "delete table inet closed");
-    await hosts.until("it to be open", doctor, /know of nothing that is wrong/);
+    await hosts.until("it to be open", doctor, /report no problems/);
   }, 180_000);
 });

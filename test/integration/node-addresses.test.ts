@@ -32,7 +32,7 @@ beforeAll(async () => {
     await hosts.runOn(name, "sh", "-ec", script);
     await hosts.runOn(name, "nft", firewall);
   }
-  await hosts.until("both nodes", doctor, /carried by one, two/);
+  await hosts.until("both nodes", doctor, /available on one, two/);
   await restart("one", "--data-path-addr", "data0");
   await restart("two", "--advertise-remote-api", "10.0.1.2:4242");
   await ctl("network", "create", "plain");

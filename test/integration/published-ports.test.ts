@@ -55,7 +55,7 @@ describe.runIf(isPossible)("a published port", () => {
     const shop = ["--name", "shop", "--publish", "9000:80", "--constraint", "node.hostname==two"];
     const { stderr } = await hosts.local.ctl("service", "create", ...shop, image);
     const news =
-      /port 9000\/tcp does not lead to shop on every node: (node|MainThread) has it on one/;
+      /port 9000\/tcp does not reach shop on every node: in use by (node|MainThread) on one/;
     expect(stderr).toMatch(news);
     expect(await callFrom(hosts, "one", "127.0.0.1:9000", "who")).toBe("a program");
     expect(await callFrom(hosts, "one", `${hosts.engine("two").address}:9000`, "who")).toMatch(
@@ -70,7 +70,7 @@ describe.runIf(isPossible)("a published port", () => {
     await ctl("service", "scale", "--detach", "shop=2");
     const call = (): Promise<string> => callFrom(hosts, "one", "127.0.0.1:9000", "who");
     await hosts.until("the port to be free", call, container);
-    await hosts.until("no news", () => ctl("network", "doctor"), /nothing that is wrong/);
+    await hosts.until("no news", () => ctl("network", "doctor"), /report no problems/);
   }, 60_000);
 
   test("works over IPv4 past swarmd's limit of open files", () => publishTooMany(hosts), 60_000);
@@ -136,7 +136,7 @@ async function publishTooMany(hosts: ContainerHosts): Promise<void> {
   await hosts.until(
     "no news",
     () => hosts.local.mustCtl("network", "doctor"),
-    /nothing that is wrong/,
+    /report no problems/,
   );
 }
 

@@ -112,8 +112,10 @@ describe.runIf(isPossible).concurrent("a deployment", { timeout }, () => {
     for await (const text of child.stdout) if (String(text).includes("Updating service")) break;
     child.kill("SIGTERM");
     await exited;
-    expect(await mustDeploy("resume", file(2))).toMatch(/resume_web +runs again; new tasks/);
-    expect(await mustDeploy("resume", file(2))).toBe("Stack resume is as its files say\n");
+    expect(await mustDeploy("resume", file(2))).toMatch(
+      /resume_web +forced restart; replaces tasks/,
+    );
+    expect(await mustDeploy("resume", file(2))).toBe("Stack resume is up to date\n");
   });
 
   test("swaps published ports, and runs a service on the host network", async () => {

@@ -39,14 +39,16 @@ describe.runIf(isPossible)("a voting application", { timeout }, () => {
     const list = () => world.type("voting", ["ps", "-q", "--current", "voting"]);
     const before = await list();
     const plan = await world.deploy("voting", { SEAL: "wax" });
-    expect(plan).toBe("Stack voting is as its files say\n");
+    expect(plan).toBe("Stack voting is up to date\n");
     expect(await list()).toBe(before);
   });
 
   test("changes its image, config, secret and size together, and goes back", async () => {
     const variables = { SEAL: "lead", GREETING: "Hello", VOTES: "3", PROGRAMS: "programs:2" };
     const plan = await world.deploy("voting", variables);
-    expect(plan).toMatch(/^~ service voting_vote +image programs:1 → programs:2, .*; new tasks$/m);
+    expect(plan).toMatch(
+      /^~ service voting_vote +image programs:1 → programs:2, .*; replaces tasks$/m,
+    );
     const changed = { greeting: "Hello", seal: "lead", version: "programs:2" };
     expect(JSON.parse(await world.visit("one", 5000))).toMatchObject(changed);
     expect(await hosts.countContainers("voting_vote")).toBe("3");

@@ -27,7 +27,7 @@ describe.runIf(isPossible)("task why", { timeout: 90_000 }, () => {
     expect(update.status).toBe(8);
     expect(await ctl("task", "exec", "web.1", "echo", "alive")).toBe("alive\n");
     expect(await ctl("task", "why", "web.1")).toMatch(
-      /^Task web\.1 runs on .*\nWhy +: the last update of web was rolled back .* of the new version failed/,
+      /^Task web\.1 is running on .*\nWhy +: the last update of web was rolled back .* of the new version failed/,
     );
   });
 
@@ -39,7 +39,7 @@ describe.runIf(isPossible)("task why", { timeout: 90_000 }, () => {
     const text = await hosts.until("db to wait", () => ctl("task", "why", "db"), /two is DOWN\)/);
     expect(text.match(/(?<=What to do +: ).*/g)).toEqual([
       expect.stringMatching(/^wait for two to come back/),
-      expect.stringMatching(/^keep them: .* \(volume data\), which stays on two;/),
+      expect.stringMatching(/^keep the constraints: .* \(volume data\), which stays on two;/),
     ]);
   });
 });

@@ -1,5 +1,5 @@
-// From the words of the command line to a command and its input. Commander does the reading; it is
-// given only the commands whose words occur.
+// Parses the command line into a command and its input. Commander does the parsing, and is given only the commands that
+// the arguments name.
 import { Command, Option } from "commander";
 import { expandSwitches, type KnownFlags } from "./args/switches.ts";
 import { isCalled, type Noun, nouns, topLevelVerbs, type Verb } from "./commands/command-tree.ts";
@@ -16,21 +16,21 @@ import { isNegative, readFlags } from "./read-flags.ts";
 import { explainCommanderError } from "./usage-errors.ts";
 import { versionText } from "./version.ts";
 
-/** What the command line asks for. */
+/** The parsed command line. */
 export type CommandLine =
   | { readonly kind: "help"; readonly text: string }
   | {
       readonly kind: "run";
       readonly command: AnyCommand;
-      /** Its words, for example `service create`. */
+      /** The full command name, for example `service create`. */
       readonly name: string;
       readonly input: CommandInput<Record<string, unknown>>;
       readonly globals: Partial<GlobalFlags>;
-      /** What the user should know about how the flags were read. */
+      /** Notes for the user about how the flags were interpreted. */
       readonly notes: readonly string[];
     };
 
-/** Ends the reading: Commander goes on after it has shown its help otherwise. */
+/** Thrown to stop Commander, which would otherwise continue parsing after printing help. */
 class HelpShown extends Error {}
 
 const shownCodes: ReadonlySet<string> = new Set([
@@ -39,19 +39,19 @@ const shownCodes: ReadonlySet<string> = new Set([
   "commander.version",
 ]);
 
-/** What is said of a flag is broken into lines as long as they have so many characters. */
+/** Flag descriptions are wrapped only if their column is at least this wide. */
 const summaryWidthMin = 20;
 
 const flagsOfAll: Readonly<Record<string, AnyFlag>> = globalFlags;
 
 const epilogue = `
-Exit codes: 0 done, 1 refused or failed, 2 wrong command line, 3 not found,
-4 not allowed, 5 conflict, 6 unavailable, 7 service not as asked, 8 rolled back,
-9 timeout, 130 interrupted.`;
+Exit codes: 0 success, 1 failure, 2 usage error, 3 not found,
+4 permission denied, 5 conflict, 6 unavailable, 7 service did not converge,
+8 rolled back, 9 timeout, 130 interrupted.`;
 
-const globalGroup = "Options of every command:";
+const globalGroup = "Global options:";
 
-/** Reads the words after the program's name. Throws CliError for words that make no command. */
+/** Parses the arguments after the program name. Throws CliError for an invalid command line. */
 export async function readCommandLine(
   given: readonly string[],
   helpColumns: number,
@@ -62,7 +62,7 @@ export async function readCommandLine(
     help += text;
   };
   const program = new Command("swarmctl")
-    .description("Drive a swarm from the command line")
+    .description("Manage a swarm from the command line")
     .configureOutput({
       writeOut: write,
       writeErr: write,
@@ -71,7 +71,7 @@ export async function readCommandLine(
       outputError: () => undefined,
     })
     .configureHelp({ subcommandTerm: describeWords, minWidthToWrap: summaryWidthMin })
-    .helpCommand("help [command]", "show help")
+    .helpCommand("help [command]", "Show help for a command")
     .addHelpText("after", epilogue);
   setUp(program);
   addFlags(program, flagsOfAll, { group: globalGroup });
@@ -89,7 +89,7 @@ export async function readCommandLine(
   return found[0] ?? { kind: "help", text: help };
 }
 
-/** `help node ls` is `node ls --help`, but for a command that does not exist, which is refused as ever. */
+/** Rewrites `help node ls` to `node ls --help`. An unknown command still gets the usual error. */
 function expandHelp(words: readonly string[]): readonly string[] {
   const [first, ...topic] = words;
   if (first !== "help" || topic.length === 0) return words;
@@ -97,7 +97,7 @@ function expandHelp(words: readonly string[]): readonly string[] {
   return exists ? [...topic, "--help"] : topic;
 }
 
-/** What every command has, at any depth. */
+/** Applies the configuration shared by commands at every level. */
 function setUp(command: Command): void {
   command.enablePositionalOptions().showSuggestionAfterError(false);
   command.addHelpOption(new Option("-h, --help", "show help").helpGroup(globalGroup));
@@ -111,7 +111,7 @@ function setUp(command: Command): void {
   });
 }
 
-/** A command in the list of a help: its names and what follows them. */
+/** Formats a command's names and arguments for the command list in the help. */
 function describeWords(command: Command): string {
   const words = command.registeredArguments.map((argument) => {
     const name = argument.variadic ? `${argument.name()}...` : argument.name();
@@ -126,12 +126,12 @@ function pathOf(command: Command): string {
 
 type Leaves = readonly (readonly [Command, AnyCommand])[];
 
-/** Adds all nouns, but their verbs only when the words name them. */
+/** Registers every noun, but loads verbs only for the nouns that the arguments name. */
 async function addCommands(program: Command, words: readonly string[]): Promise<Leaves> {
   const leaves: (readonly [Command, AnyCommand])[] = [];
   const addVerbs = async (parent: Command, verbs: readonly Verb[]): Promise<void> => {
     const named = verbs.filter((verb) => words.some((word) => isCalled(verb, word)));
-    // When none is named, it is help or a mistake: both need all of them.
+    // If no verb is named, the result is help or an error, and both need all verbs.
     for (const verb of named.length > 0 ? named : verbs) {
       const command = await verb.load();
       leaves.push([addVerb(parent, verb, command), command]);
@@ -145,7 +145,7 @@ async function addCommands(program: Command, words: readonly string[]): Promise<
     if (named.length === 0) await addVerbs(command, noun.verbs);
   };
   const all = addNouns(program, nouns, isNamed);
-  // `events --kind service` is no command of a service.
+  // In `events --kind service`, `service` is a value rather than the noun.
   const first = words.find((word) => [...nouns, ...topLevelVerbs].some((it) => isCalled(it, word)));
   if (topLevelVerbs.some((verb) => isCalled(verb, first))) {
     await addVerbs(program, topLevelVerbs);
@@ -157,7 +157,7 @@ async function addCommands(program: Command, words: readonly string[]): Promise<
   return leaves;
 }
 
-/** Of those that the words do not name, nobody sees more than a line in a help: their flags would be made in vain. */
+/** Nouns that are not named appear only as one line of help, so their flags are not registered. */
 function addNouns(
   parent: Command,
   added: readonly Noun[],
@@ -186,7 +186,10 @@ function addVerb(parent: Command, { name, aliases }: Verb, record: AnyCommand): 
   return command;
 }
 
-/** A command's own flag counts where both have the name, as `--host` of `context create`: the other stands before the command. */
+/**
+ * A command's own flag shadows a global one, as with `--host` of `context create`. The global flag can still precede
+ * the command.
+ */
 function globalsBeside({ flags }: AnyCommand): Readonly<Record<string, AnyFlag>> {
   return Object.fromEntries(Object.entries(flagsOfAll).filter(([key]) => !(key in flags)));
 }
@@ -220,7 +223,7 @@ function addFlags(
   }
 }
 
-/** An option whose value is found under the flag's key, whatever it is called. */
+/** Creates an option that stores its value under the flag's key, whichever alias is used. */
 function toOption(key: string, flag: AnyFlag, name: string): Option {
   const value = flag.kind === "switch" ? "" : ` <${flag.placeholder}>`;
   const option = new Option(`${name}${value}`, flag.summary);
@@ -243,7 +246,7 @@ function knownFlags(leaves: Leaves): KnownFlags {
   return { valued, switches, wordsMax: wordsBeforeRest(leaves) };
 }
 
-/** How many words stand before those that are run elsewhere; undefined when there are none of these. */
+/** Counts the arguments that precede a container's command line. Undefined if the command takes none. */
 function wordsBeforeRest(leaves: Leaves): number | undefined {
   for (const [leaf, { argument, moreArguments = [] }] of leaves) {
     const place = moreArguments.findIndex(({ endsFlags }) => endsFlags);
@@ -256,7 +259,7 @@ function wordsBeforeRest(leaves: Leaves): number | undefined {
 function toRun(leaf: Command, command: AnyCommand): CommandLine {
   const parents: Command[] = [];
   for (let parent = leaf.parent; parent !== null; parent = parent.parent) parents.unshift(parent);
-  // The flags nearest to the end of the line count.
+  // The last occurrence of a global flag wins.
   const readings = [
     ...parents.map((at) => readFlags(at, flagsOfAll).values),
     readFlags(leaf, globalsBeside(command)).values,
@@ -277,7 +280,7 @@ function toRun(leaf: Command, command: AnyCommand): CommandLine {
   };
 }
 
-/** How many words are names at most; those behind them may be left out. */
+/** The maximum number of arguments that go into `names`. The rest are optional and go into `more`. */
 function countNames({ argument }: AnyCommand): number {
   if (argument === undefined) return 0;
   return argument.isVariadic === true ? Infinity : 1;

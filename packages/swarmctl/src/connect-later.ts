@@ -3,7 +3,7 @@ import { findPlace } from "./contexts/find-place.ts";
 import { defaultTimeoutMs, type GlobalFlags } from "./global-flags.ts";
 import type { World } from "./world.ts";
 
-/** A client that is made at its first call, and anew when the way to its manager was lost. */
+/** A client that connects on the first call, and reconnects if the connection to the manager is lost. */
 export function connectLater(
   world: World,
   globals: Partial<GlobalFlags>,
@@ -48,7 +48,7 @@ export function connectLater(
     findStatus: async () => await (await connect()).findStatus(),
     findNodeId: async () => await (await connect()).findNodeId(),
     close: () => {
-      // A failure to connect has been reported by the call that wanted to.
+      // A connection error was already reported by the call that triggered it.
       client?.then((connected) => connected.close()).catch(() => undefined);
     },
   };

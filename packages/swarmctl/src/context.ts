@@ -8,55 +8,60 @@ import type { ManagerPlace } from "./ssh/manager-place.ts";
 import type { Pause } from "./timed-iterator.ts";
 import type { Keyboard, ShowTop, Terminal, ThisHost } from "./world.ts";
 
-/** All that a command sees of the world. */
+/** Everything that a command can use to interact with its environment. */
 export interface CommandContext {
-  /** The manager. It is reached for at the first call, not before. */
+  /** The manager client. It connects on the first call. */
   readonly client: ControlClient;
-  /** Data for stdout, line ends included. On a terminal other control characters become `?`, as always with `tell`. */
+  /**
+   * Writes text, including newlines, to stdout. On a terminal, other control characters become `?`, as they always do
+   * in `tell`.
+   */
   readonly write: (text: string) => void;
-  /** How wide lines on stdout may be: as its terminal, or Infinity where it is none. */
+  /** The terminal width of stdout, or Infinity if it is not a terminal. */
   readonly widthMax: number;
-  /** For what others have written. */
+  /** Raw streams, for passing through the output of tasks. */
   readonly outputs: ByteOutputs;
-  /** Makes a file. */
   readonly createFile: CreateFile;
-  /** Reads a file whole, or standard input for `-`. Throws CliError. */
+  /** Reads a whole file, or standard input for `-`. Throws CliError. */
   readonly readInput: (path: string) => Promise<Uint8Array>;
-  /** Where the user is; an absolute path. */
+  /** The absolute path of the working directory. */
   readonly folder: string;
-  /** What the user calls managers. */
+  /** The user's saved contexts. */
   readonly contexts: ContextStore;
   /** Reads a file that may be missing. */
   readonly findFile: (path: string) => Promise<FoundFile>;
-  /** Where the manager is. Throws CliError when that is not clear. */
+  /** Returns the selected manager's address. Throws CliError if the selection is ambiguous or invalid. */
   readonly findPlace: () => ManagerPlace;
   readonly findHost: () => Promise<ThisHost>;
-  /** Takes standard input; whoever opens it closes it. */
+  /** Takes over standard input. The caller must close it. */
   readonly openKeyboard: () => Promise<Keyboard>;
   readonly hosts: HostAccess;
-  /** Has the user say yes or no; undefined where nobody could answer. */
+  /** Asks the user a yes/no question. Undefined if there is no terminal. */
   readonly confirm: ((question: string) => Promise<boolean>) | undefined;
-  /** The user's credentials for a registry, as a service's spec has them; undefined for none. Throws CliError. */
+  /**
+   * Returns the user's registry credentials, encoded for a service spec, or undefined if there are none. Throws
+   * CliError.
+   */
   readonly findRegistryAuth: (registry: string) => Promise<string | undefined>;
-  /** What there is to say about what goes on, for stderr, line ends included. */
+  /** Writes progress or diagnostics, including newlines, to stderr. */
   readonly tell: (text: string) => void;
-  /** The terminal that stderr is; undefined when it is none, or one that cannot go back. */
+  /** The terminal behind stderr. Undefined if it is not a terminal or cannot move the cursor. */
   readonly terminal: Terminal | undefined;
-  /** Undefined where input or output is no terminal. */
+  /** Undefined if stdin or stdout is not a terminal. */
   readonly showTop: ShowTop | undefined;
-  /** The time at which the command began, in milliseconds since 1970. */
+  /** The command's start time, in Unix milliseconds. */
   readonly nowMs: number;
-  /** The time now, in milliseconds since 1970. */
+  /** Returns the current time, in Unix milliseconds. */
   readonly now: () => number;
-  /** A number from 0 to below 1, for names that are made up. */
+  /** Returns a random number in [0, 1), for generated names. */
   readonly random: () => number;
   readonly pause: Pause;
   /** Aborted when the user interrupts. */
   readonly signal: AbortSignal;
-  /** How long the user wants to wait; undefined when he has not said. */
+  /** The value of --timeout, or undefined if it is not set. */
   readonly timeoutMs: number | undefined;
-  /** The variables of the user's shell. */
+  /** The environment variables. */
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** False to show ids instead of names. */
+  /** False to show IDs instead of names. */
   readonly resolvesNames: boolean;
 }

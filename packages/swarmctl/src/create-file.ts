@@ -8,7 +8,7 @@ import { alreadyThere, type CreateFile, type NewFile } from "./new-file.ts";
 
 const ownerOnly = 0o600;
 
-/** Makes files on this machine: written beside their place, synced, then moved there. */
+/** Creates a file atomically: writes a temporary file in the same directory, syncs it and moves it into place. */
 export const createFile: CreateFile = async (path, { replaces }) => {
   if (!replaces && existsSync(path)) throw alreadyThere(path);
   const suffix = randomBytes(6).toString("hex");
@@ -30,20 +30,20 @@ export const createFile: CreateFile = async (path, { replaces }) => {
         isOver = true;
         await handle.close();
       }
-      // Gone already after a commit.
+      // After a commit, the temporary file no longer exists.
       await unlink(temporary).catch(() => undefined);
     },
   };
   return file;
 };
 
-/** Puts the file in its place only if none has come there meanwhile. */
+/** Moves the file into place, failing if the target was created in the meantime. */
 async function linkOnly(temporary: string, path: string): Promise<void> {
   try {
     await link(temporary, path);
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
-    // Some file systems have no links; looking beforehand is the best that is left.
+    // Some filesystems do not support hard links. Fall back to a non-atomic existence check.
     if (!["EPERM", "ENOTSUP", "EOPNOTSUPP", "ENOSYS"].includes(code ?? "")) throw error;
     if (existsSync(path)) throw alreadyThere(path);
     return await rename(temporary, path);
@@ -67,7 +67,7 @@ async function guard<T>(path: string, action: () => Promise<T>): Promise<T> {
     if (error instanceof CliError) throw error;
     if ((error as NodeJS.ErrnoException).code === "EEXIST") throw alreadyThere(path);
     const why = describeFileTrouble(error);
-    const remedy = "name another file, or mend that";
+    const remedy = "fix the problem, or choose another path";
     throw new CliError("failed", { what: `cannot write ${path}`, why, remedy }, { cause: error });
   }
 }

@@ -1,11 +1,11 @@
-// A command is a record: what it is called, what it takes, and a function that does it. The program,
-// its help and its completion are all made from these records.
+// Each command is a record of its summary, arguments, flags and a `run` function. Parsing, help and completion are all
+// generated from these records.
 
 import type { Parsed } from "@swarmkit/spec/words";
 import type { CommaRule } from "./args/commas.ts";
 import type { CommandContext } from "./context.ts";
 
-/** What a name on the command line stands for; completion asks the manager for these. */
+/** The kind of object that an argument names. Completion lists these objects. */
 export type ObjectKind =
   | "cluster"
   | "config"
@@ -21,57 +21,57 @@ interface FlagBase {
   readonly summary: string;
   /** One letter, without the dash. */
   readonly short?: string;
-  /** Other spellings with the same meaning, in the form of the flag's own key. Help shows none of them. */
+  /** Aliases, in the same camel case as the flag's key. They are not shown in help. */
   readonly otherNames?: readonly string[];
   readonly isRequired?: boolean;
-  /** It is read as ever, but neither help nor completion show it. */
+  /** The flag is accepted, but hidden from help and completion. */
   readonly isHidden?: boolean;
-  /** The heading under which the help has it, colon included. */
+  /** The help heading to list the flag under, including the colon. */
   readonly group?: string;
 }
 
-/** A flag that is there or not; `--flag=false` turns it off. */
+/** A boolean flag. `--flag=false` turns it off. */
 export interface SwitchFlag extends FlagBase {
   readonly kind: "switch";
 }
 
-/** A flag with one value; the last one given counts. */
+/** A flag with one value. If it is repeated, the last value wins. */
 export interface ValueFlag<T> extends FlagBase {
   readonly kind: "value";
-  /** What stands for the value in the help, for example `count`. */
+  /** The value's placeholder in help, for example `count`. */
   readonly placeholder: string;
-  /** The words that completion offers. */
+  /** Values offered by completion. */
   readonly choices?: readonly string[];
   readonly completes?: ObjectKind;
   parse(text: string): Parsed<T>;
 }
 
-/** A flag with a list of values: given several times, or with commas as its rule has it. */
+/** A flag with a list of values, given by repeating the flag or separated by commas. */
 export interface ListFlag<T> extends FlagBase {
   readonly kind: "list";
   readonly placeholder: string;
-  /** The words that completion offers. */
+  /** Values offered by completion. */
   readonly choices?: readonly string[];
   readonly completes?: ObjectKind;
-  /** What a comma means; without a rule each one separates. */
+  /** How commas are interpreted. By default, every comma is a separator. */
   readonly commas?: CommaRule;
-  /** `given` has the text of each time that the flag was given, before it was cut at its commas. */
+  /** `given` holds the raw value of each occurrence, before splitting at commas. */
   parse(items: readonly string[], given: readonly string[]): Parsed<T>;
 }
 
 export type FlagRecord<T> = (T extends boolean ? SwitchFlag : never) | ValueFlag<T> | ListFlag<T>;
 
-/** The flags of a command whose values are `Values`; `updateDelay` is `--update-delay` outside. */
+/** The flag records for a command's `Values`. The key `updateDelay` becomes `--update-delay`. */
 export type FlagRecords<Values> = {
   readonly [Key in keyof Values]: FlagRecord<Values[Key]>;
 };
 
-/** What was given on the command line; a flag that was not is undefined. */
+/** Parsed flag values. A flag that was not given is undefined. */
 export type FlagValues<Values> = {
   readonly [Key in keyof Values]?: Values[Key] | undefined;
 };
 
-/** What words after the command are. */
+/** A positional argument. */
 export interface ArgumentRecord {
   readonly name: string;
   readonly completes?: ObjectKind;
@@ -79,24 +79,24 @@ export interface ArgumentRecord {
   readonly isVariadic?: boolean;
 }
 
-/** A word that may be left out. */
+/** An optional positional argument. */
 export interface OptionalArgument extends ArgumentRecord {
-  /** It begins what is run elsewhere: all that follows belongs to that, its flags too. */
+  /** Ends flag parsing. Everything after this argument, including flags, belongs to the container's command. */
   readonly endsFlags?: boolean;
 }
 
 export interface CommandInput<Values> {
-  /** The words after the command. One, when it takes one. */
+  /** The required arguments. There is exactly one unless the argument is variadic. */
   readonly names: readonly [string, ...(readonly string[])];
-  /** The words after those, as far as they were given. */
+  /** The optional arguments that were given. */
   readonly more: readonly string[];
   readonly flags: FlagValues<Values>;
 }
 
 export interface CommandRecord<Values> {
-  /** One line, without a full stop. */
+  /** One line, without a trailing period. */
   readonly summary: string;
-  /** There must be one, or at least one. */
+  /** The required argument. If it is variadic, at least one value is required. */
   readonly argument?: ArgumentRecord;
   readonly moreArguments?: readonly OptionalArgument[];
   readonly flags: FlagRecords<Values>;
@@ -104,10 +104,10 @@ export interface CommandRecord<Values> {
   run(context: CommandContext, input: CommandInput<Values>): Promise<void>;
 }
 
-/** Any flag, its value's type forgotten. */
+/** A flag with its value type erased. */
 export type AnyFlag = SwitchFlag | ValueFlag<unknown> | ListFlag<unknown>;
 
-/** Any command, its flags' types forgotten. */
+/** A command with its flag types erased. */
 export interface AnyCommand {
   readonly summary: string;
   readonly argument?: ArgumentRecord;
@@ -116,18 +116,18 @@ export interface AnyCommand {
   run(context: CommandContext, input: CommandInput<Record<string, unknown>>): Promise<void>;
 }
 
-/** Makes a record of a command with flags of these values. */
+/** Type-checks a command against its flag values, then erases those types. */
 export function defineCommand<Values>(record: CommandRecord<Values>): AnyCommand {
   return record as unknown as AnyCommand;
 }
 
-/** All that a flag is called on the command line. */
+/** Returns every spelling of a flag. */
 export function flagNames(key: string, { short, otherNames = [] }: AnyFlag): readonly string[] {
   const names = [key, ...otherNames].map(flagName);
   return short === undefined ? names : [...names, `-${short}`];
 }
 
-/** The flag's name outside, `--update-delay` for `updateDelay`. A flag that has only a letter is `-e` for `e`. */
+/** Converts a key to a flag name: `updateDelay` to `--update-delay`, and the single letter `e` to `-e`. */
 export function flagName(key: string): string {
   if (key.length === 1) return `-${key}`;
   return `--${key.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)}`;

@@ -93,10 +93,10 @@ test("a program without credentials for the registry is no failure", async () =>
 });
 
 test.each([
-  ["fails", `echo '${password}'; echo '${password}' >&2; exit 3`, "it ended with status 3"],
-  ["hangs", "sleep 60", "it took longer than 0.5 s"],
-  ["rambles", `echo '${password}'`, "its answer is not JSON"],
-  ["missing", undefined, "there is no such program"],
+  ["fails", `echo '${password}'; echo '${password}' >&2; exit 3`, "it exited with status 3"],
+  ["hangs", "sleep 60", "it timed out after 0.5 s"],
+  ["rambles", `echo '${password}'`, "its output is not valid JSON"],
+  ["missing", undefined, "the program was not found"],
 ])("a program that %s is named, and what it said is not", async (name, script, why) => {
   if (script !== undefined) makeHelper(name, script);
   const failure = await find({ credsStore: name }).catch((error: unknown) => error);
@@ -110,7 +110,9 @@ test.each([
 
 test("a configuration that is no JSON is named, and not quoted", async () => {
   const failure = await find(`{"auth": ${password}`).catch((error: unknown) => error);
-  expect(String(failure)).toContain(`cannot read ${join(folder, "config.json")}: it is not JSON`);
+  expect(String(failure)).toContain(
+    `cannot read ${join(folder, "config.json")}: it is not valid JSON`,
+  );
   expect(String(failure)).not.toContain("hunter2");
 });
 
@@ -135,5 +137,5 @@ test("$DOCKER_AUTH_CONFIG takes precedence for the registries that it lists", as
 test("an invalid $DOCKER_AUTH_CONFIG is ignored with a warning that does not quote it", async () => {
   const configuration = { auths: { "r.example:5000": { auth: account } } };
   expect(await find(configuration, "r.example:5000", `{${password}`)).toMatchObject(mine);
-  expect(warnings).toEqual(["Warning: $DOCKER_AUTH_CONFIG is ignored: it is not JSON\n"]);
+  expect(warnings).toEqual(["Warning: ignoring $DOCKER_AUTH_CONFIG: it is not valid JSON\n"]);
 });

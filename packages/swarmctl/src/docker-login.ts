@@ -1,5 +1,5 @@
-// The user's credentials for a registry: from $DOCKER_AUTH_CONFIG, from Docker's configuration, or from a credential
-// helper that the configuration names. They go to the manager and nowhere else; no error quotes them.
+// Finds the user's registry credentials in $DOCKER_AUTH_CONFIG, in Docker's configuration file, or through a credential
+// helper. They are sent only to the manager and never appear in errors.
 import { execFile } from "node:child_process";
 import { readFile } from "node:fs/promises";
 import { homedir } from "node:os";
@@ -8,11 +8,11 @@ import { defaultRegistry } from "@swarmkit/spec";
 import { CliError } from "./errors.ts";
 import { describeFileTrouble } from "./file-trouble.ts";
 
-/** A program may ask its user to unlock something. */
+/** Long, because a credential helper may prompt the user to unlock a keychain. */
 const helperTimeoutMs = 60_000;
 const helperBytesMax = 1024 * 1024;
 
-/** What Docker calls the default registry in its configuration. */
+/** The key of the default registry in Docker's configuration. */
 const defaultRegistryKey = "https://index.docker.io/v1/";
 
 export interface LoginOptions {
@@ -24,7 +24,8 @@ export interface LoginOptions {
 }
 
 /**
- * The credentials as PullOptions want them; undefined when there are none. Throws CliError when they cannot be read.
+ * Returns the credentials encoded for PullOptions, or undefined if there are none. Throws CliError if they cannot be
+ * read.
  */
 export async function findRegistryAuth(
   registry: string,
@@ -35,16 +36,16 @@ export async function findRegistryAuth(
   const credentials = isEmpty(given) ? await findStored(registry, key, options) : given;
   if (isEmpty(credentials)) return undefined;
   const text = JSON.stringify({ ...credentials, serveraddress: key });
-  // The letters of base64url, and the padding that it leaves out: engines want both.
+  // The engine requires the base64url alphabet with padding, which Node's base64url omits.
   return Buffer.from(text).toString("base64").replaceAll("+", "-").replaceAll("/", "_");
 }
 
-/** CI systems pass a configuration in this variable. Like Docker's client, this goes on without an invalid one. */
+/** CI systems pass a configuration in this variable. As in Docker's client, an invalid one is ignored. */
 function readVariable({ environment, warn }: LoginOptions): unknown {
   try {
     return parseConfiguration(environment["DOCKER_AUTH_CONFIG"] ?? "");
   } catch {
-    warn("Warning: $DOCKER_AUTH_CONFIG is ignored: it is not JSON\n");
+    warn("Warning: ignoring $DOCKER_AUTH_CONFIG: it is not valid JSON\n");
     return {};
   }
 }
@@ -82,17 +83,17 @@ async function readConfiguration(path: string): Promise<unknown> {
   try {
     return parseConfiguration(text);
   } catch {
-    // The parser's error would quote what it has read.
-    throw unreadable(path, "it is not JSON");
+    // Drop the parser's error, which could quote credentials.
+    throw unreadable(path, "it is not valid JSON");
   }
 }
 
 function unreadable(path: string, why: string): CliError {
-  const remedy = "fix it, or name another directory with $DOCKER_CONFIG";
+  const remedy = "fix the file, or set $DOCKER_CONFIG to another directory";
   return new CliError("failed", { what: `cannot read ${path}`, why, remedy });
 }
 
-/** An entry for a registry. Old versions of Docker wrote whole addresses: `https://HOST/v1/`. */
+/** Finds a registry's entry. Old Docker versions used full URLs as keys: `https://HOST/v1/`. */
 function findEntry(configuration: unknown, table: string, registry: string): unknown {
   const entries = fieldOf(configuration, table);
   if (typeof entries !== "object" || entries === null) return undefined;
@@ -118,7 +119,7 @@ function readEntry(entry: unknown): Credentials {
   };
 }
 
-/** Asks `docker-credential-NAME`, which gets the registry on its standard input. */
+/** Runs `docker-credential-NAME` with the registry on its standard input. */
 async function askHelper(name: string, key: string, options: LoginOptions): Promise<Credentials> {
   const program = `docker-credential-${name}`;
   const { status, output } = await runHelper(program, key, options);
@@ -129,15 +130,15 @@ async function askHelper(name: string, key: string, options: LoginOptions): Prom
   try {
     const answer: unknown = JSON.parse(output);
     const [username, secret] = [textOf(answer, "Username"), textOf(answer, "Secret")];
-    // A name that no user has says what the secret is.
+    // This reserved user name marks the secret as an identity token.
     return username === "<token>" ? { identitytoken: secret } : { username, password: secret };
   } catch {
-    throw helperFailed(program, "its answer is not JSON");
+    throw helperFailed(program, "its output is not valid JSON");
   }
 }
 
 interface HelperAnswer {
-  /** Why it failed; undefined when it did not. */
+  /** The reason for the failure, or undefined on success. */
   readonly status: string | undefined;
   readonly output: string;
 }
@@ -155,7 +156,7 @@ function runHelper(program: string, key: string, options: LoginOptions): Promise
   const child = execFile(program, ["get"], settings, (error, output) => {
     resolve({ status: error === null ? undefined : describeEnd(error, timeout), output });
   });
-  // A program that ends without reading is heard of by its exit.
+  // If the helper exits without reading its input, its exit status reports the failure.
   child.stdin?.on("error", () => undefined);
   child.stdin?.end(key);
   return promise;
@@ -165,15 +166,16 @@ function describeEnd(
   error: Error & { code?: unknown; killed?: boolean },
   timeoutMs: number,
 ): string {
-  if (error.code === "ENOENT") return "there is no such program";
+  if (error.code === "ENOENT") return "the program was not found";
   if (error.name === "AbortError") return "it was interrupted";
-  if (error.killed === true) return `it took longer than ${timeoutMs / 1000} s, or wrote too much`;
-  return `it ended with status ${String(error.code)}`;
+  if (error.killed === true)
+    return `it timed out after ${timeoutMs / 1000} s or produced too much output`;
+  return `it exited with status ${String(error.code)}`;
 }
 
 function helperFailed(program: string, why: string): CliError {
-  const what = `cannot get your credentials from ${program}, which Docker's configuration names`;
-  return new CliError("failed", { what, why, remedy: "see whether 'docker pull' works for you" });
+  const what = `cannot get your credentials from the Docker credential helper ${program}`;
+  return new CliError("failed", { what, why, remedy: "check that 'docker pull' works" });
 }
 
 function fieldOf(value: unknown, name: string): unknown {

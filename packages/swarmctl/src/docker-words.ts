@@ -1,37 +1,38 @@
-// Commands that Docker has and swarmctl does not, each with what to do in its place.
+// Hints for Docker commands that swarmctl does not have.
 
-const noChange = "it cannot be changed: create another, and give it to its services with";
-const severalNames = "takes several names; what is in use stays";
+const noChange = "it cannot be updated: create a new one and add it to its services with";
+const severalNames = "with several names; objects in use are not removed";
 
 const answers: Readonly<Record<string, string>> = {
   "swarmctl container":
-    "'swarmctl task ls' shows the tasks, and each node's engine has their containers",
-  "swarmctl exec": "'swarmctl task exec TASK COMMAND' runs a command in a task's container",
-  "swarmctl info": "'swarmctl swarm inspect default' shows the swarm, 'swarmctl node ls' its nodes",
-  "swarmctl inspect": "say what it is, as in 'swarmctl service inspect NAME'",
-  "swarmctl login":
-    "'docker login' does it, and 'swarmctl service create --with-registry-auth' uses it",
-  "swarmctl logs": "'swarmctl service logs NAME' shows what a service writes",
+    "use 'swarmctl task ls' to list tasks, or 'docker' on a node to manage its containers",
+  "swarmctl exec": "use 'swarmctl task exec TASK COMMAND' to run a command in a task's container",
+  "swarmctl info":
+    "use 'swarmctl swarm inspect default' for the swarm and 'swarmctl node ls' for its nodes",
+  "swarmctl inspect": "specify the kind of object, as in 'swarmctl service inspect NAME'",
+  "swarmctl login": "use 'docker login', then 'swarmctl service create --with-registry-auth'",
+  "swarmctl logs": "use 'swarmctl service logs NAME' to see a service's logs",
   "swarmctl ps":
-    "'swarmctl task ls' shows all tasks, 'swarmctl service ps NAME' those of a service",
-  "swarmctl run": "'swarmctl service create' starts containers that are kept running",
-  "swarmctl stats": "'swarmctl task stats' shows what tasks use",
+    "use 'swarmctl task ls' for all tasks, or 'swarmctl service ps NAME' for one service",
+  "swarmctl run": "use 'swarmctl service create' to run containers as a service",
+  "swarmctl stats": "use 'swarmctl task stats' to see the resource usage of tasks",
   "swarmctl config update": `${noChange} 'swarmctl service update NAME --config-add'`,
-  "swarmctl network connect": "a service joins it by 'swarmctl service create --network'",
-  "swarmctl network disconnect": "a service is in the networks that its '--network' names",
-  "swarmctl network prune": `'swarmctl network rm' ${severalNames}`,
-  "swarmctl node availability": "'swarmctl node update NODE --availability' sets it",
-  "swarmctl node label": "'swarmctl node update NODE --label-add' gives it one",
+  "swarmctl network connect": "attach a service with 'swarmctl service create --network'",
+  "swarmctl network disconnect":
+    "detach a service with 'swarmctl service update NAME --network-rm'",
+  "swarmctl network prune": `use 'swarmctl network rm' ${severalNames}`,
+  "swarmctl node availability": "use 'swarmctl node update NODE --availability'",
+  "swarmctl node label": "use 'swarmctl node update NODE --label-add'",
   "swarmctl node prune":
-    "'swarmctl node rm NODE' removes a node that is down; 'swarmctl node df' shows disk usage, and 'docker image prune' on a node frees space",
+    "use 'swarmctl node rm NODE' to remove a node that is down, 'swarmctl node df' to see disk usage, or 'docker image prune' on a node to free space",
   "swarmctl secret update": `${noChange} 'swarmctl service update NAME --secret-add'`,
-  "swarmctl service restart": "'swarmctl service update NAME --force' replaces its tasks",
-  "swarmctl service start": "'swarmctl service scale NAME=1' does it",
-  "swarmctl service stop": "'swarmctl service scale NAME=0' does it",
-  "swarmctl volume prune": `'swarmctl volume rm' ${severalNames}`,
+  "swarmctl service restart": "use 'swarmctl service update NAME --force' to replace its tasks",
+  "swarmctl service start": "use 'swarmctl service scale NAME=1'",
+  "swarmctl service stop": "use 'swarmctl service scale NAME=0'",
+  "swarmctl volume prune": `use 'swarmctl volume rm' ${severalNames}`,
 };
 
-/** What to do instead of a command that Docker has; undefined for other words. */
+/** Returns the alternative to a Docker command, or undefined for any other word. */
 export function answerDockerWord(path: string, word: string): string | undefined {
   const words = `${path} ${word}`;
   return Object.hasOwn(answers, words) ? answers[words] : undefined;

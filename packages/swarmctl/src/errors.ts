@@ -1,22 +1,22 @@
-// What can go wrong, as its user sees it: one line that says what failed, why, and what to do, and an
-// exit code that scripts can rely on (see the README).
+// User-facing errors: one line that says what failed, why, and what to do, and a stable exit code for scripts (see the
+// README).
 
 /** The kinds of failure, each with its exit code. */
 export const exitCodes = {
-  /** Refused or failed. */
+  /** The request was rejected or failed. */
   failed: 1,
-  /** The command line is wrong. */
+  /** The command line is invalid. */
   usage: 2,
   "not-found": 3,
-  /** Not allowed, or no trust. */
+  /** Authentication or authorization failed. */
   auth: 4,
-  /** It exists already, or was changed by someone else meanwhile. */
+  /** The object already exists or was modified concurrently. */
   conflict: 5,
   /** No socket, no manager, or no leader. */
   unavailable: 6,
-  /** A service does not run as asked: its update is paused, or its tasks have failed for good. */
+  /** A service did not converge: its update is paused, or its tasks failed permanently. */
   "not-converged": 7,
-  /** A service runs as before, since its update failed. */
+  /** An update failed and the service was rolled back. */
   "rolled-back": 8,
   timeout: 9,
   interrupted: 130,
@@ -31,14 +31,14 @@ export interface ErrorParts {
   readonly remedy: string;
 }
 
-/** An error to be shown to the user as it is. */
+/** An error whose message is shown to the user unchanged. */
 export class CliError extends Error {
   override readonly name = "CliError";
   readonly kind: ErrorKind;
   readonly parts: ErrorParts;
-  /** For --debug: what was behind it, such as a gRPC status. */
+  /** The underlying cause, such as a gRPC status. Shown with --debug. */
   readonly background: string | undefined;
-  /** Only the exit code tells of it: what the user did is no news to him. */
+  /** Only set the exit code. Used when the user caused the error, for example with Ctrl-C. */
   readonly isSilent: boolean;
 
   constructor(
@@ -61,7 +61,7 @@ export class CliError extends Error {
   }
 }
 
-/** A command that ran in a container has ended: its exit code is ours, and it has said itself what is wrong. */
+/** Exits with the given code and no message, for a command that has already printed its own errors. */
 export class CommandExit extends Error {
   override readonly name = "CommandExit";
   readonly exitCode: number;
@@ -72,7 +72,7 @@ export class CommandExit extends Error {
   }
 }
 
-/** The command line is wrong. */
+/** Creates the error for an invalid command line. */
 export function usageError(what: string, why: string, remedy: string): CliError {
   return new CliError("usage", { what, why, remedy });
 }

@@ -1,14 +1,14 @@
-/** What the system's errors about files mean to people. */
+/** Messages for common filesystem error codes. */
 const reasons: Readonly<Record<string, string>> = {
   EACCES: "permission denied",
-  EISDIR: "it is a folder",
-  ENOENT: "there is no such file or folder",
-  ENOSPC: "there is no space left",
-  ENOTDIR: "a part of its path is no folder",
-  EROFS: "it is on a file system that cannot be written",
+  EISDIR: "it is a directory",
+  ENOENT: "no such file or directory",
+  ENOSPC: "no space left on device",
+  ENOTDIR: "part of the path is not a directory",
+  EROFS: "the filesystem is read-only",
 };
 
-/** Why a file cannot be read or written. */
+/** Describes why a file cannot be read or written. */
 export function describeFileTrouble(error: unknown): string {
   const { code = "", message } = error as NodeJS.ErrnoException;
   return reasons[code] ?? message;

@@ -1,18 +1,18 @@
 import { readdir, readFile, stat } from "node:fs/promises";
 import { describeFileTrouble } from "./file-trouble.ts";
 
-/** A file as a whole, or why there is none. */
+/** The contents of a file, or the reason it cannot be read. */
 export type FoundFile =
   | { readonly ok: true; readonly bytes: Uint8Array }
   | {
       readonly ok: false;
       readonly isMissing: boolean;
       readonly why: string;
-      /** The names in it, if the path is a directory. */
+      /** The directory's entries, if the path is a directory. */
       readonly entries?: readonly string[];
     };
 
-/** No file that people write is as large; one that is would take long to be refused. */
+/** Larger than any handwritten file. Reading a bigger one would only delay the error. */
 const bytesMax = 16 * 2 ** 20;
 
 export async function findFile(path: string): Promise<FoundFile> {
@@ -23,7 +23,7 @@ export async function findFile(path: string): Promise<FoundFile> {
       return { ok: false, isMissing: false, why, entries: await readdir(path) };
     }
     if (stats.size > bytesMax) {
-      return { ok: false, isMissing: false, why: `it has more than ${bytesMax} bytes` };
+      return { ok: false, isMissing: false, why: `it is larger than ${bytesMax} bytes` };
     }
     return { ok: true, bytes: await readFile(path) };
   } catch (error) {

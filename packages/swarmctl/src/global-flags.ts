@@ -1,4 +1,4 @@
-// The flags that every command takes.
+// The flags that every command accepts.
 import { accept, parseDuration, refuse } from "@swarmkit/spec/words";
 import { parseSocketPath } from "./args/socket-path.ts";
 import { parseName } from "./args/text.ts";
@@ -15,7 +15,7 @@ export interface GlobalFlags {
   readonly timeout: number;
 }
 
-/** Long enough for a manager that waits for a leader. */
+/** Long enough for a manager to wait for a leader election. */
 export const defaultTimeoutMs = 60_000;
 
 export const globalFlags: FlagRecords<GlobalFlags> = {
@@ -23,36 +23,36 @@ export const globalFlags: FlagRecords<GlobalFlags> = {
     kind: "value",
     short: "s",
     placeholder: "path",
-    summary: "swarmd's socket (default $SWARM_SOCKET, else /var/run/swarmd.sock)",
+    summary: "path of swarmd's socket (default $SWARM_SOCKET or /var/run/swarmd.sock)",
     parse: parseSocketPath,
   },
   host: {
     kind: "value",
     short: "H",
     placeholder: "url",
-    summary: "a manager, as ssh://me@manager (default $SWARM_HOST, else the context)",
+    summary: "manager to connect to, such as ssh://me@manager (default $SWARM_HOST or the context)",
     parse: parseManagerPlace,
   },
   context: {
     kind: "value",
     placeholder: "name",
-    summary: "a manager's context (default $SWARM_CONTEXT, else the one in use)",
+    summary: "context to use (default $SWARM_CONTEXT or the current context)",
     completes: "context",
     parse: parseName,
   },
-  noResolve: { kind: "switch", short: "n", summary: "show ids instead of names" },
+  noResolve: { kind: "switch", short: "n", summary: "show IDs instead of names" },
   timeout: {
     kind: "value",
     placeholder: "duration",
-    summary: "limit for an answer (default 60s), and for tasks to run (default none)",
+    summary: "timeout for a request (default 60s) and for tasks to run (default none)",
     parse: (text) => {
       const duration = parseDuration(text);
       if (!duration.ok) return duration;
       const timeoutMs = duration.value.seconds * 1000 + duration.value.nanos / 1e6;
       return timeoutMs >= 1 && timeoutMs <= timeoutMsMax
         ? accept(timeoutMs)
-        : refuse("it is out of range", "give at least 1ms and less than 27h");
+        : refuse("it is out of range", "use at least 1ms and less than 27h");
     },
   },
-  debug: { kind: "switch", short: "D", summary: "say more about errors" },
+  debug: { kind: "switch", short: "D", summary: "show debug details for errors" },
 };

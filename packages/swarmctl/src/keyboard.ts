@@ -1,11 +1,11 @@
-// Standard input and its terminal, for a command that runs elsewhere.
+// Standard input and terminal handling for remote commands.
 import { spawnSync } from "node:child_process";
 import type { Keyboard, Terminal } from "./world.ts";
 
-/** Signals that end a program by themselves, and would leave the terminal as it is. */
+/** Signals that terminate the process by default, which would leave the terminal in raw mode. */
 const endingSignals = ["SIGHUP", "SIGTERM", "SIGQUIT"] as const;
 
-/** Takes standard input until `close`. */
+/** Takes over standard input until `close` is called. */
 export function openKeyboard(): Keyboard {
   const { stdin, stdout } = process;
   const watching: (() => void)[] = [];
@@ -30,7 +30,7 @@ export function openKeyboard(): Keyboard {
       process.once("exit", restore);
       for (const signal of endingSignals) process.on(signal, endBy);
       stdin.setRawMode(true);
-      // Node goes on to send the cursor to the left at each line's end, which programs with a whole screen do not expect.
+      // Node's raw mode still translates LF to CRLF on output, which full-screen programs do not expect.
       spawnSync("stty", ["-opost"], { stdio: ["inherit", "ignore", "ignore"] });
     },
     close: () => {
@@ -38,7 +38,7 @@ export function openKeyboard(): Keyboard {
       process.off("exit", restore);
       for (const signal of endingSignals) process.off(signal, endBy);
       for (const stop of watching) stop();
-      // Else the program would wait for what nobody reads any more.
+      // An open stdin would keep the process alive.
       stdin.destroy();
     },
   };

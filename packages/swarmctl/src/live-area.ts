@@ -1,17 +1,17 @@
 import type { ByteOutput } from "./byte-output.ts";
 import { toPrintableLines } from "./format/printable.ts";
 
-/** Lines at the end of a terminal's output that are redrawn as things change. */
+/** A block of lines at the bottom of the terminal that is redrawn in place. */
 export class LiveArea {
   readonly #output: ByteOutput;
   #height = 0;
 
-  /** Takes a raw output, because `write` and `tell` let no cursor movement through. */
+  /** Needs a raw output, because `write` and `tell` filter out cursor movement. */
   constructor(output: ByteOutput) {
     this.#output = output;
   }
 
-  /** Writes `above` for good, and `lines` below it until the next call. No line may be wider than the terminal. */
+  /** Prints `above` permanently, then `lines`, which the next call replaces. No line may be wider than the terminal. */
   draw(above: readonly string[], lines: readonly string[]): void {
     const back = this.#height === 0 ? "" : `\u001b[${this.#height}A\u001b[J`;
     const text = [...above, ...lines].map((line) => `${line}\n`).join("");

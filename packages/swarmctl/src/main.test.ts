@@ -57,8 +57,8 @@ test("data goes to stdout, errors go to stderr, and the exit code says which", a
   expect(await finish(start("node", "ls", "-q"))).toEqual([
     6,
     "",
-    `Error: cannot reach swarmd at ${socketPath}: there is no such socket; is swarmd running? ` +
-      "start it, or name its socket with --socket or $SWARM_SOCKET\n",
+    `Error: cannot reach swarmd at ${socketPath}: the socket does not exist; ` +
+      "start swarmd, or specify its socket with --socket or $SWARM_SOCKET\n",
   ]);
 });
 
@@ -110,6 +110,6 @@ test("output that the disk does not take is an error, not a short list", async (
   const [errors, [exitCode]] = await Promise.all([text(child.stderr), once(child, "close")]);
   expect([exitCode, errors]).toEqual([
     1,
-    expect.stringMatching(/^Error: the output cannot be written: ENOSPC/),
+    expect.stringMatching(/^Error: cannot write the output: ENOSPC/),
   ]);
 });

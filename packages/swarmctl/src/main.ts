@@ -1,4 +1,4 @@
-// The swarmctl program: the world as it is, and the exit code.
+// The entry point of swarmctl. Builds the real `World`, runs the program and sets the exit code.
 import { setTimeout } from "node:timers/promises";
 import { isatty } from "node:tty";
 import { isDeepStrictEqual } from "node:util";
@@ -15,14 +15,14 @@ const words: readonly string[] = process.argv.slice(2);
 const contexts = new ContextStore(findSettingsFolder(process.env));
 let earlyTunnel = startEarly(words, process.env, contexts);
 
-/** Node's stream of it takes a while to load, and few commands read it. */
+/** Avoids process.stdin, which is slow to initialize and which few commands read. */
 const isInputTerminal = isatty(0);
 
-/** Of the file that starts the built program: the next start has what is compiled by then. */
+/** Provided by the bundle's launcher. Saves the compile cache for the next start. */
 declare const keepCompiled: (() => Promise<void>) | undefined;
 
 const interruption = new AbortController();
-/** Then most of what any command needs has been compiled. */
+/** By the time a command connects, most of the commonly used code has been compiled. */
 let hasConnected = false;
 
 const world: World = {
@@ -34,7 +34,7 @@ const world: World = {
   now: () => Date.now(),
   random: () => Math.random(),
   pause: async (delayMs, signal) => {
-    // Longer ones are cut short by Node.
+    // Node fires a timer immediately if its delay exceeds 32 bits.
     const timer = setTimeout(Math.min(delayMs, 2 ** 31 - 1), undefined, { signal });
     await timer.catch(() => undefined);
   },
@@ -90,7 +90,7 @@ const world: World = {
 function findTerminal(): Terminal | undefined {
   const { isTTY, columns, rows } = process.stderr;
   if (!isTTY || process.env["TERM"] === "dumb") return undefined;
-  // Some terminals do not say how large they are, or say 0.
+  // Some terminals report no size, or a size of 0.
   return { columns: columns || 80, rows: rows || 24 };
 }
 
@@ -111,7 +111,7 @@ async function confirm(question: string): Promise<boolean> {
     const answer = await reader.question(`${question} [y/N] `, { signal: interruption.signal });
     return /^y(?:es)?$/i.test(answer.trim());
   } catch {
-    // Whoever interrupts has not said yes.
+    // An interrupt counts as no.
     return false;
   } finally {
     reader.close();
@@ -130,7 +130,7 @@ async function connect({ place, ...options }: ConnectOptions): Promise<ControlCl
   return await connectOverSsh(tunnel, options);
 }
 
-/** What was begun for this place; what was begun for another ends. */
+/** Returns the early tunnel if it leads to this manager, and otherwise closes it. */
 function takeEarlyTunnel(place: ManagerPlace): Tunnel | undefined {
   const tunnel = earlyTunnel;
   earlyTunnel = undefined;
@@ -139,14 +139,18 @@ function takeEarlyTunnel(place: ManagerPlace): Tunnel | undefined {
   return undefined;
 }
 
-/** The one part of the program that is a file of its own, since all other commands do without it. */
+/** Loads the `top` UI, which is a separate bundle because no other command needs it. */
 async function loadView(): Promise<typeof import("./ui/run-top.tsx")> {
   try {
     return await import("./ui/run-top.tsx");
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);
-    const remedy = "install swarmctl-ui.mjs in the folder of swarmctl";
-    throw new CliError("failed", { what: "cannot load the view", why, remedy }, { cause: error });
+    const remedy = "install swarmctl-ui.mjs in the same directory as swarmctl";
+    throw new CliError(
+      "failed",
+      { what: "cannot load the terminal UI", why, remedy },
+      { cause: error },
+    );
   }
 }
 
@@ -157,25 +161,25 @@ function toByteOutput(stream: NodeJS.WriteStream): ByteOutput {
   };
 }
 
-// Whoever read our output has had enough, as `head` has after ten lines.
+// EPIPE means that the reader, such as `head`, has all the output it wants.
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {
   if (error.code === "EPIPE") process.exit(0);
-  // Half a list that looks whole would be worse than none.
-  process.stderr.write(`Error: the output cannot be written: ${error.message}\n`, () => {
+  // Fail loudly, so that truncated output is not mistaken for complete output.
+  process.stderr.write(`Error: cannot write the output: ${error.message}\n`, () => {
     process.exit(1);
   });
 });
 
-// Once: whoever presses Ctrl-C again wants out.
+// Handle only the first Ctrl-C. A second one terminates the process.
 process.once("SIGINT", () => interruption.abort());
 
-// All the rest is loaded while ssh is on its way.
+// Load the rest of the program while ssh is connecting.
 void import("./program.ts").then(async ({ runProgram }) => {
   process.exitCode = await runProgram(words, world);
-  // The command has asked no manager after all.
+  // Close the early tunnel if the command never used it.
   earlyTunnel?.close();
   if (hasConnected && typeof keepCompiled === "function") await keepCompiled();
-  // By itself Node would wait for connections to say goodbye.
+  // Exit explicitly, because Node would otherwise wait for connections to close.
   if (isWritten(process.stdout) && isWritten(process.stderr)) process.exit();
 });
 

@@ -1,28 +1,28 @@
 import { CliError } from "./errors.ts";
 
-/** A file that is not there for others until it is whole. */
+/** A file that becomes visible only when it is complete. */
 export interface NewFile {
   write(bytes: Uint8Array): Promise<void>;
-  /** Puts it in its place, durably. */
+  /** Durably moves the file into place. */
   commit(): Promise<void>;
-  /** Leaves nothing behind; does nothing after a commit. */
+  /** Removes the temporary file. Does nothing after a commit. */
   discard(): Promise<void>;
 }
 
 /**
- * Begins a file that only its owner may read. Throws CliError when one is there already and is not to be
- * replaced, or when none can be made; so do the file's methods.
+ * Starts a file that only its owner can read. Throws CliError if the file cannot be created, or if it exists and
+ * `replaces` is false. The file's methods also throw CliError.
  */
 export type CreateFile = (
   path: string,
   options: { readonly replaces: boolean },
 ) => Promise<NewFile>;
 
-/** The error for a path that is taken. */
+/** The error for a path that already exists. */
 export function alreadyThere(path: string): CliError {
   return new CliError("conflict", {
     what: `cannot write ${path}`,
-    why: "a file is there already",
-    remedy: "name another one, or replace it with --force",
+    why: "the file already exists",
+    remedy: "choose another path, or use --force to overwrite it",
   });
 }

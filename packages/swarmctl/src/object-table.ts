@@ -5,7 +5,7 @@ interface Stored {
   readonly meta: Meta;
 }
 
-/** Objects of one kind, from a list and what a watch that began before it tells. */
+/** A cache of one kind of object, built from a list and from a watch that started before the list. */
 export class ObjectTable<T extends Stored> {
   readonly #byId: Map<string, T>;
 
@@ -21,7 +21,7 @@ export class ObjectTable<T extends Stored> {
     return this.#byId.get(id);
   }
 
-  /** Takes in a change, but not one that is older than what is known. */
+  /** Applies an event, unless it is older than the cached version. */
   apply(action: WatchMessageEvent["action"], object: T | undefined): void {
     if (object === undefined) return;
     const known = this.#byId.get(object.id);

@@ -165,7 +165,7 @@ describe("a manager's refusal", () => {
   test("cannot move the cursor, and stays on one line", async () => {
     const { stderr } = await runSwarmctl("node ls", refusing("INTERNAL", "a\n\u001b[2Jb\tc"));
     expect(stderr).toBe(
-      "Error: node ls failed: a ?[2Jb c; swarmd's log on the manager says more\n",
+      "Error: node ls failed: a ?[2Jb c; check swarmd's log on the manager for details\n",
     );
   });
 
@@ -183,7 +183,7 @@ describe("a manager's refusal", () => {
         kind: "not-found",
         what: "node ls failed",
         why: "gone",
-        remedy: "look with 'ls' for what there is",
+        remedy: "use 'ls' to list the existing objects",
         exitCode: 3,
         background: "gRPC 5 NOT_FOUND",
       },
@@ -204,7 +204,7 @@ describe("a defect", () => {
     const { stderr, exitCode } = await runSwarmctl("node ls", options);
     expect(stderr).toBe(
       "Error: node ls failed: x is not a function; " +
-        "this is a defect of swarmctl: run it again with --debug and report what it says\n",
+        "this is a bug in swarmctl; run the command again with --debug and report the output\n",
     );
     expect(exitCode).toBe(1);
     expect((await runSwarmctl("node ls --debug", options)).stderr).toContain("program.test.ts");

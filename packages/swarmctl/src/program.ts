@@ -1,4 +1,4 @@
-// From a command line to an exit code.
+// Runs a command line and returns its exit code.
 import { type CommandLine, readCommandLine } from "./command-line.ts";
 import { connectLater } from "./connect-later.ts";
 import { findPlace } from "./contexts/find-place.ts";
@@ -6,7 +6,7 @@ import { toPrintable, toPrintableLines } from "./format/printable.ts";
 import { reportError } from "./report-error.ts";
 import type { World } from "./world.ts";
 
-/** Runs the words after the program's name; gives the exit code. Never throws. */
+/** Runs the arguments after the program name and returns the exit code. Never throws. */
 export async function runProgram(words: readonly string[], given: World): Promise<number> {
   const world = withPrintableText(given);
   if (words[0] === "__complete") {
@@ -27,7 +27,7 @@ export async function runProgram(words: readonly string[], given: World): Promis
   } catch (error) {
     const { text, exitCode } = reportError(error, {
       command,
-      // The command line may not have been understood: look for these two as words.
+      // Parsing may have failed, so look for these two flags in the raw arguments.
       isDebug: words.some((word) => word === "--debug" || word === "-D"),
       isJson: words.some(
         (word, index) =>
@@ -40,8 +40,8 @@ export async function runProgram(words: readonly string[], given: World): Promis
 }
 
 /**
- * Names, labels and errors come from nodes and other users, so no text may control the terminal. Data that is piped
- * stays exact, and only `outputs` passes raw bytes.
+ * Escapes control characters, because names, labels and errors come from nodes and other users. Piped data is left
+ * unchanged, and only `outputs` passes raw bytes to a terminal.
  */
 function withPrintableText(world: World): World {
   const { confirm, outputs } = world;
@@ -58,7 +58,7 @@ async function runCommand(
   { command, input, globals, notes }: CommandLine & { readonly kind: "run" },
   world: World,
 ): Promise<void> {
-  // Who wants to hear nothing on the way knows what he typed.
+  // --quiet also suppresses notes about the flags.
   if (input.flags["quiet"] !== true) {
     for (const note of notes) world.writeError(`Note: ${toPrintable(note)}\n`);
   }

@@ -1,4 +1,4 @@
-// From what Commander read to checked values.
+// Converts Commander's raw option values to validated flag values.
 
 import type { Parsed } from "@swarmkit/spec/words";
 import type { Command } from "commander";
@@ -6,16 +6,16 @@ import { everyComma, type Separated } from "./args/commas.ts";
 import { type AnyFlag, flagName } from "./define-command.ts";
 import { usageError } from "./errors.ts";
 
-/** Values of flags by their keys; a flag that was not given is not there. */
+/** Flag values by key. Flags that were not given are absent. */
 export type Values = Readonly<Record<string, unknown>>;
 
-/** What the flags say, and what their user should know about it. */
+/** The parsed flags, and notes for the user about how they were interpreted. */
 export interface FlagReading {
   readonly values: Values;
   readonly notes: readonly string[];
 }
 
-/** Reads some flags of a command. Throws CliError for one that does not parse. */
+/** Parses the given flags of a command. Throws CliError for an invalid value. */
 export function readFlags(command: Command, flags: Readonly<Record<string, AnyFlag>>): FlagReading {
   const values: Record<string, unknown> = {};
   const notes: string[] = [];
@@ -37,7 +37,7 @@ function readRaw(command: Command, key: string): Raw | undefined {
   return values[key] === false ? true : undefined;
 }
 
-/** Whether a flag's name begins with `no`. */
+/** Whether a flag's name starts with `no`. */
 export function isNegative(key: string): boolean {
   return /^no[A-Z]/.test(key);
 }
@@ -57,11 +57,11 @@ function parseFlag(key: string, flag: AnyFlag, raw: Raw, tell: TellNote): unknow
   return unwrap(key, texts.join(","), flag.parse(items, texts), tell);
 }
 
-/** The values themselves may be secrets. */
+/** Does not print the values, which may be sensitive. */
 function explainDoubt(doubt: NonNullable<Separated["doubt"]>, values: readonly string[]): string {
   return doubt === "several"
-    ? `was cut at commas into ${values.length} values; for one value put double quotes around all of it, '"a,b"'`
-    : "was not cut at its commas, since there are quotes in it; for several values repeat the flag";
+    ? `was split at commas into ${values.length} values; to pass a single value, wrap it in double quotes: '"a,b"'`
+    : "was not split at commas because it contains quotes; to pass several values, repeat the flag";
 }
 
 function unwrap<T>(key: string, text: string, parsed: Parsed<T>, tell: TellNote): T {

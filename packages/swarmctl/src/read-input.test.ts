@@ -22,10 +22,8 @@ test("a file is read byte for byte", async () => {
 test("what cannot be read, or is too large to be kept, is an error that names it", async () => {
   const [missing, large] = [join(directory, "missing"), join(directory, "large")];
   writeFileSync(large, new Uint8Array(1_024_001));
-  await expect(readInput(missing, signal)).rejects.toThrow(
-    `cannot read ${missing}: there is no such file`,
-  );
-  await expect(readInput(large, signal)).rejects.toThrow("it has more than 1024000 bytes");
+  await expect(readInput(missing, signal)).rejects.toThrow(`cannot read ${missing}: no such file`);
+  await expect(readInput(large, signal)).rejects.toThrow("it is larger than 1024000 bytes");
 });
 
 test("an interruption ends the reading", async () => {

@@ -3,15 +3,15 @@ import { addAbortSignal, type Readable } from "node:stream";
 import { CliError } from "./errors.ts";
 import { describeFileTrouble } from "./file-trouble.ts";
 
-/** Nothing that a manager keeps for a user may be as large (SwarmKit's limit for configs). */
+/** SwarmKit's size limit for configs, the largest user data that a manager stores. */
 const inputBytesMax = 1000 * 1024;
 
-/** Reads a file, or standard input for `-`, whole. Throws CliError when that cannot be. */
+/** Reads a whole file, or standard input for `-`. Throws CliError on failure. */
 export async function readInput(path: string, signal: AbortSignal): Promise<Uint8Array> {
   const isStandardInput = path === "-";
   const name = isStandardInput ? "standard input" : path;
   if (isStandardInput && process.stdin.isTTY) {
-    process.stderr.write("Reading what you type: end it with Ctrl-D on a new line\n");
+    process.stderr.write("Reading from standard input; press Ctrl-D on a new line to finish\n");
   }
   const stream: Readable = isStandardInput ? process.stdin : createReadStream(path);
   addAbortSignal(signal, stream);
@@ -23,7 +23,7 @@ export async function readInput(path: string, signal: AbortSignal): Promise<Uint
     const parts = {
       what: `cannot read ${name}`,
       why: describeFileTrouble(error),
-      remedy: "name a file that you may read",
+      remedy: "specify a readable file",
     };
     throw new CliError("failed", parts, { cause: error });
   }
@@ -38,8 +38,8 @@ async function readAll(stream: Readable, name: string): Promise<Uint8Array> {
     if (bytes <= inputBytesMax) continue;
     throw new CliError("failed", {
       what: `cannot use ${name}`,
-      why: `it has more than ${inputBytesMax} bytes, which no secret or config may have`,
-      remedy: "give something smaller, or put it into the image or a volume",
+      why: `it is larger than ${inputBytesMax} bytes, the limit for secrets and configs`,
+      remedy: "use a smaller file, or put the data in the image or a volume",
     });
   }
   return Buffer.concat(chunks);

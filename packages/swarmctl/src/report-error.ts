@@ -1,4 +1,4 @@
-// Errors on stderr: one line for people, one object for programs.
+// Formats errors for stderr, as a line of text or a JSON object.
 import { describeRpcError, RpcError } from "./client/rpc-error.ts";
 import { CliError, CommandExit, exitCodes } from "./errors.ts";
 import { toPrintable } from "./format/printable.ts";
@@ -9,13 +9,13 @@ export interface ErrorReport {
 }
 
 export interface ReportOptions {
-  /** The words of the command, for example `service update`. */
+  /** The command name, for example `service update`. */
   readonly command: string;
   readonly isDebug: boolean;
   readonly isJson: boolean;
 }
 
-/** What to print about an error, and what to exit with. */
+/** Returns the text to print for an error, and the exit code. */
 export function reportError(error: unknown, options: ReportOptions): ErrorReport {
   if (error instanceof AggregateError) return reportEach(error.errors, options);
   if (error instanceof CommandExit) return { text: "", exitCode: error.exitCode };
@@ -35,7 +35,7 @@ export function reportError(error: unknown, options: ReportOptions): ErrorReport
   return { text: `Error: ${line}\n${stack}`, exitCode };
 }
 
-/** One line for each; the exit code is that of the first. */
+/** Reports one line per error, with the exit code of the first. */
 function reportEach(errors: readonly unknown[], options: ReportOptions): ErrorReport {
   const reports = errors.map((error) => reportError(error, options));
   const exitCode = reports[0]?.exitCode ?? exitCodes.failed;
@@ -50,7 +50,7 @@ function toCliError(error: unknown, command: string): CliError {
     {
       what: `${command === "" ? "swarmctl" : command} failed`,
       why: error instanceof Error ? error.message : String(error),
-      remedy: "this is a defect of swarmctl: run it again with --debug and report what it says",
+      remedy: "this is a bug in swarmctl; run the command again with --debug and report the output",
     },
     { cause: error },
   );

@@ -1,6 +1,6 @@
 import { suggest } from "@swarmkit/spec/words";
 
-/** What a flag does to a list, and which list: `--env-add` and `--add-env` add to `env`. */
+/** A flag's operation and the list it applies to. Both `--env-add` and `--add-env` add to `env`. */
 interface ListChange {
   readonly kind: "add" | "rm";
   readonly list: string;
@@ -15,7 +15,7 @@ const kinds: Readonly<Record<string, ListChange["kind"]>> = {
   del: "rm",
 };
 
-/** Letters that Docker has for flags of what is being created. */
+/** Docker's short flags for `create` commands. */
 const letters: Readonly<Record<string, string>> = {
   "-e": "--env",
   "-l": "--label",
@@ -23,8 +23,8 @@ const letters: Readonly<Record<string, string>> = {
 };
 
 /**
- * The flag that was probably meant. A word for adding or taking away never leads to a flag that replaces the whole
- * list: who follows the hint would lose the rest. What is being created has no rest.
+ * Suggests the flag that the user probably meant. An add or remove flag never suggests one that replaces the whole
+ * list, which would discard the other items. `create` commands are exempt, because there are no existing items.
  */
 export function suggestFlag(
   word: string,
@@ -32,7 +32,7 @@ export function suggestFlag(
 ): string | undefined {
   const wanted = readListChange(word);
   if (wanted === undefined) {
-    // What `service create` calls --dns, or -e, is --dns-add and --env-add where there are some already.
+    // --dns and -e of `service create` correspond to --dns-add and --env-add of `service update`.
     const adding = `${letters[word] ?? word}-add`;
     return flags.includes(adding) ? adding : suggest(word, flags);
   }

@@ -1,7 +1,7 @@
-/** Waits so many milliseconds, or until the signal is aborted. */
+/** Waits for `delayMs`, or until the signal is aborted. */
 export type Pause = (delayMs: number, signal: AbortSignal) => Promise<void>;
 
-/** Reads a stream without waiting longer than there is time. */
+/** Reads a stream with a timeout on each read. */
 export class TimedIterator<T> {
   readonly #iterator: AsyncIterator<T, void>;
   readonly #pause: Pause;
@@ -12,7 +12,7 @@ export class TimedIterator<T> {
     this.#pause = pause;
   }
 
-  /** The next value; undefined when the time is over before it comes. Infinity waits for ever. */
+  /** Returns the next value, or undefined on a timeout. Infinity disables the timeout. */
   async next(delayMs: number): Promise<IteratorResult<T, void> | undefined> {
     this.#pending ??= this.#iterator.next();
     const over = new AbortController();
@@ -26,7 +26,7 @@ export class TimedIterator<T> {
     }
   }
 
-  /** Ends the stream, whose last value may still be awaited. */
+  /** Closes the stream, even if a read is pending. */
   close(): void {
     this.#pending?.catch(() => undefined);
     void this.#iterator.return?.().catch(() => undefined);

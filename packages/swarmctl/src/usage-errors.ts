@@ -4,21 +4,21 @@ import { answerDockerWord } from "./docker-words.ts";
 import { type CliError, usageError } from "./errors.ts";
 import { suggestFlag } from "./suggest-flag.ts";
 
-/** The command that a complaint is about. */
+/** The command that a parse error refers to. */
 export interface Complained {
   /** For example `swarmctl service create`. */
   readonly path: string;
-  /** Its flags, dashes included. */
+  /** The command's flags, including dashes. */
   readonly flags: readonly string[];
-  /** The commands below it, aliases included. */
+  /** The subcommands, including aliases. */
   readonly commands: readonly string[];
 }
 
-/** Commander's complaint about a command line in our words. */
+/** Converts a Commander parse error to a usage error. */
 export function explainCommanderError(error: CommanderError, about: Complained): CliError {
   const { path } = about;
   const complaint = error.message.replace(/^error: /, "");
-  const help = `'${path} --help' shows what there is`;
+  const help = `run '${path} --help' for usage`;
   const word = /'([^'=]*)/.exec(complaint)?.[1] ?? "";
   const offer = (near: string | undefined): string =>
     near === undefined ? help : `did you mean ${near}?`;
@@ -32,12 +32,16 @@ export function explainCommanderError(error: CommanderError, about: Complained):
         answerDockerWord(path, word) ?? offer(suggest(word, about.commands)),
       );
     case "commander.missingArgument":
-      return usageError(complaint, `'${path}' needs it`, help);
+      return usageError(complaint, `'${path}' requires it`, help);
     case "commander.optionMissingArgument":
-      return usageError(complaint, "the flag needs a value", help);
+      return usageError(complaint, "the flag requires a value", help);
     case "commander.excessArguments":
-      return usageError(complaint.replace(/\. Expected.*$/, ""), "it takes no more", help);
+      return usageError(
+        complaint.replace(/\. Expected.*$/, ""),
+        "the extra arguments are not accepted",
+        help,
+      );
     default:
-      return usageError("wrong command line", complaint, help);
+      return usageError("invalid command line", complaint, help);
   }
 }

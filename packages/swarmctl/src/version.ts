@@ -1,5 +1,5 @@
-/** The version of this build; the package's, as released. */
+/** The release version, which must match package.json. */
 export const version = "0.2.0";
 
-/** How the program calls itself. */
+/** The text that `swarmctl version` prints. */
 export const versionText: string = `swarmctl swarmkit ${version}`;

@@ -8,16 +8,16 @@ import type { ManagerPlace } from "./ssh/manager-place.ts";
 import type { Pause } from "./timed-iterator.ts";
 import type { Sight } from "./top/swarm.ts";
 
-/** How to reach a manager. */
+/** Options for connecting to a manager. */
 export interface ConnectOptions {
   readonly place: ManagerPlace;
-  /** How long a call may take. */
+  /** The timeout of each call. */
   readonly timeoutMs: number;
-  /** Gives up all calls. */
+  /** Cancels all calls. */
   readonly signal: AbortSignal;
-  /** Whether the user may be asked for a passphrase and the like. */
+  /** Whether the user may be prompted, for example for a passphrase. */
   readonly mayAsk: boolean;
-  /** Called when the way there is lost, so that only another client can reach it. */
+  /** Called when the transport is lost and a new client is needed. */
   readonly onLost: () => void;
 }
 
@@ -26,70 +26,70 @@ export interface Terminal {
   readonly rows: number;
 }
 
-/** Standard input and its terminal, for a command that runs elsewhere. */
+/** Standard input and its terminal, for remote commands. */
 export interface Keyboard {
   /** Whether standard input is a terminal. */
   readonly isTerminal: boolean;
-  /** Standard input, until its end. */
+  /** The bytes of standard input. */
   readonly input: AsyncIterable<Uint8Array>;
-  /** Of the terminal that shows the output; undefined when it is none. */
+  /** Returns the size of the output terminal, or undefined if the output is not a terminal. */
   findSize(): Terminal | undefined;
-  /** Calls `listener` when that has another size. */
+  /** Calls `listener` when the terminal is resized. */
   watchSize(listener: () => void): void;
-  /** Each key comes as it is pressed, Ctrl-C too, and none is shown, until the keyboard is closed. */
+  /** Enables raw mode until `close`: keys, including Ctrl-C, are delivered immediately and not echoed. */
   passKeys(): void;
-  /** The terminal is as it was, and nothing more is read. */
+  /** Restores the terminal and stops reading. */
   close(): void;
 }
 
-/** Shows the swarm on the whole terminal until the user leaves. Throws what the sights throw. */
+/** Shows the full-screen view until the user quits. Rethrows errors from the snapshot stream. */
 export type ShowTop = (sights: AsyncGenerator<Sight, void, undefined>) => Promise<void>;
 
-/** Whether something answers at a manager's address, and what time it has. */
+/** Whether a manager's address responds, and the time on its clock. */
 export type ManagerSight =
   | { readonly isReached: true; readonly clockMs?: number }
   | { readonly isReached: false; readonly why: string };
 
 /** The host that the program runs on. */
 export interface ThisHost {
-  /** What its `sh` prints for a script, as far as it comes in time. Throws CliError where there is none. */
+  /** Runs a script with `sh` and returns its output up to the timeout. Throws CliError if there is no shell. */
   runScript(script: string): Promise<string>;
   /** `address` is `host:port`. */
   lookAtManager(address: string): Promise<ManagerSight>;
 }
 
-/** All that the program sees of the world around it. */
+/** All of the program's I/O, behind an interface that tests can replace. */
 export interface World {
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Aborted when the user interrupts. */
   readonly signal: AbortSignal;
   readonly columns: number;
-  /** The terminal that stderr is; undefined when it is none, or one that cannot go back. */
+  /** The terminal behind stderr. Undefined if it is not a terminal or cannot move the cursor. */
   readonly terminal: Terminal | undefined;
-  /** Undefined where input or output is no terminal. */
+  /** Undefined if stdin or stdout is not a terminal. */
   readonly showTop: ShowTop | undefined;
   now(): number;
-  /** A number from 0 to below 1, for names that are made up. */
+  /** Returns a random number in [0, 1), for generated names. */
   random(): number;
   readonly pause: Pause;
   writeOutput(text: string): void;
   writeError(text: string): void;
   readonly outputs: ByteOutputs;
   readonly createFile: CreateFile;
-  /** Where the user is; an absolute path. */
+  /** The absolute path of the working directory. */
   readonly folder: string;
   readonly contexts: ContextStore;
-  /** Reads a file whole, or standard input for `-`. Throws CliError. */
+  /** Reads a whole file, or standard input for `-`. Throws CliError. */
   readInput(path: string): Promise<Uint8Array>;
   /** Reads a file that may be missing. */
   findFile(path: string): Promise<FoundFile>;
   openKeyboard(): Promise<Keyboard>;
   readonly hosts: HostAccess;
-  /** Has the user say yes or no; undefined where nobody could answer. */
+  /** Asks the user a yes/no question. Undefined if there is no terminal. */
   readonly confirm: ((question: string) => Promise<boolean>) | undefined;
-  /** See `findRegistryAuth` of `docker-login.ts`. */
+  /** See `findRegistryAuth` in `docker-login.ts`. */
   findRegistryAuth(registry: string): Promise<string | undefined>;
   findHost(): Promise<ThisHost>;
-  /** Makes a client. Commands that ask no manager never come here. */
+  /** Creates a client. Not called for commands that need no manager. */
   connect(options: ConnectOptions): Promise<ControlClient>;
 }

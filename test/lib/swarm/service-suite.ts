@@ -76,7 +76,9 @@ async function testRollingUpdate(swarm: TestSwarm): Promise<void> {
   await swarm.untilRunning(id, 4, (task) => hasImage(task, image));
   const failed = await swarm.ctl("service", "update", "rolled", "--command", "false");
   expect(failed, "an update that fails ends the waiting").toMatchObject({ status: 7 });
-  expect(failed.stderr).toContain("Error: service rolled is paused: update paused due to failure");
+  expect(failed.stderr).toContain(
+    "Error: the update of service rolled is paused: update paused due to failure",
+  );
 }
 
 async function testReplacement(swarm: TestSwarm): Promise<void> {

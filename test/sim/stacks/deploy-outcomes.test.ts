@@ -168,7 +168,7 @@ test("a restart that an interrupted deployment owes is made by the next, once", 
   const { exitCode, stdout } = await world.run(withDb("db:2"));
   expect([exitCode, stdout]).toEqual([
     0,
-    expect.stringContaining("shop_web  runs again; new tasks"),
+    expect.stringContaining("shop_web  forced restart; replaces tasks"),
   ]);
   expect((await world.run(withDb("db:2"))).writes).toEqual([]);
   const { stdout: config } = await world.run({ line: "stack config shop" });
@@ -251,7 +251,7 @@ describe("a secret", () => {
   test("keeps only its current version and the one for a rollback", async () => {
     const world = new DeployWorld();
     for (const password of ["1", "2"]) await world.run(using(password));
-    expect((await world.run(using("3"))).stdout).toMatch(/^- secret +shop_key +an old version$/m);
+    expect((await world.run(using("3"))).stdout).toMatch(/^- secret +shop_key +old version$/m);
     expect(listData(world)).toEqual(["2", "3"]);
     expect((await world.run(using("3"))).writes).toEqual([]);
   });
@@ -264,7 +264,7 @@ describe("a secret", () => {
       await world.run({ line: `secret create ${label} shop_key /shop/key`, files: { key: "1" } });
       const { exitCode, stdout, stderr } = await world.run({ ...using("2"), lacksDryRun });
       expect(exitCode, stderr).toBe(0);
-      expect(`${stdout}${stderr}`).toContain(lacksDryRun ? "may have changed" : "a new version");
+      expect(`${stdout}${stderr}`).toContain(lacksDryRun ? "may have changed" : "new version");
       expect(listData(world)).toEqual(["2"]);
     },
   );

@@ -71,7 +71,7 @@ async function deployAlone(world: DeployWorld, file: FileModel): Promise<void> {
     expect(result.writes, output).toEqual([]);
     return;
   }
-  const isEmpty = diff.stdout === "Stack shop is as its files say\n";
+  const isEmpty = diff.stdout === "Stack shop is up to date\n";
   if (isEmpty) note("empty diff");
   // A deployment that fails stops before the rest of its plan.
   if (isEmpty || result.exitCode === 0) expect(result.writes.length === 0, output).toBe(isEmpty);
@@ -82,7 +82,7 @@ async function deployAlone(world: DeployWorld, file: FileModel): Promise<void> {
   expect(result.exitCode, output).toBe(0);
   expect(findMismatches(file, world.view), output).toEqual([]);
   const after = await world.run(toCommand("diff", file));
-  expect(after.stdout, output).toBe("Stack shop is as its files say\n");
+  expect(after.stdout, output).toBe("Stack shop is up to date\n");
 }
 
 /** The other deployment may change the swarm between this one's last look and its exit. */

@@ -1,15 +1,16 @@
-// What can go wrong between swarmctl and swarmd, apart from a manager's refusal.
+// Errors for transport failures between swarmctl and swarmd, as opposed to requests that a manager rejects.
 import { CliError } from "../errors.ts";
 import type { NodeStatus } from "./node-status.ts";
 
-/** The connection ended under way. */
+/** The connection closed during a request. */
 export function connectionLost(cause: Error | undefined): CliError {
   return new CliError(
     "unavailable",
     {
       what: "lost the connection to swarmd",
-      why: "it ended before the answer came, so the request may or may not have been carried out",
-      remedy: "see whether swarmd still runs, look at the result, then try again if need be",
+      why: "it closed before the response arrived, so the request may or may not have been applied",
+      remedy:
+        "check that swarmd is running and whether the change took effect, then retry if needed",
     },
     cause === undefined ? {} : { background: cause.message, cause },
   );
@@ -17,30 +18,30 @@ export function connectionLost(cause: Error | undefined): CliError {
 
 export function timedOut(timeoutMs: number): CliError {
   return new CliError("timeout", {
-    what: "no answer from swarmd",
-    why: `it took longer than ${timeoutMs / 1000} s`,
-    remedy: "see with 'swarmctl node ls' whether there is a leader, or allow more with --timeout",
+    what: "no response from swarmd",
+    why: `timed out after ${timeoutMs / 1000} s`,
+    remedy: "run 'swarmctl node ls' to check that there is a leader, or increase --timeout",
   });
 }
 
 export function interrupted(): CliError {
   return new CliError("interrupted", {
     what: "interrupted",
-    why: "the request was under way and may or may not have been carried out",
-    remedy: "look at the result before you try again",
+    why: "the request was in flight and may or may not have been applied",
+    remedy: "check whether it took effect before you retry",
   });
 }
 
-/** Something answers at the socket, but not as a gRPC server does. */
+/** The process behind the socket is not a gRPC server. */
 export function notSwarmd(socketPath: string, why: string): CliError {
   return new CliError("unavailable", {
-    what: `cannot talk to ${socketPath}`,
+    what: `cannot communicate with ${socketPath}`,
     why,
-    remedy: "name swarmd's socket with --socket or $SWARM_SOCKET",
+    remedy: "specify swarmd's socket with --socket or $SWARM_SOCKET",
   });
 }
 
-/** Nothing can be reached at the socket. */
+/** The connection to the socket failed. */
 export function socketUnreachable(error: NodeJS.ErrnoException, socketPath: string): CliError {
   const [why, remedy] = reasons[error.code ?? ""] ?? [
     error.message,
@@ -53,41 +54,41 @@ export function socketUnreachable(error: NodeJS.ErrnoException, socketPath: stri
   );
 }
 
-/** Managers that are named at most. */
+/** Maximum number of managers named in an error. */
 const namedManagersMax = 5;
 
-/** swarmd runs, but no manager takes commands here. */
+/** swarmd is running, but this node is not a manager that accepts commands. */
 export function noManager({ state, managers }: NodeStatus, socketPath: string): CliError {
   const hosts = [...new Set(managers.map((address) => address.replace(/:\d+$/, "")))];
   const known = hosts.length === 0 ? "" : ` (${hosts.slice(0, namedManagersMax).join(", ")})`;
   const parts = {
     worker: {
-      why: "this node is a worker, and only managers take commands",
-      remedy: `run this on a manager${known}, or have this node promoted there with 'swarmctl node promote'`,
+      why: "this node is a worker, and only managers accept commands",
+      remedy: `run this command on a manager${known}, or promote this node from there with 'swarmctl node promote'`,
     },
     joining: {
-      why: "it runs, but this node is in no swarm yet and waits to be let in",
-      remedy: `on a manager${known} 'swarmctl node ls' shows who waits, and 'swarmctl node accept ID' lets it in`,
+      why: "swarmd is running, but this node is still waiting to join a swarm",
+      remedy: `on a manager${known}, run 'swarmctl node ls' to list pending nodes and 'swarmctl node accept ID' to accept this one`,
     },
     manager: {
-      why: "it runs, but this manager takes no commands yet",
-      remedy: "try again in a few seconds; if it lasts, swarmd's log says what it waits for",
+      why: "swarmd is running, but this manager is not ready yet",
+      remedy: "try again in a few seconds; if the problem persists, check swarmd's log",
     },
   }[state];
   return new CliError("unavailable", { what: `cannot reach swarmd at ${socketPath}`, ...parts });
 }
 
 const denied = ["permission denied", "run as root, or as a member of the socket's group"] as const;
-const silent = ["nobody listens there", "is swarmd running? start it, then try again"] as const;
+const silent = ["nothing is listening on the socket", "start swarmd, then try again"] as const;
 
-/** Why a socket cannot be connected to, and what to do, by the system's error. */
+/** The reason and the remedy for each connection error code. */
 const reasons: Readonly<Record<string, readonly [string, string]>> = {
   EACCES: denied,
   EPERM: denied,
   ECONNREFUSED: silent,
   ENOTSOCK: silent,
   ENOENT: [
-    "there is no such socket",
-    "is swarmd running? start it, or name its socket with --socket or $SWARM_SOCKET",
+    "the socket does not exist",
+    "start swarmd, or specify its socket with --socket or $SWARM_SOCKET",
   ],
 };

@@ -1,6 +1,6 @@
-// Opens the control socket. swarmd's takes plain HTTP/2, which starts faster; SwarmKit's own takes TLS
-// only. A server's first frame is its settings, so a connection that ends before them did not
-// understand us, has carried out nothing, and is tried again with TLS.
+// Opens the control socket. swarmd accepts plain HTTP/2, which connects faster, while Go SwarmKit accepts only TLS. A
+// server's first frame is SETTINGS. If the connection closes before that frame, the server has processed nothing, so it
+// is safe to retry with TLS.
 import { connect as connectSocket, type Socket } from "node:net";
 import { CliError } from "../errors.ts";
 import { interrupted, noManager, notSwarmd, socketUnreachable, timedOut } from "./call-errors.ts";
@@ -10,16 +10,16 @@ import { readNodeStatus } from "./node-status.ts";
 
 export interface ConnectOptions {
   readonly socketPath: string;
-  /** How long each attempt may take. */
+  /** Timeout of each connection attempt. */
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
-  /** Whether the socket leads through ssh. */
+  /** Whether the socket is forwarded over SSH. */
   readonly isThroughSsh?: boolean;
-  /** For a socket that leads elsewhere: what it means that it could not be opened. */
+  /** For a forwarded socket, turns a connection error into a more specific one. */
   readonly explain?: (error: CliError) => Promise<CliError>;
 }
 
-/** Connects and waits for the server's first frame. Throws CliError when nobody answers. */
+/** Connects and waits for the server's first frame. Throws CliError if there is no response. */
 export async function openConnection(options: ConnectOptions): Promise<Http2Connection> {
   try {
     return await openHere(options);
@@ -37,11 +37,11 @@ async function openHere(options: ConnectOptions): Promise<Http2Connection> {
   if (secured !== undefined) return secured;
   throw notSwarmd(
     socketPath,
-    "the connection ended at once: swarmd is stopping, or whoever listens there is not swarmd",
+    "the connection closed immediately: swarmd is shutting down, or another program owns the socket",
   );
 }
 
-/** A connection whose server has spoken, or undefined when it ended before that. */
+/** Returns the connection once the server has sent its settings, or undefined if it closed first. */
 async function tryOpen(
   socket: Socket,
   { timeoutMs, signal, isThroughSsh = false }: ConnectOptions,
@@ -81,8 +81,8 @@ function openSocket(path: string): Promise<Socket> {
 }
 
 /**
- * Nothing is verified, as SwarmKit's own client does not: whoever can put a socket at that path could
- * do anything else, and the certificate is the swarm's, which we do not know.
+ * Skips certificate verification, like Go SwarmKit's client. Anyone who can create a socket at this path already
+ * controls the host, and the client does not have the swarm's CA certificate.
  */
 async function secure(socket: Socket): Promise<Socket> {
   const { connect: connectTls } = await import("node:tls");
@@ -91,7 +91,7 @@ async function secure(socket: Socket): Promise<Socket> {
     ALPNProtocols: ["h2"],
     rejectUnauthorized: false,
     servername: "swarm-manager",
-    // Not Node's own list: parsing it takes milliseconds, and nothing is verified.
+    // Skip Node's default CA list, which takes milliseconds to parse and is not used.
     ca: [],
   });
 }

@@ -18,8 +18,8 @@ import type { EngineCall, EngineReply } from "./engine-call.ts";
 import type { NodeStatus } from "./node-status.ts";
 
 /**
- * SwarmKit's control API, the one call of its authority that is for people, and what our managers add: dry runs,
- * images and task counts.
+ * SwarmKit's Control API, the CA service's one user-facing call, and swarmd's extensions: dry runs, image resolution
+ * and task counts.
  */
 type Methods = Services["Control"] &
   Pick<Services["CA"], "GetUnlockKey"> &
@@ -27,61 +27,58 @@ type Methods = Services["Control"] &
   Services["Images"] &
   Pick<Services["Lists"], "CountTasks">;
 
-/** The calls that a manager answers on its control socket. */
+/** The RPCs that a manager serves on its control socket. */
 export type ManagerMethod = keyof Methods;
 
 export type ManagerRequest<Name extends ManagerMethod> = MessageTypes[Methods[Name]["request"]];
 export type ManagerResponse<Name extends ManagerMethod> = MessageTypes[Methods[Name]["response"]];
 
-/** A manager, as commands see it. */
+/** The interface through which commands talk to a manager. */
 export interface ControlClient {
   /**
-   * Makes one call. Parts of the request that are left out have the protocol's defaults. Throws
-   * RpcError when the manager refuses, CliError when it cannot be asked.
+   * Makes a unary call. Omitted request fields have their protobuf defaults. Throws RpcError if the manager rejects the
+   * request, and CliError if it is unreachable.
    */
   call<Name extends ManagerMethod>(
     name: Name,
     request: DeepPartial<ManagerRequest<Name>>,
   ): Promise<ManagerResponse<Name>>;
   /**
-   * Asks for tasks in the order in which they are shown. The iteration throws as a call does: `UNIMPLEMENTED` at its
-   * begin where the manager is SwarmKit's or an older one of ours. The time limit is for each page.
+   * Lists tasks in display order, page by page. Throws like `call`. Go SwarmKit and older swarmd releases fail with
+   * `UNIMPLEMENTED` before the first page. The timeout applies to each page.
    */
   listTasks(request: DeepPartial<ListTasksInPagesRequest>): AsyncIterable<TaskPage>;
-  /** Asks for services by name, as `listTasks` does for tasks. */
+  /** Lists services in name order. Otherwise like `listTasks`. */
   listServices(request: DeepPartial<ListServicesInPagesRequest>): AsyncIterable<ServicePage>;
-  /**
-   * Asks for a backup, which comes piece by piece. The iteration throws as a call does; the time limit is
-   * for each piece.
-   */
+  /** Streams a backup in chunks. Throws like `call`. The timeout applies to each chunk. */
   saveSnapshot(): AsyncIterable<SnapshotChunk>;
   /**
-   * Asks for output of tasks. The iteration throws as a call does, also at the end when some is missing. It is not
-   * read ahead of its consumer, and there is no time limit while it is followed.
+   * Streams task logs, with backpressure. Throws like `call`, and also at the end if some logs were unavailable. A
+   * followed stream has no timeout.
    */
   subscribeLogs(request: DeepPartial<SubscribeLogsRequest>): AsyncIterable<SubscribeLogsMessage>;
   /**
-   * Asks to be told of changes. The first message is empty and says that nothing is missed from then on. The
-   * iteration throws as a call does; there is no time limit.
+   * Streams store events. The first message is empty and confirms that the watch is established. Throws like `call`,
+   * and has no timeout.
    */
   watch(request: DeepPartial<WatchRequest>): AsyncIterable<WatchMessage>;
   /**
-   * Asks the Docker engine of a node. Resolves when its answer begins; throws as a call does when there is none. An
-   * upgraded connection has no time limit.
+   * Sends a request to a node's Docker Engine and resolves when the response starts. Throws like `call` if there is no
+   * response. An upgraded connection has no timeout.
    */
   callEngine(call: EngineCall): Promise<EngineReply>;
   /**
-   * Has the socket's own node leave its swarm, manager or not. Throws as a call does. It has a time limit of its own,
-   * as tasks may take long to end.
+   * Makes the connected node leave its swarm, whether it is a manager or a worker. Throws like `call`. It has its own
+   * timeout, because tasks can be slow to stop.
    */
   leaveSwarm(
     request: DeepPartial<LeaveSwarmRequest>,
     timeoutMs: number,
   ): Promise<LeaveSwarmResponse>;
-  /** What the socket's own node says of itself, be it a manager or not; undefined where it does not answer. */
+  /** Returns the status of the connected node, manager or worker. Undefined if the node does not respond. */
   findStatus(): Promise<NodeStatus | undefined>;
-  /** The id of the manager's own node, if it says it. */
+  /** Returns the manager's node ID, if it reports one. */
   findNodeId(): Promise<string | undefined>;
-  /** Ends the connection, if there is one. */
+  /** Closes the connection, if it is open. */
   close(): void;
 }

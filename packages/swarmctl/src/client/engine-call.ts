@@ -1,33 +1,33 @@
-// HTTP exchanges with the Docker engine of a node, which a manager passes on.
+// HTTP requests to a node's Docker Engine, proxied by a manager.
 import type { DeepPartial, EngineAnswer, EngineRequest } from "@swarmkit/proto/types";
 import { connectionLost } from "./call-errors.ts";
 
-/** A request as the engine gets it. */
+/** An HTTP request to the engine. */
 export interface EngineCall {
   readonly nodeId: string;
   readonly method: "GET" | "POST" | "DELETE";
-  /** With the query. */
+  /** Includes the query string. */
   readonly path: string;
   /** Sent as JSON. */
   readonly content?: object;
   /**
-   * Upgrades the connection: what is read here goes to the engine behind the request, and the answer goes on when this
-   * has ended.
+   * Upgrades the connection and streams these bytes to the engine after the request. The response can continue after
+   * the input ends.
    */
   readonly input?: AsyncIterable<Uint8Array>;
 }
 
 export interface EngineReply {
-  /** HTTP's; 101 for an upgraded connection. */
+  /** The HTTP status, 101 for an upgraded connection. */
   readonly status: number;
-  /** Ends with the answer; throws as a call does when it breaks off. */
+  /** The response body. Throws like a call if the stream is interrupted. */
   readonly body: AsyncIterable<Uint8Array>;
 }
 
-/** The largest piece that nodes take, in bytes. */
+/** Largest chunk that a node accepts, in bytes. */
 const pieceBytesMax = 32 * 1024;
 
-/** The first message of a call, and all others. */
+/** Splits a request into its head message and the messages that follow. */
 export function toEngineRequests({ nodeId, method, path, content, input }: EngineCall): {
   readonly first: DeepPartial<EngineRequest>;
   readonly more: AsyncIterable<DeepPartial<EngineRequest>>;
@@ -51,7 +51,7 @@ function* toPieces(bytes: Uint8Array): Generator<DeepPartial<EngineRequest>, voi
   }
 }
 
-/** Waits for the engine to begin its answer. */
+/** Waits for the head of the engine's response. */
 export async function readEngineReply(
   answers: AsyncGenerator<EngineAnswer, void, undefined>,
 ): Promise<EngineReply> {

@@ -1,5 +1,5 @@
-// One gRPC call over an HTTP/2 connection: headers and messages there, messages back, and a status in the trailers (or
-// in the headers, when there is nothing else).
+// One gRPC call on an HTTP/2 connection. Sends headers and messages, then receives messages and a status. The status is
+// in the trailers, or in the headers of a trailers-only response.
 import { encodeFrame } from "@swarmkit/proto";
 import { connectionLost, interrupted, notSwarmd, timedOut } from "./call-errors.ts";
 import type { Headers } from "./http2/headers.ts";
@@ -17,20 +17,20 @@ export interface Call {
   readonly timeoutMs: number;
   readonly replyBytesMax: number;
   readonly signal: AbortSignal;
-  /** For errors. */
+  /** Used in error messages. */
   readonly socketPath: string;
 }
 
 interface Exchange extends Call {
-  /** What the time limit is for. The manager is told of one for the whole call only. */
+  /** What the timeout applies to. Only a whole-call timeout is sent to the manager. */
   readonly limited: "call" | "each wait";
-  /** What follows the first message, as fast as it is taken. Without it nothing does. */
+  /** Further request messages, sent as flow control allows. */
   readonly more?: AsyncIterable<Uint8Array>;
 }
 
 /**
- * Makes the call and gives its answer as it comes, in pieces that are no messages yet. Throws RpcError or CliError;
- * whoever stops reading cancels the call.
+ * Makes the call and yields the raw response data as it arrives, not yet split into messages. Throws RpcError or
+ * CliError. Ending the iteration early cancels the call.
  */
 export async function* exchange(
   connection: Http2Connection,
@@ -46,7 +46,7 @@ export async function* exchange(
       : undefined;
   signal.addEventListener("abort", interrupt, { once: true });
   const callTimer = startTimer("call");
-  // Nobody waits for this: the answer may end before it.
+  // Not awaited, because the response may finish before the request does.
   sendAll(stream, call).catch((error: unknown) => stream.cancel(error));
   try {
     for (;;) {
@@ -89,15 +89,15 @@ function requestHeaders({ path, userAgent, timeoutMs, limited }: Exchange): Reco
   };
 }
 
-/** Throws when the answer is not one of gRPC's. */
+/** Throws if the response is not a gRPC response. */
 function checkHttpStatus(headers: Headers, { socketPath }: Call): void {
   const httpStatus = headers.get(":status");
   if (httpStatus === undefined) throw connectionLost(undefined);
   if (httpStatus === "200" || headers.has("grpc-status")) return;
-  throw notSwarmd(socketPath, `it answers with HTTP status ${httpStatus} and no gRPC status`);
+  throw notSwarmd(socketPath, `it returned HTTP status ${httpStatus} and no gRPC status`);
 }
 
-/** Throws unless the call has ended with status OK. */
+/** Throws unless the call finished with status OK. */
 function checkStatus(trailers: Headers): void {
   const status = trailers.get("grpc-status");
   if (status === "0") return;
@@ -105,7 +105,7 @@ function checkStatus(trailers: Headers): void {
   throw new RpcError(toGrpcStatus(Number(status)), decodeDetails(trailers.get("grpc-message")));
 }
 
-/** gRPC writes what is not plain ASCII as `%XX` for each byte of UTF-8. */
+/** gRPC percent-encodes the UTF-8 bytes of anything that is not printable ASCII. */
 function decodeDetails(text = ""): string {
   return text.replace(/(?:%[0-9a-f]{2})+/gi, (run) =>
     Buffer.from(run.replaceAll("%", ""), "hex").toString("utf8"),

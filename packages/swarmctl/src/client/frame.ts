@@ -1,8 +1,8 @@
-// The messages of a reply. What is wrong with its frames is told in swarmctl's words.
+// Splits a gRPC response into messages, and converts framing errors to RpcError.
 import { FrameDecoder, FrameError } from "@swarmkit/proto";
 import { RpcError } from "./rpc-error.ts";
 
-/** Collects the chunks of a reply that is one message of a limited size. */
+/** Collects the chunks of a unary response, up to a size limit. */
 export class FrameCollector {
   readonly #messageBytesMax: number;
   readonly #decoder: FrameDecoder;
@@ -13,18 +13,18 @@ export class FrameCollector {
     this.#decoder = new FrameDecoder({ messageBytesMax });
   }
 
-  /** Throws RpcError as soon as it is known that this is not one message, or one that is too large. */
+  /** Throws RpcError as soon as the response is known to be too large or to hold more than one message. */
   push(chunk: Buffer): void {
     const max = this.#messageBytesMax;
     this.#messages.push(
       ...decode(this.#decoder, chunk, (bytes) => {
-        return `the reply has ${bytes} bytes or more, and at most ${max} are taken`;
+        return `the response is at least ${bytes} bytes, and the limit is ${max}`;
       }),
     );
     if (this.#messages.length > 1) throw notOneMessage();
   }
 
-  /** The message. Throws RpcError when it is not whole. */
+  /** Returns the message. Throws RpcError if it is incomplete. */
   finish(): Uint8Array {
     const [message] = this.#messages;
     if (message === undefined || !this.#decoder.isAtBoundary) throw notOneMessage();
@@ -32,7 +32,7 @@ export class FrameCollector {
   }
 }
 
-/** Takes the chunks of a reply apart into its messages, each of a limited size. */
+/** Splits a streaming response into messages, each up to a size limit. */
 export class FrameSplitter {
   readonly #messageBytesMax: number;
   readonly #decoder: FrameDecoder;
@@ -42,18 +42,18 @@ export class FrameSplitter {
     this.#decoder = new FrameDecoder({ messageBytesMax });
   }
 
-  /** The messages that are whole with this chunk. Throws RpcError for one that is too large. */
+  /** Returns the messages that this chunk completes. Throws RpcError if a message is too large. */
   push(chunk: Buffer): readonly Uint8Array[] {
     const max = this.#messageBytesMax;
     return decode(this.#decoder, chunk, (bytes) => {
-      return `a message has ${bytes} bytes, and at most ${max} are taken`;
+      return `a message is ${bytes} bytes, and the limit is ${max}`;
     });
   }
 
-  /** Throws RpcError when the reply has ended within a message. */
+  /** Throws RpcError if the response ended in the middle of a message. */
   finish(): void {
     if (this.#decoder.isAtBoundary) return;
-    throw new RpcError("INTERNAL", "the reply ends within a message");
+    throw new RpcError("INTERNAL", "the response ended in the middle of a message");
   }
 }
 
@@ -70,10 +70,10 @@ function decode(
     if (messageBytes !== undefined) {
       throw new RpcError("RESOURCE_EXHAUSTED", tellTooLarge(messageBytes));
     }
-    throw new RpcError("INTERNAL", "the reply is compressed, unasked");
+    throw new RpcError("INTERNAL", "the response is compressed, which was not requested");
   }
 }
 
 function notOneMessage(): RpcError {
-  return new RpcError("INTERNAL", "the reply is not one whole message");
+  return new RpcError("INTERNAL", "the response is not exactly one complete message");
 }

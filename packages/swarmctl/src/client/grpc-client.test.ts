@@ -135,7 +135,7 @@ describe("a server that misbehaves", () => {
     const error = await failureOf(client.call("ListNodes", {}));
     expect(error).toMatchObject({
       status: "INTERNAL",
-      message: "the reply is not one whole message",
+      message: "the response is not exactly one complete message",
     });
   });
 
@@ -191,7 +191,7 @@ describe("a server that misbehaves", () => {
     });
     await new Promise<void>((resolve) => other.listen(socketPath, resolve));
     const error = await failureOf(client.call("ListNodes", {}));
-    expect(error.message).toContain("whoever listens there is not swarmd");
+    expect(error.message).toContain("another program owns the socket");
     expect(sockets.length).toBe(2);
     await new Promise((resolve) => other.close(resolve));
   });
@@ -203,7 +203,7 @@ describe("a server that is slow", () => {
     server = await listenHttp2(socketPath, (stream) => stream.on("error", () => undefined));
     const error = await failureOf(client.call("ListNodes", {}));
     expect(error).toMatchObject({ kind: "timeout" });
-    expect(error.message).toContain("longer than 0.05 s");
+    expect(error.message).toContain("timed out after 0.05 s");
   });
 
   test("accepts and then is silent", async () => {
@@ -243,8 +243,8 @@ describe("no server", () => {
     const error = await failureOf(client.call("ListNodes", {}));
     expect(error).toMatchObject({ kind: "unavailable" });
     expect(error.message).toBe(
-      `cannot reach swarmd at ${socketPath}: there is no such socket; is swarmd running? ` +
-        "start it, or name its socket with --socket or $SWARM_SOCKET",
+      `cannot reach swarmd at ${socketPath}: the socket does not exist; ` +
+        "start swarmd, or specify its socket with --socket or $SWARM_SOCKET",
     );
   });
 
@@ -252,8 +252,8 @@ describe("no server", () => {
     writeFileSync(socketPath, "");
     const error = await failureOf(client.call("ListNodes", {}));
     expect(error.message).toBe(
-      `cannot reach swarmd at ${socketPath}: nobody listens there; is swarmd running? ` +
-        "start it, then try again",
+      `cannot reach swarmd at ${socketPath}: nothing is listening on the socket; ` +
+        "start swarmd, then try again",
     );
   });
 

@@ -1,5 +1,5 @@
-// The control API over a unix socket, in as little code as one-shot commands need: a gRPC library
-// would take longer to load than the whole command takes.
+// A minimal gRPC client for the control API over a Unix socket. A full gRPC library would take longer to load than most
+// commands take to run.
 import { type Codec, getCodec, type Method, services } from "@swarmkit/proto";
 import type { DeepPartial, MessageName, MessageTypes } from "@swarmkit/proto/types";
 import { version } from "../version.ts";
@@ -14,22 +14,24 @@ import { readNodeStatus } from "./node-status.ts";
 import { callStream } from "./stream-call.ts";
 import { callUnary } from "./unary-call.ts";
 
-/** What a list of 100,000 tasks takes, about twice. */
+/** About twice the size of a list of 100,000 tasks. */
 const defaultReplyBytesMax = 256 * 1024 * 1024;
 
-/** The largest message of a stream: what managers take from each other. */
+/** Largest streamed message. Managers use the same limit between each other. */
 const streamedBytesMax = 4 * 1024 * 1024;
 
 export interface ClientOptions extends ConnectOptions {
   readonly replyBytesMax?: number;
 }
 
-/** A client that connects at its first call, and anew when the connection was lost; calls share it. */
+/**
+ * Creates a client that connects on the first call and reconnects after a lost connection. Calls share one connection.
+ */
 export function createGrpcClient(options: ClientOptions): ControlClient {
   const { socketPath, timeoutMs, signal, replyBytesMax = defaultReplyBytesMax } = options;
   const { isThroughSsh = false } = options;
   let connection: Promise<Http2Connection> | undefined;
-  // The next call connects anew.
+  // The next call reconnects.
   const forget = (): void => {
     connection = undefined;
   };
@@ -103,7 +105,7 @@ export function createGrpcClient(options: ClientOptions): ControlClient {
     findStatus: () => readNodeStatus(socketPath),
     findNodeId: async () => (await readNodeStatus(socketPath))?.nodeId,
     close: () => {
-      // A failure to connect has been reported by the call that wanted to.
+      // A connection error was already reported by the call that triggered it.
       connection?.then((opened) => opened.destroy()).catch(() => undefined);
     },
   };

@@ -1,16 +1,16 @@
-// sshd holds a small packet back until the one before is confirmed, and whoever has nothing to send confirms after 40 ms
-// only. A short answer comes as several small packets.
+// sshd delays a small packet until the previous one is acknowledged (Nagle's algorithm), and an idle client delays its
+// ACK by 40 ms. A short response consists of several small packets, so it would stall.
 import type { Http2Connection } from "./http2/http2-connection.ts";
 
 const intervalMs = 5;
-/** For the time that a short answer takes; a longer one does not feel the 40 ms. */
+/** Enough to cover a short response. For a longer one, 40 ms does not matter. */
 const pingsMax = 20;
 
-/** Has the other end hear something of us while answers are on their way. */
+/** Sends pings while a response is in flight, so that TCP ACKs go out promptly. */
 export function keepAwake(connection: Http2Connection): void {
   let left = pingsMax;
   const timer = setInterval(() => {
-    // SwarmKit's own managers, which alone encrypt here, take many pings for an attack.
+    // Only Go SwarmKit managers use TLS here, and they treat frequent pings as an attack.
     const isUnwelcome = connection.isClosed || connection.isEncrypted;
     if (left === 0 || isUnwelcome) return clearInterval(timer);
     left -= 1;

@@ -1,4 +1,5 @@
-// Every node, workers too, has a socket for what it does without a manager. It is beside the control socket.
+// Leaves the swarm through the node socket. Every node, including workers, has one next to the control socket for
+// operations that need no manager.
 import { getCodec, services } from "@swarmkit/proto";
 import type { DeepPartial, LeaveSwarmRequest, LeaveSwarmResponse } from "@swarmkit/proto/types";
 import { CliError } from "../errors.ts";
@@ -9,7 +10,10 @@ import { callUnary } from "./unary-call.ts";
 
 const replyBytesMax = 64 * 1024;
 
-/** Has the node leave its swarm, for which it may take `timeoutMs`. Throws RpcError when it refuses, CliError when it cannot be asked. */
+/**
+ * Makes the node leave its swarm within `timeoutMs`. Throws RpcError if the node refuses, and CliError if it is
+ * unreachable.
+ */
 export async function leaveSwarm(
   options: ConnectOptions,
   request: DeepPartial<LeaveSwarmRequest>,
@@ -35,7 +39,7 @@ export async function leaveSwarm(
 function inNoSwarm(): CliError {
   return new CliError("failed", {
     what: "there is no swarm to leave",
-    why: "this node waits to be let in",
-    remedy: "stop its swarmd, and empty its --state-dir if it shall join another swarm",
+    why: "this node is still waiting to join",
+    remedy: "stop swarmd, and empty its --state-dir if you want it to join another swarm",
   });
 }

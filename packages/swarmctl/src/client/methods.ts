@@ -1,7 +1,7 @@
 import { type Method, services } from "@swarmkit/proto";
 import type { ManagerMethod } from "./control-client.ts";
 
-/** How a call is made: its path and its messages. */
+/** Returns the path and message types of an RPC. */
 export function findMethod(name: ManagerMethod): Method {
   if (name === "GetUnlockKey") return services.CA.GetUnlockKey;
   if (name === "ResolveImage") return services.Images.ResolveImage;

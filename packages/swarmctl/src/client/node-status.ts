@@ -1,22 +1,22 @@
-// What swarmd says of its node, also where no manager takes commands. Only managers have a control socket; beside its
-// place every swarmd tells how the node is.
+// Reads a node's status from swarmd. Only managers have a control socket, but every node has a status socket next to
+// that path.
 import { connect } from "node:net";
 
 export interface NodeStatus {
   readonly state: "joining" | "worker" | "manager";
   /** `host:port`. */
   readonly managers: readonly string[];
-  /** Before a node is in a swarm it has none. */
+  /** Undefined until the node has joined a swarm. */
   readonly nodeId?: string;
-  /** Whether a manager has the node's session; undefined where swarmd does not say. */
+  /** Whether the node has a session with a manager. Undefined if swarmd does not report it. */
   readonly isRegistered?: boolean;
 }
 
-/** It is there or not: nobody waits for the reason of an error. */
+/** Short, because the status only adds detail to an error and must not delay it. */
 const timeoutMs = 1000;
 const bytesMax = 64 * 1024;
 
-/** Undefined when no swarmd answers, or one that does not say. */
+/** Returns undefined if swarmd does not respond or does not report a status. */
 export async function readNodeStatus(controlSocket: string): Promise<NodeStatus | undefined> {
   return toStatus(await readJson(`${controlSocket}.status`));
 }
@@ -36,7 +36,10 @@ function toStatus(value: unknown): NodeStatus | undefined {
   };
 }
 
-/** Does not wait for the connection to end, which takes longer through ssh. Undefined where what comes is no JSON. */
+/**
+ * Resolves as soon as the JSON is complete, because waiting for the close is slow over SSH. Undefined if the data is
+ * not JSON.
+ */
 function readJson(path: string): Promise<unknown> {
   return new Promise((resolve) => {
     let text = "";

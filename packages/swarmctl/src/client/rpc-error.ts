@@ -1,19 +1,19 @@
-// gRPC statuses, and what each means to a user.
+// Maps gRPC statuses to user-facing errors.
 import { CliError, type ErrorKind } from "../errors.ts";
 
-/** A manager's refusal of a call. */
+/** An error status returned by a manager. */
 export class RpcError extends Error {
   override readonly name = "RpcError";
   readonly status: GrpcStatus;
 
-  /** `details` is what the manager said about it. */
+  /** `details` is the manager's error message. */
   constructor(status: GrpcStatus, details: string) {
     super(details);
     this.status = status;
   }
 }
 
-/** The statuses in the order of their numbers, from 0. */
+/** The statuses, indexed by their numeric code. */
 const statuses = [
   "OK",
   "CANCELLED",
@@ -36,7 +36,7 @@ const statuses = [
 
 export type GrpcStatus = (typeof statuses)[number];
 
-/** The status of a number; one that gRPC does not have counts as UNKNOWN. */
+/** Converts a numeric code to a status. An undefined code maps to UNKNOWN. */
 export function toGrpcStatus(code: number): GrpcStatus {
   return statuses[code] ?? "UNKNOWN";
 }
@@ -46,25 +46,28 @@ interface Meaning {
   readonly remedy: string;
 }
 
-const invalid: Meaning = { kind: "failed", remedy: "correct that and try again" };
-const managerLog: Meaning = { kind: "failed", remedy: "swarmd's log on the manager says more" };
+const invalid: Meaning = { kind: "failed", remedy: "fix the problem and try again" };
+const managerLog: Meaning = {
+  kind: "failed",
+  remedy: "check swarmd's log on the manager for details",
+};
 const again: Meaning = { kind: "unavailable", remedy: "try again in a few seconds" };
 const noTrust: Meaning = {
   kind: "auth",
-  remedy: "use the control socket of a manager of this cluster",
+  remedy: "use the control socket of a manager in this swarm",
 };
 const outOfSequence: Meaning = {
   kind: "conflict",
-  remedy: "someone else changed it meanwhile: inspect it, then run the command again",
+  remedy: "another client changed the object; inspect it, then run the command again",
 };
-/** What it names cannot be changed. */
+/** For a name conflict with an immutable object. */
 const takenForGood: Meaning = {
   kind: "conflict",
-  remedy: "choose another name, or remove the one that is there first: it cannot be changed",
+  remedy: "choose another name, or remove the existing object first, because it cannot be updated",
 };
 const noLeader: Meaning = {
   kind: "unavailable",
-  remedy: "start managers until more than half of them are up, then try again",
+  remedy: "start enough managers to restore a majority, then try again",
 };
 
 const meanings: Readonly<Record<GrpcStatus, Meaning>> = {
@@ -74,18 +77,21 @@ const meanings: Readonly<Record<GrpcStatus, Meaning>> = {
   INVALID_ARGUMENT: invalid,
   DEADLINE_EXCEEDED: {
     kind: "timeout",
-    remedy: "see with 'swarmctl node ls' whether there is a leader, or allow more with --timeout",
+    remedy: "run 'swarmctl node ls' to check that there is a leader, or increase --timeout",
   },
-  NOT_FOUND: { kind: "not-found", remedy: "look with 'ls' for what there is" },
-  ALREADY_EXISTS: { kind: "conflict", remedy: "choose another, or change the one that is there" },
+  NOT_FOUND: { kind: "not-found", remedy: "use 'ls' to list the existing objects" },
+  ALREADY_EXISTS: {
+    kind: "conflict",
+    remedy: "choose another name, or update the existing object",
+  },
   PERMISSION_DENIED: noTrust,
-  RESOURCE_EXHAUSTED: { kind: "failed", remedy: "ask for less, or try again later" },
-  FAILED_PRECONDITION: { kind: "failed", remedy: "change that first, then try again" },
+  RESOURCE_EXHAUSTED: { kind: "failed", remedy: "request less, or try again later" },
+  FAILED_PRECONDITION: { kind: "failed", remedy: "resolve this first, then try again" },
   ABORTED: outOfSequence,
   OUT_OF_RANGE: invalid,
   UNIMPLEMENTED: {
     kind: "failed",
-    remedy: "do without: this manager cannot do it, though one of another version may",
+    remedy: "this manager does not support the operation; another version might",
   },
   INTERNAL: managerLog,
   UNAVAILABLE: again,
@@ -93,10 +99,10 @@ const meanings: Readonly<Record<GrpcStatus, Meaning>> = {
   UNAUTHENTICATED: noTrust,
 };
 
-/** What went wrong in the words of the user's command, for example `service update`. */
+/** Converts an RPC error to the error of a user's command, such as `service update`. */
 export function describeRpcError(error: RpcError, command: string): CliError {
   const { kind, remedy } = getMeaning(error, command);
-  // A full stop would stand in the middle of the line.
+  // Strip a trailing period, because the reason appears in the middle of the line.
   const why = error.message.replace(/\.$/, "") || "the manager gave no reason";
   return new CliError(
     kind,
@@ -108,17 +114,19 @@ export function describeRpcError(error: RpcError, command: string): CliError {
   );
 }
 
-/** Whether a change was refused because the object had changed since it was read. */
+/** Whether an update failed with a version conflict. */
 export function isOutOfSequence(error: unknown): boolean {
   return error instanceof RpcError && error.message.includes("update out of sequence");
 }
 
-/** Whether the manager, SwarmKit's or an older one of ours, does not know the call. */
+/** Whether the manager does not implement the call, as with Go SwarmKit or an older swarmd. */
 export function isUnknownCall(error: unknown): boolean {
   return error instanceof RpcError && error.status === "UNIMPLEMENTED";
 }
 
-/** SwarmKit's managers tell these two by their text alone; the status is UNKNOWN or varies. */
+/**
+ * Go SwarmKit identifies a version conflict and a missing leader only by the message. The status is UNKNOWN or varies.
+ */
 function getMeaning(error: RpcError, command: string): Meaning {
   const { status, message } = error;
   if (isOutOfSequence(error)) return outOfSequence;

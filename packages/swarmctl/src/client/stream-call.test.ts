@@ -76,7 +76,9 @@ test("ends a stream within a message, or without a status", async () => {
     stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0" }));
     stream.end(Buffer.from([0, 0, 0, 0, 9, 1, 2]));
   });
-  expect((await failureOf(readAll())).message).toBe("the reply ends within a message");
+  expect((await failureOf(readAll())).message).toBe(
+    "the response ended in the middle of a message",
+  );
   client.close();
   await server.close();
   server = await listenHttp2(socketPath, (stream) => {

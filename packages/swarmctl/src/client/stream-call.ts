@@ -1,14 +1,14 @@
-// A gRPC call that is answered with a stream of messages. Reading slowly slows the manager down.
+// A gRPC call with a streaming response. A slow reader applies backpressure to the manager.
 import { type Call, exchange } from "./exchange.ts";
 import { FrameSplitter } from "./frame.ts";
 import type { Http2Connection } from "./http2/http2-connection.ts";
 
 /**
- * As a call with one answer, but the limit is that of one message, and the time is for each wait: a slow reader
- * has all the time that it wants. Infinity waits for ever.
+ * Like a unary call, but the size limit applies to each message and the timeout to each read, so a slow reader never
+ * times out. Infinity disables the timeout.
  */
 export interface StreamCall extends Call {
-  /** What follows the first message, as fast as it is taken. Without it nothing does. */
+  /** Further request messages, sent as flow control allows. */
   readonly more?: AsyncIterable<Uint8Array>;
 }
 

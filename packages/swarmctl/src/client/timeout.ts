@@ -1,2 +1,2 @@
-/** gRPC writes a timeout in at most eight digits. */
+/** The grpc-timeout header allows at most eight digits. */
 export const timeoutMsMax = 99_999_999;

@@ -1,14 +1,16 @@
-// What a node's Docker engine says, as JSON.
+// Sends a request to a node's Docker Engine and parses the JSON response.
 import type { EngineCall, EngineReply } from "../client/engine-call.ts";
 import type { CommandContext } from "../context.ts";
 import { CliError, type ErrorKind } from "../errors.ts";
 
-/** The longest answer that is read whole, in bytes: a list of some 10,000 images. */
+/** Largest response that is buffered, in bytes. Enough for a list of about 10,000 images. */
 const answerBytesMax = 64 * 1024 * 1024;
 
 const kinds: Readonly<Record<number, ErrorKind>> = { 404: "not-found", 409: "conflict" };
 
-/** Makes a request and reads its answer; undefined when that is empty. Throws CliError when the engine refuses. */
+/**
+ * Sends a request and returns the parsed response, or undefined for an empty body. Throws CliError on an HTTP error.
+ */
 export async function askEngine(
   { client }: Pick<CommandContext, "client">,
   call: EngineCall,
@@ -19,13 +21,13 @@ export async function askEngine(
   return text === "" ? undefined : JSON.parse(text);
 }
 
-/** Why an engine refuses, in its own words. */
+/** Converts an engine's error response to a CliError that carries the engine's message. */
 export async function toRefusal(reply: EngineReply): Promise<CliError> {
   const text = await readText(reply);
   return new CliError(kinds[reply.status] ?? "failed", {
-    what: "the node's Docker engine refuses",
-    why: findMessage(text) ?? `it answers with HTTP status ${reply.status}`,
-    remedy: "correct that and try again",
+    what: "the node's Docker Engine rejected the request",
+    why: findMessage(text) ?? `it returned HTTP status ${reply.status}`,
+    remedy: "fix the problem and try again",
   });
 }
 
@@ -46,9 +48,9 @@ async function readText({ body }: EngineReply): Promise<string> {
     length += chunk.length;
     if (length <= answerBytesMax) continue;
     throw new CliError("failed", {
-      what: "cannot read the engine's answer",
-      why: `it has more than ${answerBytesMax / 2 ** 20} MiB`,
-      remedy: "ask on the node itself with 'docker'",
+      what: "cannot read the engine's response",
+      why: `it is larger than ${answerBytesMax / 2 ** 20} MiB`,
+      remedy: "run 'docker' on the node instead",
     });
   }
   return Buffer.concat(chunks).toString();

@@ -1,4 +1,4 @@
-// The same question for many engines, some of which may not answer.
+// Sends the same request to many engines, some of which may fail to respond.
 
 import { RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../context.ts";
@@ -6,12 +6,12 @@ import { CliError } from "../errors.ts";
 import { toPrintable } from "../format/printable.ts";
 import { inTurns } from "./in-turns.ts";
 
-/** Engines, or containers, that are asked at a time. */
+/** Maximum number of engines or containers queried concurrently. */
 const askedAtOnceMax = 30;
 
 /**
- * Asks for each item and gives the answers. Items that the user has named have to answer; of others it is said on stderr
- * that they do not, unless none of them does.
+ * Queries each item and returns the responses. A failure is fatal if the user named the items or if every item fails.
+ * Otherwise it is only reported on stderr.
  */
 export async function askEngines<Item, Answer>(
   { tell }: Pick<CommandContext, "tell">,
@@ -34,7 +34,7 @@ export async function askEngines<Item, Answer>(
   return answers.flat();
 }
 
-/** Of one engine; a manager that cannot be asked fails all. */
+/** Whether the error affects a single engine. An unreachable manager fails the whole command. */
 function isRefusal(error: unknown): error is Error {
   return error instanceof RpcError || (error instanceof CliError && error.kind !== "unavailable");
 }

@@ -1,11 +1,11 @@
 import { isOutOfSequence } from "../client/rpc-error.ts";
 
-/** Writes after which a command gives up: something changes the object all the time. */
+/** Maximum number of attempts to write an object that keeps changing concurrently. */
 const attemptsMax = 10;
 
 /**
- * Writes a change of an object that the command has `seen`. A command says what to change and not what the rest shall be,
- * so when the object has changed since, by someone else or by a manager's own work, the newest is taken instead.
+ * Updates an object that the command has read (`seen`). A command specifies only the fields to change, so on a version
+ * conflict with another client or a manager, the change is retried on the latest version.
  */
 export async function changeNewest<Seen, Result>(
   seen: Seen,

@@ -1,4 +1,4 @@
-// Every command by its words. A command's module is loaded when its words are on the command line.
+// The tree of all commands. A command's module is loaded only if its name appears on the command line.
 import type { AnyCommand } from "../define-command.ts";
 
 export interface Verb {
@@ -12,7 +12,7 @@ export interface Noun {
   readonly aliases: readonly string[];
   readonly summary: string;
   readonly verbs: readonly Verb[];
-  /** Things that belong to this one, with commands of their own. */
+  /** Nested command groups, such as `cluster snapshot`. */
   readonly nouns?: readonly Noun[];
 }
 
@@ -20,7 +20,7 @@ export const nouns: readonly Noun[] = [
   {
     name: "cluster",
     aliases: ["swarm"],
-    summary: "Manage the cluster",
+    summary: "Manage the swarm",
     verbs: [
       verb("ca", async () => (await import("./cluster/ca.ts")).clusterCa),
       verb("init", async () => (await import("./cluster/init.ts")).clusterInit),
@@ -37,7 +37,7 @@ export const nouns: readonly Noun[] = [
       {
         name: "snapshot",
         aliases: [],
-        summary: "Back up the cluster",
+        summary: "Back up the swarm",
         verbs: [
           verb(
             "save",
@@ -61,7 +61,7 @@ export const nouns: readonly Noun[] = [
   {
     name: "context",
     aliases: [],
-    summary: "Name managers, and choose which one commands reach",
+    summary: "Manage contexts (named connections to managers)",
     verbs: [
       verb("create", async () => (await import("./context/create.ts")).contextCreate),
       verb("inspect", async () => (await import("./context/inspect.ts")).contextInspect),
@@ -133,7 +133,7 @@ export const nouns: readonly Noun[] = [
   {
     name: "stack",
     aliases: [],
-    summary: "Manage stacks: the applications of Compose files",
+    summary: "Manage stacks (applications defined in Compose files)",
     verbs: [
       verb("config", async () => (await import("./stack/config.ts")).stackConfig),
       verb("deploy", async () => (await import("./stack/deploy.ts")).stackDeploy, "up"),
@@ -173,7 +173,7 @@ export const nouns: readonly Noun[] = [
   },
 ];
 
-/** Commands that stand without a noun. */
+/** Top-level commands, which belong to no group. */
 export const topLevelVerbs: readonly Verb[] = [
   verb("completion", async () => (await import("./completion.ts")).completionCommand),
   verb("doctor", async () => (await import("./doctor.ts")).doctorCommand),
@@ -184,7 +184,7 @@ export const topLevelVerbs: readonly Verb[] = [
   verb("version", async () => (await import("./version.ts")).versionCommand),
 ];
 
-/** Whether a word is the name of a noun or verb, or one of its aliases. */
+/** Whether `word` is the name or an alias of the noun or verb. */
 export function isCalled(entry: Noun | Verb, word: string | undefined): boolean {
   return word !== undefined && (entry.name === word || entry.aliases.includes(word));
 }

@@ -5,14 +5,14 @@ import { usageError } from "../errors.ts";
 const shells = Object.keys(completionScripts);
 
 export const completionCommand: AnyCommand = defineCommand<object>({
-  summary: "Print a script that completes swarmctl's words in a shell",
+  summary: "Generate a shell completion script",
   argument: { name: "shell", choices: shells },
   flags: {},
   async run(context, { names: [shell] }) {
     if (!Object.hasOwn(completionScripts, shell)) {
       throw usageError(
         `no completion for "${shell}"`,
-        "it is not a known shell",
+        "the shell is not supported",
         `choose ${shells.join(", ")}`,
       );
     }

@@ -206,7 +206,7 @@ test("networks are the swarm's to judge once the host has what they need", async
   const nodes = aSwarmOf({ ...aManager("m1", "REACHABLE"), description: {} });
   const handlers = { status: manager, ...nodes };
   expect((await diagnose(handlers)).texts).toEqual([
-    "networks limits: m1 carries no networks between hosts, and does not say why",
+    "networks limits: m1 does not support overlay networks, and reports no reason",
   ]);
   expect((await diagnose(handlers, { facts: { "missing-programs": "nft" } })).texts).toEqual([
     "kernel limits: programs are missing: nft",

@@ -11,18 +11,22 @@ interface DoctorFlags extends ReportFlags {
 }
 
 export const doctorCommand: AnyCommand = defineCommand<DoctorFlags>({
-  summary: "Say what is wrong with this host, and what to do",
+  summary: "Check this host for problems and suggest fixes",
   flags: {
     ...reportFlags,
-    quiet: { kind: "switch", short: "q", summary: "print nothing: the exit status says it" },
+    quiet: {
+      kind: "switch",
+      short: "q",
+      summary: "print nothing; report the result in the exit code",
+    },
   },
   async run(context, { flags }) {
     const { ssh } = context.findPlace();
     if (ssh !== undefined) {
       const line = formatShellLine(["ssh", ...sshArguments(ssh), "swarmctl", "doctor"]);
       throw usageError(
-        `this is not ${ssh.host}`,
-        "doctor looks at the host that it is typed on",
+        `cannot check ${ssh.host} from here`,
+        "doctor checks only the host that it runs on",
         `run '${line}', or 'swarmctl --context default doctor' for this host`,
       );
     }

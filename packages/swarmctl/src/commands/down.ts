@@ -19,12 +19,12 @@ interface Flags extends InventoryFlag, YesFlag {
 }
 
 export const downCommand: AnyCommand = defineCommand<Flags>({
-  summary: "Give hosts back: they leave the swarm, and swarmkit leaves them",
+  summary: "Remove hosts from the swarm and uninstall swarmkit",
   moreArguments: [{ name: "host", isVariadic: true }],
   flags: {
     ...inventoryFlag,
     ...yesFlag,
-    purge: { kind: "switch", summary: "remove the state directory, too, with all that is in it" },
+    purge: { kind: "switch", summary: "also delete the state directory and all its contents" },
   },
   async run(context, { more, flags }) {
     const { wanted, others } = await loadChosen(context, more, flags);
@@ -41,8 +41,9 @@ export const downCommand: AnyCommand = defineCommand<Flags>({
     if (unreached.length > 0) {
       throw new CliError("failed", {
         what: "nothing was changed",
-        why: `${unreached.length} of ${wanted.length} hosts are out of reach`,
-        remedy: "leave them out; 'swarmctl node remove' takes them off the list",
+        why: `${unreached.length} of ${wanted.length} hosts are unreachable`,
+        remedy:
+          "omit those hosts, and use 'swarmctl node remove' to remove them from the node list",
       });
     }
     const plan = planDown(hosts, nodes);
@@ -57,7 +58,7 @@ export const downCommand: AnyCommand = defineCommand<Flags>({
   },
 });
 
-/** The hosts to give back, and others that an inventory names beside them. */
+/** Returns the hosts to remove, and the other hosts in the inventory. */
 async function loadChosen(
   context: CommandContext,
   words: readonly string[],
@@ -69,14 +70,14 @@ async function loadChosen(
   const all = await loadWanted(context, [], flags);
   const unknown = words.find((word) => !all.some(({ name }) => name === word));
   if (unknown !== undefined) {
-    const why = `${flags.inventory} does not name it`;
-    throw usageError(`no host ${unknown}`, why, "write it as it stands there");
+    const why = `it is not listed in ${flags.inventory}`;
+    throw usageError(`unknown host ${unknown}`, why, "use the name from the inventory");
   }
   const isWanted = ({ name }: WantedHost): boolean => words.includes(name);
   return { wanted: all.filter(isWanted), others: all.filter((host) => !isWanted(host)) };
 }
 
-/** The manager of the context in use, if it is reached by ssh and stays. */
+/** Returns the current context's manager, if it is reached over SSH and is not being removed. */
 function findContextHost(
   context: CommandContext,
   leaving: readonly WantedHost[],
@@ -86,7 +87,7 @@ function findContextHost(
   return [{ name: ssh.host, target: ssh, labels: new Map(), settings: new Map() }];
 }
 
-/** A manager of the hosts' swarm, best one that stays, with the nodes that it knows. */
+/** Finds a manager of the hosts' swarm, preferably one that stays, and returns it with its node list. */
 async function findHelper(
   { hosts: { run } }: CommandContext,
   hosts: readonly SurveyedHost[],
@@ -95,7 +96,7 @@ async function findHelper(
   const ids = new Set(hosts.flatMap(({ facts }) => facts.certificate?.nodeId ?? []));
   if (ids.size === 0) return {};
   const leaving = hosts.filter(({ facts }) => facts.certificate?.role === "manager");
-  // Of those that stay nobody has said who is a manager: they are asked, a few at once.
+  // The roles of the remaining hosts are unknown, so query them, a few at a time.
   for (const group of [others, leaving.map(({ wanted }) => wanted)]) {
     const found = await inTurns(group, hostsAtOnceMax, async (helper) => {
       const { exitCode, output } = await run(helper.target, nodesStep);
@@ -111,20 +112,22 @@ async function askFirst({ confirm }: CommandContext, question: string): Promise<
   if (confirm !== undefined && (await confirm(question))) return;
   throw new CliError("failed", {
     what: "nothing was changed",
-    why: confirm === undefined ? "nobody is there to say yes" : "you did not say yes",
-    remedy: "--yes does it without a question",
+    why: confirm === undefined ? "there is no terminal to confirm on" : "you did not confirm",
+    remedy: "use --yes to skip the confirmation",
   });
 }
 
 function report({ tell }: CommandContext, { failures, listed }: DownRun, total: number): void {
   if (listed.length > 0) {
     const names = listed.join(" ");
-    tell(`To take them off the swarm's list, on a manager: swarmctl node remove ${names}\n`);
+    tell(
+      `To remove them from the node list, run this on a manager: swarmctl node remove ${names}\n`,
+    );
   }
   if (failures.length === 0) return;
   throw new CliError("failed", {
-    what: "not all hosts were given back",
-    why: `something failed on ${failures.length} of ${total}, as said above`,
-    remedy: "run the same command again: it does what is left",
+    what: "not all hosts were removed",
+    why: `${failures.length} of ${total} failed with the errors above`,
+    remedy: "run the same command again to finish",
   });
 }

@@ -97,8 +97,8 @@ test("events go on behind the last version when the manager was away", async () 
   expect(resumedFrom).toEqual([undefined, 20, 20, 20]);
   expect(stdout.match(/(?<=Z {2})\w+/g)).toEqual(["service", "task", "task", "node", "secret"]);
   expect(stderr).toBe(
-    "No news at present: lost the connection to swarmd: it ended before the answer came, so the request " +
-      "may or may not have been carried out; trying again for 60 s\n",
+    "Connection interrupted: lost the connection to swarmd: it closed before the response arrived, so the request " +
+      "may or may not have been applied; retrying for 60 s\n",
   );
   expect(exitCode).toBe(0);
 });
@@ -111,7 +111,7 @@ test("a watch that was quiet goes on from its beginning", async () => {
 
 test("events that cannot be had any more are said to be missing", async () => {
   const compacted = new RpcError("UNKNOWN", "requested index is unavailable due to compaction");
-  const missing = "Events may be missing here: the manager cannot go back so far\n";
+  const missing = "Some events may be missing: the manager cannot resume from the last event\n";
   const behind = restarting([[...messages, away], [compacted], messages]);
   expect((await runSwarmctl("events", behind.options)).stderr).toBe(missing);
   expect(behind.resumedFrom).toEqual([undefined, 21, undefined]);

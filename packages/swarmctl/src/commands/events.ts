@@ -51,17 +51,17 @@ function words<T>(
 
 const timeRefusal = "it takes a version, not a time or duration";
 const sinceRemedy =
-  "give the number that 'swarmctl events --format json' shows with each event; " +
-  "for what has happened to tasks, use 'swarmctl service ps SERVICE'";
+  "use the version number that 'swarmctl events --format json' prints with each event; " +
+  "for task history, use 'swarmctl service ps SERVICE'";
 
-/** Docker's flag of this name takes a time. */
+/** Parses --since. Docker's flag of the same name takes a time, so a time gets a specific error. */
 function parseVersion(text: string): Parsed<number> {
   const version = parseWholeNumber(text);
   if (version.ok) return version;
-  return refuse(parseSince(text).ok ? timeRefusal : "it is not a version", sinceRemedy);
+  return refuse(parseSince(text).ok ? timeRefusal : "it is not a version number", sinceRemedy);
 }
 
-/** Seconds since 1970 look like a version, until the manager says that it has no such version. */
+/** A Unix timestamp parses as a version. It is only detected when the manager rejects the version as unknown. */
 function isUnixTime(since: number | undefined, error: unknown): boolean {
   const isUnknown = error instanceof RpcError && error.message.includes("has not heard of version");
   return isUnknown && since !== undefined && since >= 1e9;
@@ -70,47 +70,51 @@ function isUnixTime(since: number | undefined, error: unknown): boolean {
 const flags: FlagRecords<Flags> = {
   kind: words(
     "kind",
-    `only these kinds of objects: ${kinds.join(", ")}`,
+    `show only these kinds of objects: ${kinds.join(", ")}`,
     Object.fromEntries(kinds.map((kind) => [kind, kind])),
   ),
-  action: words("action", "only create, update or remove", { create: 1, update: 2, remove: 4 }),
+  action: words("action", "show only these actions: create, update, remove", {
+    create: 1,
+    update: 2,
+    remove: 4,
+  }),
   service: {
     kind: "value",
     placeholder: "service",
-    summary: "only a service and its tasks",
+    summary: "show only events of this service and its tasks",
     completes: "service",
     parse: (value) => ({ ok: true, value }),
   },
   node: {
     kind: "value",
     placeholder: "node",
-    summary: "only a node and its tasks",
+    summary: "show only events of this node and its tasks",
     completes: "node",
     parse: (value) => ({ ok: true, value }),
   },
   since: {
     kind: "value",
     placeholder: "version",
-    summary: "begin after this version, which --format json shows with each event",
+    summary: "start after this version, which --format json prints with each event",
     parse: parseVersion,
   },
   format: {
     kind: "value",
     placeholder: "format",
-    summary: "text, or json for one object on each line (default text)",
+    summary: "output format: text, or json for one object per line (default text)",
     choices: ["text", "json"],
     parse: parseChoice({ text: "text", json: "json" }),
   },
 };
 
 export const eventsCommand: AnyCommand = defineCommand<Flags>({
-  summary: "Show changes of the swarm as they come",
+  summary: "Stream events from the swarm in real time",
   flags,
   async run(context, { flags: given }) {
     const entries = await toEntries(context, given);
     if (entries.length === 0) {
-      const why = "a service and a node have tasks only";
-      throw usageError("there is nothing to show", why, "leave --kind out");
+      const why = "--service and --node select only that object and its tasks";
+      throw usageError("no events can match", why, "omit --kind");
     }
     const nodeNames = given.format === "json" ? new Map() : await loadNodeNames(context);
     const resumeFrom = given.since === undefined ? undefined : { index: given.since };
@@ -142,9 +146,9 @@ async function toEntries(
 ): Promise<readonly DeepPartial<Entry>[]> {
   if (service !== undefined && node !== undefined) {
     throw usageError(
-      "--service and --node",
-      "only one of them can be given",
-      "leave one of them out",
+      "--service and --node cannot be used together",
+      "events can be filtered by only one object",
+      "omit one of them",
     );
   }
   const actions = (action ?? [7]).reduce((sum, bit) => sum | bit, 0);

@@ -1,4 +1,4 @@
-// From what a user calls a thing to the thing.
+// Resolves a name, ID or ID prefix to an object.
 import type {
   Cluster,
   Config,
@@ -16,7 +16,7 @@ import type { ObjectKind } from "../define-command.ts";
 import { CliError } from "../errors.ts";
 import { servingTask } from "../format/slot-task.ts";
 
-/** How things of one kind are asked for. */
+/** The lookups for one kind of object. */
 interface Source<T> {
   readonly kind: ObjectKind;
   readonly get: (id: string) => Promise<T | undefined>;
@@ -25,7 +25,7 @@ interface Source<T> {
     readonly idPrefixes?: readonly string[];
   }) => Promise<readonly T[]>;
   readonly nameOf: (object: T) => string;
-  /** For a word that means one of them, unless something is called so. */
+  /** Resolves a keyword such as `self`. An object with that name takes precedence. */
   readonly mean?: (word: string) => Promise<T | undefined>;
 }
 
@@ -39,7 +39,10 @@ export function findNode({ client }: CommandContext, wanted: string): Promise<No
   });
 }
 
-/** The node that the socket belongs to. Managers alone have one, and other programs than ours do not say which they are. */
+/**
+ * Finds the node behind the socket, which is always a manager. Other SwarmKit implementations do not report their node
+ * ID.
+ */
 async function findOwnNode(client: CommandContext["client"]): Promise<Node> {
   const nodeId = await client.findNodeId();
   const { nodes } = await client.call("ListNodes", {});
@@ -48,9 +51,9 @@ async function findOwnNode(client: CommandContext["client"]): Promise<Node> {
   const own = nodeId === undefined && managers.length === 1 ? managers[0] : nodes.find(isOwn);
   if (own !== undefined) return own;
   throw new CliError("failed", {
-    what: "cannot tell which node self is",
-    why: "the manager behind the socket does not say it",
-    remedy: "name the node; 'swarmctl node ls' shows them",
+    what: "cannot resolve node self",
+    why: "the manager does not report its node ID",
+    remedy: "specify the node by name; run 'swarmctl node ls' to list nodes",
   });
 }
 
@@ -63,7 +66,7 @@ export function findService({ client }: CommandContext, wanted: string): Promise
   });
 }
 
-/** `choose` says which of a slot's tasks a name such as `web.2` means. */
+/** `choose` selects the task that a slot name such as `web.2` refers to. */
 export async function findTask(
   { client }: CommandContext,
   wanted: string,
@@ -79,7 +82,7 @@ export async function findTask(
   });
 }
 
-/** The tasks of a slot, `web.2`, as lists and messages call it. */
+/** Lists the tasks of a slot, given its display name, such as `web.2`. */
 async function listSlot(
   client: CommandContext["client"],
   wanted: string,
@@ -93,7 +96,7 @@ async function listSlot(
   return tasks.filter((task) => task.slot === Number(slot));
 }
 
-/** What every swarm calls its one cluster. */
+/** The name of the single cluster object in every swarm. */
 const defaultCluster = "default";
 
 export function findCluster(
@@ -144,11 +147,11 @@ export function findVolume({ client }: CommandContext, wanted: string): Promise<
   });
 }
 
-/** Looks for an id, then for a name, then for the beginning of just one id. */
+/** Tries an exact ID, then a name, then a unique ID prefix. */
 async function findObject<T>(wanted: string, source: Source<T>): Promise<T> {
   const { kind } = source;
   if (wanted === "") {
-    const parts = { what: `${kind} ""`, why: "it is empty", remedy: `name a ${kind}` };
+    const parts = { what: `${kind} ""`, why: "the name is empty", remedy: `specify a ${kind}` };
     throw new CliError("usage", parts);
   }
   const exact = await getOrUndefined(source, wanted);
@@ -163,18 +166,18 @@ async function findObject<T>(wanted: string, source: Source<T>): Promise<T> {
   return first;
 }
 
-/** Something that does not exist, with the nearest name that does. */
+/** Builds a not-found error that suggests the closest existing name. */
 export function notFound(kind: ObjectKind, wanted: string, names: readonly string[]): CliError {
   const near = suggest(wanted, names);
   return new CliError("not-found", {
     what: `${kind} ${wanted} not found`,
-    why: "nothing has that id or name, or an id that begins so",
+    why: "no name, ID or ID prefix matches",
     remedy:
-      near === undefined ? `'swarmctl ${kind} ls' shows what there is` : `did you mean ${near}?`,
+      near === undefined ? `run 'swarmctl ${kind} ls' to list ${kind}s` : `did you mean ${near}?`,
   });
 }
 
-/** How many tasks there may be makes asking for all their names a waste. */
+/** Tasks get no suggestion, because listing all of them could be expensive. */
 async function notFoundError<T>(wanted: string, source: Source<T>): Promise<CliError> {
   const all = source.kind === "task" ? [] : await source.list({});
   return notFound(source.kind, wanted, all.map(source.nameOf));
@@ -184,7 +187,7 @@ function ambiguousError(wanted: string, kind: ObjectKind, count: number): CliErr
   return new CliError("failed", {
     what: `${kind} ${wanted} is ambiguous`,
     why: `${count} matches found`,
-    remedy: "give the whole id",
+    remedy: "use the full ID",
   });
 }
 

@@ -3,7 +3,7 @@ import { RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../context.ts";
 import { Patience } from "./patience.ts";
 
-/** Goes on behind the last version when the watch breaks off; where that cannot be, it says so. */
+/** Resumes after the last version when the watch is interrupted. Warns if it cannot resume without a gap. */
 export async function* followEvents(
   context: CommandContext,
   request: DeepPartial<WatchRequest>,
@@ -14,7 +14,10 @@ export async function* followEvents(
   for (;;) {
     try {
       for await (const message of context.client.watch({ ...request, resumeFrom })) {
-        if (hasGap) context.tell("Events may be missing here: the manager cannot go back so far\n");
+        if (hasGap)
+          context.tell(
+            "Some events may be missing: the manager cannot resume from the last event\n",
+          );
         hasGap = false;
         patience ??= new Patience(context);
         patience.succeeded();
@@ -23,17 +26,17 @@ export async function* followEvents(
       }
       return;
     } catch (error) {
-      // Who is not there from the beginning is not waited for.
+      // Do not retry if the very first connection fails.
       if (patience === undefined) throw error;
       if (isCompacted(error)) resumeFrom = undefined;
       else await patience.bear(error);
-      // SwarmKit's managers do not always tell a version.
+      // Go SwarmKit managers do not always send a version.
       hasGap = resumeFrom === undefined;
     }
   }
 }
 
-/** The log does not reach back to the version; SwarmKit's managers tell it by their text alone. */
+/** Whether the log was compacted past the version. Go SwarmKit managers signal this only in the message text. */
 function isCompacted(error: unknown): boolean {
   return error instanceof RpcError && error.message.includes("unavailable due to compaction");
 }

@@ -2,12 +2,12 @@ import type { LogMessage, SubscribeLogsRequest, Timestamp } from "@swarmkit/prot
 import type { CommandContext } from "../context.ts";
 import { Patience } from "./patience.ts";
 
-/** Tasks whose progress is remembered; of others some lines may come twice. */
+/** Maximum number of tasks whose position is tracked. Lines of other tasks may be repeated after a reconnect. */
 const tasksMax = 10_000;
 
 /**
- * Output as it comes. When it breaks off while it is followed, as when the leader changes, it is asked for from
- * there on.
+ * Streams log messages. If a followed stream is interrupted, for example by a leader change, it resumes where it
+ * stopped.
  */
 export async function* followLogs(
   context: CommandContext,
@@ -29,14 +29,14 @@ export async function* followLogs(
   }
 }
 
-/** How far the output of each task has come. */
+/** Tracks the position in each task's log. */
 class LogProgress {
-  /** By task, the time of the newest piece. */
+  /** Timestamp of the latest message, by task ID. */
   readonly #newest = new Map<string, Timestamp>();
-  /** The same when the output broke off last. */
+  /** A copy of `#newest` from the last interruption. */
   #known: ReadonlyMap<string, Timestamp> = new Map();
 
-  /** What to ask for: what has not come yet, and as little of the rest as one time for all tasks allows. */
+  /** Builds the request for resuming. `since` applies to all tasks, so it is the earliest of their positions. */
   resume(request: SubscribeLogsRequest): SubscribeLogsRequest {
     this.#known = new Map(this.#newest);
     const [since] = [...this.#known.values()].sort(compareTimes);

@@ -5,7 +5,7 @@ import type { NamesById } from "../format/names.ts";
 import { formatTable } from "../format/table.ts";
 import { toSlotTable } from "../format/task-table.ts";
 
-/** The table of tasks below an inspection: nothing when there never was a task. */
+/** Formats the task table at the end of `inspect` output. Empty if there are no tasks. */
 export function formatTasksBelow(
   { nowMs, widthMax }: CommandContext,
   tasks: readonly Task[],

@@ -1,4 +1,4 @@
-/** Does the same for each item, with so many at a time; results are in the items' order. */
+/** Runs `work` on each item with bounded concurrency. The results are in the order of the items. */
 export async function inTurns<Item, Result>(
   items: readonly Item[],
   atOnceMax: number,

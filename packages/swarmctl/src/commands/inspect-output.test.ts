@@ -83,7 +83,7 @@ test("self is the node of the socket, unless a node is called so", async () => {
     stdout: "b-id\n",
   });
   expect(await inspect(fakeCluster({ nodes }))).toMatchObject({
-    stderr: expect.stringContaining("cannot tell which node self is"),
+    stderr: expect.stringContaining("cannot resolve node self"),
     exitCode: 1,
   });
   const named = aNode("self", { id: "c-id" });

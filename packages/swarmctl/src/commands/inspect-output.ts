@@ -1,4 +1,4 @@
-// The flags by which one thing is printed, or several one after the other.
+// Output flags and printing for `inspect` commands and reports.
 import type * as DockerObjects from "@swarmkit/spec/docker";
 import type { OutputFormat, TemplateValue } from "@swarmkit/spec/template";
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
@@ -8,7 +8,7 @@ import type { CommandInput, FlagRecords, FlagValues, SwitchFlag } from "../defin
 import { CliError, usageError } from "../errors.ts";
 import { formatJson } from "../format/json.ts";
 
-/** For what a command has found out, which is no object of the swarm. */
+/** Flags of commands that print a report rather than a swarm object. */
 export interface ReportFlags {
   readonly format: "text" | "json";
 }
@@ -17,7 +17,7 @@ export const reportFlags: FlagRecords<ReportFlags> = {
   format: {
     kind: "value",
     placeholder: "format",
-    summary: "text or json (default text)",
+    summary: "output format: text or json (default text)",
     choices: ["text", "json"],
     parse: parseChoice({ text: "text", json: "json" }),
   },
@@ -42,39 +42,39 @@ export const inspectFlags: FlagRecords<InspectFlags> = {
     kind: "value",
     short: "f",
     placeholder: "format",
-    summary: "text, json, or a template for Docker's JSON, as '{{.ID}}' (default text)",
+    summary: "output format: text, json, or a Docker template such as '{{.ID}}' (default text)",
     choices: ["text", "json"],
     parse: parseFormat,
   },
 };
 
 function parseFormat(text: string): Parsed<string> {
-  // Docker's word for it.
+  // Docker's name for the text format.
   if (text === "pretty") return accept("text");
   if (text === "text" || text === "json" || text.includes("{{")) return accept(text);
-  return refuse("it is neither a choice nor a template", "choose text, json, or '{{json .}}'");
+  return refuse("it is not a known format or a template", "choose text, json, or '{{json .}}'");
 }
 
 export interface PrettyFlag {
   readonly pretty: boolean;
 }
 
-/** Docker's word for what is shown anyway. */
+/** Accepted for compatibility with Docker. Text is already the default format. */
 export const prettyFlag: { readonly pretty: SwitchFlag } = {
-  pretty: { kind: "switch", summary: "the same as --format text", isHidden: true },
+  pretty: { kind: "switch", summary: "same as --format text", isHidden: true },
 };
 
-/** How things of one kind are found and shown. */
+/** How to look up and print one kind of object. */
 export interface Inspection<T> {
   readonly find: (wanted: string) => Promise<T>;
   readonly makeText: (object: T) => string | Promise<string>;
-  /** What JSON has behind the thing's own fields. */
+  /** Extra fields appended to the JSON output. */
   readonly more?: (object: T) => Promise<object>;
-  /** The thing as Docker's API has it. */
+  /** Converts the object to its Docker API form. */
   readonly toDocker: (docker: typeof DockerObjects, object: T) => TemplateValue;
 }
 
-/** Prints all that are named. Those that cannot be shown are no reason to leave out the others. */
+/** Prints every named object. A failure for one object does not stop the others. */
 export async function inspectAll<T extends object>(
   context: CommandContext,
   { names, flags }: CommandInput<InspectFlags & PrettyFlag>,
@@ -83,9 +83,9 @@ export async function inspectAll<T extends object>(
   const { format = "text", pretty } = flags;
   if (pretty === true && format !== "text") {
     throw usageError(
-      "--pretty and --format do not go together",
-      "each says what is printed",
-      "leave one out",
+      "--pretty and --format cannot be used together",
+      "both set the output format",
+      "omit one of them",
     );
   }
   const print = await choosePrinter(format, inspection);
@@ -114,7 +114,7 @@ async function choosePrinter<T extends object>(
   if (format === "json") {
     return async (object) => formatJson({ ...object, ...(await more?.(object)) });
   }
-  // Most commands do without both.
+  // Loaded lazily, because most commands need neither module.
   const [template, docker] = await Promise.all([
     readTemplate(format),
     import("@swarmkit/spec/docker"),
@@ -123,23 +123,23 @@ async function choosePrinter<T extends object>(
     const printed = template(toDocker(docker, object));
     if (printed.ok) return `${printed.value}\n`;
     throw new CliError("failed", {
-      what: `the template does not fit ${name}`,
+      what: `cannot apply the template to ${name}`,
       why: printed.message,
-      remedy: "'{{json .}}' shows all that there is",
+      remedy: "use '{{json .}}' to see all fields",
     });
   };
 }
 
-/** Throws CliError for one that makes no sense, whatever it is for. */
+/** Throws CliError if the template does not parse. */
 async function readTemplate(text: string): Promise<OutputFormat> {
   const { parseOutputFormat } = await import("@swarmkit/spec/template");
   const template = parseOutputFormat(text);
   if (template.ok) return template.value;
-  const remedy = "write it as for Docker's --format, for example '{{.ID}}'";
+  const remedy = "use the syntax of Docker's --format, for example '{{.ID}}'";
   throw usageError(`invalid value "${text}" for --format`, template.message, remedy);
 }
 
-/** What is wrong with a manager or a command line is wrong for all names. */
+/** Whether the error affects only one object. Connection and usage errors apply to all of them. */
 function isOfOneThing({ kind }: CliError): boolean {
   return kind === "not-found" || kind === "failed";
 }
@@ -148,8 +148,8 @@ function joinErrors(errors: readonly CliError[]): Error {
   const [first, ...others] = errors as readonly [CliError, ...CliError[]];
   if (others.length === 0) return first;
   return new CliError(first.kind, {
-    what: `${errors.length} cannot be shown`,
-    why: errors.map(({ parts }) => `${parts.what}, as ${parts.why}`).join("; "),
+    what: `cannot show ${errors.length} objects`,
+    why: errors.map(({ parts }) => `${parts.what} (${parts.why})`).join("; "),
     remedy: first.parts.remedy,
   });
 }

@@ -4,7 +4,7 @@ import type { ListFlag } from "../define-command.ts";
 
 export type KeyValues = Readonly<Record<string, string>>;
 
-/** A flag for a map, such as labels or a driver's options. */
+/** A flag that takes key-value pairs, such as labels or driver options. */
 export function keyValueFlag(summary: string): ListFlag<KeyValues> {
   return {
     kind: "list",

@@ -1,4 +1,4 @@
-// Labels of what has them and can change: all of them anew, or some.
+// Flags that update an object's labels, either individually or all at once.
 import { noComma } from "../args/commas.ts";
 import { parseKeyValues, parseLabels } from "../args/key-values.ts";
 import { parseNames } from "../args/text.ts";
@@ -11,29 +11,29 @@ export interface LabelFlags {
   readonly labelRm: readonly string[];
 }
 
-/** `--label-add` and `--label-rm` as Docker has them, beside `--label`, which stands for all that there shall be. */
+/** Docker's `--label-add` and `--label-rm`, plus `--label`, which replaces all labels. */
 export const labelFlags: FlagRecords<LabelFlags> = {
   label: {
-    ...keyValueFlag("all labels; they replace those that are there"),
-    // A word that was meant otherwise would take all of them away.
+    ...keyValueFlag("replace all existing labels"),
+    // Parse strictly, because a mistyped value would remove every label.
     parse: parseKeyValues,
   },
   labelAdd: {
     kind: "list",
     placeholder: "key=value",
-    summary: "label to add or to change; the others stay",
+    summary: "add or update a label",
     commas: noComma,
     parse: parseLabels,
   },
-  labelRm: { kind: "list", placeholder: "key", summary: "labels to take away", parse: parseNames },
+  labelRm: { kind: "list", placeholder: "key", summary: "remove labels", parse: parseNames },
 };
 
-/** Whether the flags say anything about labels. */
+/** Whether any label flag is set. */
 export function hasLabelFlags(flags: FlagValues<LabelFlags>): boolean {
   return [flags.label, flags.labelAdd, flags.labelRm].some((value) => value !== undefined);
 }
 
-/** Labels as the flags have them. What is added counts more than what is taken away. */
+/** Applies the flags to a set of labels. Additions take precedence over removals. */
 export function applyLabelFlags(before: KeyValues, flags: FlagValues<LabelFlags>): KeyValues {
   const { label = before, labelAdd = {}, labelRm = [] } = flags;
   const kept = Object.entries(label).filter(([key]) => !labelRm.includes(key));

@@ -1,4 +1,4 @@
-// Tasks of the whole swarm, of services or of nodes.
+// Lists the tasks of the swarm, of services or of nodes.
 
 import type { DeepPartial, ListTasksRequestFilters } from "@swarmkit/proto/types";
 import { isCurrent } from "@swarmkit/spec";
@@ -20,15 +20,15 @@ export interface TaskListFlags extends ListFlags {
 
 export const taskListFlags: FlagRecords<TaskListFlags> = {
   ...listFlags(taskKeys),
-  current: { kind: "switch", short: "c", summary: "leave out tasks that have ended" },
+  current: { kind: "switch", short: "c", summary: "show only current tasks, without task history" },
 };
 
 export interface TaskSelection {
-  /** What the command itself asks for, beside its user's filters. */
+  /** Filters set by the command, in addition to the user's. */
   readonly filters: DeepPartial<ListTasksRequestFilters>;
-  /** Only those that there should be. */
+  /** Whether to hide task history. */
   readonly isCurrent: boolean;
-  /** Whether what went wrong is shown. */
+  /** Whether to show task errors. */
   readonly hasErrors: boolean;
 }
 
@@ -45,7 +45,7 @@ export async function listTasks(
     loadServiceNames(context),
     loadNodeNames(context),
   ]);
-  // Managers that ignore a filter exist: it saves work, and this decides.
+  // Some managers ignore filters, so server-side filtering is only an optimization and this filter is authoritative.
   const shown = filterObjects(taskKeys, wanted, listed.tasks).filter(
     (task) => !selection.isCurrent || isCurrent(task),
   );
@@ -64,7 +64,7 @@ export async function listTasks(
   });
 }
 
-/** The same filters with ids in place of what users call nodes and services. */
+/** Replaces the node and service names in the filters with IDs. */
 async function resolveNames(
   context: CommandContext,
   filters: Filters | undefined,

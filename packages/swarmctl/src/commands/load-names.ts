@@ -4,20 +4,20 @@ import { type NamesById, nodeName, serviceName } from "../format/names.ts";
 
 const noNames: NamesById = new Map();
 
-/** The names of all nodes by their ids; none with --no-resolve. */
+/** Returns node names by ID. Empty with --no-resolve. */
 export async function loadNodeNames(context: CommandContext): Promise<NamesById> {
   if (!context.resolvesNames) return noNames;
   const { nodes } = await context.client.call("ListNodes", {});
   return toNodeNames(context, nodes);
 }
 
-/** The same of nodes that are loaded for something else, too. */
+/** Like `loadNodeNames`, for nodes that are already loaded. */
 export function toNodeNames(context: CommandContext, nodes: readonly Node[]): NamesById {
   if (!context.resolvesNames) return noNames;
   return new Map(nodes.map((node) => [node.id, nodeName(node)]));
 }
 
-/** The names of all services by their ids; none with --no-resolve. */
+/** Returns service names by ID. Empty with --no-resolve. */
 export async function loadServiceNames(context: CommandContext): Promise<NamesById> {
   if (!context.resolvesNames) return noNames;
   const { services } = await context.client.call("ListServices", {});

@@ -4,7 +4,7 @@ import { parseTail } from "../args/tail.ts";
 import type { CommandContext } from "../context.ts";
 import type { FlagRecords, FlagValues } from "../define-command.ts";
 
-/** Flags of commands that show output of tasks. */
+/** Flags of the `logs` commands. */
 export interface LogFlags {
   readonly details: boolean;
   readonly follow: boolean;
@@ -17,27 +17,27 @@ export interface LogFlags {
 }
 
 export const logFlags: FlagRecords<LogFlags> = {
-  details: { kind: "switch", summary: "show what the log driver adds, such as labels" },
-  follow: { kind: "switch", short: "f", summary: "go on with what is written from now on" },
-  noTaskIds: { kind: "switch", summary: "leave the tasks' ids out" },
-  noTrunc: { kind: "switch", summary: "show the tasks' ids whole" },
-  raw: { kind: "switch", summary: "show what was written and nothing else, byte for byte" },
+  details: { kind: "switch", summary: "show extra details from the log driver, such as labels" },
+  follow: { kind: "switch", short: "f", summary: "follow log output" },
+  noTaskIds: { kind: "switch", summary: "omit task IDs" },
+  noTrunc: { kind: "switch", summary: "do not truncate task IDs" },
+  raw: { kind: "switch", summary: "print the raw output, byte for byte, without prefixes" },
   since: {
     kind: "value",
     placeholder: "time",
-    summary: "nothing older, for example 10m or 2026-01-02T15:04:05Z",
+    summary: "show logs since this time, for example 10m or 2026-01-02T15:04:05Z",
     parse: parseSince,
   },
   tail: {
     kind: "value",
     placeholder: "lines",
-    summary: "of each task, only the last lines (default all)",
+    summary: "number of lines to show from the end of each task's log (default all)",
     parse: parseTail,
   },
-  timestamps: { kind: "switch", short: "t", summary: "show when it was written" },
+  timestamps: { kind: "switch", short: "t", summary: "show timestamps" },
 };
 
-/** What the manager is asked for. */
+/** Converts the flags to log subscription options. */
 export function toLogOptions(
   { follow = false, since, tail = 0 }: FlagValues<LogFlags>,
   { nowMs }: CommandContext,

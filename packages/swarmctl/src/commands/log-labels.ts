@@ -8,10 +8,10 @@ import { shownIdCharacters } from "../format/table.ts";
 import { loadNodeNames, loadServiceNames } from "./load-names.ts";
 import type { LogFlags } from "./log-flags.ts";
 
-/** Labels that are kept while a service is followed whose tasks come and go. */
+/** Maximum number of cached labels. A followed service can replace its tasks indefinitely. */
 const labelsMax = 10_000;
 
-/** What a task is called in front of its output: `web.1.tmkz8f6v7vqn@worker-1`, all of one width. */
+/** Builds the prefix of each log line, such as `web.1.tmkz8f6v7vqn@worker-1`, padded to a common width. */
 export class LogLabels {
   readonly #context: CommandContext;
   readonly #flags: FlagValues<LogFlags>;
@@ -27,16 +27,16 @@ export class LogLabels {
     this.#flags = flags;
   }
 
-  /** Looks the tasks up whose output may come, so that the first line is as wide as the last. */
+  /** Preloads the labels of known tasks, so that all lines are padded to the same width. */
   async load(tasks: readonly Task[]): Promise<void> {
     await this.#loadNames();
     for (const task of tasks) if (task.nodeId !== "") this.#add(task);
   }
 
-  /** The label of the task that a piece of output is from. */
+  /** Returns the label of the task that wrote a message. */
   async find({ taskId, nodeId, serviceId }: LogContext): Promise<string> {
     if (!this.#labels.has(taskId)) {
-      // A task that has started since, maybe on a node that has joined since.
+      // The task started after the preload, possibly on a new node.
       if (!this.#names.nodes.has(nodeId)) await this.#loadNames();
       const slot = (await this.#findTask(taskId))?.slot ?? 0;
       if (this.#labels.size >= labelsMax) this.#labels.clear();
@@ -45,12 +45,12 @@ export class LogLabels {
     return (this.#labels.get(taskId) ?? taskId).padEnd(this.#width);
   }
 
-  /** A text of the manager's, with names in place of nodes' ids. */
+  /** Replaces node IDs with names in a message from the manager. */
   nameNodes(text: string): string {
     return text.replace(/(?<=\bnode )\S+/g, (id) => this.#names.nodes.get(id) ?? id);
   }
 
-  /** Whether there is still such a node. */
+  /** Whether the node still exists. */
   async isMember(nodeId: string): Promise<boolean> {
     const { nodes } = await this.#context.client.call("ListNodes", {
       filters: { idPrefixes: [nodeId] },
@@ -67,7 +67,7 @@ export class LogLabels {
     try {
       return (await this.#context.client.call("GetTask", { taskId })).task;
     } catch (error) {
-      // It was removed a moment ago, and its last words are still coming.
+      // The task was just removed, and its last log lines are still arriving.
       if (error instanceof RpcError && error.status === "NOT_FOUND") return undefined;
       throw error;
     }
@@ -79,7 +79,7 @@ export class LogLabels {
     const shownId = noTrunc ? id : id.slice(0, shownIdCharacters);
     const parts = [
       services.get(serviceId) ?? serviceId,
-      // Tasks of global services have no slot; their node tells them apart.
+      // Tasks of global services have no slot. The node name distinguishes them.
       ...(slot === 0 ? [] : [slot]),
       ...(noTaskIds ? [] : [shownId]),
     ];

@@ -109,7 +109,7 @@ test("what is missing is said at the end, with names, and fails the command", as
     stdout: "web.1.taskweb1@a         | hello\n",
     stderr:
       "Error: the logs of web are incomplete: node long-name is not available " +
-      "(missing: web.2.taskweb2); what could be had is above\n",
+      "(missing: web.2.taskweb2); all available logs are shown above\n",
     exitCode: 1,
   });
 });
@@ -129,7 +129,7 @@ test("what went with removed nodes is said, and fails only who asks for it", asy
   });
   expect(await runSwarmctl("service logs web --raw", { handlers: fails(lost) })).toMatchObject({
     stdout: "hello\n",
-    stderr: `Note: nodes that were removed have taken output with them: ${lost}\n`,
+    stderr: `Note: logs from removed nodes are no longer available: ${lost}\n`,
     exitCode: 0,
   });
   expect(await runSwarmctl("task logs taskweb1", { handlers: fails(lost) })).toMatchObject({
@@ -168,8 +168,8 @@ test("a swarm without a leader is not asked for ever, nor twice without followin
   expect(await runSwarmctl("service logs web -f --timeout 2s", { handlers })).toMatchObject({
     exitCode: 6,
     stderr:
-      "No news at present: The swarm does not have a leader; trying again for 2 s\n" +
+      "Connection interrupted: The swarm does not have a leader; retrying for 2 s\n" +
       "Error: service logs failed: The swarm does not have a leader; " +
-      "start managers until more than half of them are up, then try again\n",
+      "start enough managers to restore a majority, then try again\n",
   });
 });

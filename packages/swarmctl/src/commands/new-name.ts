@@ -1,4 +1,4 @@
-// What a new network or volume is called: a word, as Docker has it, or the flag of SwarmKit's swarmctl.
+// The name of a new network or volume: a positional argument as in Docker, or --name as in Go SwarmKit's swarmctl.
 import { parseName } from "../args/text.ts";
 import type { CommandInput, OptionalArgument, ValueFlag } from "../define-command.ts";
 import { usageError } from "../errors.ts";
@@ -12,16 +12,20 @@ export const nameArguments: readonly OptionalArgument[] = [{ name: "name" }];
 export const nameFlag: ValueFlag<string> = {
   kind: "value",
   placeholder: "name",
-  summary: "the same as the word behind the command",
+  summary: "alternative to the name argument",
   parse: parseName,
 };
 
-/** Throws CliError when there is no name, or more than one. */
+/** Throws CliError if the name is missing or two different names are given. */
 export function findNewName({ more, flags }: CommandInput<NameFlags>): string {
   const [word = flags.name] = more;
   if (word === undefined || word === "") {
-    throw usageError("the name is missing", "it is required", "write it behind the command");
+    throw usageError("the name is missing", "it is required", "add it after the command");
   }
   if (flags.name === undefined || flags.name === word) return word;
-  throw usageError(`two names: ${word} and ${flags.name}`, "it can have one", "leave one out");
+  throw usageError(
+    `two names: ${word} and ${flags.name}`,
+    "only one is allowed",
+    "omit one of them",
+  );
 }

@@ -1,4 +1,4 @@
-// The flags by which lists are printed.
+// Output flags and printing for list commands.
 import { noComma } from "../args/commas.ts";
 import { type Filters, parseFilters } from "../args/filters.ts";
 import { type ListFormat, parseListFormat, type RowTemplate } from "../args/list-format.ts";
@@ -17,30 +17,30 @@ export interface ListFlags {
   readonly noTrunc: boolean;
 }
 
-/** For what is listed without filters. */
+/** Flags of list commands that take no filters. */
 export type FormatFlags = Pick<ListFlags, "format" | "noTrunc">;
 
 export const formatFlags: FlagRecords<FormatFlags> = {
   format: {
     kind: "value",
     placeholder: "format",
-    summary: "table, json for one object on each line, or a template (default table)",
+    summary: "output format: table, json (one object per line), or a template (default table)",
     choices: ["table", "json"],
     parse: parseListFormat,
   },
-  noTrunc: { kind: "switch", summary: "shorten nothing on a narrow terminal" },
+  noTrunc: { kind: "switch", summary: "do not truncate output to the terminal width" },
 };
 
-/** The flags of a list that can be filtered by these keys. */
+/** Returns the flags of a list command that supports the given filter keys. */
 export function listFlags<T>(keys: FilterKeys<T>): FlagRecords<ListFlags> {
   return {
-    quiet: { kind: "switch", short: "q", summary: "print only the ids" },
+    quiet: { kind: "switch", short: "q", summary: "print only IDs" },
     format: formatFlags.format,
     filter: {
       kind: "list",
       short: "f",
       placeholder: "key=value",
-      summary: `list only what fits; keys: ${Object.keys(keys).join(", ")}`,
+      summary: `filter the list by: ${Object.keys(keys).join(", ")}`,
       choices: Object.entries(keys).flatMap(([key, { words = [""] }]) =>
         words.map((word) => `${key}=${word}`),
       ),
@@ -51,22 +51,22 @@ export function listFlags<T>(keys: FilterKeys<T>): FlagRecords<ListFlags> {
   };
 }
 
-/** For lists of tasks that have past ones. */
+/** For task lists that hide task history by default. */
 export const allTasksFlag: SwitchFlag = {
   kind: "switch",
   short: "a",
-  summary: "show all tasks, those that have ended too",
+  summary: "show all tasks, including task history",
 };
 
-/** The same objects in each form; only the one that is asked for is made. */
+/** A list in each output format. Only the requested format is built. */
 export interface Listing {
   readonly objects: readonly ({ readonly id: string } | { readonly name: string })[];
   readonly makeTable: () => Table;
-  /** For templates. */
+  /** Builds the rows for a --format template. */
   readonly makeRows: () => Promise<Rows>;
 }
 
-/** Prints objects as the flags say. Throws CliError for a template that makes no sense. */
+/** Prints a list in the format that the flags select. Throws CliError for an invalid template. */
 export async function writeList(
   context: CommandContext,
   flags: FlagValues<ListFlags>,
@@ -92,5 +92,5 @@ async function formatByTemplate(
   const text = formatRows(template, rows, { isTable, isTerminal, widthMax });
   if (text.ok) return text.value;
   const what = `invalid template "${template}" for --format`;
-  throw usageError(what, text.message, "'{{json .}}' shows all fields");
+  throw usageError(what, text.message, "use '{{json .}}' to see all fields");
 }

@@ -35,7 +35,7 @@ test("trouble is borne for a minute, at growing distances, and told once", async
   expect(times).toEqual([100, 300, 700, 1500, 2500, 3500]);
   await failFor(56_500);
   await expect(patience.bear(away)).rejects.toBe(away);
-  expect(said).toEqual(["No news at present: this manager stops; trying again for 60 s\n"]);
+  expect(said).toEqual(["Connection interrupted: this manager stops; retrying for 60 s\n"]);
 });
 
 test("every trouble has a minute of its own", async () => {

@@ -1,5 +1,5 @@
-// For commands that follow the swarm: when their stream breaks off, as it does when the manager behind the
-// socket starts anew, they begin it again, for a limited time.
+// Retry policy for streaming commands. When a stream is interrupted, for example by a manager restart, the command
+// reconnects for a limited time.
 import { interrupted } from "../client/call-errors.ts";
 import type { CommandContext } from "../context.ts";
 import { defaultTimeoutMs } from "../global-flags.ts";
@@ -8,24 +8,24 @@ import { describeTrouble, isPassing } from "./trouble.ts";
 const firstDelayMs = 100;
 const delayMsMax = 1000;
 /**
- * A stream that held for so long was well, though it may have brought nothing: without a leader, managers
- * refuse within 10 s.
+ * A stream that stayed open this long was healthy even if it was idle, because a manager without a leader rejects
+ * requests within 10 s.
  */
 const soundMs = 15_000;
 
 type World = Pick<CommandContext, "now" | "pause" | "signal" | "tell" | "timeoutMs">;
 
 export interface PatienceOptions {
-  /** When it ends at the latest. */
+  /** Absolute deadline for retries. */
   readonly deadlineMs?: number;
-  /** Says one line, without its end; on stderr by default. */
+  /** Prints a line, given without a newline. Defaults to stderr. */
   readonly say?: (line: string) => void;
 }
 
 export class Patience {
   readonly #world: World;
   readonly #options: PatienceOptions;
-  /** How often it failed since there was news. */
+  /** Consecutive failures since the last success. */
   #failures = 0;
   #endMs = Infinity;
   #beganMs: number;
@@ -36,14 +36,14 @@ export class Patience {
     this.#beganMs = world.now();
   }
 
-  /** To be called when there is news: what goes wrong from then on is another trouble. */
+  /** Call on each received message. The next failure then gets a fresh retry budget. */
   succeeded(): void {
     this.#failures = 0;
   }
 
   /**
-   * Resolves when it is time for the next attempt. Throws the error when it does not pass, or has lasted for
-   * as long as an answer may take; and when the user interrupts.
+   * Waits until the next attempt is due. Rethrows the error if it is permanent or has lasted longer than the request
+   * timeout. Also throws if the user interrupts.
    */
   async bear(error: unknown): Promise<void> {
     const { now, pause, signal, timeoutMs = defaultTimeoutMs } = this.#world;
@@ -53,10 +53,10 @@ export class Patience {
     if (this.#failures === 0) this.#endMs = Math.min(now() + timeoutMs, deadlineMs);
     if (now() >= this.#endMs) throw error;
     this.#failures += 1;
-    // Where only the leader has changed, the first attempt succeeds, and there is nothing to tell.
+    // Stay silent on the first failure: after a leader change, the first retry succeeds.
     if (this.#failures === 2) {
       const leftSeconds = Math.ceil((this.#endMs - now()) / 1000);
-      say(`No news at present: ${describeTrouble(error)}; trying again for ${leftSeconds} s`);
+      say(`Connection interrupted: ${describeTrouble(error)}; retrying for ${leftSeconds} s`);
     }
     await pause(Math.min(firstDelayMs * 2 ** (this.#failures - 1), delayMsMax), signal);
     if (signal.aborted) throw interrupted();

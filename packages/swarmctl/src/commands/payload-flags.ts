@@ -1,4 +1,4 @@
-// What a new secret or config holds, as the words and flags of its command say it.
+// Arguments and flags shared by `secret create` and `config create`.
 import type { ConfigSpec, DeepPartial } from "@swarmkit/proto/types";
 import { parseName } from "../args/text.ts";
 import type { CommandInput, FlagRecords, FlagValues, OptionalArgument } from "../define-command.ts";
@@ -11,7 +11,7 @@ export interface PayloadFlags {
   readonly templateDriver: string;
 }
 
-/** The file behind the name, as Docker has it. */
+/** As in Docker, the file argument follows the name. */
 export const payloadArguments: readonly OptionalArgument[] = [{ name: "file|-" }];
 
 export const payloadFlags: FlagRecords<PayloadFlags> = {
@@ -19,28 +19,28 @@ export const payloadFlags: FlagRecords<PayloadFlags> = {
     kind: "value",
     short: "f",
     placeholder: "file",
-    summary: "read the data from this file; the same as its name behind the other",
+    summary: "read the data from this file; alternative to the file argument",
     parse: parseName,
   },
   label: { ...keyValueFlag("labels"), short: "l" },
   templateDriver: {
     kind: "value",
     placeholder: "driver",
-    summary: "golang, for data that is a template to be expanded for each task",
+    summary: "set to golang to expand the data as a template for each task",
     choices: ["golang"],
     parse: parseName,
   },
 };
 
-/** The file that holds the data; undefined when none is named. Throws CliError for two. */
+/** Returns the data file, or undefined if none is given. Throws CliError if two are given. */
 export function findPayloadFile({ more, flags }: CommandInput<PayloadFlags>): string | undefined {
   const [file] = more;
   if (file === undefined || flags.file === undefined) return file ?? flags.file;
-  const what = `a file is named twice: ${file} and --file ${flags.file}`;
-  throw usageError(what, "the data has one source", "leave one of them out");
+  const what = `both ${file} and --file ${flags.file} were given`;
+  throw usageError(what, "only one data source is allowed", "omit one of them");
 }
 
-/** The parts of its spec beside the data. */
+/** Returns the spec's fields other than the data. */
 export function describePayload(
   name: string,
   flags: FlagValues<PayloadFlags>,

@@ -4,8 +4,8 @@ import { CliError } from "../errors.ts";
 import { isPassing } from "./trouble.ts";
 
 /**
- * Removes one thing after the other and says which are gone. As with Docker, one that cannot be removed keeps none of the
- * others. Throws what went wrong in the end, all of it. `remove` answers false when there was nothing to remove.
+ * Removes objects one by one and prints each removed name. As in Docker, one failure does not stop the others, and all
+ * errors are thrown at the end. `remove` returns false if there was nothing to remove.
  */
 export async function removeEach(
   { write }: CommandContext,
@@ -25,7 +25,7 @@ export async function removeEach(
   if (errors.length === 1) throw errors[0];
 }
 
-/** Whether the others may fare better. */
+/** Whether the error is specific to one object, so that the remaining objects are worth trying. */
 function isAboutOne(error: unknown): boolean {
   if (error instanceof RpcError) return !isPassing(error);
   return error instanceof CliError && ["not-found", "failed", "usage"].includes(error.kind);

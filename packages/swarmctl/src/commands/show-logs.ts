@@ -1,4 +1,4 @@
-// Shows output of tasks, as `service logs` and `task logs` do.
+// Prints task logs for the `logs` commands.
 import type { LogMessage, LogSelector, Task } from "@swarmkit/proto/types";
 import type { ByteOutput } from "../byte-output.ts";
 import { RpcError } from "../client/rpc-error.ts";
@@ -12,10 +12,10 @@ import { type LogFlags, toLogOptions } from "./log-flags.ts";
 import { LogLabels } from "./log-labels.ts";
 
 export interface ShownLogs {
-  /** What the user asked for, for errors. */
+  /** The names that the user gave, for error messages. */
   readonly what: string;
   readonly selector: LogSelector;
-  /** Tasks that are there already. */
+  /** The tasks that exist when the command starts. */
   readonly tasks: readonly Task[];
   readonly flags: FlagValues<LogFlags>;
 }
@@ -32,7 +32,7 @@ export async function showLogs(context: CommandContext, shown: ShownLogs): Promi
       for (const message of messages) {
         const label = flags.raw === true ? "" : await labels.find(message.context);
         const isOutput = message.stream === "LOG_STREAM_STDOUT";
-        // What is shown on one terminal keeps its order.
+        // Flush the other stream first, to preserve the order on a shared terminal.
         await (isOutput ? stderr : stdout).flush();
         (isOutput ? stdout : stderr).add(message, label);
       }
@@ -42,11 +42,11 @@ export async function showLogs(context: CommandContext, shown: ShownLogs): Promi
   } catch (error) {
     const lost = await findLost(error, shown, labels);
     if (lost === undefined) throw explain(error, shown, labels);
-    context.tell(`Note: nodes that were removed have taken output with them: ${lost}\n`);
+    context.tell(`Note: logs from removed nodes are no longer available: ${lost}\n`);
   }
 }
 
-/** Formats output, and writes many pieces at once: one write for each line takes longer than all else. */
+/** Formats and batches log output. One write per line would dominate the run time. */
 class Printer {
   readonly #output: ByteOutput;
   readonly #formatter: LogFormatter;
@@ -71,12 +71,12 @@ class Printer {
   }
 }
 
-/** The beginning of what SwarmKit's managers say at the end when some output was not to be had. */
+/** Prefix of the final error that a SwarmKit manager sends when some logs were unavailable. */
 const incomplete = /^warning: incomplete log stream.* for the following reasons: /;
 
 /**
- * What is missing, if that is only what nobody can have any more: the history of a service names removed nodes for long,
- * and a script that reads its logs has done nothing wrong. Who asks for one such task gets none of what he wants.
+ * Describes the missing logs if they all belong to removed nodes. Task history refers to such nodes for a long time,
+ * and that should not fail a script. It remains an error when the user asked for a specific task.
  */
 async function findLost(
   error: unknown,
@@ -99,6 +99,6 @@ function explain(error: unknown, { what }: ShownLogs, labels: LogLabels): unknow
   }
   if (!(error instanceof RpcError) || !incomplete.test(error.message)) return error;
   const why = labels.nameNodes(error.message.replace(incomplete, ""));
-  const remedy = "what could be had is above";
+  const remedy = "all available logs are shown above";
   return new CliError("failed", { what: `the logs of ${what} are incomplete`, why, remedy });
 }

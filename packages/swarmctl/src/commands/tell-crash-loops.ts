@@ -5,7 +5,7 @@ import { describeCrashLoops } from "../format/crash-loops.ts";
 import { toPrintable } from "../format/printable.ts";
 import type { ListFlags } from "./output-flags.ts";
 
-/** Says on stderr what is easily overlooked among the rows of a table. Programs read the rows themselves. */
+/** Reports crash loops on stderr, because they are easy to miss in a table. Skipped for machine-readable formats. */
 export function tellCrashLoops(
   { nowMs, tell }: CommandContext,
   { quiet, format = "table" }: FlagValues<ListFlags>,

@@ -127,7 +127,7 @@ test("top fails when there is nothing to show yet", async () => {
 test("without a terminal top names the commands that need none", async () => {
   const { stderr, exitCode } = await runSwarmctl("top");
   expect(stderr).toBe(
-    "Error: top needs a terminal: input or output is none; " +
+    "Error: top requires a terminal: standard input or output is not a terminal; " +
       "use 'swarmctl service ls' for a list, or 'swarmctl events' for changes\n",
   );
   expect(exitCode).toBe(2);

@@ -3,12 +3,16 @@ import { usageError } from "../errors.ts";
 import { watchSwarm } from "./watch-swarm.ts";
 
 export const topCommand: AnyCommand = defineCommand<object>({
-  summary: "Watch nodes, services and tasks on the whole terminal",
+  summary: "Show a live, full-screen view of nodes, services and tasks",
   flags: {},
   async run(context) {
     if (context.showTop === undefined) {
       const remedy = "use 'swarmctl service ls' for a list, or 'swarmctl events' for changes";
-      throw usageError("top needs a terminal", "input or output is none", remedy);
+      throw usageError(
+        "top requires a terminal",
+        "standard input or output is not a terminal",
+        remedy,
+      );
     }
     const over = new AbortController();
     try {

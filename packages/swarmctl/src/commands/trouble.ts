@@ -1,11 +1,11 @@
-// What may go wrong with a stream that was under way.
+// Classifies the errors that can interrupt a stream.
 import { RpcError } from "../client/rpc-error.ts";
 import { CliError } from "../errors.ts";
 import { toPrintable } from "../format/printable.ts";
 
 /**
- * Whether it passes: the leader is another, the reader fell behind, or the manager is away and may come back. One
- * that refuses will do so again.
+ * Whether the error is transient: the leader changed, the reader fell behind, or the manager is temporarily
+ * unreachable. A rejected request would fail again.
  */
 export function isPassing(error: unknown): boolean {
   if (error instanceof CliError) return error.kind === "unavailable" || error.kind === "timeout";
@@ -13,7 +13,7 @@ export function isPassing(error: unknown): boolean {
   return error instanceof RpcError && passing.includes(error.status);
 }
 
-/** What it is, without what to do about it. */
+/** Describes the error without its remedy. */
 export function describeTrouble(error: unknown): string {
   if (error instanceof CliError) return `${error.parts.what}: ${error.parts.why}`;
   return toPrintable(error instanceof Error ? error.message : String(error)).replace(/\.$/, "");

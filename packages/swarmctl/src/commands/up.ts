@@ -27,7 +27,7 @@ interface Flags extends InventoryFlag {
 }
 
 export const upCommand: AnyCommand = defineCommand<Flags>({
-  summary: "Create a swarm over ssh, add hosts to it, or change their settings",
+  summary: "Create a swarm over SSH, add hosts to it, or change their settings",
   moreArguments: [{ name: "host", isVariadic: true }],
   flags: {
     ...inventoryFlag,
@@ -35,18 +35,22 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
       kind: "list",
       placeholder: "file",
       summary:
-        "release to install, .deb or .tar.gz, once for each processor; else this swarmctl's own",
+        ".deb or .tar.gz release to install, one per CPU architecture (default: this release)",
       commas: noComma,
       parse: parseTexts,
     },
-    managers: choiceFlag("managers in the swarm; 3 from three hosts on", { 1: 1, 3: 3, 5: 5 }),
-    role: choiceFlag<Role>("role of all these hosts", { manager: "manager", worker: "worker" }),
+    managers: choiceFlag("number of managers (default 3 with three or more hosts)", {
+      1: 1,
+      3: 3,
+      5: 5,
+    }),
+    role: choiceFlag<Role>("role of all the given hosts", { manager: "manager", worker: "worker" }),
     setting: {
       kind: "list",
       placeholder: "name=value",
-      summary: "flag of swarmd for all hosts, as executor=process",
+      summary: "swarmd flag to set on all hosts, for example executor=process",
       commas: noComma,
-      // Validated later: the error of a flag repeats its value, which may be a secret.
+      // Validated later, because a flag error would print the value, which may be a secret.
       parse: parseTexts,
     },
     settingRm: {
@@ -56,12 +60,15 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
       commas: noComma,
       parse: parseTexts,
     },
-    newSwarm: { kind: "switch", summary: "create a separate swarm although a context is in use" },
+    newSwarm: {
+      kind: "switch",
+      summary: "create a separate swarm instead of using the current context's",
+    },
     upgrade: {
       kind: "switch",
-      summary: "replace other releases of swarmd, host by host, managers last",
+      summary: "upgrade hosts that run another release, one at a time, managers last",
     },
-    dryRun: { kind: "switch", summary: "show the plan, and change nothing" },
+    dryRun: { kind: "switch", summary: "show the plan without changing anything" },
   },
   async run(context, { more, flags }) {
     const { managers: managerCount, package: packages = [], role } = flags;
@@ -102,14 +109,14 @@ async function carryOut(
     const left =
       unrestored.length === 0 ? "" : `; ${unrestored.join(", ")} may still have the new settings`;
     throw new CliError("failed", {
-      what: "the swarm is not as requested",
-      why: `the run failed on ${failed}${left}`,
+      what: "the swarm setup is incomplete",
+      why: `errors occurred on ${failed}${left}`,
       remedy: "fix the errors above, then run the command again",
     });
   }
   const seconds = Math.round((context.now() - context.nowMs) / 1000);
   const count = plan.hosts.length === 1 ? "1 host" : `${plan.hosts.length} hosts`;
-  context.tell(`${count} in ${seconds} s. To go on: ${suggestCommand(prepared)}\n`);
+  context.tell(`${count} ready in ${seconds} s. Next step: ${suggestCommand(prepared)}\n`);
 }
 
 function suggestCommand({ plan }: PreparedUp): string {

@@ -1,5 +1,5 @@
-// The whole swarm as it changes: a list, what the watch tells since, and both anew when it breaks off. How managers
-// reach each other is in no object, so no change tells of it: it is asked for again and again.
+// Keeps a live snapshot of the swarm: lists all objects, applies watch events, and starts over if the stream is
+// interrupted. Manager reachability is not stored in any object and produces no events, so it is polled.
 import type { Node, Service, Task, WatchMessage } from "@swarmkit/proto/types";
 import { RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../context.ts";
@@ -15,15 +15,15 @@ import {
 import type { Sight, Swarm } from "../top/swarm.ts";
 import { describeTrouble, isPassing } from "./trouble.ts";
 
-/** Between two sights: a busy swarm changes more often than anybody can read. */
+/** Minimum interval between snapshots. A busy swarm changes faster than a person can read. */
 const frameMs = 200;
 const retryDelayMs = 1000;
-/** Between two questions for the managers, of which there are few. */
+/** Interval for polling the managers, which is cheap because there are few. */
 const managersDelayMs = 1000;
 
 /**
- * Ends by the signal, once the client is closed. Throws when the first attempt fails, and later for what does
- * not pass.
+ * Returns when the signal is aborted and the client is closed. Throws if the first attempt fails, or later on a
+ * permanent error.
  */
 export async function* watchSwarm(
   context: CommandContext,
@@ -52,7 +52,7 @@ async function* follow(
   const entries = ["node", "service", "task"].map((kind) => ({ kind, action: 7 }));
   const messages = new TimedIterator(client.watch({ entries }), pause);
   try {
-    // The first says that nothing is missed from now on.
+    // The first message confirms that the watch is established.
     await messages.next(Infinity);
     const [{ nodes }, { services }, { tasks }] = await Promise.all([
       client.call("ListNodes", {}),
@@ -70,7 +70,7 @@ async function* follow(
       }
       if (signal.aborted) return;
       while (result !== undefined) {
-        if (result.done === true) throw new RpcError("UNAVAILABLE", "the watch has ended");
+        if (result.done === true) throw new RpcError("UNAVAILABLE", "the watch stream closed");
         tables.apply(result.value);
         const leftMs = frameDueMs - now();
         if (leftMs <= 0) break;
@@ -83,7 +83,7 @@ async function* follow(
   }
 }
 
-/** Asks for the managers while the watch goes on: without a leader an answer takes long. */
+/** Polls the managers in the background, because the request is slow when there is no leader. */
 class ManagerQuestion {
   readonly #client: CommandContext["client"];
   readonly #now: () => number;
@@ -98,7 +98,10 @@ class ManagerQuestion {
     this.#dueMs = now() + managersDelayMs;
   }
 
-  /** The newest answer, if there is one since the last call; asks again when it is time. Throws what went wrong. */
+  /**
+   * Returns the latest response not yet returned, and starts the next request when it is due. Rethrows a request's
+   * error.
+   */
   poll(): readonly Node[] | undefined {
     if (this.#error !== undefined) throw this.#error;
     const answer = this.#answer;
@@ -141,7 +144,7 @@ class Tables {
     }
   }
 
-  /** Takes in how managers are; false when there is nothing new. */
+  /** Applies the managers' statuses. Returns false if nothing changed. */
   applyManagers(managers: readonly Node[] | undefined): boolean {
     if (managers === undefined) return false;
     const statuses = statusesOf(managers);

@@ -1,5 +1,5 @@
-// Answers shells: what the word that is being typed may become. Nothing here fails loudly, since the
-// shell would print it in the middle of somebody's line.
+// Computes shell completions. Errors are swallowed, because the shell would print them in the middle of the user's
+// command line.
 import { isCalled, type Noun, nouns, topLevelVerbs, type Verb } from "../commands/command-tree.ts";
 import { connectLater } from "../connect-later.ts";
 import { type ContextStore, defaultContext } from "../contexts/context-store.ts";
@@ -16,14 +16,14 @@ import { globalFlags } from "../global-flags.ts";
 import type { World } from "../world.ts";
 import { type Candidate, loadCandidates } from "./load-candidates.ts";
 
-/** Longer than this nobody waits for a word to complete itself. */
+/** Request timeout. Completion must feel immediate. */
 const timeoutMs = 1000;
-/** A host far away may take a little more, once. */
+/** Overall timeout, which leaves time to connect to a remote host. */
 const reachTimeoutMs = 3000;
-/** A question would come in the middle of the line. */
+/** Never prompt, because the prompt would appear in the middle of the command line. */
 const quietly = { mayAsk: false };
 
-/** The candidates for the last word, one on each line, with a tab and a description after some. */
+/** Returns the candidates for the last word, one per line, each optionally followed by a tab and a description. */
 export async function complete(words: readonly string[], world: World): Promise<string> {
   try {
     const current = words.at(-1) ?? "";
@@ -34,7 +34,7 @@ export async function complete(words: readonly string[], world: World): Promise<
       .map(({ word, description = "" }) => toLine(word, description))
       .join("");
   } catch {
-    // No manager, or a line that makes no sense: nothing to offer.
+    // The manager is unreachable or the command line is invalid, so offer nothing.
     return "";
   }
 }
@@ -44,15 +44,15 @@ function toLine(word: string, description: string): string {
   return description === "" ? `${text}\n` : `${text}\t${toPrintable(description)}\n`;
 }
 
-/** What the words before the last one have settled. */
+/** The parser state after all words but the last. */
 interface State {
   readonly noun?: Noun;
   readonly command?: AnyCommand;
-  /** How many words came after the command. */
+  /** Number of arguments after the command. */
   readonly argumentCount: number;
   /** The flag whose value comes next. */
   readonly pending?: AnyFlag;
-  /** Which manager the line names. */
+  /** The flags that select the manager. */
   readonly place: PlaceFlags;
 }
 
@@ -77,7 +77,7 @@ async function step(state: State, word: string): Promise<State> {
   if (verb !== undefined) return { ...settled, command: await verb.load() };
   const within = state.noun === undefined ? nouns : (state.noun.nouns ?? []);
   const noun = within.find((entry) => isCalled(entry, word));
-  if (noun === undefined) throw new Error(`no command ${word}`);
+  if (noun === undefined) throw new Error(`unknown command ${word}`);
   return { ...settled, noun };
 }
 
@@ -138,13 +138,13 @@ async function ofFlag(
   world: World,
 ): Promise<readonly Candidate[]> {
   if (flag.kind === "switch") return [];
-  // Of a list the last item is being typed.
+  // For a list, complete only the last item.
   const start = flag.kind === "list" ? typed.lastIndexOf(",") + 1 : 0;
   const candidates = await ofValue(state, flag, typed.slice(start), world);
   return candidates.map((found) => ({ ...found, word: typed.slice(0, start) + found.word }));
 }
 
-/** Words for a value that is one of some choices, or the name of something. */
+/** Completes a value from its fixed choices or from object names. */
 async function ofValue(
   { place }: State,
   value: { readonly choices?: readonly string[]; readonly completes?: ObjectKind },
@@ -170,7 +170,7 @@ function listContexts(contexts: ContextStore): readonly Candidate[] {
 function flagsOf({ command, argumentCount }: State): Readonly<Record<string, AnyFlag>> {
   const { argument, moreArguments = [] } = command ?? {};
   const end = moreArguments.findIndex(({ endsFlags }) => endsFlags);
-  // What follows is run elsewhere, and has flags of its own.
+  // The remaining words are the container's command, which has its own flags.
   if (end !== -1 && argumentCount > end + (argument === undefined ? 0 : 1)) return {};
   return { ...globalFlags, ...command?.flags };
 }
@@ -181,7 +181,7 @@ function findFlag(state: State, name: string): AnyFlag | undefined {
   )?.[1];
 }
 
-/** A flag, and the value behind its equals sign. */
+/** Splits `--flag=value` into its name and value. */
 function splitFlag(word: string): readonly [string, (string | undefined)?] {
   const equals = word.indexOf("=");
   return equals === -1 ? [word] : [word.slice(0, equals), word.slice(equals + 1)];

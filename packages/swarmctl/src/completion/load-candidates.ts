@@ -3,20 +3,20 @@ import { isCurrent } from "@swarmkit/spec";
 import type { ControlClient } from "../client/control-client.ts";
 import type { ObjectKind } from "../define-command.ts";
 
-/** A word that may be meant. */
+/** A completion candidate. */
 export interface Candidate {
   readonly word: string;
   readonly description?: string;
 }
 
-/** What users call an object, and its id, which is offered to those who have begun to type it. */
+/** An object's name and ID. The ID is offered only after the user has typed a prefix. */
 interface Named {
   readonly name: string;
   readonly id: string;
   readonly description: string;
 }
 
-/** The objects of a kind whose names or ids begin with what was typed. */
+/** Returns the names and IDs of a kind that start with the typed prefix. */
 export async function loadCandidates(
   client: ControlClient,
   kind: SwarmObjectKind,
@@ -25,7 +25,7 @@ export async function loadCandidates(
   const objects = await loaders[kind](client);
   const names = objects.map(({ name, description }) => ({ word: name, description }));
   const ids = objects.map(({ name, id }) => ({ word: id, description: name }));
-  // Ids begin with anything: nobody wants to see them all.
+  // IDs are random, so listing them for an empty prefix would be noise.
   return [...names, ...(typed === "" ? [] : ids)].filter(
     ({ word }) => word !== "" && word.startsWith(typed),
   );
@@ -60,7 +60,7 @@ const loaders: Readonly<
   task: async (client) => (await client.call("ListTasks", {})).tasks.map(toNamedTask),
 };
 
-/** The task that fills a slot goes by its service and slot, others by their ids. */
+/** A slot's current task is offered as `service.slot`, and other tasks by ID. */
 function toNamedTask(task: Task): Named {
   const { id, serviceAnnotations, slot, status } = task;
   const place = `${serviceAnnotations.name}.${slot}`;

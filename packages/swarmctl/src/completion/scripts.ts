@@ -1,17 +1,17 @@
-// The scripts ask `swarmctl __complete` for everything: they stay as they are when commands change.
-// It prints a candidate on each line, with a tab and a description where there is one.
-// Nodes choose their own names, so candidates must be quoted: zsh and fish do that by themselves, bash does not.
+// The shell scripts delegate to `swarmctl __complete`, so they do not change when commands do. It prints one candidate
+// per line, optionally followed by a tab and a description. Nodes choose their own names, so candidates must be quoted.
+// zsh and fish do that automatically, but bash does not.
 
 const bash = `# bash completion for swarmctl: source <(swarmctl completion bash)
 _swarmctl() {
   local line="\${COMP_LINE:0:COMP_POINT}" typed candidate mark prefix before="" _
   local -a words
-  # Bash splits words at = and : as well: what was typed is split at blanks only.
+  # Bash also splits words at = and :, so split the line again at whitespace only.
   # Without -r, so that the backslashes of an earlier completion are removed.
   read -a words <<<"$line"
   [[ $line == *[[:space:]] && $line != *\\\\[[:space:]] ]] && words+=("")
   typed="\${words[-1]}"
-  # What bash takes for words before the current one must not come again.
+  # Strip the part of the word that bash treats as earlier words.
   for mark in = :; do
     [[ $COMP_WORDBREAKS == *$mark* ]] || continue
     prefix="\${typed%"\${typed##*$mark}"}"
@@ -24,7 +24,7 @@ _swarmctl() {
     [[ $candidate == *[^[:alnum:]_.,:=/@%+-]* ]] && printf -v candidate %q "$candidate"
     COMPREPLY+=("$candidate")
   done < <("\${words[0]}" __complete "\${words[@]:1}" 2>/dev/null)
-  # A value follows.
+  # Add no space after =, because a value follows.
   if [[ \${COMPREPLY[0]} == *= ]]; then compopt -o nospace 2>/dev/null; fi
 }
 complete -F _swarmctl swarmctl
@@ -43,7 +43,7 @@ _swarmctl() {
   candidates=("\${(@)candidates/$'\\t'/:}")
   _describe 'swarmctl' candidates
 }
-# Zsh runs the file for the first word that is completed, if it finds it in one of its folders.
+# When autoloaded from $fpath, this file runs as the first completion.
 if [[ "\${funcstack[1]}" == _swarmctl ]]; then _swarmctl "$@"; else compdef _swarmctl swarmctl; fi
 `;
 

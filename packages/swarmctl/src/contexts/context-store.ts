@@ -1,5 +1,5 @@
-// The user's contexts: a file for each, so that two commands at once lose nothing of each other, and one that names the
-// context in use. They are read before each command, so at once and with little code.
+// Stores the user's contexts. Each has its own file, so concurrent commands cannot overwrite each other's changes, and
+// one more file names the current context. Every command reads them, so reads are synchronous and load little code.
 import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
@@ -7,12 +7,12 @@ import { CliError, usageError } from "../errors.ts";
 import { describeFileTrouble } from "../file-trouble.ts";
 
 export interface StoredContext {
-  /** As `--host` has it. */
+  /** In the syntax of `--host`. */
   readonly host: string;
   readonly description: string;
 }
 
-/** The manager of this host: it needs no file, and is in use where no other is. */
+/** The built-in context for this host's manager. It has no file, and applies when no other is selected. */
 export const defaultContext = "default";
 
 const suffix = ".json";
@@ -26,12 +26,12 @@ export class ContextStore {
     this.#current = join(settingsFolder, "current-context");
   }
 
-  /** The name of the context in use. */
+  /** Returns the name of the current context. */
   findCurrent(): string {
     return readText(this.#current)?.trim() || defaultContext;
   }
 
-  /** The names of all that have a file, in their order. */
+  /** Returns the sorted names of all saved contexts. */
   list(): readonly string[] {
     try {
       const files = readdirSync(this.#folder).filter((name) => name.endsWith(suffix));
@@ -42,40 +42,41 @@ export class ContextStore {
     }
   }
 
-  /** Throws CliError for one that does not exist, or whose file is damaged. */
+  /** Throws CliError if the context does not exist or its file is corrupt. */
   read(name: string): StoredContext {
     const path = this.#find(name);
     const text = readText(path);
     if (text === undefined) {
-      const why = "there is no context of that name";
-      const remedy = "'swarmctl context ls' shows what there is";
+      const why = "no context has that name";
+      const remedy = "run 'swarmctl context ls' to list contexts";
       throw new CliError("not-found", { what: `context ${name} not found`, why, remedy });
     }
     return parse(path, text);
   }
 
-  /** Throws CliError when there is one of that name, damaged or not. */
+  /** Throws CliError if the name is taken, even by a corrupt context. */
   async create(name: string, context: StoredContext): Promise<void> {
     const path = this.#find(name);
-    if (name === defaultContext) throw taken(name, "it always is the manager of this host", "");
+    if (name === defaultContext)
+      throw taken(name, "the name is reserved for the manager on this host", "");
     mkdirSync(this.#folder, { recursive: true, mode: 0o700 });
     try {
       await write(path, `${JSON.stringify(context, undefined, 2)}\n`, { replaces: false });
     } catch (error) {
       if (!(error instanceof CliError && error.kind === "conflict")) throw error;
       const remove = `, or remove it first with 'swarmctl context rm ${name}'`;
-      throw taken(name, "there is one of that name", remove);
+      throw taken(name, "it already exists", remove);
     }
   }
 
-  /** Has commands use it from now on. Throws CliError for one that cannot be used. */
+  /** Sets the current context. Throws CliError if it is unusable. */
   async use(name: string): Promise<void> {
     if (name === defaultContext) return rmSync(this.#current, { force: true });
     this.read(name);
     await write(this.#current, `${name}\n`, { replaces: true });
   }
 
-  /** Throws CliError when there is none. A damaged one can be removed, too. */
+  /** Throws CliError if the context does not exist. A corrupt context can be removed. */
   remove(name: string): void {
     const path = this.#find(name);
     if (readText(path) === undefined) this.read(name);
@@ -84,12 +85,12 @@ export class ContextStore {
 
   #find(name: string): string {
     if (/^[a-z\d][\w.+-]*$/i.test(name)) return join(this.#folder, `${name}${suffix}`);
-    const why = "it has other characters than letters, digits and _.+-, or does not begin with one";
-    throw usageError(`"${name}" is no name of a context`, why, "choose one such as production");
+    const why = "it must start with a letter or digit and contain only letters, digits and _.+-";
+    throw usageError(`invalid context name "${name}"`, why, "use a name such as production");
   }
 }
 
-/** Where the user's settings of swarmctl are. */
+/** Returns swarmctl's configuration directory. */
 export function findSettingsFolder(
   environment: Readonly<Record<string, string | undefined>>,
 ): string {
@@ -130,15 +131,15 @@ function parse(path: string, text: string): StoredContext {
   try {
     value = JSON.parse(text);
   } catch {
-    throw unreadable(path, "it is not JSON");
+    throw unreadable(path, "it is not valid JSON");
   }
   const { host, description = "" } = Object(value) as Partial<Record<string, unknown>>;
   if (typeof host === "string" && typeof description === "string") return { host, description };
-  throw unreadable(path, 'it has no "host" that is a text');
+  throw unreadable(path, '"host" is missing or not a string');
 }
 
 function unreadable(path: string, why: string): CliError {
-  const remedy = "mend it, or remove that context and create it again";
+  const remedy = "fix the file, or remove the context and create it again";
   return new CliError("failed", { what: `cannot read ${path}`, why, remedy });
 }
 

@@ -65,9 +65,13 @@ test.each([
 });
 
 test.each([
-  ["--socket /a.sock --host ssh://b node ls", {}, "both --socket and --host"],
-  ["--context c --host ssh://b node ls", {}, "both --host and --context"],
-  ["node ls", { SWARM_SOCKET: "/a", SWARM_HOST: "ssh://b" }, "both $SWARM_SOCKET and $SWARM_HOST"],
+  ["--socket /a.sock --host ssh://b node ls", {}, "both --socket and --host are set"],
+  ["--context c --host ssh://b node ls", {}, "both --host and --context are set"],
+  [
+    "node ls",
+    { SWARM_SOCKET: "/a", SWARM_HOST: "ssh://b" },
+    "both $SWARM_SOCKET and $SWARM_HOST are set",
+  ],
   ["service create --host ssh://b --image x", {}, 'invalid value "ssh://b" for --host'],
   ["node ls", { SWARM_HOST: "manager" }, 'invalid value "manager" in $SWARM_HOST'],
 ])("%s with %j is refused", async (line, environment, what) => {
@@ -84,7 +88,7 @@ test("a damaged context is refused, kept and shown, and hides no other", async (
   await ctl("context use shop");
   const path = join(settingsFolder, "contexts/shop.json");
   writeFileSync(path, '{ "host": ');
-  const line = `cannot read ${path}: it is not JSON; mend it, or remove that context`;
+  const line = `cannot read ${path}: it is not valid JSON; fix the file, or remove the context`;
   expect((await ctl("node ls")).stderr).toContain(line);
   expect((await ctl("context create shop --host ssh://new")).exitCode).toBe(5);
   expect(readFileSync(path, "utf8")).toBe('{ "host": ');

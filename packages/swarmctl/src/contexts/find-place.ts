@@ -1,11 +1,11 @@
-// Which manager is meant, as Docker has it: what the command line says, then the environment, then the context in use.
+// Selects the manager with Docker's precedence: flags, then environment variables, then the current context.
 import type { Parsed } from "@swarmkit/spec/words";
 import { defaultSocketPath, parseSocketPath } from "../args/socket-path.ts";
 import { CliError, usageError } from "../errors.ts";
 import { type ManagerPlace, parseManagerPlace } from "../ssh/manager-place.ts";
 import { type ContextStore, defaultContext } from "./context-store.ts";
 
-/** The flags that say it. */
+/** The flags that select a manager. */
 export interface PlaceFlags {
   readonly socket?: string;
   readonly host?: ManagerPlace;
@@ -17,10 +17,10 @@ export interface PlaceWorld {
   readonly contexts: ContextStore;
 }
 
-/** `findPlace` returns this very object when nothing selects a manager, or the context `default` does. */
+/** `findPlace` returns this exact object when no manager is selected or the context is `default`. */
 export const defaultPlace: ManagerPlace = { socketPath: defaultSocketPath };
 
-/** Throws CliError when that is not clear, or is no place. */
+/** Throws CliError if the selection is ambiguous or invalid. */
 export function findPlace(flags: PlaceFlags, { environment, contexts }: PlaceWorld): ManagerPlace {
   const { socket, host, context } = flags;
   refuseSeveral({ "--socket": socket, "--host": host, "--context": context });
@@ -41,7 +41,7 @@ function placeOf(name: string, contexts: ContextStore): ManagerPlace {
   const { host } = contexts.read(name);
   const parsed = parseManagerPlace(host);
   if (parsed.ok) return parsed.value;
-  const what = `context ${name} has no manager: "${host}"`;
+  const what = `context ${name} has an invalid host "${host}"`;
   throw new CliError("failed", { what, why: parsed.why, remedy: parsed.remedy });
 }
 
@@ -49,9 +49,9 @@ function refuseSeveral(given: Readonly<Record<string, unknown>>): void {
   const names = Object.keys(given).filter((name) => given[name] !== undefined);
   if (names.length < 2) return;
   throw usageError(
-    `both ${names.slice(0, 2).join(" and ")}`,
-    "each of them says which manager is meant",
-    "leave one of them out",
+    `both ${names.slice(0, 2).join(" and ")} are set`,
+    "each of them selects a manager",
+    "use only one of them",
   );
 }
 

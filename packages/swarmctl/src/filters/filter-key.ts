@@ -1,19 +1,19 @@
-// How a list is filtered: values of one key are alternatives, and every key that is given must hold.
+// Client-side list filtering. Values of the same key are ORed, and different keys are ANDed.
 import type { Filters } from "../args/filters.ts";
 
-/** One key of `--filter`, for a list of such objects. */
+/** One key of `--filter`. */
 export interface FilterKey<T> {
-  /** The words that a value can be, in small letters, if there are few. */
+  /** The allowed values in lowercase, if they form a fixed set. */
   readonly words?: readonly string[];
-  /** True when all values must hold, as with labels. */
+  /** True if all values must match, as with labels. */
   readonly needsAll?: boolean;
   readonly fits: (object: T, value: string) => boolean;
 }
 
-/** What a list can be filtered by. */
+/** The filter keys of a list. */
 export type FilterKeys<T> = Readonly<Record<string, FilterKey<T>>>;
 
-/** The objects that pass. */
+/** Returns the objects that match the filters. */
 export function filterObjects<T>(
   keys: FilterKeys<T>,
   filters: Filters | undefined,
@@ -32,7 +32,7 @@ export function filterObjects<T>(
 
 type Labels = Readonly<Record<string, string>>;
 
-/** `key`, or `key=value`. An empty value stands for any, as in SwarmKit's requests. */
+/** Matches `key` or `key=value`. As in SwarmKit's API, an empty value matches any value. */
 export function labelKey<T>(labelsOf: (object: T) => Labels | undefined): FilterKey<T> {
   return {
     needsAll: true,
@@ -44,7 +44,7 @@ export function labelKey<T>(labelsOf: (object: T) => Labels | undefined): Filter
   };
 }
 
-/** Labels as requests have them. */
+/** Converts `key=value` strings to the label map of a request. */
 export function toLabels(texts: readonly string[] = []): Labels {
   return Object.fromEntries(
     texts.map((text) => {
@@ -58,7 +58,7 @@ export function prefixKey<T>(textOf: (object: T) => string): FilterKey<T> {
   return { fits: (object, prefix) => textOf(object).startsWith(prefix) };
 }
 
-/** Any part of a text, or a regular expression: `^web$` is the whole of it. */
+/** Matches a substring or a regular expression. Use `^web$` for an exact match. */
 export function partKey<T>(textOf: (object: T) => string): FilterKey<T> {
   return {
     fits: (object, part) => {

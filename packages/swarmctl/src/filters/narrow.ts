@@ -1,14 +1,14 @@
-// What managers can filter by themselves, as requests have it. It saves work, and `filterObjects` decides: managers
-// differ in what they know, and for some keys they find more than Docker does.
+// Converts filters to their server-side form. This is only an optimization, and `filterObjects` is authoritative:
+// managers support different filters, and some keys match more than they do in Docker.
 import type { DeepPartial, ListServicesRequestFilters } from "@swarmkit/proto/types";
 import type { Filters } from "../args/filters.ts";
 import { toLabels } from "./filter-key.ts";
 
 type CommonFilters = Pick<ListServicesRequestFilters, "idPrefixes" | "labels" | "namePrefixes">;
-/** Undefined where nothing is asked for. */
+/** Undefined if there are no filters. */
 export type Narrowed<T> = DeepPartial<T> | undefined;
 
-/** For what is found by the beginnings of its name and id. */
+/** For objects whose names and IDs are matched by prefix. */
 export function narrowCommon(filters: Filters | undefined): Narrowed<CommonFilters> {
   if (filters === undefined) return undefined;
   return {
@@ -18,7 +18,7 @@ export function narrowCommon(filters: Filters | undefined): Narrowed<CommonFilte
   };
 }
 
-/** For what has other rules about names and ids. */
+/** For objects whose names and IDs are matched in another way. */
 export function narrowLabels(filters: Filters | undefined): Narrowed<CommonFilters> {
   return filters && { labels: toLabels(filters.get("label")) };
 }

@@ -9,7 +9,7 @@ export interface SavedBackup extends SnapshotInfo {
   readonly bytes: number;
 }
 
-/** What there is to know about it. */
+/** Formats the summary of a saved backup. */
 export function formatBackup(backup: SavedBackup): string {
   const { bytes, clusterId, counts, createdAt, index, locked, path } = backup;
   return formatDetails([
@@ -30,8 +30,8 @@ export function formatBackup(backup: SavedBackup): string {
   ]);
 }
 
-const lockedReaders = "who has the unlock key of this moment: keep that too";
-const openReaders = "everybody who gets hold of it, with all keys and secrets: keep it safe";
+const lockedReaders = "anyone with the current unlock key; keep that key too";
+const openReaders = "anyone who has the file, including all keys and secrets; store it securely";
 
 function formatCount({ count, kind }: ObjectCount): string {
   return `${count} ${count === 1 ? kind : `${kind}s`}`;

@@ -10,17 +10,17 @@ export function toClusterTable(clusters: readonly Cluster[]): Table {
   return { columns: ["ID", "Name"], rows };
 }
 
-/** How far a rotation of the root certificate is. */
+/** The progress of a root CA rotation. */
 export interface RootProgress {
   readonly nodeCount: number;
-  /** Names of nodes that have no certificate of the next root yet. */
+  /** Nodes that do not have a certificate from the new root CA yet. */
   readonly waiting: readonly string[];
 }
 
-/** Nodes that are named among those that a rotation waits for. */
+/** Maximum number of waiting nodes to name. */
 const namesMax = 10;
 
-/** What there is to know about the cluster. The join tokens are among it: they are what one looks for. */
+/** Formats `cluster inspect`. It includes the join tokens, which are what users usually look for. */
 export function formatCluster({ id, spec, rootCa }: Cluster, progress?: RootProgress): string {
   const { heartbeatPeriod } = spec.dispatcher;
   return formatDetails([
@@ -46,11 +46,15 @@ export function formatCluster({ id, spec, rootCa }: Cluster, progress?: RootProg
   ]);
 }
 
-/** Said only where it is out of the ordinary. */
+/** Shown only when auto-accept is enabled. */
 function admissionDetails({ acceptancePolicy }: Cluster["spec"]): readonly Detail[] {
   const accepted = acceptancePolicy.policies.filter(({ autoaccept }) => autoaccept);
   if (!accepted.some(({ role }) => role === "WORKER")) return [];
-  return detail(1, "Auto-accept", "WORKER: whoever reaches a manager joins, without a token");
+  return detail(
+    1,
+    "Auto-accept",
+    "WORKER: any host that can reach a manager joins without a token",
+  );
 }
 
 function authorityDetails(spec: Cluster["spec"]): readonly Detail[] {

@@ -1,4 +1,4 @@
-// Services whose tasks fail again and again: in a list of tasks that is many rows, and easily overlooked.
+// Summarizes services in a crash loop, which is easy to miss among the rows of a task list.
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { describeLoop, type Failures, findFailures } from "./explain-failure.ts";
@@ -9,7 +9,7 @@ interface Loop extends Failures {
   readonly task: Task;
 }
 
-/** One line for each such service, about the place that fails most often. */
+/** Returns one line per crashing service, about the slot with the most failures. */
 export function describeCrashLoops(tasks: readonly Task[], nowMs: number): readonly string[] {
   const services = Map.groupBy(tasks, ({ serviceId }) => serviceId);
   return [...services.values()].flatMap((ofService) => {
@@ -20,7 +20,7 @@ export function describeCrashLoops(tasks: readonly Task[], nowMs: number): reado
     if (worst === undefined) return [];
     const { name } = worst.task.serviceAnnotations;
     const place = worst.task.slot === 0 ? name : `${name}.${worst.task.slot}`;
-    const remedy = `'swarmctl task why ${name}' says what to do`;
+    const remedy = `run 'swarmctl task why ${name}' for details`;
     return [`${place} ${describeLoop(worst, nowMs)}: ${remedy}`];
   });
 }

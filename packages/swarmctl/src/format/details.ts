@@ -1,9 +1,9 @@
 import { sortedEntries } from "./key-values.ts";
 import { toPrintable } from "./printable.ts";
 
-/** One line of an inspection: a label, with a value unless it is the heading of what follows. */
+/** One line of `inspect` output: a label and a value, or a heading if there is no value. */
 export interface Detail {
-  /** How deep below its heading; 0 at the top. */
+  /** Nesting depth, 0 at the top level. */
   readonly depth: number;
   readonly label: string;
   readonly value?: string;
@@ -16,17 +16,17 @@ export function heading(depth: number, label: string): Detail {
   return { depth, label };
 }
 
-/** A line with a value, or nothing when there is none. */
+/** Returns a line, or nothing if the value is empty. */
 export function detail(depth: number, label: string, value: string): readonly Detail[] {
   return value === "" ? [] : [{ depth, label, value }];
 }
 
-/** Lines below their heading, or nothing when there are none. */
+/** Returns lines under a heading, or nothing if there are no lines. */
 export function under(depth: number, label: string, details: readonly Detail[]): readonly Detail[] {
   return details.length === 0 ? [] : [heading(depth, label), ...details];
 }
 
-/** A heading and the map's entries below it, or nothing when there are none. */
+/** Returns a map's entries under a heading, or nothing if the map is empty. */
 export function mapDetails(
   label: string,
   entries: Readonly<Record<string, string>>,
@@ -38,10 +38,10 @@ export function mapDetails(
   return under(depth, label, lines);
 }
 
-/** Room that a value needs at least to be broken into lines: narrower ones are hard to read. */
+/** Minimum width for wrapped values. Narrower columns are hard to read. */
 const wrappedWidthMin = 20;
 
-/** Lines `label  : value`, with all values in one column. Values that are wider than that are broken at spaces. */
+/** Formats `label  : value` lines with aligned values. Values are wrapped at spaces to fit `widthMax`. */
 export function formatDetails(details: readonly Detail[], widthMax: number = Infinity): string {
   const labels = details.map(({ depth, label }) => `${"  ".repeat(depth)}${toPrintable(label)}`);
   const width = Math.max(0, ...labels.map((label) => label.length)) + padding;
@@ -56,7 +56,7 @@ export function formatDetails(details: readonly Detail[], widthMax: number = Inf
     .join("");
 }
 
-/** Breaks text at spaces; a word that is too long stays whole. */
+/** Wraps text at spaces. Long words are not split. */
 export function breakLines(text: string, width: number): readonly string[] {
   if (text.length <= width) return [text];
   const lines: string[] = [];

@@ -1,9 +1,9 @@
-// What takes room on nodes, from what their engines say. The sums are those of `docker system df`.
+// Disk usage of nodes, as reported by their engines. The totals match `docker system df`.
 import { formatBytes } from "./quantity.ts";
 import type { Rows } from "./rows/row.ts";
 import type { Table } from "./table.ts";
 
-/** An engine's answer, as far as it is used here. Lists without entries are null. */
+/** The fields of the engine's response that are used here. Empty lists are null. */
 export interface EngineDiskUsage {
   readonly LayersSize?: number;
   readonly Images?: readonly ImageUsage[] | null;
@@ -24,16 +24,16 @@ interface ImageUsage {
   readonly SharedSize: number;
 }
 
-/** One kind of thing on one node. */
+/** The usage of one resource type on one node. */
 export interface DiskUsage {
-  /** The node's. */
+  /** The node ID. */
   readonly id: string;
   readonly node: string;
   readonly type: "Images" | "Containers" | "Local Volumes" | "Build Cache";
   readonly total: number;
   readonly active: number;
   readonly bytes: number;
-  /** What `docker system prune` and its like would free. */
+  /** The space that the `docker ... prune` commands would free. */
   readonly reclaimableBytes: number;
 }
 
@@ -46,7 +46,7 @@ export function toDiskUsage(
   const images = usage.Images ?? [];
   const layers = usage.LayersSize ?? 0;
   const usedImages = images.filter(({ Containers }) => Containers > 0);
-  // Sizes of -1 are not known.
+  // A size of -1 means unknown.
   const own = ({ Size, SharedSize }: ImageUsage): number =>
     Size < 0 || SharedSize < 0 ? 0 : Size - SharedSize;
   const containers = (usage.Containers ?? []).map(({ State, SizeRw = 0 }) => ({
@@ -103,7 +103,7 @@ export function toDiskTable(all: readonly DiskUsage[]): Table {
   return { columns, rows: all.map((usage) => [usage.node, usage.type, ...toCells(usage)]) };
 }
 
-/** Docker's names; the last is ours. */
+/** Docker's field names, plus `Node`. */
 const headings = {
   Type: "TYPE",
   TotalCount: "TOTAL",

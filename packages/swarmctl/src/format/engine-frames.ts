@@ -1,4 +1,4 @@
-/** A piece of what a command without a terminal writes. */
+/** A chunk of output from a command without a TTY. */
 export interface OutputPiece {
   readonly stream: "stdout" | "stderr";
   readonly bytes: Uint8Array;
@@ -7,8 +7,8 @@ export interface OutputPiece {
 const headerBytes = 8;
 
 /**
- * Parts what Docker sends as one stream: a byte for the output, three that are 0, four for the length, and so many of what
- * was written. Pieces come as they arrive, and are no longer than that.
+ * Demultiplexes Docker's attach stream. Each frame has a stream byte, three zero bytes, a four-byte length and the
+ * payload. Data is yielded as it arrives, without waiting for a whole frame.
  */
 export async function* splitFrames(
   chunks: AsyncIterable<Uint8Array>,

@@ -1,4 +1,4 @@
-// Changes of the swarm, each on a line.
+// Formats swarm events, one per line.
 import type { Object as AnyObject, Meta, WatchMessageEvent } from "@swarmkit/proto/types";
 import type { NamesById } from "./names.ts";
 import { toPrintable } from "./printable.ts";
@@ -10,7 +10,7 @@ const actions: Readonly<Record<string, string>> = {
   WATCH_ACTION_REMOVE: "remove",
 };
 
-/** What happened to an object, as its API word. */
+/** Returns `create`, `update` or `remove`. */
 export function actionName({ action }: WatchMessageEvent): string {
   return actions[action] ?? action;
 }
@@ -21,7 +21,7 @@ export function kindOf(object: AnyObject | undefined): readonly [string, unknown
   return known ?? ["object", undefined];
 }
 
-/** `2026-03-01T12:00:00Z  task    update  web.1  RUNNING on worker-1`. */
+/** Formats a line such as `2026-03-01T12:00:00Z  task    update  web.1  RUNNING on worker-1`. */
 export function formatEvent(event: WatchMessageEvent, nodeNames: NamesById): string {
   const [kind, object] = kindOf(event.object);
   const { id = "", meta } = (object ?? {}) as { readonly id?: string; readonly meta?: Meta };
@@ -38,7 +38,7 @@ export function formatEvent(event: WatchMessageEvent, nodeNames: NamesById): str
 
 interface Description {
   readonly name: string;
-  /** What changes most about it. */
+  /** The object's most frequently changing state. */
   readonly state: string;
 }
 
@@ -47,7 +47,7 @@ function describe(object: AnyObject, nodeNames: NamesById): Description {
   if (task !== undefined) {
     const on = task.nodeId === "" ? "" : ` on ${nodeNames.get(task.nodeId) ?? task.nodeId}`;
     const why = task.status.err === "" ? "" : `: ${task.status.err}`;
-    const wanted = task.desiredState === task.status.state ? "" : ` (to be ${task.desiredState})`;
+    const wanted = task.desiredState === task.status.state ? "" : ` (desired ${task.desiredState})`;
     const state = `${task.status.state}${on}${wanted}${why}`;
     return { name: `${task.serviceAnnotations.name}.${task.slot}`, state };
   }

@@ -1,12 +1,12 @@
-// A task may wait for other services that its own needs.
+// Explains a task that is waiting for its service's dependencies.
 import type { Task } from "@swarmkit/proto/types";
 import { type AwaitedService, awaitedServicesOf, dependenciesLabel } from "@swarmkit/spec/stack";
 import type { Reason } from "./explain-placement.ts";
 
 const aims: Readonly<Record<AwaitedService["condition"], string>> = {
-  started: "has to start first",
-  healthy: "has to run and be healthy first",
-  completed: "has to complete first",
+  started: "must start first",
+  healthy: "must be running and healthy first",
+  completed: "must complete first",
 };
 
 export function explainAwaited(task: Task): readonly Reason[] {
@@ -14,6 +14,6 @@ export function explainAwaited(task: Task): readonly Reason[] {
   const update = `'swarmctl service update ${name} --label-rm ${dependenciesLabel}'`;
   return awaitedServicesOf(task).map((awaited) => ({
     why: `service ${awaited.name} ${aims[awaited.condition]}: ${awaited.state}`,
-    remedy: `'swarmctl task why ${awaited.name}' says what keeps it; ${update} has ${name} start without waiting`,
+    remedy: `run 'swarmctl task why ${awaited.name}' to find the cause, or ${update} to start ${name} without waiting`,
   }));
 }

@@ -1,69 +1,72 @@
-// Why a task has failed, or the ones before it in its place, and what to do about it.
+// Explains why a task or its predecessors in the slot failed, and suggests a fix.
 import type { Task } from "@swarmkit/proto/types";
 import type { Reason } from "./explain-placement.ts";
 import { formatAgo, formatSpan, toMs } from "./time.ts";
 
-/** A task that has run for this long is over the failures of those before it, unless they took longer still. */
+/** A task that has run this long has recovered from earlier failures, unless those spanned a longer time. */
 const recoveredMs = 10 * 60_000;
 
-/** What to do by a task's last words; TASK and UPDATE stand for its id and for a command that changes its service. */
+/** Remedies by error message. TASK is replaced by the task ID, and UPDATE by the command that updates its service. */
 const remedies: readonly (readonly [RegExp, string])[] = [
   [
     /no space left on device|disk quota exceeded/i,
-    "its node's disk is full: 'swarmctl node df' shows what uses the space, and 'docker image prune --all' on that node removes unused images",
+    "the node's disk is full: run 'swarmctl node df' to see what uses the space, and 'docker image prune --all' on that node to remove unused images",
   ],
   [
     /failed to mount local volume|mount device url/,
-    "its node cannot mount the volume: check the volume's options (type, device, o), and that the node can reach the storage",
+    "the node cannot mount the volume: check the volume's options (type, device, o), and that the node can reach the storage",
   ],
   [
     /network \S+ cannot be made here/,
-    "see what the network asks for ('swarmctl network inspect'); its driver needs the host's kernel, and 'parent' a device of it",
+    "check the network's options ('swarmctl network inspect'); its driver needs support in the host's kernel, and 'parent' must be an interface of the host",
   ],
   [
     /network \S+ is encrypted/,
-    "make the network anew without '--opt encrypted', or have the service leave it ('UPDATE --network-rm')",
+    "recreate the network without '--opt encrypted', or detach the service from it ('UPDATE --network-rm')",
   ],
   [
     /--with-registry-auth|no basic auth credentials/,
-    "'docker login' to its registry, then 'UPDATE --with-registry-auth'; or check the image's name",
+    "run 'docker login' for the registry, then 'UPDATE --with-registry-auth'; or check the image name",
   ],
   [
     /no such image|manifest|pull access denied|repository does not exist/i,
-    "check the image's name ('UPDATE --image'), and that the node can pull it",
+    "check the image name ('UPDATE --image'), and that the node can pull it",
   ],
   [
     /out of memory/i,
-    "allow it more memory ('UPDATE --limit-memory'), or see in 'swarmctl task logs TASK' what it did",
+    "raise the memory limit ('UPDATE --limit-memory'), or check 'swarmctl task logs TASK' for the cause",
   ],
   [
     /non-zero exit \(137\)/,
-    "it was killed: somebody did it, or it used more memory than it may ('--limit-memory')",
+    "the container was killed, either manually or for exceeding its memory limit ('--limit-memory')",
   ],
   [
     /non-zero exit \(12[67]\)/,
-    "a command in it was not found, or is no program: 'swarmctl task logs TASK' may name it",
+    "a command was not found or is not executable: check 'swarmctl task logs TASK' for its name",
   ],
   [
     /unhealthy|before it became healthy/,
-    "its health check failed: 'swarmctl task logs TASK' shows what it wrote",
+    "the health check failed: run 'swarmctl task logs TASK' to see the logs",
   ],
   [
     /port is already allocated|address already in use|ports are not available/i,
-    "something else on the node uses the port: end it, or publish another ('UPDATE --publish-rm' and '--publish-add')",
+    "another process on the node uses the port: stop it, or publish another port ('UPDATE --publish-rm' and '--publish-add')",
   ],
   [
     /bind source path does not exist|invalid mount config/i,
-    "make that directory on each node where it may run, or mount another ('UPDATE --bind')",
+    "create that directory on every eligible node, or mount another one ('UPDATE --bind')",
   ],
   [
     /executable file not found|command not found|no such file or directory|permission denied/i,
     "check --command and the image",
   ],
-  [/assigned node no longer meets constraints/, "it moves by itself, if there is a node for it"],
+  [
+    /assigned node no longer meets constraints/,
+    "the task is rescheduled automatically if an eligible node exists",
+  ],
 ];
 
-/** What a node says of a task while it starts it, and leaves there if that fails. */
+/** The status message of a starting task. It stays in place if the start fails. */
 const startingMessage = "starting";
 
 export function explainFailure(task: Task): Reason {
@@ -71,8 +74,8 @@ export function explainFailure(task: Task): Reason {
 }
 
 /**
- * What became of the tasks before this one in its place. One that fails again and again is nearly always found
- * between two attempts, where its own state says nothing.
+ * Explains the failures of earlier tasks in the slot. A crash-looping slot is usually observed between two attempts,
+ * when its current task shows no error.
  */
 export function explainPast(task: Task, places: readonly Task[], nowMs: number): readonly Reason[] {
   const failures = findFailures(task, places, nowMs);
@@ -81,14 +84,14 @@ export function explainPast(task: Task, places: readonly Task[], nowMs: number):
     : [{ why: describeFailures(failures, nowMs), remedy: adviseAfter(failures.last) }];
 }
 
-/** Failures of one place that are not over yet. */
+/** The recent failures of one slot. */
 export interface Failures {
   readonly count: number;
   readonly first: Task;
   readonly last: Task;
 }
 
-/** How the tasks before this one failed in its place; undefined when none did, or when it is over that. */
+/** Finds the failures of earlier tasks in the slot. Undefined if there are none or the task has recovered. */
 export function findFailures(
   task: Task,
   places: readonly Task[],
@@ -110,16 +113,19 @@ export function findFailures(
 function describeFailures(failures: Failures, nowMs: number): string {
   const { count, last } = failures;
   if (count > 1) return `it ${describeLoop(failures, nowMs)}`;
-  return `the task before it failed ${formatAgo(last.status.timestamp, nowMs)}${describeEnd(last)}`;
+  return `the previous task failed ${formatAgo(last.status.timestamp, nowMs)}${describeEnd(last)}`;
 }
 
-/** `has failed at least 6 times in 2 minutes, last with exit code 3`: managers keep only a slot's last few tasks. */
+/**
+ * For example `has failed at least 6 times in 2 minutes, last with exit code 3`. The count is a lower bound, because
+ * task history is limited.
+ */
 export function describeLoop({ count, first, last }: Failures, nowMs: number): string {
   const span = formatSpan(nowMs - endedMs(first)) || "1 second";
   return `has failed at least ${count} times in ${span}, last${describeEnd(last)}`;
 }
 
-/** A failure says nothing about a task that was asked for in another way since. */
+/** A failure is relevant only if the task had the same spec. */
 function isAskedAlike(left: Task, right: Task): boolean {
   return JSON.stringify(left.spec) === JSON.stringify(right.spec);
 }
@@ -132,7 +138,7 @@ function lastWords({ status }: Task): string {
   return status.err === "" ? status.message : status.err;
 }
 
-/** What follows "failed": ` with exit code 3`, or the words of its node. */
+/** Returns the text after "failed": ` with exit code 3`, or the node's error message. */
 export function describeEnd(task: Task): string {
   const words = lastWords(task);
   const [, code, cause] = /non-zero exit \((\d+)\)(?:: (.*))?/.exec(words) ?? [];
@@ -144,11 +150,11 @@ export function adviseAfter(task: Task): string {
   const { id, serviceAnnotations, status } = task;
   const words = lastWords(task);
   const known = remedies.find(([pattern]) => pattern.test(words))?.[1];
-  // One that never ran has written nothing.
+  // A task that never ran has no logs.
   const usual =
     status.state === "REJECTED" || status.message === startingMessage
-      ? "its node refused it before it ran: change what it asks for ('UPDATE')"
-      : "'swarmctl task logs TASK' shows what it wrote";
+      ? "the node rejected the task before it started: fix the service's settings ('UPDATE')"
+      : "run 'swarmctl task logs TASK' to see the logs";
   return (known ?? usual)
     .replace("TASK", id)
     .replace("UPDATE", `swarmctl service update ${serviceAnnotations.name}`);

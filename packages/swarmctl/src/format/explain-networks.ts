@@ -1,10 +1,10 @@
-// What keeps tasks from the networks that they are to join.
+// Explains why tasks cannot attach to their networks.
 import type { Node } from "@swarmkit/proto/types";
 import { overlayDriver } from "@swarmkit/spec";
 import { networkHindranceOf } from "@swarmkit/spec/overlay";
 import { nameSome, nodeName } from "./names.ts";
 
-/** Which nodes carry no overlay networks, and why, in the words of each. */
+/** Lists the nodes that do not support overlay networks, with the reason that each reports. */
 export function describeHindrances(nodes: readonly Node[]): string {
   const lacking = nodes.filter(({ description }) => {
     const plugins = description?.engine?.plugins ?? [];

@@ -1,4 +1,4 @@
-// Why nodes do not reach each other in overlay networks: from their data-path addresses, and the probes that they report.
+// Diagnoses overlay connectivity between nodes from their data path addresses and probe results.
 import type { Network, Node } from "@swarmkit/proto/types";
 import { compareText, isIngress } from "@swarmkit/spec";
 import { isVersion6 } from "@swarmkit/spec/addresses";
@@ -17,15 +17,15 @@ import {
 import type { Reason } from "./explain-placement.ts";
 import { nameSome, nodeName } from "./names.ts";
 
-/** The smallest MTU that IPv6 allows, and that of common VPNs. */
+/** The minimum MTU of IPv6, also used by common VPNs. */
 const smallPathMtu = 1280;
 
 type Pair = readonly [Node, Node];
 
-/** `nodes` are up and carry overlay networks. */
+/** `nodes` must be up and support overlay networks. */
 export function explainPaths(nodes: readonly Node[], wanted: Node | undefined): readonly Reason[] {
   const byId = new Map(nodes.map((node) => [node.id, node]));
-  // Each pair once: no answer may mean that the request was lost, or the response.
+  // Report each pair once, because a failed probe does not show which direction lost the packet.
   const reasons = new Map<string, Reason>();
   for (const node of nodes) {
     for (const [otherId, fault] of pathFaultsOf(node.description?.engine)) {
@@ -66,13 +66,13 @@ function explainPath(pair: Pair, { kind, networkId }: PathFault): Reason {
   const networks = pair[0].attachments.flatMap(({ network }) => network ?? []);
   const network = networks.find(({ id }) => id === networkId) ?? networks.find(isIngress);
   if (kind === "large") {
-    const why = `of what ${names} send each other, only small packets arrive`;
+    const why = `only small packets get through between ${names}`;
     return { why, remedy: adviseOnMtu(pair, network) };
   }
   const isOfOne = network !== undefined && !isIngress(network);
   const where = isOfOne ? `network ${network.spec.annotations.name}` : "the swarm's networks";
   return {
-    why: `${names} do not reach each other in ${where}`,
+    why: `${names} cannot reach each other on ${where}`,
     remedy: adviseOnSilence(pair, network),
   };
 }
@@ -86,7 +86,7 @@ function adviseOnSilence(pair: Pair, network: Network | undefined): string {
   const port = overlayPort(options, pair[0].VXLANUDPPort || defaultPort);
   const ports = isEncrypted(options) ? `ports ${tunnelPort} and ${port}` : `port ${port}`;
   return (
-    `let UDP ${ports} through between ${pair.map(dataPathAddressOf).join(" and ")}, both ways: firewalls of the hosts, and of their provider. ` +
+    `allow UDP ${ports} between ${pair.map(dataPathAddressOf).join(" and ")} in both directions, in the host firewalls and the provider's firewall. ` +
     "If one of these addresses is wrong, restart swarmd on that node with --data-path-addr"
   );
 }
@@ -95,7 +95,7 @@ function adviseOnMtu([node]: Pair, network: Network | undefined): string {
   const underlay = { isVersion6: usesVersion6(node) };
   const options = network?.spec.driverConfig?.options ?? {};
   const cause =
-    "the path between them has a smaller MTU than their interfaces: let it pass IP fragments, or recreate the networks, including ingress, with";
+    "the path between them has a smaller MTU than their interfaces: allow IP fragments, or recreate the networks, including ingress, with";
   const option = "--opt com.docker.network.driver.mtu";
   const [plain, encrypted] = [{}, { encrypted: "" }].map((kind) =>
     mtuOnPath(smallPathMtu, kind, underlay),

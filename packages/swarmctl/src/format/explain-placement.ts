@@ -1,4 +1,4 @@
-// What the scheduler's reasons mean for a task, and what to do about each.
+// Explains the scheduler's reasons for not placing a task, with a remedy for each.
 import type { Node, PortConfig, Task } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { describeHindrances } from "./explain-networks.ts";
@@ -9,15 +9,15 @@ import { findPredecessor, type Predecessor, placementParts } from "./predecessor
 import { formatBytes, formatCpus, formatGenericResource } from "./quantity.ts";
 import { formatShellLine } from "./shell-line.ts";
 
-/** Something that keeps a task from running. */
+/** A reason why a task is not running, and its remedy. */
 export interface Reason {
   readonly why: string;
   readonly remedy: string;
 }
 
-/** Where a waiting task belongs. */
+/** The nodes that a pending task could run on. */
 interface Home {
-  /** The nodes that meet its constraints; only the one with its data, if that is among them. */
+  /** The nodes that meet the task's constraints. If one of them holds its data, only that node. */
   readonly nodes: readonly Node[];
   readonly data: LocalData | undefined;
 }
@@ -27,11 +27,11 @@ const constraintsPattern = /constraints not satisfied/;
 
 interface Hindrance {
   readonly pattern: RegExp;
-  /** `detail` has all that comes behind the number of nodes. */
+  /** `detail` replaces the scheduler's text after the node count. */
   readonly isToldByNodes?: boolean;
-  /** What there is to add to the scheduler's words. */
+  /** Returns detail to append to the scheduler's message. */
   detail(task: Task, nodes: readonly Node[]): string;
-  /** `update` begins a command that changes the service, `part` has the scheduler's words. */
+  /** `update` is the command that updates the service, and `part` is the scheduler's message. */
   remedy(update: string, task: Task, part: string, home: Home): string;
 }
 
@@ -43,62 +43,64 @@ const hindrances: readonly Hindrance[] = [
   },
   {
     pattern: /insufficient resources/,
-    detail: (task) => `it reserves ${describeReservations(task)}`,
+    detail: (task) => `the task reserves ${describeReservations(task)}`,
     remedy: adviseOnResources,
   },
   {
     pattern: constraintsPattern,
-    detail: ({ spec }) => `it wants ${(spec.placement?.constraints ?? []).join(" and ")}`,
+    detail: ({ spec }) => `the task requires ${(spec.placement?.constraints ?? []).join(" and ")}`,
     remedy: (update, task, _part, home) => adviseOnConstraints(update, task, home),
   },
   {
     pattern: /unsupported platform/,
     detail: ({ spec }) => {
       const platforms = spec.placement?.platforms ?? [];
-      return `it runs on ${platforms.map(({ os, architecture }) => `${os}/${architecture}`).join(", ")}`;
+      return `the image supports ${platforms.map(({ os, architecture }) => `${os}/${architecture}`).join(", ")}`;
     },
-    remedy: () => "use an image for the nodes' platform, or add a node of that kind",
+    remedy: () =>
+      "use an image built for the nodes' platform, or add a node with a supported platform",
   },
   {
     pattern: /without overlay networks/,
-    // With their names.
+    // The detail repeats the reasons with node names.
     isToldByNodes: true,
     detail: (task, nodes) => `${describePlugins(task)}; ${describeHindrances(nodes)}`,
     remedy: () =>
-      "give a node what it lacks and start its swarmd anew, or join a network of each node's own " +
+      "fix the problem on a node and restart its swarmd, or use a node-local network " +
       "('--network host' or '--network bridge')",
   },
   {
     pattern: /missing plugin/,
     detail: (task) => describePlugins(task),
-    remedy: () => "install the plugin on a node; 'swarmctl node inspect NODE' shows what it has",
+    remedy: () =>
+      "install the plugin on a node; run 'swarmctl node inspect NODE' to list a node's plugins",
   },
   {
     pattern: /host-mode port already in use/,
     detail: (task) => hostPorts(task).map(formatPort).join(", "),
     remedy: (update) =>
-      `publish another port ('${update} --publish-rm' and '--publish-add'), have fewer tasks, or add a node`,
+      `publish another port ('${update} --publish-rm' and '--publish-add'), run fewer tasks, or add a node`,
   },
   {
     pattern: /max replicas per node/,
-    detail: ({ spec }) => `no node may have more than ${spec.placement?.maxReplicas ?? 0}`,
-    remedy: (update) => `allow more ('${update} --replicas-max-per-node'), or add a node`,
+    detail: ({ spec }) => `the limit is ${spec.placement?.maxReplicas ?? 0} per node`,
+    remedy: (update) => `raise the limit ('${update} --replicas-max-per-node'), or add a node`,
   },
   {
     pattern: /no free address/,
-    detail: () => "a node needs an address of its own on each network of its tasks",
+    detail: () => "a node needs its own address on each network that its tasks use",
     remedy: (_update, _task, part) => adviseOnFull(fullNetworksIn(part)[0] ?? "NETWORK"),
   },
   {
     pattern: /CSI volume mounts/,
     detail: () => "",
-    remedy: () => "'swarmctl volume inspect VOLUME' shows how it is, and which nodes have it",
+    remedy: () => "run 'swarmctl volume inspect VOLUME' to see its state and the nodes that use it",
   },
 ];
 
 /**
- * The parts of a text such as `no suitable node (A on 2 nodes; B on 1 node)`, each with its remedy. `places` are the
- * tasks of the same slot, or, without slots, node.
+ * Splits a message such as `no suitable node (A on 2 nodes; B on 1 node)` into reasons with remedies. `places` are the
+ * tasks of the same slot, or of the same node for a global service.
  */
 export function explainPlacement(
   task: Task,
@@ -120,7 +122,7 @@ export function explainPlacement(
     const fact = known?.isToldByNodes === true ? part.replace(/: .*/, "") : part;
     const remedy =
       known?.remedy(update, task, part, home) ??
-      "'swarmctl node ls' shows the nodes; swarmd's log on the leader may say more";
+      "run 'swarmctl node ls' to check the nodes, and see swarmd's log on the leader for details";
     const isMove = data !== undefined && /\badd a node\b/.test(remedy);
     return {
       why: detail === "" ? fact : `${fact} (${detail})`,
@@ -129,7 +131,10 @@ export function explainPlacement(
   });
 }
 
-/** The scheduler orders its reasons by the number of nodes. What keeps the task from its own nodes matters more. */
+/**
+ * The scheduler sorts its reasons by node count. Reasons that affect the task's eligible nodes are more useful, so they
+ * go first.
+ */
 function rankPart(part: string, { nodes }: Home): number {
   if (constraintsPattern.test(part)) return nodes.length > 0 ? 2 : 0;
   if (unavailablePattern.test(part)) return nodes.some(isUnavailable) ? -1 : 1;
@@ -143,30 +148,30 @@ function isUnavailable({ spec, status }: Node): boolean {
 function adviseOnUnavailable({ nodes }: Home): string {
   const [only, ...others] = nodes.filter(isUnavailable);
   if (only === undefined || others.length > 0) {
-    return "start swarmd and Docker's engine where they are down, and 'swarmctl node activate NODE' where tasks may run again";
+    return "start swarmd and Docker Engine on nodes that are down, and run 'swarmctl node activate NODE' for nodes that should accept tasks again";
   }
   const name = nodeName(only);
   const steps = [
     ...(only.status.state === "READY"
       ? []
-      : [`wait for ${name} to come back, or start swarmd and Docker's engine there`]),
+      : [`wait for ${name} to come back, or start swarmd and Docker Engine on it`]),
     ...(only.spec.availability === "ACTIVE"
       ? []
-      : [`'swarmctl node activate ${formatShellLine([name])}' lets tasks run there again`]),
+      : [`run 'swarmctl node activate ${formatShellLine([name])}' to allow tasks on it again`]),
   ];
   return steps.join("; ");
 }
 
 function explainPredecessor({ task, what, isStopping }: Predecessor, update: string): Reason {
-  const why = `task ${task.id}, which it is to replace, has ${what}`;
-  if (isStopping) return { why, remedy: "wait: that task is told to stop" };
+  const why = `task ${task.id}, which it replaces, still holds ${what}`;
+  if (isStopping) return { why, remedy: "wait for that task to finish stopping" };
   return {
-    why: `${why}, and stops only when this one runs`,
-    remedy: `have the old task stop first: '${update} --update-order stop-first'`,
+    why: `${why}, and stops only after this task starts`,
+    remedy: `stop the old task first: '${update} --update-order stop-first'`,
   };
 }
 
-/** What is lacking decides: a node without a GPU is not helped by less memory. */
+/** Tailors the advice to the missing resource. Reserving less memory does not help if a GPU is missing. */
 function adviseOnResources(update: string, task: Task, part: string): string {
   const lack = /: (.*)$/.exec(part)?.[1] ?? describeReservations(task);
   const generic = task.spec.resources?.reservations?.generic ?? [];
@@ -183,7 +188,10 @@ function adviseOnResources(update: string, task: Task, part: string): string {
   return `reserve less (${less}), or add ${node}`;
 }
 
-/** Labels can be given to a node; what else a constraint is about, such as its role or name, is as it is. */
+/**
+ * Suggests labeling a node only for label constraints. Other attributes, such as role or hostname, are treated as
+ * fixed.
+ */
 function adviseOnConstraints(update: string, { spec }: Task, { data, nodes }: Home): string {
   const constraints = spec.placement?.constraints ?? [];
   const labels = constraints.flatMap((constraint) => {
@@ -196,30 +204,33 @@ function adviseOnConstraints(update: string, { spec }: Task, { data, nodes }: Ho
     const safeStep =
       nodes.length === 0 && labels.length > 0
         ? `label the node that has its data ('swarmctl node update ${name}${labels.join("")}')`
-        : "keep them";
-    const lastResort = `change them (${change}) only if that data is there too, or is not needed`;
+        : "keep the constraints";
+    const lastResort = `change the constraints (${change}) only if the data is also on the new node or is not needed`;
     return `${safeStep}: ${warnOfMove(data)}; ${lastResort}`;
   }
-  if (labels.length === 0) return `change them (${change}), or add such a node`;
-  return `label a node ('swarmctl node update NODE${labels.join("")}'), or change them (${change})`;
+  if (labels.length === 0)
+    return `change the constraints (${change}), or add a node that meets them`;
+  return `label a node ('swarmctl node update NODE${labels.join("")}'), or change the constraints (${change})`;
 }
 
 function networkDrivers({ networks }: Task): readonly string[] {
   return networks.map(({ network }) => network?.driverState?.name ?? "").filter(Boolean);
 }
 
-/** The plugins that a task may want of its node. */
+/** Lists the plugins that a task requires on its node. */
 function describePlugins(task: Task): string {
   const { container, logDriver } = task.spec;
   const volumes = (container?.mounts ?? []).map(
     ({ volumeOptions }) => volumeOptions?.driverConfig?.name ?? "",
   );
   const wanted = [
-    ...volumes.filter((name) => name !== "" && name !== "local").map((name) => `volumes ${name}`),
-    ...networkDrivers(task).map((name) => `networks ${name}`),
-    ...(logDriver?.name ? [`logs ${logDriver.name}`] : []),
+    ...volumes
+      .filter((name) => name !== "" && name !== "local")
+      .map((name) => `volume driver ${name}`),
+    ...networkDrivers(task).map((name) => `network driver ${name}`),
+    ...(logDriver?.name ? [`log driver ${logDriver.name}`] : []),
   ];
-  return wanted.length === 0 ? "" : `it wants ${[...new Set(wanted)].join(", ")}`;
+  return wanted.length === 0 ? "" : `the task requires ${[...new Set(wanted)].join(", ")}`;
 }
 
 function hostPorts({ endpoint }: Task): readonly PortConfig[] {
@@ -228,7 +239,7 @@ function hostPorts({ endpoint }: Task): readonly PortConfig[] {
   );
 }
 
-/** `8080/tcp`. */
+/** Formats a port as `8080/tcp`. */
 export function formatPort({ publishedPort, protocol }: PortConfig): string {
   return `${publishedPort}/${protocol.toLowerCase()}`;
 }

@@ -1,4 +1,4 @@
-// Subnets of overlay networks that are full, or that overlap a network of the hosts.
+// Diagnoses overlay subnets that are exhausted or that overlap a host network.
 import type { Network, Node, Task } from "@swarmkit/proto/types";
 import {
   doSubnetsOverlap,
@@ -25,13 +25,13 @@ export function explainOverlaps(network: Network, nodes: readonly Node[]): reado
     });
     if (overlaps.length === 0) return [];
     return {
-      why: `subnet ${formatSubnet(subnet)} of network ${name} overlaps a host network (${nameSome(overlaps)}): its tasks cannot reach machines with these addresses`,
-      remedy: `remove network ${name}, and create it again with ${isIngress(network) ? "--ingress and " : ""}another --subnet`,
+      why: `subnet ${formatSubnet(subnet)} of network ${name} overlaps a host network (${nameSome(overlaps)}): its tasks cannot reach hosts in that range`,
+      remedy: `remove network ${name} and recreate it with ${isIngress(network) ? "--ingress and " : ""}another --subnet`,
     };
   });
 }
 
-/** `carriers`: the nodes in question that are up and carry overlay networks. */
+/** `carriers` are the selected nodes that are up and support overlay networks. */
 export function explainFull(
   network: Network,
   swarm: SwarmObjects,
@@ -49,7 +49,7 @@ export function explainFull(
       (isIngress(network) ||
         swarm.tasks.some((task) => task.nodeId === node.id && isOn(task, network))),
   );
-  // A node that has just joined gets its address in a moment.
+  // A node that just joined has no address yet, so also check that the subnet is exhausted.
   const isFull = lacking.length > 0 && findNetworkUse(network, swarm).addresses?.free === 0;
   const services = [...new Set(waiting.map((task) => task.serviceAnnotations.name))];
   const needy = [
@@ -69,7 +69,7 @@ export function explainFull(
   ];
 }
 
-/** For a task that was assigned to a node for which no address was left. */
+/** Explains a task whose node could not get an address on one of its networks. */
 export function explainUnattached(task: Task, node: Node): readonly Reason[] {
   return task.networks.flatMap(({ network }) => {
     if (network === undefined || !isOn(task, network) || isAttached(node, network)) return [];
@@ -81,7 +81,7 @@ export function explainUnattached(task: Task, node: Node): readonly Reason[] {
   });
 }
 
-/** The names in a message of the allocator or the scheduler. */
+/** Extracts the names of exhausted networks from an allocator or scheduler message. */
 export function fullNetworksIn(message: string): readonly string[] {
   return (
     /networks? (\S+(?: and \S+)*) ha(?:s|ve) no free address/.exec(message)?.[1]?.split(" and ") ??
@@ -90,7 +90,7 @@ export function fullNetworksIn(message: string): readonly string[] {
 }
 
 export function adviseOnFull(name: string): string {
-  return `run fewer tasks on it, or move to a network with a larger --subnet; each service, task and node takes one address, as 'swarmctl network inspect ${name}' shows`;
+  return `run fewer tasks on the network, or move to one with a larger --subnet; each service, task and node uses one address (see 'swarmctl network inspect ${name}')`;
 }
 
 function isOn({ networks, status }: Task, { id }: Network): boolean {

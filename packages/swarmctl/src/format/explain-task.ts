@@ -1,4 +1,4 @@
-// Why a task is not running, in words with what to do: from its own status, its node's and its service's.
+// Explains why a task is not running and what to do, based on the status of the task, its node and its service.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { engineShutdownMessage, isTerminal, isWanted } from "@swarmkit/spec";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
@@ -18,19 +18,19 @@ import { findPortProblems } from "./taken-ports.ts";
 import { formatAgo, toMs } from "./time.ts";
 
 export interface TaskFacts {
-  /** Undefined when it was removed. */
+  /** Undefined if the service was removed. */
   readonly service: Service | undefined;
   readonly nodes: readonly Node[];
   /** All tasks of the service. */
   readonly tasks: readonly Task[];
-  /** The tasks of the same service and slot, or, without slots, node. */
+  /** The tasks of the same slot, or of the same node for a global service. */
   readonly siblings: readonly Task[];
   readonly nowMs: number;
 }
 
 export interface TaskExplanation {
   readonly taskId: string;
-  /** One sentence without its end: what the task does, or what it waits for. */
+  /** What the task is doing or waiting for. Completes the sentence "Task X …". */
   readonly summary: string;
   readonly reasons: readonly Reason[];
 }
@@ -47,40 +47,40 @@ export function explainTask(task: Task, facts: TaskFacts): TaskExplanation {
     const after = explainSuccessor(task, facts);
     if (status.state === "COMPLETE") return explain("has completed", after);
     if (["FAILED", "REJECTED"].includes(status.state)) {
-      return explain(`has ended: ${status.state}`, [explainEnd(task, facts), ...after]);
+      return explain(`has terminated: ${status.state}`, [explainEnd(task, facts), ...after]);
     }
     return explain("was stopped", [explainStop(task, facts), ...after]);
   }
-  if (!isWanted(task)) return explain("is told to stop", [explainStop(task, facts)]);
+  if (!isWanted(task)) return explain("is stopping", [explainStop(task, facts)]);
   const node = facts.nodes.find(({ id }) => id === task.nodeId);
   const past = explainPast(task, facts.siblings, facts.nowMs);
   if (awaitedServicesOf(task).length > 0) {
-    return explain("waits for other services", [...explainAwaited(task), ...past]);
+    return explain("is waiting for other services", [...explainAwaited(task), ...past]);
   }
   if (status.state === "PENDING" && status.err !== "") {
     const placement = explainPlacement(task, { nodes: facts.nodes, places: facts.siblings });
-    return explain("waits for a node", [...placement, ...past]);
+    return explain("is waiting for a node", [...placement, ...past]);
   }
   if (node === undefined || status.state === "NEW" || status.state === "PENDING") {
-    const summary = status.err === "" ? "waits for the leader" : "cannot be placed yet";
+    const summary = status.err === "" ? "is waiting for the leader" : "cannot be scheduled yet";
     return explain(summary, [explainWaiting(task, facts), ...past]);
   }
   const place = `on ${nodeName(node)}`;
   const known = [...explainNode(node), ...past];
-  if (status.state === "RUNNING") return explain(`runs ${place}`, known);
+  if (status.state === "RUNNING") return explain(`is running ${place}`, known);
   const unattached = explainUnattached(task, node);
   if (unattached.length > 0)
     return explain(`is ${status.state} ${place}`, [...known, ...unattached]);
-  // That it is about to start is no comfort where it always fails.
+  // Do not suggest waiting for a start if earlier attempts have failed.
   const start = past.length > 0 && status.err === "" ? [] : [explainStart(task)];
   return explain(`is ${status.state} ${place}`, [...known, ...start]);
 }
 
-/** The task that says most about its service: of each slot's latest task, the one that is most in trouble. */
+/** Picks the task that best explains a service: of the latest task in each slot, the one with the worst problem. */
 export function chooseTask(facts: Omit<TaskFacts, "siblings">): Task | undefined {
   const ranked = [...Map.groupBy(facts.tasks, placeOf).values()].flatMap((siblings) => {
     const task = latestTask(siblings);
-    // What concerns the whole service is the same for each task.
+    // Service-wide reasons are the same for every task, so limit the facts to this slot.
     const own = { ...facts, siblings, tasks: siblings };
     return task === undefined ? [] : [{ task, trouble: rankTrouble(task, own) }];
   });
@@ -97,7 +97,7 @@ function rankTrouble(task: Task, facts: TaskFacts): number {
   return (state === "RUNNING" ? 1 : 2) + (hasReasons ? 1 : 0);
 }
 
-/** The explanation as people read it. */
+/** Formats an explanation as text. */
 export function formatExplanation(
   name: string,
   { summary, reasons }: TaskExplanation,
@@ -110,7 +110,7 @@ export function formatExplanation(
   return `${toPrintable(`Task ${name} ${summary}`)}\n${formatDetails(lines, widthMax)}`;
 }
 
-/** A task that is evicted from its node moves by itself, which is no comfort if its data stays behind. */
+/** An evicted task is rescheduled automatically, so warn if its data stays behind. */
 function explainEnd(task: Task, { nodes }: TaskFacts): Reason {
   const reason = explainFailure(task);
   const data = findLocalData(task, { nodes, places: [task] });
@@ -119,41 +119,41 @@ function explainEnd(task: Task, { nodes }: TaskFacts): Reason {
   return { ...reason, remedy };
 }
 
-/** What came after a task that has ended. */
+/** Describes the task that replaced a terminated one. */
 function explainSuccessor(task: Task, { siblings }: TaskFacts): readonly Reason[] {
   const created = ({ meta }: Task): number => toMs(meta.createdAt);
   const newest = siblings
     .filter((other) => created(other) > created(task) && isWanted(other))
     .sort((left, right) => created(right) - created(left))[0];
   if (newest === undefined) return [];
-  const why = `task ${newest.id} has taken its place, and is ${newest.status.state}`;
-  return [{ why, remedy: `'swarmctl task why ${newest.id}' says more` }];
+  const why = `task ${newest.id} replaced it and is ${newest.status.state}`;
+  return [{ why, remedy: `run 'swarmctl task why ${newest.id}' for details` }];
 }
 
 function explainStop(task: Task, { service, nodes }: TaskFacts): Reason {
-  const remedy = "nothing: this is as it was asked for";
+  const remedy = "no action is needed";
   if (service === undefined) return { why: "its service was removed", remedy };
   const node = nodes.find(({ id }) => id === task.nodeId);
   const name = node === undefined ? "" : nodeName(node);
-  const ps = `'swarmctl service ps ${task.serviceAnnotations.name}' shows what runs instead`;
+  const ps = `run 'swarmctl service ps ${task.serviceAnnotations.name}' to see the current tasks`;
   if (task.status.message === engineShutdownMessage) {
     return { why: "Docker or its host was shut down", remedy: ps };
   }
   if (node?.spec.availability === "DRAIN") {
-    const activate = `'swarmctl node activate ${formatShellLine([name])}' lets tasks run there again`;
+    const activate = `run 'swarmctl node activate ${formatShellLine([name])}' to allow tasks on it again`;
     return { why: `node ${name} is drained`, remedy: activate };
   }
   if (node?.status.state === "DOWN") {
-    return { why: `node ${name} is down`, remedy: `see whether swarmd runs on ${name}` };
+    return { why: `node ${name} is down`, remedy: `check that swarmd is running on ${name}` };
   }
   const { replicas } = service.spec.replicated ?? {};
   if (replicas !== undefined && task.slot > replicas) {
     return { why: `service ${task.serviceAnnotations.name} was scaled to ${replicas}`, remedy };
   }
   if (task.specVersion?.index !== service.specVersion?.index) {
-    return { why: "an update of its service has replaced it", remedy };
+    return { why: "a service update replaced it", remedy };
   }
-  return { why: task.status.err || "it is not wanted any more", remedy: ps };
+  return { why: task.status.err || "it is no longer needed", remedy: ps };
 }
 
 function explainWaiting(task: Task, { service, siblings }: TaskFacts): Reason {
@@ -164,37 +164,39 @@ function explainWaiting(task: Task, { service, siblings }: TaskFacts): Reason {
       service?.spec.update?.order === "START_FIRST" &&
       siblings.some((other) => isWanted(other) && other.status.state === "RUNNING");
     const remedy = isStartFirst
-      ? `have the old task stop first: 'swarmctl service update ${serviceAnnotations.name} --update-order stop-first'`
-      : `'swarmctl network inspect ${full}' shows who has them`;
+      ? `stop the old task first: 'swarmctl service update ${serviceAnnotations.name} --update-order stop-first'`
+      : `run 'swarmctl network inspect ${full}' to see what uses the addresses`;
     return { why: status.err, remedy };
   }
   const isNetwork = status.state === "NEW" && (status.err !== "" || networks.length > 0);
   return {
-    why: status.err || (status.state === "NEW" ? "it was just made" : "no node was chosen yet"),
+    why:
+      status.err ||
+      (status.state === "NEW" ? "it was just created" : "it has not been scheduled yet"),
     remedy: isNetwork
-      ? "'swarmctl network ls' shows the networks; one may be full or missing"
-      : "wait a moment; if it lasts, 'swarmctl node ls' shows whether there is a leader",
+      ? "run 'swarmctl network ls' to check the networks; one may be full or missing"
+      : "wait a moment; if nothing changes, run 'swarmctl node ls' to check that there is a leader",
   };
 }
 
-/** What a node says is of the past when it is not heard of. */
+/** The task statuses of an unreachable node may be stale. */
 function explainNode(node: Node): readonly Reason[] {
   if (node.status.state === "READY") return [];
-  const why = `node ${nodeName(node)} is ${node.status.state}: what is known of its tasks may be old`;
-  return [{ why, remedy: "see whether swarmd runs there and reaches a manager" }];
+  const why = `node ${nodeName(node)} is ${node.status.state}: the status of its tasks may be stale`;
+  return [{ why, remedy: "check that swarmd is running on it and can reach a manager" }];
 }
 
 function explainStart({ id, desiredState, status }: Task): Reason {
   if (status.state === "READY" && desiredState === "READY") {
-    const why = "it waits for its turn: for the restart delay, or for the task before it to stop";
+    const why = "it is waiting for the restart delay, or for the previous task to stop";
     return { why, remedy: "wait, or shorten --restart-delay" };
   }
-  const usual = "its image is pulled, or its container made and started";
+  const usual = "the node is pulling its image or starting its container";
   const why = status.err || usual;
-  return { why, remedy: `wait; 'swarmctl task inspect ${id}' shows the newest word of its node` };
+  return { why, remedy: `wait, or run 'swarmctl task inspect ${id}' to see its latest status` };
 }
 
-/** An update that is paused keeps tasks from being replaced, and a taken port keeps callers from them. */
+/** Service-wide problems: a paused update blocks task replacement, and a port conflict blocks clients. */
 function explainService({ nodes, nowMs, service, tasks }: TaskFacts): readonly Reason[] {
   if (service === undefined) return [];
   return [...explainUpdate(service, tasks, nowMs), ...findPortProblems(service, nodes).values()];

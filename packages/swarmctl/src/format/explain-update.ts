@@ -1,13 +1,13 @@
-// What a service's last update means for its tasks, if it did not succeed.
+// Explains a service update that was paused or rolled back.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { adviseAfter, describeEnd } from "./explain-failure.ts";
 import type { Reason } from "./explain-placement.ts";
 import { formatAgo, toMs } from "./time.ts";
 
-/** A rollback starts right after the failure that causes it; older failures belong to earlier updates. */
+/** A rollback starts right after the failure that triggers it. Older failures belong to earlier updates. */
 const failureLeadMsMax = 60_000;
 
-/** `tasks` are all of the service: an update may have failed in any slot. */
+/** `tasks` must include all of the service's tasks, because the update may have failed in any slot. */
 export function explainUpdate(
   service: Service,
   tasks: readonly Task[],
@@ -16,7 +16,7 @@ export function explainUpdate(
   const { completedAt, message = "", state } = service.updateStatus ?? {};
   const { name } = service.spec.annotations;
   if (state === "PAUSED" || state === "ROLLBACK_PAUSED") {
-    const remedy = `'swarmctl service update ${name}' with another spec, or 'swarmctl service rollback ${name}'`;
+    const remedy = `apply a fix with 'swarmctl service update ${name}', or run 'swarmctl service rollback ${name}'`;
     return [{ why: `its service is ${state}: ${message}`, remedy }];
   }
   if (state !== "ROLLBACK_STARTED" && state !== "ROLLBACK_COMPLETED") return [];
@@ -31,7 +31,7 @@ export function explainUpdate(
     return [{ why, remedy: adviseAfter(failed) }];
   }
   const why = state === "ROLLBACK_STARTED" ? `${what}: ${message}` : what;
-  return [{ why, remedy: `'swarmctl service ps ${name}' shows the tasks of both versions` }];
+  return [{ why, remedy: `run 'swarmctl service ps ${name}' to see the tasks of both versions` }];
 }
 
 function findFailedInUpdate(

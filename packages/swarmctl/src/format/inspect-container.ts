@@ -7,7 +7,7 @@ import type {
 import { type Detail, detail, heading, under } from "./details.ts";
 import { sortedEntries } from "./key-values.ts";
 
-/** What a container runs. */
+/** Lists a container's image, command and environment. */
 export function commandDetails(container: ContainerSpec, depth: number): readonly Detail[] {
   const { image, command, args, env } = container;
   return [
@@ -18,7 +18,7 @@ export function commandDetails(container: ContainerSpec, depth: number): readonl
   ];
 }
 
-/** The secrets and configs that a container gets. */
+/** Lists a container's secrets and configs. */
 export function fileDetails({ secrets, configs }: ContainerSpec, depth: number): readonly Detail[] {
   return [...secretDetails(secrets, depth), ...configDetails(configs, depth)];
 }
@@ -66,7 +66,7 @@ export function logDriverDetails(
   ];
 }
 
-/** The words of a command as one text. */
+/** Formats a command as one quoted string. */
 export function formatCommand(words: readonly string[]): string {
   return words.length === 0 ? "" : JSON.stringify(words.join(" "));
 }

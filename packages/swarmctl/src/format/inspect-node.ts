@@ -4,7 +4,7 @@ import { type Detail, detail, formatDetails, heading } from "./details.ts";
 import { formatKeyValues } from "./key-values.ts";
 import { formatBytes, formatCpus, formatGenericResource } from "./quantity.ts";
 
-/** What there is to know about a node; the fingerprint is of one that waits to be accepted. */
+/** Formats `node inspect`. Only a pending node has a fingerprint. */
 export function formatNode(node: Node, fingerprint: string | undefined): string {
   const { spec, description, status } = node;
   return formatDetails([

@@ -5,7 +5,7 @@ import { commandDetails, fileDetails } from "./inspect-container.ts";
 import type { NamesById } from "./names.ts";
 import { formatTimestamp } from "./time.ts";
 
-/** What there is to know about a task. */
+/** Formats `task inspect`. */
 export function formatTask(
   task: Task,
   names: { readonly serviceNames: NamesById; readonly nodeNames: NamesById },

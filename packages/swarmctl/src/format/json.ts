@@ -1,12 +1,12 @@
 /**
- * An object of the protocol on one line: bytes as base64; left out is what only codecs need, and what a
- * service pulls its image with.
+ * Formats a protocol object as one line of JSON, with bytes as base64. Omits codec-internal fields and registry
+ * credentials.
  */
 export function formatJsonLine(value: object): string {
   return `${escapeControls(JSON.stringify(value, toPlain))}\n`;
 }
 
-/** The same over several lines, for people. */
+/** Like `formatJsonLine`, but indented. */
 export function formatJson(value: object): string {
   return `${escapeControls(JSON.stringify(value, toPlain, 2))}\n`;
 }

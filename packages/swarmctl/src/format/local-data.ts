@@ -1,4 +1,4 @@
-// Data that a task keeps on its node. Advice that moves such a task starts it without that data.
+// Detects node-local task data, so that advice to move a task can warn that the data stays behind.
 import type { Mount, Node, Task } from "@swarmkit/proto/types";
 import { nameSome, nodeName } from "./names.ts";
 import { toMs } from "./time.ts";
@@ -6,17 +6,17 @@ import { toMs } from "./time.ts";
 export interface LocalData {
   /** For example `volume db_data`. */
   readonly what: string;
-  /** Where the slot last had a container; undefined if its task history does not tell. */
+  /** The node where the slot last had a container. Undefined if the task history does not show it. */
   readonly node: Node | undefined;
 }
 
-/** Undefined for a task that loses nothing on another node. `places` are the tasks of the same slot. */
+/** Returns undefined if the task can move without losing data. `places` are the tasks of the same slot. */
 export function findLocalData(
   task: Task,
   { nodes, places }: { readonly nodes: readonly Node[]; readonly places: readonly Task[] },
 ): LocalData | undefined {
   const mounts = (task.spec.container?.mounts ?? []).filter(keepsLocalData);
-  // A task without a slot belongs to its node and never moves.
+  // A task without a slot is tied to its node and never moves.
   if (mounts.length === 0 || task.slot === 0) return undefined;
   const [last] = places
     .filter(({ status }) => status.state === "RUNNING" || status.container?.containerId)

@@ -1,19 +1,19 @@
-// What tasks have written, as it is shown: `web.1.tmkz8f6v7vqn@worker-1 | text`.
+// Formats task logs: `web.1.tmkz8f6v7vqn@worker-1 | text`.
 import type { LogMessage } from "@swarmkit/proto/types";
 import { toPrintable } from "./printable.ts";
 
 export interface LogFormat {
   readonly timestamps: boolean;
   readonly details: boolean;
-  /** Neither labels nor anything else that the task has not written, unless it is asked for. */
+  /** Omit labels. Timestamps and details are still added if requested. */
   readonly raw: boolean;
-  /** Whether control characters are made harmless. */
+  /** Whether to escape control characters. */
   readonly isTerminal: boolean;
 }
 
 const newline = 0x0a;
 
-/** Formats what goes to one output. It remembers whose line has not ended yet. */
+/** Formats the messages for one output stream, and tracks which task has an unfinished line. */
 export class LogFormatter {
   readonly #format: LogFormat;
   #unended: string | undefined;
@@ -22,16 +22,16 @@ export class LogFormatter {
     this.#format = format;
   }
 
-  /** A piece of a task's output behind the task's label. */
+  /** Formats a log message, prefixed with its task's label. */
   toBytes(message: LogMessage, label: string): Uint8Array {
     const { raw, isTerminal } = this.#format;
     const { context, data } = message;
     const isContinued = this.#unended === context.taskId;
-    // Parts of long lines come one by one, and those of others may be between them.
+    // Long lines arrive in parts, possibly interleaved with the lines of other tasks.
     const gap = this.#unended === undefined || isContinued || raw ? "" : "\n";
     this.#unended = data.at(-1) === newline ? undefined : context.taskId;
     const head = isContinued ? "" : toPrintable(this.#head(message, label));
-    // Terminals that are asked for raw output get what the task has written for them.
+    // With --raw, control characters reach the terminal unchanged.
     if (isTerminal && !raw) return new TextEncoder().encode(`${gap}${head}${toHarmless(data)}`);
     const before = new TextEncoder().encode(`${gap}${head}`);
     const bytes = new Uint8Array(before.length + data.length);
@@ -48,7 +48,7 @@ export class LogFormatter {
   }
 }
 
-/** To the nanosecond and always of one length, unlike elsewhere: lines stay aligned. */
+/** Always prints nine fractional digits, unlike other timestamps, so that lines stay aligned. */
 function formatTime({ seconds, nanos }: NonNullable<LogMessage["timestamp"]>): string {
   const date = new Date(seconds * 1000);
   if (Number.isNaN(date.getTime())) return `${seconds}`;
@@ -57,13 +57,13 @@ function formatTime({ seconds, nanos }: NonNullable<LogMessage["timestamp"]>): s
 
 const escapeCharacter = String.fromCharCode(0x1b);
 const resetColors = `${escapeCharacter}[0m`;
-/** Colours, which are kept, and all other control characters but tabs and line ends. */
+/** Matches color sequences, which are kept, and all other control characters except tabs and newlines. */
 const controls = new RegExp(`${escapeCharacter}\\[[0-9;:]*m|(?![\\t\\n])\\p{Cc}`, "gu");
 
 /**
- * Text for a terminal. Docker passes on what tasks write; but a task's output is whatever its users sent it,
- * and could clear the screen, pose as another task's, or on some terminals type for the reader. So colours
- * pass, until the line's end, and other control characters are shown as `cat -v` does.
+ * Sanitizes text for a terminal. Docker passes logs through unchanged, but they can contain untrusted input that clears
+ * the screen, imitates another task, or injects keystrokes on some terminals. Colors are kept and reset at the end of
+ * the line. Other control characters are shown as `cat -v` shows them.
  */
 function toHarmless(data: Uint8Array): string {
   const text = new TextDecoder().decode(data).replace(/\r+\n$/, "\n");

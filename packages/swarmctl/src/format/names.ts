@@ -1,9 +1,9 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 
-/** What ids are shown as: an id that is not there is shown as it is. */
+/** Display names by ID. An ID without an entry is displayed as is. */
 export type NamesById = ReadonlyMap<string, string>;
 
-/** What a node is called: the name that was given to it, else its host's, else its id. */
+/** Returns a node's assigned name, falling back to its hostname and then its ID. */
 export function nodeName(node: Node): string {
   return node.spec.annotations.name || node.description?.hostname || node.id;
 }
@@ -12,10 +12,10 @@ export function serviceName(service: Service): string {
   return service.spec.annotations.name || service.id;
 }
 
-/** Names that are given at most. */
+/** Maximum number of names to list. */
 const namesMax = 5;
 
-/** The first few, and how many more there are. */
+/** Lists the first few names and counts the rest. */
 export function nameSome(names: readonly string[]): string {
   const more = names.length > namesMax ? `, and ${names.length - namesMax} more` : "";
   return names.slice(0, namesMax).join(", ") + more;

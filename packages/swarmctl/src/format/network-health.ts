@@ -1,4 +1,4 @@
-// What keeps the networks between hosts from working, and what to do: from what nodes say of themselves and of each other.
+// Diagnoses overlay network problems for `network doctor`, from what nodes report about themselves and their peers.
 import type { Network, Node, Service, Task } from "@swarmkit/proto/types";
 import { compareText, overlayDriver } from "@swarmkit/spec";
 import { networkHindranceOf, networkProblemsOf } from "@swarmkit/spec/overlay";
@@ -10,7 +10,7 @@ import { nameSome, nodeName } from "./names.ts";
 import { findTakenPorts } from "./taken-ports.ts";
 
 export interface NetworkHealth {
-  /** Nodes that carry the networks. */
+  /** Nodes that support overlay networks. */
   readonly carriers: readonly string[];
   readonly findings: readonly Reason[];
 }
@@ -18,13 +18,13 @@ export interface NetworkHealth {
 export interface NetworkFacts {
   readonly nodes: readonly Node[];
   readonly services: readonly Service[];
-  /** Default: those that the nodes are attached to. */
+  /** Defaults to the networks that the nodes are attached to. */
   readonly networks?: readonly Network[];
-  /** Without them, full networks are not found. */
+  /** Required to detect exhausted subnets. */
   readonly tasks?: readonly Task[];
 }
 
-/** Of one node, or of all. */
+/** Checks one node, or all nodes if `wanted` is undefined. */
 export function findNetworkHealth(
   { nodes, services, networks = attachedNetworks(nodes), tasks = [] }: NetworkFacts,
   wanted: Node | undefined,
@@ -56,8 +56,8 @@ export function formatNetworkHealth(
   widthMax: number,
 ): string {
   const who = carriers.length === 0 ? "no node" : nameSome(carriers);
-  const summary = `Networks between hosts are carried by ${who}\n`;
-  if (findings.length === 0) return `${summary}These nodes know of nothing that is wrong\n`;
+  const summary = `Overlay networks are available on ${who}\n`;
+  if (findings.length === 0) return `${summary}These nodes report no problems\n`;
   const lines = findings.flatMap(({ why, remedy }) => [
     { depth: 0, label: "What is wrong", value: why },
     { depth: 0, label: "What to do", value: remedy },
@@ -84,20 +84,20 @@ function carries({ description }: Node): boolean {
 function explainNode(node: Node): readonly Reason[] {
   const name = nodeName(node);
   if (!isUp(node)) {
-    const why = `${name} is ${node.status.state}: nobody knows how its networks are`;
-    return [{ why, remedy: "see whether swarmd runs there and reaches a manager" }];
+    const why = `${name} is ${node.status.state}: the state of its networks is unknown`;
+    return [{ why, remedy: "check that swarmd is running on it and can reach a manager" }];
   }
   if (carries(node)) return [];
   const reason = networkHindranceOf(node.description?.engine);
-  const why = `${name} carries no networks between hosts`;
+  const why = `${name} does not support overlay networks`;
   if (reason === "") {
-    const remedy = "update its swarmd if it runs containers; without containers there are none";
-    return [{ why: `${why}, and does not say why`, remedy }];
+    const remedy = "upgrade its swarmd if it runs containers; overlay networks require containers";
+    return [{ why: `${why}, and reports no reason`, remedy }];
   }
   return [
     {
       why: `${why}: ${reason}`,
-      remedy: `put that right and start swarmd on ${name} anew; until then tasks of such networks run elsewhere`,
+      remedy: `fix the problem and restart swarmd on ${name}; until then, tasks on overlay networks run on other nodes`,
     },
   ];
 }

@@ -1,4 +1,4 @@
-// Who is in a network, and how many addresses that leaves: from the objects that have addresses there.
+// Lists the endpoints of a network and counts its free addresses.
 import type {
   IPAMConfig,
   Network,
@@ -24,27 +24,27 @@ export interface NetworkMember {
   readonly kind: "service" | "task" | "node";
   readonly id: string;
   readonly name: string;
-  /** With the length of the subnet's prefix; empty where managers give out none. */
+  /** In CIDR notation. Empty if managers do not allocate addresses on this network. */
   readonly address: string;
-  /** That of IPv6; empty on a network without. */
+  /** Empty if the network has no IPv6. */
   readonly version6Address: string;
   readonly nodeId: string;
   readonly node: string;
-  /** Of a task or node. */
+  /** The task or node state. */
   readonly state: string;
 }
 
-/** Of the addresses that managers give out. */
+/** Usage of the addresses that managers allocate. */
 export interface AddressCount {
   readonly used: number;
   readonly free: number;
 }
 
-/** As the swarm's objects have it. */
+/** An endpoint as the store records it, without the derived IPv6 address. */
 type Place = Omit<NetworkMember, "version6Address">;
 
 export interface NetworkUse {
-  /** Undefined for networks without addresses of the swarm's. */
+  /** Undefined if managers do not allocate addresses on this network. */
   readonly addresses: AddressCount | undefined;
   readonly members: readonly NetworkMember[];
 }
@@ -86,7 +86,7 @@ function listServices(networkId: string, { services }: SwarmObjects): Place[] {
   });
 }
 
-/** Tasks that have ended have given their addresses back. */
+/** Terminated tasks are skipped, because they have released their addresses. */
 function listTasks(networkId: string, { nodes, services, tasks }: SwarmObjects): readonly Place[] {
   const nodeNames = new Map(nodes.map((node) => [node.id, nodeName(node)]));
   const specs = new Map(services.map(({ id, spec }) => [id, spec]));
@@ -103,7 +103,7 @@ function listTasks(networkId: string, { nodes, services, tasks }: SwarmObjects):
       if (place === undefined) return [];
       const { id, nodeId, serviceId, status } = task;
       const spec = specs.get(serviceId);
-      // One without a service is a container that somebody has started by hand.
+      // A task without a service represents a standalone container.
       const name =
         serviceId === ""
           ? task.annotations.name || task.spec.networks[0]?.aliases[0] || id
@@ -132,7 +132,7 @@ function findPlace(
   return places.find(({ network }) => network?.id === networkId);
 }
 
-/** The network's gateways, and what its owner keeps for something else, are in use too. */
+/** Gateways and reserved addresses also count as used. */
 function countAddresses(
   { ipam }: Network,
   members: readonly NetworkMember[],

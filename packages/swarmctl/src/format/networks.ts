@@ -3,7 +3,7 @@ import { type Detail, detail, formatDetails, heading, mapDetails } from "./detai
 import type { AddressCount } from "./network-members.ts";
 import type { Table } from "./table.ts";
 
-/** A network that no manager has allocated yet has no driver to show. */
+/** The driver is empty until a manager has allocated the network. */
 export function toNetworkTable(networks: readonly Network[]): Table {
   const rows = networks.map(({ id, spec, driverState }) => [
     id,
@@ -13,7 +13,7 @@ export function toNetworkTable(networks: readonly Network[]): Table {
   return { columns: ["ID", "Name", "Driver"], rows };
 }
 
-/** What is in use where a manager has allocated it, else what was asked for. */
+/** Shows the allocated state if there is one, and otherwise the spec. */
 export function formatNetwork(
   { id, spec, driverState, ipam }: Network,
   addresses: AddressCount | undefined,

@@ -15,10 +15,10 @@ const columns = [
   "Executor",
 ];
 
-/** What marks the node that the manager runs on. */
+/** Marks the node of the connected manager. */
 const selfMark = "*";
 
-/** The order in which nodes are listed: by name. */
+/** Sorts nodes by name. */
 export function sortNodes(nodes: readonly Node[]): readonly Node[] {
   return [...nodes].sort(
     (left, right) => compareText(nodeName(left), nodeName(right)) || compareText(left.id, right.id),
@@ -27,10 +27,10 @@ export function sortNodes(nodes: readonly Node[]): readonly Node[] {
 
 export function toNodeTable(nodes: readonly Node[], ownNodeId: string | undefined): Table {
   const others: readonly (readonly [string, (node: Node) => string])[] = [
-    // Of its swarmd.
+    // The node's swarmd version.
     ["Version", swarmdVersionOf],
     ["Self", ({ id }) => (id === ownNodeId ? selfMark : "")],
-    // A node that is there has something to say only when an operator has to do something.
+    // A ready node has a status message only when it needs an operator's attention.
     ["Error", ({ status }) => (status.state === "READY" ? status.message : "")],
   ];
   const more = others.filter(([, toCell]) => nodes.some((node) => toCell(node) !== ""));
@@ -48,18 +48,18 @@ export function toNodeTable(nodes: readonly Node[], ownNodeId: string | undefine
   return { columns: shown, rows, spares: ["Self", "Version"] };
 }
 
-/** Of a machine that asks to join nothing is known but where it asks from. */
+/** A pending node has no name yet, only the address that its request came from. */
 function askingAddress(node: Node): string {
   return isPending(node) && node.status.addr !== "" ? `(${node.status.addr})` : "";
 }
 
-/** What a manager is among managers; empty for a worker. */
+/** Returns a manager's Raft status. Empty for a worker. */
 export function managerStatus({ managerStatus: status, spec }: Node): string {
   if (status === undefined) return spec.desiredRole === "MANAGER" ? "UNKNOWN" : "";
   return status.leader ? "LEADER" : status.reachability;
 }
 
-/** What runs the node's tasks. Nodes without an engine say so in the place of its version. */
+/** Returns the node's executor. Nodes without an engine report its name instead of an engine version. */
 function executorOf({ description }: Node): string {
   const version = description?.engine?.engineVersion ?? "";
   return /^\d/.test(version) ? `docker ${version}` : version;

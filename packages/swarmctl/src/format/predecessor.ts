@@ -1,15 +1,15 @@
-// A task that waits for a node may wait for the very task that it replaces, which still has what the new one needs.
+// Detects a pending task that is blocked by the task it replaces, which still holds a resource that it needs.
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted, publishedPortKey } from "@swarmkit/spec";
 import { toMs } from "./time.ts";
 
-/** What a task needs on its node and only one, or a few, can have. */
+/** A limited resource that a task needs on its node. */
 interface Claim {
-  /** The scheduler's words for a node on which others have it. */
+  /** The scheduler's message when the resource is taken. */
   readonly pattern: RegExp;
-  /** What it is called: `its port`. */
+  /** Its name in messages, such as `its port`. */
   readonly what: string;
-  /** Whether the older task gives the newer one all that it lacks there. */
+  /** Whether stopping the older task frees enough for the newer one. */
   frees(older: Task, newer: Task): boolean;
 }
 
@@ -24,13 +24,13 @@ const claims: readonly Claim[] = [
   },
   {
     pattern: /max replicas per node/,
-    what: "its place on the node",
-    // The scheduler counts only tasks that are to run.
+    what: "its replica slot on the node",
+    // The scheduler counts only tasks whose desired state is active.
     frees: (older) => isWanted(older),
   },
   {
     pattern: /insufficient resources/,
-    what: "the resources that it reserves",
+    what: "the resources that it needs",
     frees: (older, newer) => {
       const freed = reservations(older);
       return [...reservations(newer)].every(([kind, amount]) => amount <= (freed.get(kind) ?? 0));
@@ -46,22 +46,22 @@ const claims: readonly Claim[] = [
   },
 ];
 
-/** The parts of what the scheduler says, such as `no suitable node (A on 2 nodes; B on 1 node)`. */
+/** Splits a scheduler message such as `no suitable node (A on 2 nodes; B on 1 node)` into its reasons. */
 export function placementParts(err: string): readonly string[] {
   return /^no suitable node \((.*)\)$/.exec(err)?.[1]?.split("; ") ?? [err];
 }
 
 export interface Predecessor {
   readonly task: Task;
-  /** What it has that the newer one waits for. */
+  /** The resource that the newer task is waiting for. */
   readonly what: string;
-  /** It is told to stop. Else it is to run until the newer one does, which cannot happen. */
+  /** True if the task is shutting down. Otherwise it runs until the newer task starts, which is a deadlock. */
   readonly isStopping: boolean;
 }
 
 /**
- * The task that has what another one waits for, by a part of the scheduler's words, and that the other one is to
- * replace. `places` are tasks of the same slot, or, without slots, of the same node.
+ * Finds the task that `task` replaces, if it holds the resource named in the scheduler's reason. `places` are the tasks
+ * of the same slot, or of the same node for a global service.
  */
 export function findPredecessor(
   task: Task,
@@ -86,14 +86,17 @@ function isAlive({ status }: Task): boolean {
   return !isTerminal(status.state);
 }
 
-/** One that has ended since the scheduler looked was in the way then, and the scheduler is about to look again. */
+/**
+ * Also counts a task that terminated after the last scheduling attempt. It was the obstacle then, and the scheduler is
+ * about to retry.
+ */
 export function wasAlive(older: Task, newer: Task): boolean {
   return isAlive(older) || older.meta.version.index > newer.meta.version.index;
 }
 
 export type TasksByPlace = ReadonlyMap<number | string, readonly Task[]>;
 
-/** Which place of its service a task fills: its slot, or, without slots, its node. */
+/** Returns a task's slot, or its node ID if it has no slot. */
 export function placeOf({ slot, nodeId }: Task): number | string {
   return slot === 0 ? nodeId : slot;
 }
@@ -110,7 +113,7 @@ function clusterVolumes({ spec }: Task): readonly string[] {
     .map(({ source }) => source);
 }
 
-/** How much of each kind a task keeps for itself. */
+/** Returns a task's reservations by resource kind. */
 function reservations({ spec }: Task): ReadonlyMap<string, number> {
   const { nanoCpus = 0, memoryBytes = 0, generic = [] } = spec.resources?.reservations ?? {};
   const amounts = new Map([

@@ -2,7 +2,7 @@ import type { GenericResource } from "@swarmkit/proto/types";
 
 const sizeUnits = ["B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB"] as const;
 
-/** An amount of memory in the largest unit that leaves at least 1: `1.5 GiB`, `512 MiB`. */
+/** Formats a size in the largest unit that fits: `1.5 GiB`, `512 MiB`. */
 export function formatBytes(bytes: number): string {
   let [amount, index] = [bytes, 0];
   while (amount >= 1024 && index < sizeUnits.length - 1) {
@@ -13,12 +13,12 @@ export function formatBytes(bytes: number): string {
   return `${rounded.replace(/\.0$/, "")} ${sizeUnits[index]}`;
 }
 
-/** Billionths of a CPU as CPUs, without rounding: `0.5`. */
+/** Formats nano-CPUs as CPUs, without rounding: `0.5`. */
 export function formatCpus(nanoCpus: number): string {
   return String(nanoCpus / 1e9);
 }
 
-/** A kind of generic resource, with its count or the name of one. */
+/** Returns a generic resource's kind, and its count or name. */
 export function formatGenericResource(resource: GenericResource): readonly [string, string] {
   const { namedResourceSpec: named, discreteResourceSpec: discrete } = resource;
   if (named !== undefined) return [named.kind, named.value];

@@ -1,4 +1,4 @@
-// How far a service is, in words.
+// Formats the progress of a rollout.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
 import type { NamesById } from "./names.ts";
@@ -12,14 +12,14 @@ export interface Counts {
   readonly pending: readonly Task[];
 }
 
-/** One line: `web: 3/5 tasks run as asked`. */
+/** Formats a line such as `web: 3/5 tasks running`. */
 export function formatCounts({ spec, jobStatus }: Service, counts: Counts): string {
   const { ready, wanted = ready + counts.pending.length } = counts;
-  const verb = jobStatus === undefined ? "run as asked" : "have completed";
+  const verb = jobStatus === undefined ? "running" : "completed";
   return `${toPrintable(spec.annotations.name)}: ${ready}/${wanted} tasks ${verb}`;
 }
 
-/** The same with a line for each task that is on its way, as many as there is room for. */
+/** Formats the counts, followed by as many in-progress tasks as fit on the terminal. */
 export function formatLive(
   service: Service,
   counts: Counts,

@@ -5,7 +5,7 @@ import { toPrintableLines } from "./printable.ts";
 import type { Table, TableLayout } from "./table.ts";
 import { formatAgo, formatTimestamp, toMs } from "./time.ts";
 
-/** Wider apart than other lists, as in SwarmKit. */
+/** Wider padding than in other lists, as in Go SwarmKit. */
 const layout: TableLayout = { cellWidthMin: 0, padding: 4 };
 
 interface Created {
@@ -17,7 +17,7 @@ interface Described extends Created {
   readonly spec: { readonly annotations: Annotations };
 }
 
-/** The order in which they are listed: the newest first. */
+/** Sorts objects newest first. */
 export function sortNewestFirst<T extends Created>(objects: readonly T[]): readonly T[] {
   return [...objects].sort(
     (left, right) =>
@@ -44,7 +44,7 @@ export function toConfigTable(configs: readonly Config[], nowMs: number): Table 
   return { columns: ["ID", "Name", "Created"], rows, layout };
 }
 
-/** All but the data, which no manager gives out. */
+/** Omits the data, which managers never return. */
 export function formatSecret(secret: Secret): string {
   return formatDescription(secret, secret.spec.driver?.name ?? "");
 }

@@ -4,7 +4,7 @@ import type { Table } from "./table.ts";
 
 const columns = ["ID", "Name", "Image", "Replicas"];
 
-/** The order in which services are listed: by name. */
+/** Sorts services by name. */
 export function sortServices(services: readonly Service[]): readonly Service[] {
   return [...services].sort(
     (left, right) =>
@@ -26,7 +26,7 @@ export function toServiceTable(
   return { columns, rows };
 }
 
-/** A service as programs get it: with its counts, which the protocol's object has not. */
+/** Adds task counts for JSON output. The protocol's service object has none. */
 export function withCounts(
   service: Service,
   counts: TaskCounts | undefined,
@@ -37,8 +37,8 @@ export function withCounts(
 }
 
 /**
- * How many tasks run of how many that should, `3/5`; of a global service, `global (3/5)`. What jobs
- * have done comes behind it, as Docker shows it.
+ * Formats running and desired tasks as `3/5`, or `global (3/5)` for a global service. As in Docker, jobs also show
+ * their completions.
  */
 export function formatReplicas({ spec }: Service, counts: TaskCounts | undefined): string {
   const { running = 0, wanted = 0, completed = 0 } = counts ?? {};

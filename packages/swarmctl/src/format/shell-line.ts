@@ -1,4 +1,4 @@
-/** Words as a line for a shell: those that it would read otherwise are quoted. */
+/** Joins arguments into a shell command line, quoting where necessary. */
 export function formatShellLine(words: readonly string[]): string {
   return words
     .map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`))

@@ -1,15 +1,15 @@
 import { toPrintable } from "./printable.ts";
 
-/** Rows of cells, each under the header of its column. */
+/** Column headers and rows of cells. */
 export interface Table {
   readonly columns: readonly string[];
   readonly rows: readonly (readonly string[])[];
   readonly layout?: TableLayout;
-  /** Columns that are left out where there is no room for them, the first of them first. */
+  /** Columns to drop, in this order, if the table is too wide. */
   readonly spares?: readonly string[] | undefined;
 }
 
-/** How wide cells are at least, and how far apart: Go's tabwriter settings of the same names. */
+/** Minimum cell width and padding, as in Go's tabwriter. */
 export interface TableLayout {
   readonly cellWidthMin: number;
   readonly padding: number;
@@ -17,14 +17,14 @@ export interface TableLayout {
 
 const listLayout: TableLayout = { cellWidthMin: 0, padding: 2 };
 
-/** Characters of an id that are shown where there is little room, as Docker does. */
+/** Length of a truncated ID, as in Docker. */
 export const shownIdCharacters = 12;
 
 export function shortenId(id: string): string {
   return id.slice(0, shownIdCharacters);
 }
 
-/** Cells that may be shorter on a narrow terminal, by their columns: what is left still names the thing. */
+/** By column, how to shorten a cell on a narrow terminal while keeping it identifiable. */
 const shorteners: Readonly<Record<string, (cell: string) => string>> = {
   ID: shortenId,
   "Task ID": shortenId,
@@ -32,9 +32,9 @@ const shorteners: Readonly<Record<string, (cell: string) => string>> = {
 };
 
 /**
- * A header, a row of dashes and a line for every row, each cell as wide as its column's widest. The
- * last column is not filled up, and no line ends in spaces. What is wider than `widthMax` is made
- * narrower, as far as that goes: ids become shorter, and errors stand below their rows.
+ * Formats a header, a row of dashes and the rows, with aligned columns and no trailing spaces. A table wider than
+ * `widthMax` is narrowed as far as possible: IDs are truncated, optional columns are dropped, and errors move below
+ * their rows.
  */
 export function formatTable(table: Table, widthMax: number = Infinity): string {
   let lines = toLines(table);
@@ -54,7 +54,7 @@ export function formatTable(table: Table, widthMax: number = Infinity): string {
   );
 }
 
-/** Not as far apart either. */
+/** Also resets the padding to the default. */
 function shortenCells({ columns, rows }: Table): Table {
   const shorten = (cell: string, index: number): string =>
     shorteners[columns[index] ?? ""]?.(cell) ?? cell;
@@ -79,7 +79,7 @@ function toLines({ columns, rows, layout = listLayout }: Table): readonly string
   return alignCells([columns, dashes, ...rows.map((row) => row.map(toPrintable))], layout);
 }
 
-/** Lines of cells with each column as wide as its widest cell. */
+/** Pads each column to the width of its widest cell. */
 export function alignCells(
   lines: readonly (readonly string[])[],
   layout: TableLayout,
@@ -111,7 +111,7 @@ function formatLine(cells: readonly string[], widths: readonly number[]): string
   return line.trimEnd();
 }
 
-/** As a terminal shows them, but for wide scripts: code points rather than UTF-16 units. */
+/** Counts code points rather than UTF-16 units. Double-width characters are not accounted for. */
 function countCharacters(text: string): number {
   if (!/[\ud800-\udbff]/.test(text)) return text.length;
   let count = 0;

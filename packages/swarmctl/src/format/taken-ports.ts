@@ -1,30 +1,30 @@
-// Published ports that do not lead to their service on some nodes, since something else of these hosts has them.
+// Reports published ports that do not reach their service on some nodes, because another process uses them.
 import type { Node, Service } from "@swarmkit/proto/types";
 import { networkProblemOf, portLimitProblem, takenPortsOf } from "@swarmkit/spec/overlay";
 import { formatPort, type Reason } from "./explain-placement.ts";
 import { nameSome, nodeName } from "./names.ts";
 import { toPrintable } from "./printable.ts";
 
-/** A reason for each such port of a service, by ports as `22/tcp`. */
+/** Returns a reason for each conflicting port of a service, keyed like `22/tcp`. */
 export function findTakenPorts(
   { endpoint, spec }: Service,
   nodes: readonly Node[],
 ): ReadonlyMap<string, Reason> {
   const { name } = spec.annotations;
   const update = `swarmctl service update ${name}`;
-  const remedy = `publish another port ('${update} --publish-rm' and '--publish-add'), or end what has it`;
+  const remedy = `publish another port ('${update} --publish-rm' and '--publish-add'), or stop the process that uses it`;
   const reasons = new Map<string, Reason>();
   for (const port of endpoint?.ports ?? []) {
     const label = formatPort(port);
     const owners = port.publishMode === "INGRESS" ? findOwners(label, nodes) : "";
     if (owners === "") continue;
-    const why = `port ${label} does not lead to ${name} on every node: ${owners}`;
+    const why = `port ${label} does not reach ${name} on every node: ${owners}`;
     reasons.set(label, { why, remedy });
   }
   return reasons;
 }
 
-/** The same, and that nodes cannot listen on all published ports. */
+/** Like `findTakenPorts`, but also reports nodes that cannot listen on all published ports. */
 export function findPortProblems(
   service: Service,
   nodes: readonly Node[],
@@ -38,17 +38,20 @@ export function findPortProblems(
   const [first] = limited;
   if (first === undefined) return reasons;
   const others = limited.slice(1).map(({ node }) => nodeName(node));
-  const more = others.length === 0 ? "" : ` (likewise on ${nameSome(others)})`;
+  const more = others.length === 0 ? "" : ` (also on ${nameSome(others)})`;
   const why = `${nodeName(first.node)}: ${first.problem.why}${more}`;
   return reasons.set(portLimitProblem, { why, remedy: first.problem.remedy });
 }
 
-/** A reason on one line. */
+/** Formats a reason on one line. */
 export function describeTakenPort({ remedy, why }: Reason): string {
   return toPrintable(`${why}; ${remedy}`);
 }
 
-/** `sshd has it on one, two; nginx has it on three`. What a node says is of the past when it is not heard of. */
+/**
+ * For example `in use by sshd on one, two; in use by nginx on three`. Reports from nodes that are not ready are stale
+ * and ignored.
+ */
 function findOwners(port: string, nodes: readonly Node[]): string {
   const taken = nodes.flatMap((node) => {
     const program = takenPortsOf(node.description?.engine).get(port);
@@ -56,7 +59,7 @@ function findOwners(port: string, nodes: readonly Node[]): string {
   });
   return [...Map.groupBy(taken, ({ program }) => program || "another program")]
     .map(([program, same]) => {
-      return `${program} has it on ${nameSome(same.map(({ node }) => nodeName(node)))}`;
+      return `in use by ${program} on ${nameSome(same.map(({ node }) => nodeName(node)))}`;
     })
     .join("; ");
 }

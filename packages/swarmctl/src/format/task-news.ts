@@ -4,16 +4,16 @@ import type { NamesById } from "./names.ts";
 import { findPredecessor, placementParts, wasAlive } from "./predecessor.ts";
 import { toPrintable } from "./printable.ts";
 
-/** Something about a task that is worth a line. */
+/** A task event to report to the user. */
 export interface TaskNews {
   readonly text: string;
-  /** It does not run as it should. */
+  /** The task has failed or is blocked. */
   readonly isProblem: boolean;
-  /** It may stay so for ever. */
+  /** The task may wait indefinitely. */
   readonly isWaiting?: boolean;
 }
 
-/** What a task is called by its place: `web.2`, or `web` where there is one on each node. */
+/** Returns a task's display name: `web.2`, or `web` for a global service. */
 export function placeName({ serviceAnnotations, slot }: Task, isByNode: boolean): string {
   return isByNode ? serviceAnnotations.name : `${serviceAnnotations.name}.${slot}`;
 }
@@ -21,11 +21,11 @@ export function placeName({ serviceAnnotations, slot }: Task, isByNode: boolean)
 export interface NewsFacts {
   readonly isByNode: boolean;
   readonly nodeNames: NamesById;
-  /** The tasks of the same place. */
+  /** The tasks of the same slot. */
   readonly places: readonly Task[];
 }
 
-/** Where a task has arrived, or what keeps it; undefined while it is on its way. */
+/** Describes a task's outcome or what blocks it. Undefined while it is progressing normally. */
 export function describeNews(task: Task, facts: NewsFacts): TaskNews | undefined {
   const { state, message } = task.status;
   const err = describeHindrance(task, facts.places);
@@ -37,15 +37,15 @@ export function describeNews(task: Task, facts: NewsFacts): TaskNews | undefined
   });
   switch (state) {
     case "RUNNING":
-      return news(`runs on ${node}`, false);
+      return news(`is running on ${node}`, false);
     case "COMPLETE":
-      return news(`has completed on ${node}`, false);
+      return news(`completed on ${node}`, false);
     case "FAILED":
       return news(`failed on ${node}${why}`, true);
     case "REJECTED":
-      return news(`was refused by ${node}${why}`, true);
+      return news(`was rejected by ${node}${why}`, true);
     case "ORPHANED":
-      return news(`was lost with ${node}`, true);
+      return news(`was orphaned on ${node}`, true);
     case "SHUTDOWN":
     case "REMOVE":
       return undefined;
@@ -60,12 +60,12 @@ export function describeNews(task: Task, facts: NewsFacts): TaskNews | undefined
 
 function describeWait(task: Task, err: string, node: string): string {
   if (awaitedServicesOf(task).length > 0) return err;
-  return `${node === "" ? "waits for a node" : `waits on ${node}`}: ${err}`;
+  return `${node === "" ? "is waiting for a node" : `is waiting on ${node}`}: ${err}`;
 }
 
 /**
- * What is wrong with a task, by its status. That an update's new task waits for the old one to stop is as it should
- * be, although the scheduler sees no more than a port that is taken.
+ * Returns the problem in a task's status. A new task that waits for its predecessor to stop is normal during an update,
+ * even though the scheduler reports a port conflict.
  */
 export function describeHindrance(task: Task, places: readonly Task[]): string {
   const { state, err } = task.status;
@@ -75,8 +75,8 @@ export function describeHindrance(task: Task, places: readonly Task[]): string {
   );
   if (predecessor === undefined) return err;
   const { what, isStopping } = predecessor;
-  // A node that is down never says that its task has stopped.
+  // A node that is down never reports that its task has stopped.
   if (isStopping) return /\bdown\b/.test(err) ? err : "";
   const update = `swarmctl service update ${task.serviceAnnotations.name} --update-order stop-first`;
-  return `the task that it replaces has ${what}, and stops only when this one runs; '${update}' has the old one stop first`;
+  return `the task that it replaces still holds ${what}, and stops only after this task starts; run '${update}' to stop the old task first`;
 }

@@ -1,9 +1,9 @@
-// What a container uses, from what its engine counts. The sums are those of `docker stats`.
+// Computes a container's resource usage from its engine's counters, as `docker stats` does.
 import { formatBytes } from "./quantity.ts";
 import type { Rows } from "./rows/row.ts";
 import type { Table } from "./table.ts";
 
-/** Counters of an engine, as far as they are used here. Containers that have just ended lack most. */
+/** The engine counters that are used here. Most are missing for a container that has just exited. */
 export interface EngineStats {
   readonly cpu_stats?: CpuStats;
   readonly precpu_stats?: CpuStats;
@@ -32,9 +32,9 @@ interface CpuStats {
   readonly online_cpus?: number;
 }
 
-/** What a task uses. */
+/** A task's resource usage. */
 export interface TaskStats {
-  /** The task's. */
+  /** The task ID. */
   readonly id: string;
   readonly name: string;
   readonly node: string;
@@ -78,7 +78,7 @@ function cpuPercent({ cpu_stats: now = {}, precpu_stats: before = {} }: EngineSt
   return used > 0 && passed > 0 ? (used / passed) * cpus * 100 : 0;
 }
 
-/** Without what the kernel keeps of files and can drop: control groups of both versions have a name for it. */
+/** Excludes reclaimable page cache, which cgroup v1 and v2 report under different names. */
 function memoryBytes({ memory_stats: memory = {} }: EngineStats): number {
   const { usage = 0, stats = {} } = memory;
   const droppable = stats["total_inactive_file"] ?? stats["inactive_file"] ?? 0;
@@ -137,7 +137,7 @@ export function toStatsTable(all: readonly TaskStats[]): Table {
   return { columns, rows, spares: ["Memory Share", "Block I/O", "Network I/O"] };
 }
 
-/** Docker's names; the last is ours. */
+/** Docker's field names, plus `Node`. */
 const headings = {
   Container: "CONTAINER",
   ID: "CONTAINER ID",

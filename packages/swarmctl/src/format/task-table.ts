@@ -4,7 +4,7 @@ import type { NamesById } from "./names.ts";
 import type { Table } from "./table.ts";
 import { formatAgo } from "./time.ts";
 
-/** What a table of tasks needs besides the tasks. */
+/** Additional data needed to build a task table. */
 export interface TaskTableFacts {
   readonly serviceNames: NamesById;
   readonly nodeNames: NamesById;
@@ -14,7 +14,7 @@ export interface TaskTableFacts {
 const listColumns = ["ID", "Service", "Desired State", "Last State", "Node"];
 const slotColumns = ["Task ID", "Service", "Slot", "Image", "Desired State", "Last State", "Node"];
 
-/** The order in which tasks are listed: by service and slot, the newest of a slot first. */
+/** Sorts tasks by service and slot, newest first within a slot. */
 export function sortTasks(tasks: readonly Task[], serviceNames: NamesById): readonly Task[] {
   const nameOf = ({ serviceId }: Task): string => serviceNames.get(serviceId) ?? serviceId;
   return [...tasks].sort(
@@ -22,7 +22,7 @@ export function sortTasks(tasks: readonly Task[], serviceNames: NamesById): read
   );
 }
 
-/** The table of `task ls`; with `errors` also that of `service ps` and `node ps`. */
+/** Builds the table of `task ls`. `service ps` and `node ps` add the `errors` column. */
 export function toTaskTable(
   tasks: readonly Task[],
   facts: TaskTableFacts,
@@ -39,7 +39,7 @@ export function toTaskTable(
   return { columns: errors ? [...listColumns, "Error"] : listColumns, rows };
 }
 
-/** The table of tasks that follows an inspection, by slot. */
+/** Builds the task table at the end of `inspect` output, sorted by slot. */
 export function toSlotTable(tasks: readonly Task[], facts: TaskTableFacts): Table {
   const rows = [...tasks]
     .sort(compareSlots)

@@ -5,7 +5,7 @@ const minuteMs = 60 * secondMs;
 const hourMs = 60 * minuteMs;
 const dayMs = 24 * hourMs;
 
-/** The largest unit that fits gives the wording; months and years are rounded ones. */
+/** Units from largest to smallest. Months and years are approximate. */
 const units: readonly (readonly [string, number])[] = [
   ["year", 365 * dayMs],
   ["month", 30 * dayMs],
@@ -16,7 +16,7 @@ const units: readonly (readonly [string, number])[] = [
   ["second", secondMs],
 ];
 
-/** How long ago something was, as people say it: "3 minutes ago"; empty when it never was. */
+/** Formats a relative time such as "3 minutes ago". Empty if there is no timestamp. */
 export function formatAgo(timestamp: Timestamp | undefined, nowMs: number): string {
   if (timestamp === undefined) return "";
   const agoMs = nowMs - toMs(timestamp);
@@ -25,7 +25,7 @@ export function formatAgo(timestamp: Timestamp | undefined, nowMs: number): stri
   return agoMs > 0 ? `${words} ago` : `${words} from now`;
 }
 
-/** How long something is, as people say it: "3 minutes"; empty for less than a second. */
+/** Formats a duration such as "3 minutes". Empty for less than a second. */
 export function formatSpan(spanMs: number): string {
   const [name, unitMs] = units.find(([, lengthMs]) => spanMs >= lengthMs) ?? [];
   if (unitMs === undefined) return "";
@@ -33,17 +33,17 @@ export function formatSpan(spanMs: number): string {
   return `${count} ${name}${count === 1 ? "" : "s"}`;
 }
 
-/** A moment in UTC to the nanosecond, `2026-01-02T03:04:05.000000006Z`. */
+/** Formats a UTC timestamp with nanoseconds: `2026-01-02T03:04:05.000000006Z`. */
 export function formatTimestamp(timestamp: Timestamp | undefined): string {
   if (timestamp === undefined) return "";
   const date = new Date(timestamp.seconds * 1000);
-  // The protocol allows years that a Date does not.
+  // The protocol allows years outside the range of Date.
   if (Number.isNaN(date.getTime())) return `${timestamp.seconds} s after 1970`;
   const nanos = String(timestamp.nanos).padStart(9, "0").replace(/0+$/, "");
   return date.toISOString().replace(/\.000Z$/, nanos === "" ? "Z" : `.${nanos}Z`);
 }
 
-/** Milliseconds since 1970; 0 for no timestamp. */
+/** Returns Unix milliseconds, or 0 if there is no timestamp. */
 export function toMs(timestamp: Timestamp | undefined): number {
   if (timestamp === undefined) return 0;
   return timestamp.seconds * 1000 + timestamp.nanos / 1_000_000;

@@ -1,20 +1,20 @@
-/** An unlock key as people keep it: SwarmKit's prefix, and base 64 without padding. */
+/** Formats an unlock key as SwarmKit's prefix followed by unpadded base64. */
 export function formatUnlockKey(key: Uint8Array): string {
   return `SWMKEY-1-${Buffer.from(key).toString("base64").replaceAll("=", "")}`;
 }
 
-/** What there is to know about the managers' lock; an empty key says that there is none. */
+/** Describes the autolock state. An empty key means that autolock is off. */
 export function formatManagerLock(key: Uint8Array): string {
   if (key.length === 0) {
-    return "Managers not auto-locked\n\n'swarmctl cluster update default --autolock' locks them.\n";
+    return "Managers not auto-locked\n\nRun 'swarmctl cluster update default --autolock' to lock them.\n";
   }
   const text = formatUnlockKey(key);
   return (
-    // SwarmKit's line.
+    // This line matches Go SwarmKit's output.
     `Managers auto-locked.  Unlock key: ${text}\n\n` +
-    "A manager that starts again needs it:\n\n" +
+    "A manager needs this key to restart:\n\n" +
     `    swarmd --unlock-key ${text}\n\n` +
-    "Keep it where the swarm's machines are not. When no manager is up that could show it, a swarm\n" +
-    "without its unlock key is lost.\n"
+    "Store the key outside the swarm's hosts. If you lose it and no manager is running, the swarm\n" +
+    "cannot be recovered.\n"
   );
 }

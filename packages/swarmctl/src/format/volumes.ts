@@ -17,7 +17,7 @@ export function toVolumeTable(volumes: readonly Volume[]): Table {
   return { columns: ["ID", "Name", "Group", "Driver", "Availability", "Status"], rows };
 }
 
-/** How far a volume is, in a few words. */
+/** Returns a volume's status in a few words. */
 function describeState({ volumeInfo, pendingDelete, publishStatus }: Volume): string {
   if (pendingDelete) return "being deleted";
   if (volumeInfo === undefined || volumeInfo.volumeId === "") return "being made";

@@ -1,4 +1,4 @@
-// How far a service is: what has become of each place that it wants filled, a slot or a node.
+// Counts a service's instances by state. An instance is a slot, or a node for a global service.
 import type { Service, Task } from "@swarmkit/proto/types";
 import {
   isGlobal,
@@ -12,19 +12,19 @@ import {
 import type { ServiceView } from "./service-view.ts";
 
 export interface Instances {
-  /** Places whose task runs as the service asks, or has completed where that is what it is for. */
+  /** Instances whose task is running with the current spec, or has completed as intended. */
   readonly ready: number;
-  /** As many as there should be; undefined when the nodes decide it. */
+  /** The desired number of instances. Undefined for global modes. */
   readonly wanted: number | undefined;
-  /** The newest task of each place where it is not so yet. */
+  /** The newest task of each instance that is not ready yet. */
   readonly pending: readonly Task[];
-  /** Tasks that ended badly and will not be followed by another. */
+  /** Failed tasks that will not be replaced. */
   readonly failed: readonly Task[];
 }
 
 type Fate = "ready" | "pending" | "failed" | "none";
 
-/** Counts what there is of a service that has not been removed. */
+/** Counts the instances of an existing service. */
 export function countInstances(view: ServiceView, service: Service): Instances {
   const isByNode = isGlobal(service.spec);
   const current = view.tasks.filter(
@@ -63,23 +63,23 @@ function judgePlace(
   return state === "COMPLETE" ? "ready" : "failed";
 }
 
-/** A restart delay this long is a schedule, the usual way to run something nightly, and not a pause after a crash. */
+/** A restart delay this long is a schedule, such as a nightly run, rather than a back-off after a crash. */
 const scheduleDelayMsMin = 60_000;
 
-/** The last run has succeeded, and the next task waits for its time. */
+/** Whether the last run succeeded and the next task is waiting for its restart delay. */
 function isBetweenRuns(view: ServiceView, next: Task, tasks: readonly Task[]): boolean {
   if (next.desiredState !== "READY" || restartDelay(next) < scheduleDelayMsMin) return false;
   const last = findPrevious(next, tasks);
   return last?.status.state === "COMPLETE" && view.isUpToDate(last) && view.isUpToDate(next);
 }
 
-/** The task that filled a place before this one. */
+/** Returns the previous task of the same instance. */
 export function findPrevious(task: Task, tasks: readonly Task[]): Task | undefined {
   const older = tasks.filter((other) => other !== task && creation(other) <= creation(task));
   return older.length === 0 ? undefined : older.reduce(newer);
 }
 
-/** A successor comes in the same moment as the end is noticed, unless the task's policy is against it. */
+/** Whether the restart policy guarantees a replacement, which is created as soon as the exit is noticed. */
 function isAlwaysRestarted(task: Task): boolean {
   return restartCondition(task) === "ANY" && restartAttemptsMax(task) === 0;
 }

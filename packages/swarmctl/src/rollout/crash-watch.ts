@@ -1,4 +1,5 @@
-// Tells a crash loop from a slow start. Between two crashes a task is RUNNING, so the state of one moment proves nothing.
+// Distinguishes a crash loop from a slow start. A task is RUNNING between crashes, so a single observation proves
+// nothing.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isOfThisRun, isWanted } from "@swarmkit/spec";
 import { toMs } from "../format/time.ts";
@@ -7,13 +8,15 @@ import { monitorMs, type Verdict } from "./judge.ts";
 import type { Progress } from "./rollout.ts";
 import type { ServiceView } from "./service-view.ts";
 
-/** Consecutive crashes in one slot that make a loop. */
+/** Number of consecutive crashes in one slot that count as a loop. */
 const crashesMin = 3;
 /** Many applications exit until their database accepts connections, so a loop must also last this long. */
 const loopMsMin = 30_000;
-/** A task that crashed within this time of its creation did not start properly: its successor must outlive it. */
+/**
+ * A task that crashed this soon after its creation failed to start. Its replacement must run for longer than it did.
+ */
 const shortLifeMsMax = 60_000;
-/** How far this machine's clock may be ahead of the nodes' before a recent restart is taken for an old one. */
+/** Tolerated clock skew. If the local clock is further ahead of the nodes, a recent restart looks like an old one. */
 const clockSkewMsMax = 300_000;
 
 interface Streak {
@@ -24,13 +27,13 @@ interface Streak {
 export class CrashWatch {
   /** By slot, or by node for global services. */
   readonly #streaks = new Map<number | string, Streak>();
-  /** The crashed tasks at the last look; undefined before the first. */
+  /** IDs of the tasks that had crashed at the last check. Undefined before the first check. */
   #known: ReadonlySet<string> | undefined;
-  /** For running tasks that follow a crash: when they have run long enough. */
+  /** For each task that is running after a crash, the time at which it counts as stable. */
   #provenAt: ReadonlyMap<string, number> = new Map();
   #lastCrash: Task | undefined;
 
-  /** Whether a task is crashing, and no successor has proved itself yet. */
+  /** Whether a task has crashed and no replacement is stable yet. */
   get isCrashing(): boolean {
     return this.#streaks.size > 0;
   }
@@ -40,7 +43,7 @@ export class CrashWatch {
     return this.#lastCrash;
   }
 
-  /** Corrects the verdict. Time before `excusedUntilMs` does not count towards a loop. */
+  /** Adjusts the verdict for crashes. Time before `excusedUntilMs` does not count toward a loop. */
   judge(
     view: ServiceView,
     { verdict, places }: Progress,
@@ -57,7 +60,7 @@ export class CrashWatch {
       ({ count, sinceMs }) =>
         count >= crashesMin && nowMs - Math.max(sinceMs, excusedUntilMs) >= loopMs,
     );
-    // A rollback has an outcome of its own, which says more.
+    // Let a rollback finish, because its outcome is more informative.
     const isRollingBack = service.updateStatus?.state === "ROLLBACK_STARTED";
     if (loop !== undefined && !isRollingBack) return this.#toCrashLoop(loop);
     if (verdict.kind === "under-way") return verdict;
@@ -66,7 +69,7 @@ export class CrashWatch {
     return verdict;
   }
 
-  /** Returns when the last restarted task has run long enough. */
+  /** Returns the time at which all restarted tasks count as stable. */
   #noteRestarts(
     service: Service,
     places: Progress["places"],
@@ -88,7 +91,7 @@ export class CrashWatch {
     return latestMs;
   }
 
-  /** Returns the streaks that have just grown. Crashes from before the wait count, but cannot end it. */
+  /** Returns the streaks that just grew. Crashes from before the wait are counted, but cannot end it on their own. */
   #noteCrashes(
     places: Progress["places"],
     isCrash: (task: Task) => boolean,
@@ -121,7 +124,7 @@ export class CrashWatch {
   }
 }
 
-/** A service's command that exits with 0 and is restarted at once is as broken as one that fails. */
+/** A service task that exits with 0 and is restarted immediately also counts as a crash. */
 function hasCrashed(task: Task, service: Service): boolean {
   const { state } = task.status;
   if (state === "COMPLETE") return service.jobStatus === undefined;
@@ -130,7 +133,7 @@ function hasCrashed(task: Task, service: Service): boolean {
 
 function findProofTime(service: Service, running: Task, previous: Task, nowMs: number): number {
   const lifeMs = toMs(previous.status.timestamp) - toMs(previous.meta.createdAt);
-  // Some workers exit with 0 after each batch, and are meant to be restarted.
+  // Some workers exit with 0 after each batch and are meant to be restarted.
   const wasShort = previous.status.state !== "COMPLETE" && lifeMs > 0 && lifeMs <= shortLifeMsMax;
   const proofMs = monitorMs(service) + (wasShort ? lifeMs : 0);
   const isOld = nowMs - toMs(running.status.timestamp) > proofMs + clockSkewMsMax;

@@ -1,4 +1,4 @@
-// Whether a service has become what was asked for.
+// Decides whether a service has converged.
 import { isDeepStrictEqual } from "node:util";
 import type { Service, Task } from "@swarmkit/proto/types";
 import { defaultUpdateMonitorMs, fromDuration } from "@swarmkit/spec";
@@ -6,19 +6,19 @@ import type { Instances } from "./count-instances.ts";
 import type { ServiceView } from "./service-view.ts";
 
 export type Verdict =
-  /** `checkAtMs` is when it may be done without any further change. */
+  /** `checkAtMs` is when the service may be done without any further event. */
   | { readonly kind: "under-way"; readonly checkAtMs?: number }
   | { readonly kind: "done" }
   | { readonly kind: "removed" }
   | { readonly kind: "paused"; readonly why: string; readonly wayBack: WayBack }
   | { readonly kind: "rolled-back" | "failed" | "crash-loop"; readonly why: string };
 
-/** Where a rollback would lead. */
+/** What a rollback would restore. */
 export type WayBack =
   | { readonly kind: "none" }
-  /** To what the service asks for already: its last rollback has failed. */
+  /** The current spec, because the last rollback failed. */
   | { readonly kind: "once-more" }
-  /** `image` is undefined for what is no container. */
+  /** `image` is undefined if the task is not a container. */
   | { readonly kind: "to-before"; readonly image: string | undefined };
 
 export interface Situation {
@@ -26,11 +26,11 @@ export interface Situation {
   /** Undefined when the service was removed. */
   readonly instances: Instances | undefined;
   readonly nowMs: number;
-  /** When the waiting began. */
+  /** When the wait started. */
   readonly beganMs: number;
-  /** When a task last began to run, as far as that was seen; undefined when none did. */
+  /** When a task was last seen to start running. Undefined if none was. */
   readonly lastStartMs: number | undefined;
-  /** Why the update was rolled back, if it was; a rollback that was asked for has none. */
+  /** The reason for an automatic rollback. Undefined for a requested rollback. */
   readonly rolledBackWhy: string | undefined;
 }
 
@@ -51,9 +51,9 @@ export function judge(situation: Situation): Verdict {
   const [failed] = instances.failed;
   if (failed !== undefined)
     return { kind: "failed", why: explainFailures(instances.failed, failed) };
-  // One that runs on all nodes has no tasks yet when the manager has not got to it, or when no node is fit.
+  // A global service has no tasks until the orchestrator processes it, or if no node is eligible.
   const isEmpty = instances.wanted === undefined && instances.ready === 0;
-  // The manager has watched the tasks of an update; those of a new service nobody has yet.
+  // The manager monitors the tasks of an update, but not those of a new service.
   if (!isEmpty && (state !== undefined || service.jobStatus !== undefined)) return { kind: "done" };
   const sinceMs = isEmpty ? situation.beganMs : (situation.lastStartMs ?? -Infinity);
   const checkAtMs = sinceMs + monitorMs(service);
@@ -61,7 +61,7 @@ export function judge(situation: Situation): Verdict {
 }
 
 function findWayBack({ spec, previousSpec, updateStatus }: Service): WayBack {
-  // A rollback that the manager began leaves nothing to go back to.
+  // An automatic rollback clears the previous spec.
   if (previousSpec === undefined && updateStatus?.state === "ROLLBACK_PAUSED") {
     return { kind: "none" };
   }
@@ -70,7 +70,7 @@ function findWayBack({ spec, previousSpec, updateStatus }: Service): WayBack {
   return { kind: "to-before", image: previousSpec?.task.container?.image };
 }
 
-/** What the manager says of an update that failed, with what the task said that is to blame. */
+/** Combines the manager's message about a failed update with the error of the task that caused it. */
 export function explain(view: ServiceView, message: string): string {
   const id = /\btask (\w+)/.exec(message)?.[1];
   const why = id === undefined ? "" : (view.findTask(id)?.status.err ?? "");
@@ -85,7 +85,7 @@ function isSettled({ ready, wanted, pending, failed }: Instances): boolean {
 function explainFailures({ length }: readonly Task[], { status }: Task): string {
   const what = length === 1 ? "1 task has" : `${length} tasks have`;
   const why = status.err === "" ? status.message : status.err;
-  return `${what} failed and will not be started again (${why})`;
+  return `${what} failed and will not be restarted (${why})`;
 }
 
 export function monitorMs({ spec }: Service): number {

@@ -1,11 +1,11 @@
-// While a service is waited for: its published ports that something else has on some nodes.
+// Reports conflicts on a service's published ports while a command waits for the service.
 import type { Node, Service, WatchMessage } from "@swarmkit/proto/types";
 import { describeTakenPort, findPortProblems } from "../format/taken-ports.ts";
 import { ObjectTable } from "../object-table.ts";
 
 export class PortNews {
   #nodes = new ObjectTable<Node>([]);
-  /** The last words about each port. */
+  /** The last line reported for each port. */
   readonly #said = new Map<string, string>();
 
   list(nodes: readonly Node[]): void {
@@ -16,7 +16,7 @@ export class PortNews {
     for (const { action, object } of events) this.#nodes.apply(action, object?.node);
   }
 
-  /** A line for each port of which nothing was said, and at the end for those of which there is more to say. */
+  /** Returns a line for each new conflict. With `isLast`, also repeats the conflicts that have changed. */
   take(service: Service | undefined, isLast: boolean): readonly string[] {
     if (service === undefined) return [];
     return [...findPortProblems(service, this.#nodes.all)].flatMap(([port, reason]) => {

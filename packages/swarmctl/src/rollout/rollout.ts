@@ -1,5 +1,5 @@
-// A service on its way to what was asked for: what is new about it, and whether it has arrived. Pure but for
-// its memory; the time comes in.
+// Tracks a service's rollout: which task events are new, and whether it has converged. Does no I/O, and the caller
+// supplies the time.
 import type { Task } from "@swarmkit/proto/types";
 import { isGlobal, isWanted } from "@swarmkit/spec";
 import type { NamesById } from "../format/names.ts";
@@ -10,29 +10,29 @@ import { explain, judge, type Verdict } from "./judge.ts";
 import type { ServiceView } from "./service-view.ts";
 
 export interface RolloutOptions {
-  /** The version of the service as it was asked for: what is older is no news. */
+  /** The service's version after the request. Older changes are not reported. */
   readonly sinceIndex: number;
-  /** To go back is what was asked for. */
+  /** The user requested a rollback. */
   readonly isRollback: boolean;
   readonly nodeNames: NamesById;
   readonly nowMs: number;
 }
 
-/** How a service is at a moment. */
+/** A snapshot of a rollout. */
 export interface Progress {
   readonly verdict: Verdict;
   readonly news: readonly TaskNews[];
   readonly instances: Instances | undefined;
-  /** All tasks by the place that they fill. */
+  /** All tasks by slot, or by node for a global service. */
   readonly places: TasksByPlace;
 }
 
-/** Texts that are remembered so that they are not said again. */
+/** Maximum number of lines remembered for deduplication. */
 const saidMax = 100_000;
 
 export class Rollout {
   readonly #options: RolloutOptions;
-  /** What was said: a task that fails is followed by others that fail in the same way. */
+  /** Lines already reported. The replacements of a failed task tend to fail in the same way. */
   readonly #said = new Set<string>();
   #running: ReadonlySet<string> = new Set();
   #lastStartMs: number | undefined;
@@ -42,7 +42,7 @@ export class Rollout {
     this.#options = options;
   }
 
-  /** To be called after each change. */
+  /** Call after each change. */
   look(view: ServiceView, nowMs: number): Progress {
     const { service, tasks } = view;
     this.#noteStarts(tasks, nowMs);
@@ -72,12 +72,12 @@ export class Rollout {
     const isByNode = view.service !== undefined && isGlobal(view.service.spec);
     const { nodeNames } = this.#options;
     const all: TaskNews[] = [];
-    // What becomes of tasks that are replaced is no news.
+    // Tasks that are being replaced are not reported.
     for (const task of view.tasks.filter((candidate) => view.isUpToDate(candidate))) {
       const places = byPlace.get(placeOf(task)) ?? [];
       const news = describeNews(task, { isByNode, nodeNames, places });
       if (news === undefined || this.#said.has(news.text)) continue;
-      // A task that was already stuck is still the reason for the wait.
+      // Report a task that was already stuck, because it still blocks the rollout.
       if (!this.#isNew(task) && !(news.isProblem && isWanted(task))) continue;
       const [oldest] = this.#said;
       if (this.#said.size >= saidMax && oldest !== undefined) this.#said.delete(oldest);

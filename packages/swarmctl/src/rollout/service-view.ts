@@ -1,11 +1,11 @@
-// What is known of a service and its tasks while they are waited for: a list, and the changes since.
+// A cache of a service and its tasks during a wait, built from a list and later events.
 import type { Service, Task, WatchMessageEvent } from "@swarmkit/proto/types";
 import { ObjectTable } from "../object-table.ts";
 
 export interface ListedService {
   readonly service: Service;
   readonly tasks: readonly Task[];
-  /** Tasks that are as the service asks, by the manager's word. */
+  /** Tasks that the manager considers up to date. */
   readonly upToDateIds: ReadonlySet<string>;
 }
 
@@ -24,7 +24,7 @@ export class ServiceView {
     this.#upToDateIds = upToDateIds;
   }
 
-  /** Undefined when it was removed. */
+  /** Undefined if the service was removed. */
   get service(): Service | undefined {
     return this.#services.find(this.#id);
   }
@@ -33,7 +33,7 @@ export class ServiceView {
     return this.#tasks.all;
   }
 
-  /** The service has another spec than the one that it was listed with: it is to be listed again. */
+  /** Whether the spec has changed since the service was listed, so that it must be listed again. */
   get isOutdated(): boolean {
     const { service } = this;
     return service !== undefined && service.specVersion?.index !== this.#specIndex;
@@ -47,7 +47,7 @@ export class ServiceView {
     return this.#upToDateIds.has(id) || specVersion?.index === this.#specIndex;
   }
 
-  /** Takes in what the manager tells, but not what is older than the list. */
+  /** Applies an event, unless it is older than the list. */
   apply({ action, object }: WatchMessageEvent): void {
     this.#services.apply(action, object?.service);
     this.#tasks.apply(action, object?.task);

@@ -1,4 +1,4 @@
-// One service that a command waits for: what is known of it, and the latest verdict. Pure but for its memory.
+// The state and latest verdict of one service that a command waits for. Does no I/O.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates } from "@swarmkit/spec";
 import { CrashWatch } from "./crash-watch.ts";
@@ -9,11 +9,11 @@ import type { ServiceView } from "./service-view.ts";
 export class WatchedService {
   readonly id: string;
   readonly name: string;
-  /** Undefined when the service is gone. */
+  /** Undefined if the service was removed. */
   view: ServiceView | undefined;
-  /** Something has happened since the last look. */
+  /** An event has arrived since the last `look`. */
   hasChanged = true;
-  /** Its final count of tasks was printed. */
+  /** The final task count has been printed. */
   isConcluded = false;
   readonly #rollout: Rollout;
   readonly #crashes: CrashWatch | undefined;
@@ -40,7 +40,7 @@ export class WatchedService {
     return (verdict.kind === "under-way" ? verdict.checkAtMs : undefined) ?? Infinity;
   }
 
-  /** A node is pulling its image, or waiting for its health check, and nothing has gone wrong. */
+  /** Whether a node is pulling the image or waiting for the health check, with no crashes so far. */
   get isStarting(): boolean {
     if (this.#crashes?.isCrashing === true) return false;
     return (this.#progress.instances?.pending ?? []).some(
@@ -49,7 +49,7 @@ export class WatchedService {
     );
   }
 
-  /** Crashes before `excusedUntilMs` do not count towards a crash loop. */
+  /** Crashes before `excusedUntilMs` do not count toward a crash loop. */
   look(nowMs: number, excusedUntilMs: number): Progress {
     const { view } = this;
     this.hasChanged = false;

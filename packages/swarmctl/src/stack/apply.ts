@@ -1,5 +1,5 @@
-// Carries a plan out. After each stage, and after a conflict, it reads the swarm and plans again, so it ends only when
-// the swarm matches the files. An interrupted deployment is resumed by the next one in the same way.
+// Applies a plan. After each stage and each conflict, it reads the swarm and plans again, so it finishes only when the
+// swarm matches the files. The next deployment resumes an interrupted one in the same way.
 import { RpcError } from "../client/rpc-error.ts";
 import { Patience } from "../commands/patience.ts";
 import type { CommandContext } from "../context.ts";
@@ -12,9 +12,9 @@ import { removeParts } from "./remove-parts.ts";
 import { StackWait } from "./stack-wait.ts";
 import { isConflict, type WriteOptions, writeObject, writeService } from "./write-changes.ts";
 
-/** Plans in a row that bring the end no closer, after which a deployment gives up. */
+/** Number of consecutive plans without progress after which a deployment gives up. */
 const stallsMax = 5;
-/** The pause after the first of them; Docker's managers free a port a moment after its service is updated. */
+/** Delay after the first stall. Docker's managers release a port shortly after its service is updated. */
 const stallPauseMs = 100;
 
 export async function applyPlan(
@@ -22,10 +22,10 @@ export async function applyPlan(
   prepared: Prepared,
   options: WriteOptions,
 ): Promise<void> {
-  await new Deployment(withOneDeadline(context), prepared, options).run();
+  await new Deployment(context, prepared, options).run();
 }
 
-/** `--timeout` is for the whole deployment, not for each of its waits. */
+/** `--timeout` applies to the whole deployment rather than to each wait. */
 function withOneDeadline(context: CommandContext): CommandContext {
   if (context.timeoutMs === undefined) return context;
   const deadlineMs = context.now() + context.timeoutMs;
@@ -42,19 +42,20 @@ class Deployment {
   readonly #options: WriteOptions;
   readonly #record: DeploymentRecord;
   readonly #wait: StackWait;
-  /** Each service is written once. If it differs again, it was rolled back or somebody else has changed it. */
+  /** Each service is written once. If it differs again, it was rolled back or changed by another client. */
   readonly #written = new Set<string>();
-  /** Dependencies that were waited for. */
+  /** Dependencies that have already been waited for. */
   readonly #awaited = new Set<string>();
   #prepared: Prepared;
   #hasClaimed = false;
 
-  constructor(context: CommandContext, prepared: Prepared, options: WriteOptions) {
+  constructor(given: CommandContext, prepared: Prepared, options: WriteOptions) {
+    const context = withOneDeadline(given);
     this.#context = context;
     this.#options = options;
     this.#prepared = prepared;
     this.#record = new DeploymentRecord(context, prepared.input);
-    this.#wait = new StackWait(context, options.isQuiet);
+    this.#wait = new StackWait(context, options.isQuiet, given.timeoutMs);
   }
 
   async run(): Promise<void> {
@@ -72,7 +73,7 @@ class Deployment {
     await this.#finish();
   }
 
-  /** Makes changes until a new plan has none left. */
+  /** Applies changes until a fresh plan is empty. */
   async #converge(): Promise<void> {
     const patience = new Patience(this.#context);
     let [fewest, stalls] = [Infinity, 0];
@@ -85,7 +86,7 @@ class Deployment {
       } catch (error) {
         if (!(error instanceof RpcError)) throw error;
         if (!isConflict(error)) {
-          // After a change of leader, the next plan shows whether the request took effect.
+          // After a leader change, the next plan shows whether the request took effect.
           await patience.bear(error);
           stalls -= 1;
         } else if (stalls < stallsMax) {
@@ -102,7 +103,7 @@ class Deployment {
     return { ...changes, services };
   }
 
-  /** Later stages refer to earlier ones by ID, which the next plan knows. */
+  /** Writes one stage at a time. Later stages need the IDs of earlier ones, which the next plan provides. */
   async #writeStage({ objects, volumes, services }: Changes): Promise<void> {
     const stage = objects.length > 0 ? objects : volumes;
     for (const change of stage) await this.#writeObject(change);
@@ -132,7 +133,7 @@ class Deployment {
     try {
       await writeObject(this.#context, change);
     } catch (error) {
-      // Without a dry run, this refusal is the only way to learn that a secret's data differs.
+      // Without a dry run, this rejection is the only way to learn that a secret's data differs.
       const secretId = change.request.updateSecret?.secretId;
       const isOther = error instanceof RpcError && error.status === "INVALID_ARGUMENT";
       if (secretId === undefined || !isOther) throw error;
@@ -146,7 +147,7 @@ class Deployment {
     for (const change of changes) {
       await this.#record.check();
       const service = await writeService(this.#context, change, this.#options);
-      // After a release, the service's own update meets a newer version, and is planned again like any conflict.
+      // After a port release, the service's own update hits a version conflict and is planned again.
       if (service === undefined || change.kind === "release") continue;
       this.#written.add(nameOf(service));
       this.#wait.addWritten(service);
@@ -164,7 +165,7 @@ class Deployment {
     try {
       await this.#wait.until(names, isTolerated);
     } catch (error) {
-      // The service that failed may have the spec of a newer deployment.
+      // The failed service may belong to a newer deployment.
       const isVerdict = error instanceof CliError && failureKinds.has(error.kind);
       if (isVerdict && this.#hasClaimed) await this.#record.check();
       throw error;
@@ -182,12 +183,12 @@ class Deployment {
     } catch (error) {
       if (!(error instanceof CliError) || error.kind !== "failed") throw error;
       if (this.#hasClaimed) await this.#record.check();
-      const what = `the deployment stopped partway, because now ${error.parts.what}`;
+      const what = `the deployment stopped partway: ${error.parts.what}`;
       throw new CliError("conflict", { ...error.parts, what }, { cause: error });
     }
   }
 
-  /** What the files no longer name goes last, so that a failed deployment removes as little as possible. */
+  /** Removals come last, so that a failed deployment removes as little as possible. */
   async #finish(): Promise<void> {
     const { changes, plan } = this.#prepared;
     const isPruning = plan.removals.some(({ isOldVersion }) => isOldVersion !== true);
@@ -206,9 +207,9 @@ class Deployment {
     const [object] = [...objects, ...volumes];
     const name = object ? `${object.kind} ${object.name}` : services[0]?.wanted.name;
     return new CliError("conflict", {
-      what: `stack ${stack} does not match its files`,
-      why: `${name ?? "it"} was rolled back or changed by someone else during the deployment`,
-      remedy: `'swarmctl stack diff ${stack}' shows the difference; deploy again to apply it`,
+      what: `stack ${stack} does not match its Compose files`,
+      why: `${name ?? "it"} was rolled back or changed by another client during the deployment`,
+      remedy: `run 'swarmctl stack diff ${stack}' to see the difference, and deploy again to apply it`,
     });
   }
 }

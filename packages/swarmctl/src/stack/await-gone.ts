@@ -1,13 +1,13 @@
-// Waits until nothing runs any more of services that were removed.
+// Waits until the tasks of removed services are gone.
 import { Patience } from "../commands/patience.ts";
 import type { CommandContext } from "../context.ts";
 import { CliError } from "../errors.ts";
 import { TimedIterator } from "../timed-iterator.ts";
 
-/** The bits of a watch's actions. It takes only 100 entries, so it is not filtered by service. */
+/** Watch action bits. A watch accepts only 100 entries, so this one is not filtered by service. */
 const [updated, removed] = [2, 4];
 
-/** Throws CliError when the user's time is over. Tasks of nodes that are down are not waited for. */
+/** Throws CliError on a timeout. Does not wait for tasks on nodes that are down. */
 export async function awaitGone(
   context: CommandContext,
   serviceIds: readonly string[],
@@ -36,7 +36,7 @@ async function watch(
   ];
   const messages = new TimedIterator(client.watch({ entries }), pause);
   try {
-    // The first says that nothing is missed from now on.
+    // The first message confirms that the watch is established.
     await messages.next(Infinity);
     let left = await listTaskIds(context, serviceIds);
     while (left.size > 0) {
@@ -67,7 +67,7 @@ async function listTaskIds(
 function timeout(count: number): CliError {
   return new CliError("timeout", {
     what: `${count} ${count === 1 ? "task has" : "tasks have"} not stopped yet`,
-    why: "the time is over, and they go on stopping",
-    remedy: "'swarmctl task ls' shows them",
+    why: "timed out; the shutdown continues in the background",
+    remedy: "run 'swarmctl task ls' to see the remaining tasks",
   });
 }

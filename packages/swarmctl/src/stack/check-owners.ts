@@ -1,4 +1,5 @@
-// A deployment changes only its own stack's objects. Names alone do not tell: `shop` + `api_db` and `shop_api` + `db` collide.
+// Ensures that a deployment changes only its own stack's objects. Names alone are ambiguous: `shop` + `api_db` collides
+// with `shop_api` + `db`.
 import type { Mount, Service } from "@swarmkit/proto/types";
 import type { Place, Problems, Stack } from "@swarmkit/spec/compose";
 import { stackLabel, stackOf } from "@swarmkit/spec/stack";
@@ -14,7 +15,7 @@ interface Declared {
   readonly place: Place | undefined;
 }
 
-const shareOrRename = "add external: true to use it as it is, or choose another name";
+const shareOrRename = "add external: true to use the existing one, or choose another name";
 
 export function checkOwners(
   plan: StackPlan,
@@ -43,19 +44,19 @@ export function checkOwners(
     }
   }
   for (const { kind, declared, owner, isInUse } of listShared(plan, stack, present)) {
-    // Using one changes nothing about it. Stacks that already share one keep working.
+    // Using an object does not modify it, so stacks that already share one keep working.
     if (owner !== undefined && !isInUse) refuse(kind, declared, owner);
     else {
       problems.warn(declared.place, {
-        what: `${kind}s.${declared.key} is used as it is`,
+        what: `${kind}s.${declared.key} uses an existing ${kind}`,
         why: `${kind} ${declared.name} ${describeOwner(owner)}`,
-        remedy: "add external: true to confirm that",
+        remedy: "add external: true to make this explicit",
       });
     }
   }
 }
 
-/** Managers compare names without regard to case. */
+/** Managers compare names case-insensitively. */
 function findForeign(objects: readonly Described[], stack: string): ReadonlyMap<string, Described> {
   const foreign = objects.filter((object) => stackOf(object) !== stack);
   return new Map(foreign.map((object) => [nameOf(object).toLowerCase(), object]));
@@ -65,12 +66,12 @@ function describeOwner(owner: string | undefined): string {
   return owner === undefined ? "was not created by a stack" : `belongs to stack ${owner}`;
 }
 
-/** A network or volume that the files declare as their own, and that somebody else has created. */
+/** A network or volume that the files declare, but that was created outside the stack. */
 interface Shared {
   readonly kind: "network" | "volume";
   readonly declared: Declared;
   readonly owner: string | undefined;
-  /** By a service of this stack. */
+  /** Whether a service of this stack already uses it. */
   readonly isInUse: boolean;
 }
 
@@ -93,7 +94,10 @@ function listShared(plan: StackPlan, stack: Stack, present: Present): readonly S
   return [...networks, ...volumes];
 }
 
-/** By name. A local volume has no object, and is shared on purpose when the files give its name. */
+/**
+ * Returns owners by volume name. A local volume has no swarm object, and one with an explicit name is shared on
+ * purpose.
+ */
 function findVolumeOwners(stack: Stack, present: Present): ReadonlyMap<string, string | undefined> {
   const derived = new Set(stack.declaredVolumes.map(({ key }) => `${stack.name}_${key}`));
   const local = present.services.flatMap(mountsOf).flatMap(({ source, volumeOptions }) => {

@@ -1,4 +1,5 @@
-// A typo in a constraint is valid for the managers. It stops every task of a service, and "0/0 tasks" looks like success.
+// Detects constraints that match no node. Managers accept a mistyped constraint, which stops every task of the service,
+// and "0/0 tasks" looks like success.
 import { isGlobal, isWanted, meetsConstraints } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
 import type { StackPlan } from "./plan.ts";
@@ -24,7 +25,7 @@ export function checkPlacement(
     const at = keyPlaces.get("deploy.placement") ?? place;
     const what = `services.${key}.deploy.placement matches no node`;
     const none = `no node meets ${constraints.join(", ")}`;
-    const remedy = "correct the constraints, or label a node";
+    const remedy = "fix the constraints, or label a node";
     const stopsTasks =
       step.kind !== "create" && step.kind !== "keep" && running.has(step.service.id);
     if (stopsTasks || (isAwaited && isGlobal(spec))) {
@@ -34,10 +35,11 @@ export function checkPlacement(
       problems.cannot(at, {
         what,
         why: `${none}, so ${result}`,
-        remedy: `${remedy}; --lenient deploys anyway`,
+        remedy: `${remedy}; use --lenient to deploy anyway`,
       });
     } else if (isGlobal(spec)) {
-      // Nodes may be labelled later. A replicated service says by itself what its tasks wait for.
+      // Only a warning, because nodes can be labeled later. A replicated service needs none, since its pending tasks
+      // show the reason.
       problems.warn(at, { what, why: `${none}, so it has no tasks`, remedy });
     }
   }

@@ -38,10 +38,10 @@ describe("what is external", () => {
 
   test("has to be there", () => {
     expect(check(aPresent())).toEqual([
-      "error in line 7: networks.front cannot be used: there is no network front in the swarm; " +
-        "make it: swarmctl network create front",
-      "error in line 7: secrets.key cannot be used: there is no secret old-key in the swarm; " +
-        "make it: swarmctl secret create old-key FILE",
+      "error in line 7: networks.front cannot be used: network front does not exist in the swarm; " +
+        "create it: swarmctl network create front",
+      "error in line 7: secrets.key cannot be used: secret old-key does not exist in the swarm; " +
+        "create it: swarmctl secret create old-key FILE",
     ]);
   });
 
@@ -60,8 +60,8 @@ test("data under a name of the user's own cannot change", () => {
   const data = [{ ...config, kind: "config" as const, spec, data: Buffer.from("new") }];
   const plan = planStack(aPlanInput(stack, present, { data }));
   expect(told((problems) => checkPlan(plan, stack, present, problems))).toEqual([
-    "error in line 7: config site cannot be changed: the swarm has one of that name with other data, and its data stays; " +
-      "leave its name out: then a new version gets one of its own",
+    "error in line 7: config site cannot be changed: it already exists with different data, and a config's data is immutable; " +
+      "remove its name key, so that each version gets a generated name",
   ]);
 });
 
@@ -74,7 +74,7 @@ describe("a port", () => {
     endpoint: { ports: [port] },
   });
   const taken = (service: string) => [
-    `error in line 7: services.web.ports cannot be used: service ${service} publishes port 80 already; ` +
+    `error in line 7: services.web.ports cannot be used: service ${service} already publishes port 80; ` +
       "choose another port for one of them",
   ];
 
@@ -124,8 +124,8 @@ test("a name that another stack has on a shared network is told", () => {
     });
   const present = aPresent({ networks, services: [{ spec: other }] });
   expect(told((problems) => checkAliases(on("front"), present, problems))).toEqual([
-    'warning in line 7: "db" means two services on network front: blog_db is called so there, too; ' +
-      "have others call services.db shop_db",
+    'warning in line 7: "db" resolves to two services on network front: blog_db has the same alias; ' +
+      "clients should use the name shop_db to reach services.db",
   ]);
   expect(told((problems) => checkAliases(on("shop_default"), present, problems))).toEqual([]);
 });
@@ -151,18 +151,18 @@ describe("a folder beside the file", () => {
       "./site",
       [],
       "unsupported",
-      "2 nodes may run the service, and only this machine has your files",
+      "2 nodes can run the service, but your files are only on this host",
     ],
     [
       "./site",
       ["node.hostname==a"],
       "warning",
-      "the service runs on a, and sees what that has there",
+      "the service runs on a and mounts that node's path",
     ],
   ])("%s with %j", async (written, constraints, kind, why) => {
     expect(await check(written, constraints)).toEqual([
       expect.stringContaining(
-        `${kind} in line 7: services.web.volumes: ./site is /shop/site on each node: ${why}; `,
+        `${kind} in line 7: services.web.volumes: ./site resolves to /shop/site on each node: ${why}; `,
       ),
     ]);
   });
@@ -173,7 +173,7 @@ describe("a folder beside the file", () => {
 
   test("that is a file had better be a config", async () => {
     expect(await check("./site", [], true)).toEqual([
-      expect.stringContaining("; make it a config: 'configs: {site: {file: ./site}}'"),
+      expect.stringContaining("; use a config: 'configs: {site: {file: ./site}}'"),
     ]);
   });
 });

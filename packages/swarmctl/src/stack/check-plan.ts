@@ -1,4 +1,4 @@
-// Whether a stack goes with the swarm that it comes to.
+// Checks a stack against the current state of the swarm.
 
 import { getCodec } from "@swarmkit/proto";
 import type { Node, PortConfig, Service } from "@swarmkit/proto/types";
@@ -24,7 +24,7 @@ export function checkPlan(
     if (step.kind === "conflict") refuseNetwork(step, stack, problems);
     if (step.kind !== "missing") continue;
     const { key, name, place } = step.wanted;
-    const remedy = `make it: swarmctl network create ${name}`;
+    const remedy = `create it: swarmctl network create ${name}`;
     problems.refuse(place, missing(`networks.${key}`, "network", name, remedy));
   }
   for (const [kind, all, objects] of [
@@ -34,7 +34,7 @@ export function checkPlan(
     const names = new Set<string>(objects.map(nameOf));
     for (const { key, name, spec, place } of all) {
       if (spec !== undefined || names.has(name)) continue;
-      const remedy = `make it: swarmctl ${kind} create ${name} FILE`;
+      const remedy = `create it: swarmctl ${kind} create ${name} FILE`;
       problems.refuse(place, missing(`${kind}s.${key}`, kind, name, remedy));
     }
     for (const step of data) {
@@ -51,8 +51,8 @@ export function checkPlan(
       if (step.kind !== "conflict") continue;
       problems.refuse(place, {
         what: `${kind} ${name} cannot be changed`,
-        why: "the swarm has one of that name with other data, and its data stays",
-        remedy: "leave its name out: then a new version gets one of its own",
+        why: `it already exists with different data, and a ${kind}'s data is immutable`,
+        remedy: "remove its name key, so that each version gets a generated name",
       });
     }
   }
@@ -72,7 +72,7 @@ function refuseNetwork(
   });
 }
 
-/** An empty plan alone would suggest that all is well. */
+/** Without this warning, an empty plan would suggest that the stack is healthy. */
 function warnOfPausedUpdates(services: StackPlan["services"], problems: Noting): void {
   for (const step of services) {
     if (step.kind !== "keep" || !isUpdatePaused(step.service)) continue;
@@ -80,7 +80,7 @@ function warnOfPausedUpdates(services: StackPlan["services"], problems: Noting):
     problems.warn(undefined, {
       what: `the update of service ${name} is paused`,
       why: "its new tasks have failed",
-      remedy: `'swarmctl service ps ${name}' shows them`,
+      remedy: `run 'swarmctl service ps ${name}' to see them`,
     });
   }
 }
@@ -88,12 +88,12 @@ function warnOfPausedUpdates(services: StackPlan["services"], problems: Noting):
 function missing(path: string, kind: string, name: string, remedy: string) {
   return {
     what: `${path} cannot be used`,
-    why: `there is no ${kind} ${name} in the swarm`,
+    why: `${kind} ${name} does not exist in the swarm`,
     remedy,
   };
 }
 
-/** Two services that publish one port: the second would wait for it for ever. */
+/** Rejects two services that publish the same port. The second would stay pending forever. */
 export function checkPorts(
   { stack, present, prunes }: Pick<PlanInput, "stack" | "present" | "prunes">,
   problems: Noting,
@@ -116,7 +116,7 @@ export function checkPorts(
       const other = taken.get(keyOf(port));
       if (other !== undefined) {
         const what = `services.${key}.ports cannot be used`;
-        const why = `service ${other} publishes port ${port.publishedPort} already`;
+        const why = `service ${other} already publishes port ${port.publishedPort}`;
         const remedy = leftovers.has(other)
           ? `add --prune to remove ${other}, which is no longer in the files`
           : "choose another port for one of them";
@@ -131,7 +131,7 @@ function keyOf({ protocol, publishedPort, publishMode }: PortConfig): string {
   return `${publishMode} ${publishedPort}/${protocol}`;
 }
 
-/** On a network that stacks share, a client outside both stacks resolves a common name to both services. */
+/** On a network shared by stacks, a client outside both stacks resolves a common alias to both services. */
 export function checkAliases(
   { name: stack, services }: Stack,
   present: Present,
@@ -150,9 +150,9 @@ export function checkAliases(
       if (id === undefined || alias === undefined) continue;
       const owner = others.find((other) => isCalled(other, alias, id));
       problems.warn(place, {
-        what: `"${alias}" means two services on network ${target}`,
-        why: `${owner === undefined ? "another service" : nameOf(owner)} is called so there, too`,
-        remedy: `have others call services.${key} ${spec.annotations?.name}`,
+        what: `"${alias}" resolves to two services on network ${target}`,
+        why: `${owner === undefined ? "another service" : nameOf(owner)} has the same alias`,
+        remedy: `clients should use the name ${spec.annotations?.name} to reach services.${key}`,
       });
     }
   }
@@ -164,7 +164,7 @@ function isCalled({ spec }: Service, alias: string, networkId: string | undefine
   );
 }
 
-/** A path that begins where the file is means nothing on another machine. */
+/** A bind mount path relative to the Compose file may not exist on other hosts. */
 export async function checkBinds(
   context: Pick<CommandContext, "findFile">,
   { services }: Stack,
@@ -176,14 +176,18 @@ export async function checkBinds(
     if (local.length === 0) continue;
     const nodes = findNodes(service, present.nodes);
     for (const bind of local) {
-      const what = `services.${service.key}.volumes: ${bind.written} is ${bind.path} on each node`;
+      const what = `services.${service.key}.volumes: ${bind.written} resolves to ${bind.path} on each node`;
       const [only, second] = nodes;
       if (only !== undefined && second === undefined) {
-        const why = `the service runs on ${nodeName(only)}, and sees what that has there`;
-        problems.warn(bind.place, { what, why, remedy: "see that it is there, or use a volume" });
+        const why = `the service runs on ${nodeName(only)} and mounts that node's path`;
+        problems.warn(bind.place, {
+          what,
+          why,
+          remedy: "make sure that it exists there, or use a volume",
+        });
         continue;
       }
-      const why = `${nodes.length} nodes may run the service, and only this machine has your files`;
+      const why = `${nodes.length} nodes can run the service, but your files are only on this host`;
       problems.cannot(bind.place, { what, why, remedy: await findRemedy(context, bind) });
     }
   }
@@ -200,7 +204,7 @@ async function findRemedy(
 ): Promise<string> {
   const found = await context.findFile(path);
   if (found.ok) {
-    return `make it a config: 'configs: {site: {file: ${written}}}', and 'configs: [{source: site, target: …}]' at the service`;
+    return `use a config: 'configs: {site: {file: ${written}}}', and 'configs: [{source: site, target: …}]' at the service`;
   }
-  return "use a volume or a config, or keep the service on one node: deploy.placement.constraints: [node.hostname == …]";
+  return "use a volume or a config, or pin the service to one node: deploy.placement.constraints: [node.hostname == …]";
 }

@@ -1,4 +1,4 @@
-// Changes of volumes that cannot be applied. A deployment never deletes a volume to make it match the files.
+// Rejects volume changes that cannot be applied. A deployment never deletes a volume to match the files.
 import type { Mount, TaskSpec } from "@swarmkit/proto/types";
 import type { Problems, Stack, StackVolume } from "@swarmkit/spec/compose";
 import { stackLabel } from "@swarmkit/spec/stack";
@@ -49,12 +49,12 @@ function checkExists(
   if (known.has(source) || source.startsWith("group:") || source.includes("{{")) return;
   problems.refuse(keyPlaces.get("volumes") ?? place, {
     what: `services.${key}.volumes cannot be used`,
-    why: `there is no cluster volume ${source}`,
+    why: `cluster volume ${source} does not exist`,
     remedy: `create it: swarmctl volume create ${source}`,
   });
 }
 
-/** An engine creates a volume once, and ignores the options of later mounts. */
+/** The engine creates a volume once and ignores the options of later mounts. */
 function checkLocal(
   volume: StackVolume,
   mount: Mount,
@@ -69,14 +69,14 @@ function checkLocal(
   if (fields.some((field) => !field.startsWith("labels."))) problems.refuse(volume.place, text);
   else {
     const remedy =
-      "an existing volume keeps its labels: --lenient accepts that, and a new name gives a new volume";
+      "an existing volume keeps its labels: use --lenient to accept that, or rename it to create a new volume";
     problems.cannot(volume.place, { ...text, remedy });
   }
 }
 
 /**
- * By name, the mounts of the stack's services that have had a container. A spec whose tasks were all rejected has created
- * no volume, and must not keep the user from going back to the old options.
+ * Returns, by volume name, the mounts of stack services that have started a container. A spec whose tasks were all
+ * rejected created no volume, so it must not block a return to the old options.
  */
 function findCreatedVolumes(stack: Stack, present: Present): ReadonlyMap<string, readonly Mount[]> {
   const tasks = Map.groupBy(present.tasks, ({ serviceId }) => serviceId);
@@ -97,7 +97,7 @@ function findCreatedVolumes(stack: Stack, present: Present): ReadonlyMap<string,
   return Map.groupBy(mounts, ({ source }) => source);
 }
 
-/** Keys only: the values of options may be passwords. */
+/** Returns only keys, because option values may be passwords. */
 function findDifferences(left: Mount, right: Mount): readonly string[] {
   const [old, next] = [describe(left), describe(right)];
   return [...new Set([...old.keys(), ...next.keys()])].filter(

@@ -1,5 +1,5 @@
-// A service's spec in a form in which two that mean the same are equal, whoever wrote them: Docker's clients, and
-// managers, write out what others leave to defaults.
+// Normalizes a service spec, so that equivalent specs compare equal whichever client wrote them. Docker's clients and
+// managers fill in defaults that others omit.
 
 import { getCodec } from "@swarmkit/proto";
 import type { ContainerSpec, Mount, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
@@ -23,23 +23,23 @@ export function toComparable(spec: ServiceSpec): Comparable {
       .map((network) => ({ ...network, aliases: [...network.aliases].sort() }))
       .sort((left, right) => (left.target < right.target ? -1 : 1)),
   };
-  // The deployment's own bookkeeping is no part of the files.
+  // This label is deployment bookkeeping and does not come from the files.
   const { [restartsLabel]: _, ...labels } = rest.annotations.labels;
   return toComparableValue({ ...rest, annotations: { ...rest.annotations, labels }, task: tidy });
 }
 
-/** Any part of a spec, without the fields that have their default. */
+/** Normalizes any part of a spec by removing fields with default values. */
 export function toComparableValue(value: unknown): Comparable {
   return strip(value) ?? {};
 }
 
 function tidyContainer(container: ContainerSpec): ContainerSpec {
-  // Credentials are no part of what runs.
+  // Registry credentials do not affect what runs.
   const { pullOptions, ...rest } = container;
   return { ...rest, mounts: container.mounts.map(tidyMount) };
 }
 
-/** A folder that was made is there, whoever wanted it. */
+/** Ignores `createmountpoint`, which has no effect once the directory exists. */
 function tidyMount(mount: Mount): Mount {
   const { createmountpoint, propagation = "RPRIVATE", ...rest } = mount.bindOptions ?? {};
   const isUsual = propagation === "RPRIVATE" && Object.values(rest).every((value) => !value);
@@ -49,9 +49,9 @@ function tidyMount(mount: Mount): Mount {
   return { ...mount, bindOptions };
 }
 
-/** Messages that hold a value which may be false or 0 and still says something. */
+/** Wrapper messages, in which false and 0 differ from unset. */
 const wrapped: ReadonlySet<string> = new Set(["init", "swapBytes", "memorySwappiness"]);
-/** Messages that say something by being there. */
+/** Messages whose presence is significant even when they are empty. */
 const presences: ReadonlySet<string> = new Set([
   "global",
   "globalJob",
@@ -59,7 +59,7 @@ const presences: ReadonlySet<string> = new Set([
   "replicatedJob",
 ]);
 
-/** Mappings whose keys are the user's own. */
+/** Maps with user-defined keys. */
 const dictionaries: ReadonlySet<string> = new Set([
   "labels",
   "options",
@@ -67,7 +67,7 @@ const dictionaries: ReadonlySet<string> = new Set([
   "sysctls",
 ]);
 
-/** Without what is empty, which is what a field holds that nobody has set. */
+/** Removes empty values, which are indistinguishable from unset fields. */
 function strip(value: unknown, key = ""): Comparable | undefined {
   if (typeof value !== "object" || value === null) {
     return value === "" || value === 0 || value === false ? undefined : (value as Comparable);
@@ -77,7 +77,7 @@ function strip(value: unknown, key = ""): Comparable | undefined {
     return value.length === 0 ? undefined : value.map((item) => strip(item) ?? "");
   }
   if (wrapped.has(key)) return String((value as { readonly value: unknown }).value);
-  // There an empty text says something: that the key is there.
+  // In a user-defined map, a key with an empty value is significant.
   const stripInner = dictionaries.has(key) ? (text: unknown) => `=${text}` : strip;
   const entries = Object.entries(value)
     .sort(([left], [right]) => (left < right ? -1 : 1))

@@ -1,4 +1,5 @@
-// What reads YAML: Compose files and inventories of hosts. It is built as a file of its own, since no other command needs it.
+// The YAML readers for Compose files and host inventories. They are a separate bundle, because most commands do not
+// need them.
 export {
   formatPlace,
   formatProject,

@@ -1,5 +1,5 @@
-// Which object of the swarm is a secret or config of the files. Managers change the data of none, so what is new gets an
-// object and a name of its own, and services follow.
+// Matches the secrets and configs in the files to swarm objects. Their data is immutable, so changed data gets a new
+// object with a new name, and services are updated to use it.
 import { createHmac } from "node:crypto";
 import type {
   Config,
@@ -11,10 +11,13 @@ import type {
 } from "@swarmkit/proto/types";
 import { nameOf } from "./present.ts";
 
-/** Tells a secret's content from another without giving it away; on secrets only, which nobody can read. */
+/**
+ * Label with a digest that identifies a secret's data without revealing it. Configs need none, because their data is
+ * readable.
+ */
 export const contentLabel = "swarmkit.ts.content";
 
-/** Hexadecimal digits: enough that no two versions of one secret are taken for each other. */
+/** Digest length in hex digits, enough to avoid collisions between versions of one secret. */
 const digestLength = 12;
 const nameLengthMax = 64;
 
@@ -23,9 +26,9 @@ export type DataObject = Secret | Config;
 
 export interface WantedData {
   readonly kind: DataKind;
-  /** As files and services call it. */
+  /** The name that the files and services use. */
   readonly name: string;
-  /** The files give the name, so that it stays whatever the data. */
+  /** The files set the name explicitly, so it cannot change with the data. */
   readonly isNamed: boolean;
   readonly spec: DeepPartial<SecretSpec & ConfigSpec>;
   readonly data: Uint8Array;
@@ -33,12 +36,12 @@ export interface WantedData {
 
 export type DataStep = { readonly wanted: WantedData } & (
   | { readonly kind: "keep"; readonly object: DataObject }
-  /** The same data with other labels. */
+  /** The data is the same, but the labels differ. */
   | { readonly kind: "label"; readonly object: DataObject }
-  /** Only the manager can tell whether the data is the same: it refuses any other. */
+  /** Only the manager can compare the data. It rejects an update with different data. */
   | { readonly kind: "compare"; readonly object: DataObject; readonly nextName: string | undefined }
   | { readonly kind: "create"; readonly name: string }
-  /** The name is the user's, and what is there is something else. */
+  /** The name is fixed, and the existing object has different data. */
   | { readonly kind: "conflict"; readonly object: DataObject }
 );
 
@@ -48,12 +51,12 @@ export function digestOf({ spec, data }: WantedData, clusterId: string): string 
   return hash.digest("hex").slice(0, digestLength);
 }
 
-/** The name of a later version. The first one is called as in the files, so that others find it. */
+/** Returns the name of a later version. The first version keeps the plain name, so that other clients can find it. */
 export function versionName(name: string, digest: string): string {
   return `${name.slice(0, nameLengthMax - digestLength - 1)}-${digest}`;
 }
 
-/** Whether an object is some version of what the files call so. */
+/** Whether an object is a version of the named secret or config. */
 export function isVersionOf(name: string, object: DataObject): boolean {
   const begin = versionName(name, "");
   const other = nameOf(object);
@@ -62,7 +65,7 @@ export function isVersionOf(name: string, object: DataObject): boolean {
   );
 }
 
-/** By a secret's ID, whether the manager has found its data equal to the files'. */
+/** By secret ID, the result of the manager's comparison with the data in the files. */
 export type Comparisons = ReadonlyMap<string, "same" | "other">;
 
 export function planData(
@@ -118,7 +121,7 @@ function toSettings(driver: DeepPartial<Driver> | undefined): string {
   return JSON.stringify([driver.name, options]);
 }
 
-/** The spec of an object that is to be made, or to have other labels. */
+/** Builds the spec for creating an object or updating its labels. */
 export function toDataSpec(
   wanted: WantedData,
   name: string,

@@ -1,6 +1,6 @@
-// Of concurrent deployments of one stack, the one that started last wins. Each records a digest of its files in the
-// store, and checks before every change that the record is still its own. Unlike a lock, a record needs no release: a
-// deployment that was killed, or that waits for ever, blocks nobody.
+// Among concurrent deployments of a stack, the last one to start wins. Each stores a digest of its files, and checks
+// before every change that the record is still its own. Unlike a lock, the record needs no release, so a killed or hung
+// deployment blocks no other.
 import { createHash } from "node:crypto";
 import type { Resource } from "@swarmkit/proto/types";
 import { isOutOfSequence, RpcError } from "../client/rpc-error.ts";
@@ -12,7 +12,7 @@ import type { PlanInput } from "./plan.ts";
 const kind = "swarmkit.ts.deployment";
 const digestLabel = "digest";
 
-/** Attempts to write the record while other deployments write it too. */
+/** Maximum attempts to write the record when racing with other deployments. */
 const attemptsMax = 10;
 
 export class DeploymentRecord {
@@ -20,7 +20,7 @@ export class DeploymentRecord {
   readonly #stack: string;
   readonly #digest: string;
 
-  /** Deployments of the same files have the same digest, and finish together. */
+  /** Deployments of identical files have the same digest, so they do not cancel each other. */
   constructor(context: CommandContext, { stack, data, present, prunes }: PlanInput) {
     this.#context = context;
     this.#stack = stack.name;
@@ -42,16 +42,14 @@ export class DeploymentRecord {
     }
   }
 
-  /** Throws CliError when a newer deployment, or `stack rm`, has taken over. */
+  /** Throws CliError if a newer deployment or `stack rm` has superseded this one. */
   async check(): Promise<void> {
     const record = await findRecord(this.#context, this.#stack);
     if (record?.annotations.labels[digestLabel] === this.#digest) return;
     throw new CliError("conflict", {
       what: `the deployment of stack ${this.#stack} was stopped`,
-      why: record
-        ? "another deployment of different files has taken over"
-        : "the stack was removed",
-      remedy: "deploy again if your files should apply",
+      why: record ? "another deployment of different files superseded it" : "the stack was removed",
+      remedy: "deploy again to apply your files",
     });
   }
 
@@ -72,7 +70,7 @@ export class DeploymentRecord {
   }
 }
 
-/** Stops a deployment of the stack that is under way. */
+/** Stops any deployment of the stack that is in progress. */
 export async function removeDeploymentRecord(
   context: CommandContext,
   stack: string,

@@ -1,4 +1,4 @@
-// Which files a stack is made of. The names are those of `docker stack` and of `docker compose`.
+// Flags that select a stack's Compose files, named as in `docker stack` and `docker compose`.
 import { everyComma, noComma } from "../args/commas.ts";
 import { parseText, parseTexts } from "../args/text.ts";
 import type { FlagRecords, FlagValues } from "../define-command.ts";
@@ -15,28 +15,28 @@ export interface FileFlags {
 export const fileFlags: FlagRecords<FileFlags> = {
   file: {
     ...{ kind: "list", short: "f", placeholder: "path", commas: noComma, parse: parseTexts },
-    summary: "Compose file, or - for standard input; of several later ones change the earlier",
+    summary: "Compose file, or - for standard input; later files override earlier ones",
   },
   composeFile: {
     ...{ kind: "list", short: "c", placeholder: "path", commas: everyComma, parse: parseTexts },
-    summary: "the same, as docker stack has it",
+    summary: "same as --file, for compatibility with docker stack",
   },
   envFile: {
     ...{ kind: "list", placeholder: "path", commas: noComma, parse: parseTexts },
-    summary: "file of variables for the Compose files, in place of .env",
+    summary: "read variables for the Compose files from this file instead of .env",
   },
   profile: {
     ...{ kind: "list", placeholder: "name", commas: everyComma, parse: parseTexts },
-    summary: "have services of this profile, too; '*' for all",
+    summary: "enable the services of this profile; '*' enables all profiles",
   },
   projectDirectory: {
     ...{ kind: "value", placeholder: "path", parse: parseText },
-    summary: "folder where relative paths begin (default the first file's)",
+    summary: "base directory for relative paths (default: directory of the first file)",
   },
-  strict: { kind: "switch", summary: "take a variable that is not set for an error" },
+  strict: { kind: "switch", summary: "treat unset variables as errors" },
 };
 
-/** The files in the order in which they count. */
+/** Returns the files in merge order. */
 export function filesOf({ composeFile = [], file = [] }: FlagValues<FileFlags>): readonly string[] {
   return [...composeFile, ...file];
 }

@@ -28,7 +28,7 @@ describe("tasks are replaced by another", () => {
     ["deploy.placement", { placement: { maxReplicas: 1 } }],
     ["logging", { logDriver: { name: "syslog" } }],
     ["networks", { networks: [{ target: "a" }] }],
-    ["runs again", { forceUpdate: 1 }],
+    ["forced restart", { forceUpdate: 1 }],
   ] as const)("%s", (field, task) => {
     expect(findChanges(aSpec(), aSpec({ task }))).toEqual({ fields: [field], replacesTasks: true });
   });

@@ -1,4 +1,4 @@
-// What is different between two versions of a service, in the words of Compose files.
+// Describes the differences between two service specs in terms of Compose keys.
 
 import { isDeepStrictEqual } from "node:util";
 import type { ServiceSpec } from "@swarmkit/proto/types";
@@ -7,13 +7,13 @@ import { dependenciesLabel, imageLabel } from "@swarmkit/spec/stack";
 import { type Comparable, toComparable } from "./comparable-spec.ts";
 
 export interface Changes {
-  /** Each as `image web:1 → web:2`, or a key alone: values may be secret. */
+  /** Each is like `image web:1 → web:2`, or only a key where the values may be sensitive. */
   readonly fields: readonly string[];
-  /** All tasks are made anew. */
+  /** Whether all tasks are recreated. */
   readonly replacesTasks: boolean;
 }
 
-/** Where Compose files have what is below these parts of a spec; the first that fits counts. */
+/** Maps spec paths to Compose keys. The first matching prefix wins. */
 const keys: readonly (readonly [path: string, key: string])[] = [
   ["task.container.image", "image"],
   ["task.container.args", "command"],
@@ -40,7 +40,7 @@ const keys: readonly (readonly [path: string, key: string])[] = [
   ["task.placement", "deploy.placement"],
   ["task.logDriver", "logging"],
   ["task.networks", "networks"],
-  ["task.forceUpdate", "runs again"],
+  ["task.forceUpdate", "forced restart"],
   [`annotations.labels.${imageLabel}`, "image"],
   [`annotations.labels.${dependenciesLabel}`, "depends_on"],
   ["annotations", "deploy.labels"],
@@ -54,17 +54,17 @@ export function findChanges(before: ServiceSpec, after: ServiceSpec): Changes {
   const [old, present] = [toComparable(before), toComparable(after)];
   const paths = findPaths(old, present, "");
   const fields = [...new Set(paths.map(toKey))].map((key) => describe(key, before, after));
-  // Tasks have a copy of how their service is reached, if it says so.
+  // Tasks hold a copy of the service's endpoint spec, if it has one.
   const copied = before.endpoint === undefined ? /^task\./ : /^(?:task\.|endpoint$)/;
   return { fields, replacesTasks: paths.some((path) => copied.test(path)) };
 }
 
-/** Parts of a spec that Compose files have in several keys. */
+/** Spec paths that span several Compose keys. */
 const opened: ReadonlySet<string> = new Set([
   ...["", "annotations", "annotations.labels", "task", "task.container"],
 ]);
 
-/** Down to the level at which Compose files have keys. */
+/** Finds the differing paths, down to the level of Compose keys. */
 function findPaths(old: Comparable, present: Comparable, path: string): readonly string[] {
   if (isDeepStrictEqual(old, present)) return [];
   if (!opened.has(path) || !isMapping(old) || !isMapping(present)) return [path];

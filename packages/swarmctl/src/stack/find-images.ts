@@ -1,4 +1,4 @@
-// Which version of its image each service of a stack gets, and with whose credentials nodes pull it.
+// Resolves the image and registry credentials of each service in a stack.
 import type { Platform, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { defaultPlacement, parseImageName } from "@swarmkit/spec";
 import type { StackService } from "@swarmkit/spec/compose";
@@ -7,7 +7,7 @@ import { findImageChange, type ImageChange } from "../commands/service/find-imag
 import type { CommandContext } from "../context.ts";
 import { CliError, usageError } from "../errors.ts";
 
-/** When the version behind a tag is looked up: at each deploy, when the file names another image, or never. */
+/** When to resolve a tag to a digest: on every deployment, when the image in the file changes, or never. */
 export type ImageLookup = "always" | "changed" | "never";
 
 export interface ImageFlags {
@@ -19,14 +19,14 @@ export interface ImageFlags {
 interface Lookup {
   readonly when: ImageLookup;
   readonly withRegistryAuth: boolean;
-  /** Those from which the stack's services have resolved images. */
+  /** Repositories from which the stack's services have resolved images before. */
   readonly repositories: ReadonlySet<string>;
 }
 
-/** A registry that is far away answers one call as quickly as several. */
+/** Concurrent lookups, which hide the latency of a remote registry. */
 const lookupsMax = 8;
 
-/** By service name. Warns of images that could not be looked up, and throws for a new image that does not exist. */
+/** Returns image changes by service name. Warns about failed lookups, and throws if a new image does not exist. */
 export async function findImages(
   context: CommandContext,
   services: readonly StackService[],
@@ -53,7 +53,7 @@ export async function findImages(
       }
     }
   };
-  // Lookups that are under way finish first, so that no warning follows the error.
+  // Let in-flight lookups finish, so that no warning is printed after the error.
   const results = await Promise.allSettled(Array.from({ length: lookupsMax }, work));
   const failure = results.find((result) => result.status === "rejected");
   if (failure !== undefined) throw failure.reason;
@@ -77,7 +77,7 @@ function chooseLookup({ noResolveImage, resolveImage }: ImageFlags): ImageLookup
   if (noResolveImage !== true) return resolveImage ?? "always";
   if (resolveImage === undefined || resolveImage === "never") return "never";
   const what = `--no-resolve-image and --resolve-image ${resolveImage} cannot be used together`;
-  throw usageError(what, "they contradict each other", "give only one of them");
+  throw usageError(what, "they conflict", "use only one of them");
 }
 
 async function findImage(
@@ -100,7 +100,7 @@ async function findImage(
       noResolveImage: !isLookedUp,
       withRegistryAuth,
       mayBeMissing: when === "never",
-      // A renamed service is a new one, and --prune may remove the old one for it.
+      // A renamed service counts as new, and --prune may remove the old one.
       isKnownRepository: service === undefined && repositories.has(repositoryOf(name)),
     },
     known?.task.container,
@@ -108,13 +108,13 @@ async function findImage(
   context.tell(change.warning);
   return (wanted) => {
     const found = change.apply(withKnown(wanted, known, keeps));
-    // What the file says of platforms counts more than what the image has.
+    // Platforms in the file override those of the image.
     const platforms = wanted.task.placement?.platforms ?? [];
     return platforms.length === 0 ? found : withPlatforms(found, platforms);
   };
 }
 
-/** With the credentials that the service has, and, where its image stays, with its version. */
+/** Copies the service's current credentials into the spec and, if `keeps` is set, its current digest. */
 function withKnown(
   wanted: ServiceSpec,
   known: ServiceSpec | undefined,

@@ -1,4 +1,5 @@
-// What a deployment removes: old versions of secrets and configs, and with --prune what the files no longer name.
+// Finds the objects that a deployment removes: old versions of secrets and configs and, with --prune, anything no
+// longer in the files.
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { isCurrent } from "@swarmkit/spec";
 import { type DataKind, type DataObject, isVersionOf } from "./data-plan.ts";
@@ -13,7 +14,7 @@ export interface Removal {
   readonly kind: RemovedKind;
   readonly id: string;
   readonly name: string;
-  /** The files still name it, with newer data. */
+  /** The files still declare it, with newer data. */
   readonly isOldVersion?: boolean;
 }
 
@@ -34,7 +35,7 @@ export function findRemovals(input: Input, steps: Steps): readonly Removal[] {
   ];
 }
 
-/** A network that a service outside the stack uses stays. */
+/** Keeps networks that a service outside the stack uses. */
 function findUnusedNetworks({ stack, present }: Input, { networks }: Steps): readonly Removal[] {
   const wanted = new Set(networks.map((step) => step.wanted.name));
   const own = new Set(ofStack(present.services, stack.name));
@@ -60,7 +61,7 @@ function findUnusedData(input: Input, steps: Steps): readonly Removal[] {
   return [...find("secret", present.secrets), ...find("config", present.configs)];
 }
 
-/** IDs of what the files have now, what runs, what a service can be rolled back to, and what volumes need. */
+/** Returns the IDs of secrets and configs used by the files, current tasks, rollback specs or volumes. */
 function findUsedData({ present }: Input, { data, services }: Steps): ReadonlySet<string> {
   const idsIn = (spec: Pick<ServiceSpec, "task"> | undefined): readonly string[] => {
     const { secrets = [], configs = [] } = spec?.task.container ?? {};
@@ -79,7 +80,7 @@ function findUsedData({ present }: Input, { data, services }: Steps): ReadonlySe
     ...data.flatMap((step) => (step.kind === "create" ? [] : [step.object.id])),
     ...services.flatMap((step) => (step.kind === "keep" ? [] : idsIn(step.spec))),
     ...kept.flatMap(({ spec }) => idsIn(spec)),
-    // An update replaces the previous spec. Removals follow the plan that is made after it, which knows for certain.
+    // An update replaces the previous spec. The actual removals come from the plan made after the update.
     ...kept.flatMap(({ id, previousSpec }) => (updated.has(id) ? [] : idsIn(previousSpec))),
     ...present.tasks
       .filter((task) => isCurrent(task) && remaining.has(task.serviceId))

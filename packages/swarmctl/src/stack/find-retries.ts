@@ -1,4 +1,4 @@
-// Services whose last deployment has not finished, and how to go on without making things worse.
+// Finds services whose last deployment did not finish, and decides how to continue safely.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isCurrent, isJob, isUpdatePaused, isWanted } from "@swarmkit/spec";
 import { toMs } from "../format/time.ts";
@@ -7,10 +7,10 @@ import { monitorMs } from "../rollout/judge.ts";
 import { ServiceView } from "../rollout/service-view.ts";
 import type { Present } from "./present.ts";
 
-/** `resume` continues a paused update; `rerun` replaces tasks that have failed for good; `await` lets a job finish. */
+/** `resume` continues a paused update, `rerun` replaces permanently failed tasks, and `await` lets a job finish. */
 export type Retry = "resume" | "rerun" | "await";
 
-/** By service ID. */
+/** Returns the action for each service ID. */
 export function findRetries(
   { services, tasks }: Present,
   nowMs: number,
@@ -28,7 +28,7 @@ export function findRetries(
   return retries;
 }
 
-/** No task runs or will run, so new tasks disturb nothing. */
+/** No task is running or pending, so new tasks cannot disrupt anything. */
 function hasFailedForGood(service: Service, tasks: readonly Task[]): boolean {
   if (tasks.some(isCurrent)) return false;
   const upToDateIds = new Set(tasks.map(({ id }) => id));

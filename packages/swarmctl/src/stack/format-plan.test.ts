@@ -44,25 +44,25 @@ test("a plan has a line for each change, and a count of what stays", () => {
     "+ network shop_front
     + volume  shop_data
     + config  shop_site
-    + config  shop_site-0123456789ab  a new version
+    + config  shop_site-0123456789ab  new version
     ~ config  shop_site               labels
     + service shop_web                web:1
-    ~ service shop_job                removed and created again, because its mode changes
-    ~ service shop_db                 image db:1 → db:2, ports; new tasks
+    ~ service shop_job                recreated because its mode changes
+    ~ service shop_db                 image db:1 → db:2, ports; replaces tasks
     ~ service shop_db                 image db:1 → db:2, ports
     - service shop_old
-    2 more stay as they are
+    2 unchanged
     "
   `);
 });
 
 test("a stack that is as its files say gets no list", () => {
-  expect(formatPlan({ ...nothing, services: [kept] })).toBe("Stack shop is as its files say\n");
+  expect(formatPlan({ ...nothing, services: [kept] })).toBe("Stack shop is up to date\n");
 });
 
 test("what stays is one thing, or nothing", () => {
   const removals = [{ kind: "service", id: "old-id", name: "shop_old" }] as const;
   expect(formatPlan({ ...nothing, removals })).toBe("- service shop_old\n");
   const both = formatPlan({ ...nothing, removals, services: [kept] });
-  expect(both).toBe("- service shop_old\n1 more stays as it is\n");
+  expect(both).toBe("- service shop_old\n1 unchanged\n");
 });

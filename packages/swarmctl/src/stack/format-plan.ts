@@ -1,4 +1,4 @@
-// A plan as people read it: one line for each thing that changes.
+// Formats a plan, with one line per change.
 import { toPrintable } from "../format/printable.ts";
 import type { DataStep } from "./data-plan.ts";
 import type { NetworkStep } from "./network-plan.ts";
@@ -7,7 +7,7 @@ import { nameOf } from "./present.ts";
 import type { ServiceStep } from "./service-plan.ts";
 import type { VolumeStep } from "./volume-plan.ts";
 
-/** `+` is made, `~` changed, `-` removed, `=` left as it is. */
+/** `+` is created, `~` updated, `-` removed and `=` unchanged. */
 type Line = readonly [sign: "+" | "~" | "-" | "=", kind: string, name: string, remark: string];
 
 export function formatPlan(plan: StackPlan): string {
@@ -21,7 +21,7 @@ export function formatPlan(plan: StackPlan): string {
         "-",
         kind,
         name,
-        isOldVersion === true ? "an old version" : "",
+        isOldVersion === true ? "old version" : "",
       ],
     ),
   ];
@@ -34,16 +34,14 @@ export function formatPlan(plan: StackPlan): string {
     )
     .map((line) => `${line}\n`)
     .join("");
-  if (changes.length === 0) return `Stack ${plan.stack} is as its files say\n`;
-  return kept === 0
-    ? text
-    : `${text}${kept} more ${kept === 1 ? "stays" : "stay"} as ${kept === 1 ? "it is" : "they are"}\n`;
+  if (changes.length === 0) return `Stack ${plan.stack} is up to date\n`;
+  return kept === 0 ? text : `${text}${kept} unchanged\n`;
 }
 
 function describeNetwork(step: NetworkStep): Line {
   const { name } = step.wanted;
   if (step.kind !== "replace") return [step.kind === "keep" ? "=" : "+", "network", name, ""];
-  return ["~", "network", name, `${step.fields.join(", ")}; removed and created again`];
+  return ["~", "network", name, `${step.fields.join(", ")}; recreated`];
 }
 
 function describeVolume(step: VolumeStep): Line {
@@ -64,7 +62,7 @@ function describeData(step: DataStep): Line {
     case "conflict":
       return ["~", wanted.kind, wanted.name, "cannot be changed"];
     case "create":
-      return ["+", wanted.kind, step.name, step.name === wanted.name ? "" : "a new version"];
+      return ["+", wanted.kind, step.name, step.name === wanted.name ? "" : "new version"];
   }
 }
 
@@ -76,11 +74,11 @@ function describeService(step: ServiceStep): Line {
     case "create":
       return ["+", "service", name, step.spec.task.container?.image ?? ""];
     case "replace":
-      return ["~", "service", name, "removed and created again, because its mode changes"];
+      return ["~", "service", name, "recreated because its mode changes"];
     case "update": {
       const { fields, replacesTasks } = step.changes;
       const remark = fields.join(", ");
-      return ["~", "service", name, replacesTasks ? `${remark}; new tasks` : remark];
+      return ["~", "service", name, replacesTasks ? `${remark}; replaces tasks` : remark];
     }
   }
 }

@@ -1,10 +1,10 @@
-// Managers replace a service's tasks when its description has changed by a letter, whatever that means. So what means the
-// same stays as it was written, by whichever client.
+// Managers replace a service's tasks on any change to the task spec, even one with no effect. So equivalent fields keep
+// their stored form, whichever client wrote them.
 import { isDeepStrictEqual } from "node:util";
 import type { ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { toComparable } from "./comparable-spec.ts";
 
-/** The tasks of `after`, with all parts that mean what they did in `before` as they were there. */
+/** Returns the task spec of `after`, with every equivalent field copied from `before`. */
 export function keepLetters(before: ServiceSpec, after: ServiceSpec): TaskSpec {
   const [old, next] = [partsOf(toComparable(before))["task"], partsOf(toComparable(after))["task"]];
   if (isDeepStrictEqual(old, next)) return before.task;
@@ -15,7 +15,7 @@ export function keepLetters(before: ServiceSpec, after: ServiceSpec): TaskSpec {
     [present, wanted],
     [partsOf(partsOf(old)["container"]), partsOf(partsOf(next)["container"])],
   );
-  // Credentials are not compared, and new ones count.
+  // Credentials are not compared. New ones always apply.
   return { ...task, container: { ...container, pullOptions: wanted.pullOptions } };
 }
 

@@ -1,4 +1,4 @@
-// A plan as the requests that carry it out, in order. The manager validates this list, and the deployment follows it.
+// Converts a plan to an ordered list of requests. The manager validates the list, and the deployment executes it.
 import type { DeepPartial, PlannedChange, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { publishedPortKey, wantedNetworks } from "@swarmkit/spec";
 import type { StackService } from "@swarmkit/spec/compose";
@@ -9,32 +9,32 @@ import { nameOf, type Present } from "./present.ts";
 import type { ServiceStep } from "./service-plan.ts";
 import type { VolumeStep } from "./volume-plan.ts";
 
-/** A change of something that services refer to. */
+/** A change to an object that services refer to. */
 export interface ObjectChange {
   readonly kind: "network" | "secret" | "config" | "volume";
-  /** As the files have it in the swarm; a new version of a secret or config has another. */
+  /** The object's base name in the swarm. A new version of a secret or config adds a suffix. */
   readonly name: string;
   readonly request: DeepPartial<PlannedChange>;
 }
 
-/** A change of a service, on behalf of the service of the files that is `wanted`. */
+/** A change to a swarm service, made on behalf of the Compose service `wanted`. */
 export type ServiceChange = { readonly wanted: StackService } & (
   | Exclude<ServiceStep, { readonly kind: "keep" }>
-  /** A pruned service that cannot run beside the wanted one. */
+  /** Removes a pruned service that cannot run alongside the wanted one. */
   | { readonly kind: "remove"; readonly service: Service }
-  /** A service that is updated later gives up its ports now. */
+  /** Releases the ports of a service that is updated later. */
   | { readonly kind: "release"; readonly service: Service; readonly spec: ServiceSpec }
 );
 
 export interface Changes {
   /** Networks, secrets and configs. */
   readonly objects: readonly ObjectChange[];
-  /** After the secrets that they may refer to. */
+  /** Applied after the secrets that volumes may refer to. */
   readonly volumes: readonly ObjectChange[];
   readonly services: readonly ServiceChange[];
 }
 
-/** The plan's other removals come last, when the new tasks run. */
+/** Excludes the plan's other removals, which happen after the new tasks are running. */
 export function listChanges(plan: StackPlan, present: Present): Changes {
   return {
     objects: [
@@ -116,7 +116,7 @@ interface Release {
   readonly spec: ServiceSpec;
 }
 
-/** By port: the service that is about to give it up, with its present spec less all the ports that it gives up. */
+/** Returns, by port, the service that releases it, and that service's current spec without the released ports. */
 function findLeavingPorts(steps: readonly ServiceStep[]): ReadonlyMap<string, Release> {
   const leaving = new Map<string, Release>();
   for (const step of steps) {
@@ -133,8 +133,8 @@ function findLeavingPorts(steps: readonly ServiceStep[]): ReadonlyMap<string, Re
 }
 
 /**
- * A pruned service keeps running until the new ones do, unless the two need the same name, port or writable storage. Nobody
- * can tell whether a node has room for both reservations, or which ports are used on the host network.
+ * A pruned service keeps running until the new ones are up, unless they need the same name, port or writable storage.
+ * Reservations and host networking also count as conflicts, because free capacity and the ports in use are unknown.
  */
 function competes(old: Service, spec: ServiceSpec, hostId: string | undefined): boolean {
   const isOnHost = (one: ServiceSpec): boolean =>
@@ -163,12 +163,12 @@ function portKeys({ endpoint }: Pick<ServiceSpec, "endpoint"> | Service): readon
   return (endpoint?.ports ?? []).filter((port) => port.publishedPort !== 0).map(publishedPortKey);
 }
 
-/** With the ports that the managers have chosen. */
+/** Includes the ports that managers assigned. */
 function heldPortKeys(service: Service): readonly string[] {
   return [...portKeys(service.spec), ...portKeys(service)];
 }
 
-/** The requests of a service's change, for validation. */
+/** Converts a service change to requests, for validation. */
 export function toRequests(change: ServiceChange): readonly DeepPartial<PlannedChange>[] {
   const createdId = placeholderId("service", change.wanted.name);
   switch (change.kind) {

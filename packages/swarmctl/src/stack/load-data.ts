@@ -1,4 +1,4 @@
-// The data of a stack's secrets and configs, from wherever its files say that it is.
+// Loads the data of a stack's secrets and configs from the sources in its files.
 
 import { secretBytesLimit } from "@swarmkit/spec";
 import type { Problems, Stack, StackData, StackService } from "@swarmkit/spec/compose";
@@ -7,7 +7,7 @@ import type { DataKind, WantedData } from "./data-plan.ts";
 
 type Noting = Pick<Problems, "refuse">;
 
-/** Without what is external. */
+/** Skips external secrets and configs. */
 export async function loadData(
   context: CommandContext,
   { secrets, configs }: Stack,
@@ -47,21 +47,20 @@ async function readSource(
     source.kind === "text"
       ? { ok: true as const, bytes: Buffer.from(source.text) }
       : await context.findFile(source.path);
-  const name = source.kind === "file" ? source.path : "its text";
-  if (!found.ok)
-    return refuse(`${name} cannot be read: ${found.why}`, "name a file that you may read");
+  const name = source.kind === "file" ? source.path : "its content";
+  if (!found.ok) return refuse(`${name} cannot be read: ${found.why}`, "specify a readable file");
   const { length } = found.bytes;
-  if (length === 0) return refuse(`${name} is empty`, "write something into it");
+  if (length === 0) return refuse(`${name} is empty`, "provide some data");
   const limit = limits[kind];
   return length < limit
     ? found.bytes
     : refuse(
-        `${name} has ${length} bytes, and a ${kind} has less than ${limit}`,
-        "put it into a volume",
+        `${name} is ${length} bytes, and a ${kind} must be smaller than ${limit}`,
+        "use a volume instead",
       );
 }
 
-/** The rules for system calls that services name, by the services' names. */
+/** Loads the seccomp profiles that services refer to, by service name. */
 export async function loadSeccompProfiles(
   context: CommandContext,
   services: readonly StackService[],
@@ -75,7 +74,7 @@ export async function loadSeccompProfiles(
     else {
       const why = `${seccompPath} cannot be read: ${found.why}`;
       const what = `services.${key}.security_opt cannot be used`;
-      problems.refuse(place, { what, why, remedy: "name a file that you may read" });
+      problems.refuse(place, { what, why, remedy: "specify a readable file" });
     }
   }
   return profiles;

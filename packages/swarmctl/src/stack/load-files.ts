@@ -1,4 +1,4 @@
-// Loads the Compose files that the command line names.
+// Loads the Compose files given on the command line.
 import type { FileAnswer, LoadedProject, Loading } from "@swarmkit/spec/compose";
 import { decodeLeniently, notText } from "../args/decode-text.ts";
 import type { CommandContext } from "../context.ts";
@@ -13,7 +13,7 @@ export interface StackFiles {
   readonly problems: InstanceType<Compose["Problems"]>;
 }
 
-/** Throws CliError for files that cannot be used, after all that is wrong with them has been told. */
+/** Reports every problem in the files, then throws CliError if they are unusable. */
 export async function loadStackFiles(
   context: CommandContext,
   flags: FlagValues<FileFlags>,
@@ -36,8 +36,8 @@ export async function loadStackFiles(
     readText(context, path),
   );
   reportProblems(context, problems, { isStrict: flags.strict });
-  // Whoever has no files has been told.
-  if (loaded === undefined) throw new Error("nothing was loaded, and no problem was noted");
+  // If loading failed, `reportProblems` has already thrown.
+  if (loaded === undefined) throw new Error("no project was loaded, but no problem was reported");
   return { compose, loaded, problems };
 }
 

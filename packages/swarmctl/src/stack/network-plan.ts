@@ -1,4 +1,4 @@
-// What is to be done with each network of a stack. Managers cannot change a network, so a difference means a new one.
+// Plans the networks of a stack. Networks are immutable, so any difference requires a new one.
 import { isDeepStrictEqual } from "node:util";
 import { getCodec } from "@swarmkit/proto";
 import type { IPAMConfig, Network, NetworkSpec } from "@swarmkit/proto/types";
@@ -10,16 +10,16 @@ import { byName, nameOf, type Present } from "./present.ts";
 export type NetworkStep = { readonly wanted: StackNetwork } & (
   | { readonly kind: "keep"; readonly network: Network }
   | { readonly kind: "create"; readonly spec: NetworkSpec }
-  /** No service uses it, so it is removed and created again. `fields` are Compose keys. */
+  /** No service uses the network, so it is recreated. `fields` are Compose keys. */
   | {
       readonly kind: "replace";
       readonly network: Network;
       readonly spec: NetworkSpec;
       readonly fields: readonly string[];
     }
-  /** It differs from the files, and is in use or not the stack's own. */
+  /** The network differs from the files, and is in use or not owned by the stack. */
   | { readonly kind: "conflict"; readonly network: Network; readonly fields: readonly string[] }
-  /** It is external, and does not exist. */
+  /** The network is external and does not exist. */
   | { readonly kind: "missing" }
 );
 
@@ -28,7 +28,7 @@ export function planNetworks(stack: Stack, present: Present): readonly NetworkSt
   const users = findNetworkUsers(present);
   return listWanted(stack).map((wanted): NetworkStep => {
     const found = known.get(wanted.name);
-    // One that is being deleted makes room for a new one.
+    // A network that is being deleted counts as absent.
     const network = found?.pendingDelete === true ? undefined : found;
     if (wanted.spec === undefined) {
       return network === undefined
@@ -45,7 +45,7 @@ export function planNetworks(stack: Stack, present: Present): readonly NetworkSt
   });
 }
 
-/** The names of the services on each network, by the network's ID. */
+/** Returns the names of the services on each network, by network ID. */
 export function findNetworkUsers({
   services,
 }: Pick<Present, "services">): ReadonlyMap<string, ReadonlySet<string>> {
@@ -58,7 +58,7 @@ export function findNetworkUsers({
   return users;
 }
 
-/** With the predefined networks that `network_mode` names, which the files do not declare. */
+/** Includes the predefined networks that `network_mode` refers to, which the files do not declare. */
 function listWanted({ networks, services }: Stack): readonly StackNetwork[] {
   const all = new Map(networks.map((network) => [network.name, network]));
   for (const { spec, keyPlaces } of services) {
@@ -71,8 +71,8 @@ function listWanted({ networks, services }: Stack): readonly StackNetwork[] {
 }
 
 /**
- * The Compose keys in which a network differs from a spec. A network that the stack only shares may have more than the
- * files ask for.
+ * Returns the Compose keys in which a network differs from a spec. A network that the stack does not own may have
+ * additional settings.
  */
 export function findNetworkChanges(
   network: Network,
@@ -86,10 +86,10 @@ export function findNetworkChanges(
   return hasSubnets(network, spec) ? relevant : [...relevant, "ipam"];
 }
 
-/** Docker's clients write this default out; ours does not. */
+/** Docker's clients set this default explicitly, and swarmctl does not. */
 const impliedOption = "driver_opts.com.docker.network.enable_ipv4=true";
 
-/** Each property that is not at its default, by its Compose key. */
+/** Returns the non-default properties by Compose key. */
 function describe(spec: NetworkSpec): ReadonlyMap<string, string | true> {
   const below = (key: string, values: Readonly<Record<string, string>> = {}): [string, string][] =>
     Object.entries(values).map(([name, value]) => [`${key}.${name}`, value]);
@@ -109,7 +109,7 @@ function describe(spec: NetworkSpec): ReadonlyMap<string, string | true> {
   ]);
 }
 
-/** Files that name no subnet are content with any. They may name the one that the managers have chosen. */
+/** Files without a subnet match any subnet. They may also specify the subnet that the managers allocated. */
 function hasSubnets({ spec: created, ipam }: Network, spec: NetworkSpec): boolean {
   const [wanted, requested] = [listPools(spec.ipam?.configs), listPools(created.ipam?.configs)];
   if (wanted.length === 0) return true;

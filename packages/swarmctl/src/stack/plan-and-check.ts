@@ -1,4 +1,4 @@
-// A plan that can be carried out as a whole, or every reason why it cannot.
+// Builds a plan that can be applied in full, or reports every reason why it cannot.
 import type { Problems } from "@swarmkit/spec/compose";
 import type { CommandContext } from "../context.ts";
 import { CliError } from "../errors.ts";
@@ -20,7 +20,7 @@ export interface Prepared {
   readonly changes: Changes;
 }
 
-/** Plans while another client keeps changing the stack; the pause after each grows by the step. */
+/** Planning attempts while another client keeps changing the stack. The delay grows by one step per attempt. */
 const attemptsMax = 10;
 const pauseStepMs = 100;
 
@@ -38,7 +38,7 @@ export async function planAndCheck(
     const prepared = { compose, input, plan, changes: listChanges(plan, input.present) };
     const problems = new compose.Problems();
     await findProblems(context, prepared, problems);
-    // A plan for a state that no longer exists is refused through no fault of the files.
+    // If the stack changed in the meantime, the errors may come from stale state rather than from the files.
     const present = problems.count("error") > 0 ? await loadPresent(context, stack) : input.present;
     if (listVersions(present, stack) === listVersions(input.present, stack)) {
       reportProblems(context, problems, { isLenient });
@@ -49,7 +49,7 @@ export async function planAndCheck(
   }
   throw new CliError("conflict", {
     what: `stack ${stack} keeps changing`,
-    why: "another deployment is under way",
+    why: "another deployment is in progress",
     remedy: "deploy again when it has finished",
   });
 }
@@ -61,7 +61,7 @@ async function findProblems(
 ): Promise<void> {
   const { stack, present } = input;
   checkOwners(plan, stack, present, problems);
-  // Each group of checks would repeat the findings of the one before in other words.
+  // Stop at the first group of checks with errors. Later groups would report the same problems again.
   if (problems.count("error") > 0) return;
   checkPlan(plan, stack, present, problems);
   checkVolumes(plan, stack, present, problems);

@@ -1,4 +1,4 @@
-// All that a deployment will do, before it does any of it.
+// Plans everything that a deployment will do, before any change is made.
 import type { Stack } from "@swarmkit/spec/compose";
 import {
   type Comparisons,
@@ -32,11 +32,11 @@ export interface StackPlan {
 export interface PlanInput extends Pick<ServiceFacts, "retries" | "images" | "profiles"> {
   readonly stack: Stack;
   readonly present: Present;
-  /** The swarm when the command began. A deployment plans again after its changes, and after a conflict. */
+  /** The swarm's state when the command started. A deployment plans again after its changes and after a conflict. */
   readonly initial: Present;
   readonly data: readonly WantedData[];
   readonly comparisons: Comparisons;
-  /** Whether what the files no longer name is removed. */
+  /** Whether to remove objects that are no longer in the files. */
   readonly prunes: boolean;
 }
 
@@ -58,7 +58,7 @@ export function planStack(input: PlanInput): StackPlan {
   return { stack: stack.name, networks, volumes, data, services, removals };
 }
 
-/** Stands for the ID of an object that does not exist yet. */
+/** Returns a placeholder ID for an object that does not exist yet. */
 export function placeholderId(kind: string, name: string): string {
   return `planned-${kind}-${name}`;
 }
@@ -85,7 +85,7 @@ function toReferences(
     name: nameOf(object),
   });
   const files = (kind: DataKind, all: readonly DataObject[]): ReadonlyMap<string, FileObject> => {
-    // External ones are used under their own names.
+    // External objects are referenced by their own names.
     const found = new Map(all.map((object) => [nameOf(object), toFile(object)]));
     for (const step of data.filter(({ wanted }) => wanted.kind === kind)) {
       const file =

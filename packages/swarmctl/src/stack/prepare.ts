@@ -1,4 +1,4 @@
-// From the command line to a plan: what `deploy` carries out, and `diff` only shows.
+// Builds a plan from the command line. `deploy` applies it, and `diff` only prints it.
 
 import { parseChoice } from "../args/choice.ts";
 import type { CommandContext } from "../context.ts";
@@ -25,17 +25,23 @@ export interface PlanFlags extends FileFlags {
 
 export const planFlags: FlagRecords<PlanFlags> = {
   ...fileFlags,
-  prune: { kind: "switch", summary: "remove what belongs to the stack and is not in the files" },
+  prune: {
+    kind: "switch",
+    summary: "remove stack objects that are no longer in the Compose files",
+  },
   resolveImage: {
     ...{ kind: "value", placeholder: "when", choices: ["always", "changed", "never"] },
-    summary: "when to ask registries for the version behind a tag (default always)",
+    summary: "when to resolve image tags to digests (default always)",
     parse: parseChoice({ always: "always", changed: "changed", never: "never" }),
   },
   noResolveImage: { kind: "switch", summary: "same as --resolve-image never" },
-  withRegistryAuth: { kind: "switch", summary: "pull with your docker login credentials" },
+  withRegistryAuth: {
+    kind: "switch",
+    summary: "send your 'docker login' credentials to the nodes",
+  },
   lenient: {
     kind: "switch",
-    summary: "leave out what a swarm does not have, in place of an error",
+    summary: "ignore Compose options that a swarm does not support instead of failing",
   },
 };
 
@@ -70,9 +76,9 @@ export async function prepareStack(
   return await planAndCheck(context, compose, input, isLenient);
 }
 
-/** Names of services begin with it. */
+/** The stack name is the prefix of service names, so it follows their rules. */
 function checkName(name: string | undefined): void {
   if (name === undefined || /^[a-zA-Z0-9][a-zA-Z0-9_-]*$/.test(name)) return;
-  const why = "it has letters, digits, and the signs - and _";
-  throw usageError(`"${name}" is no name of a stack`, why, "choose another");
+  const why = "it must start with a letter or digit and contain only letters, digits, - and _";
+  throw usageError(`invalid stack name "${name}"`, why, "choose another name");
 }

@@ -1,15 +1,15 @@
-// What the swarm has at present, as far as stacks are concerned.
+// The current state of the swarm, as needed for planning stacks.
 import type { Config, Network, Node, Secret, Service, Task, Volume } from "@swarmkit/proto/types";
 import { stackOf } from "@swarmkit/spec/stack";
 import { isUnknownCall } from "../client/rpc-error.ts";
 import type { CommandContext } from "../context.ts";
 
 export interface Present {
-  /** Tells the content of secrets apart without giving it away. */
+  /** Keys the digests that identify secret data without revealing it. */
   readonly clusterId: string;
   readonly nodes: readonly Node[];
   readonly services: readonly Service[];
-  /** Of one stack only. */
+  /** Only the tasks of the requested stack. */
   readonly tasks: readonly Task[];
   readonly networks: readonly Network[];
   readonly secrets: readonly Secret[];
@@ -39,7 +39,7 @@ export async function loadPresent(context: CommandContext, stack?: string): Prom
   return { clusterId, nodes, services, tasks, networks, secrets, configs, volumes };
 }
 
-/** Managers of Docker before 23 know none. */
+/** Docker managers before version 23 do not support cluster volumes. */
 async function listVolumes({ client }: CommandContext): Promise<readonly Volume[]> {
   try {
     return (await client.call("ListVolumes", {})).volumes;
@@ -49,7 +49,7 @@ async function listVolumes({ client }: CommandContext): Promise<readonly Volume[
   }
 }
 
-/** Whatever has a name and labels. */
+/** Any object with a name and labels. */
 export interface Described {
   readonly spec: {
     readonly annotations: {
@@ -67,7 +67,7 @@ export function ofStack<T extends Described>(objects: readonly T[], stack: strin
   return objects.filter((object) => stackOf(object) === stack);
 }
 
-/** By name. Services and others have names of their own, and no two of a kind share one. */
+/** Indexes objects by name. Names are unique within a kind. */
 export function byName<T extends Described>(objects: readonly T[]): ReadonlyMap<string, T> {
   return new Map(objects.map((object) => [nameOf(object), object]));
 }

@@ -1,4 +1,4 @@
-// Takes away what belongs to a stack.
+// Removes the objects of a stack.
 import { RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../context.ts";
 import { CliError } from "../errors.ts";
@@ -14,13 +14,15 @@ const words: Readonly<Record<RemovedKind, string>> = {
 
 export interface RemovalOptions {
   readonly isQuiet: boolean;
-  /** Whether to stay until the tasks have stopped. Networks can go only then. */
+  /** Whether to wait for tasks to stop. Networks can be removed only after that. */
   readonly waits: boolean;
   /** Throws to stop the removal. */
   readonly beforeEach?: () => Promise<void>;
 }
 
-/** Services first, then what they used. Goes on where something cannot be removed, and throws CliError in the end. */
+/**
+ * Removes services first, then the objects that they used. Continues after a failure, and throws CliError at the end.
+ */
 export async function removeParts(
   context: CommandContext,
   removals: readonly Removal[],
@@ -34,10 +36,10 @@ export async function removeParts(
     try {
       await removeOne(context, removal);
     } catch (error) {
-      // Somebody else was quicker.
+      // Another client already removed it.
       if (error instanceof RpcError && error.status === "NOT_FOUND") return;
       if (!(error instanceof RpcError)) throw error;
-      // Somebody has begun to use it, which does not affect this stack.
+      // Another service has started to use the old version, which does not affect this stack.
       if (removal.isOldVersion === true && error.status === "INVALID_ARGUMENT") return;
       failures.push(`${kind} ${name} (${error.message})`);
     }
@@ -52,9 +54,9 @@ export async function removeParts(
   for (const other of removals.filter(({ kind }) => kind !== "service")) await remove(other);
   if (failures.length === 0) return;
   throw new CliError("failed", {
-    what: "some things are still there",
+    what: "some objects could not be removed",
     why: failures.join("; "),
-    remedy: "try again when nothing uses them",
+    remedy: "try again when they are no longer in use",
   });
 }
 

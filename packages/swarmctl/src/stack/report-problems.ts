@@ -1,17 +1,17 @@
-// Tells what is wrong with Compose files: everything at once, each with its place.
+// Reports all problems in Compose files at once, each with its location.
 import type { Problem, Problems } from "@swarmkit/spec/compose";
 import type { CommandContext } from "../context.ts";
 import { CliError, type ErrorParts } from "../errors.ts";
 import { toPrintable } from "../format/printable.ts";
 
 interface Judgement {
-  /** What a swarm does not have is left out, and told. */
+  /** Unsupported options are ignored with a warning. */
   readonly isLenient?: boolean | undefined;
-  /** A variable that is not set is an error. */
+  /** An unset variable is an error. */
   readonly isStrict?: boolean | undefined;
 }
 
-/** Throws CliError when something keeps the files from being used. */
+/** Throws CliError if any problem is fatal. */
 export function reportProblems(
   { tell }: Pick<CommandContext, "tell">,
   problems: Pick<Problems, "all" | "count">,
@@ -34,10 +34,10 @@ export function reportProblems(
   throw new CliError("failed", toParts(...last));
 }
 
-/** A problem, and how many others have the same reason. */
+/** A problem, and the number of others with the same cause. */
 type Group = readonly [Problem, number];
 
-/** Thirty services of one file have the same thing wrong, as a rule. */
+/** Groups similar problems, because the services in a file often share the same one. */
 function groupAlike(problems: readonly Problem[]): readonly Group[] {
   const groups = new Map<string, Group>();
   for (const problem of problems) {

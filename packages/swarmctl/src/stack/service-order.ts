@@ -2,7 +2,7 @@
 import type { Service } from "@swarmkit/proto/types";
 import type { StackService } from "@swarmkit/spec/compose";
 
-/** Each service after its dependencies. Apart from that, those that hand a published port to another come first. */
+/** Orders each service after its dependencies. Otherwise, services that hand over a published port come first. */
 export function orderServices(
   services: readonly StackService[],
   present: ReadonlyMap<string, Service>,
@@ -19,7 +19,7 @@ export function orderServices(
   return inDependencyOrder([...services.filter(handsOver), ...services]);
 }
 
-/** A cycle has been refused with the files. Without recursion, since a chain may be thousands long. */
+/** Cycles were rejected when the files were loaded. Iterative, because a chain can have thousands of services. */
 function inDependencyOrder(services: readonly StackService[]): readonly StackService[] {
   const known = new Map(services.map((service) => [service.name, service]));
   const visited = new Set<StackService>();

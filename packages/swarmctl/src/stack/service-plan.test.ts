@@ -95,7 +95,7 @@ test("services come after those that they need", () => {
 });
 
 describe("new tasks without another description", () => {
-  const again = { kind: "update", changes: { fields: ["runs again"], replacesTasks: true } };
+  const again = { kind: "update", changes: { fields: ["forced restart"], replacesTasks: true } };
 
   test.each([
     ["whose work others wait for", true, again],

@@ -1,4 +1,4 @@
-// What is to be done with each service of a stack.
+// Plans the services of a stack.
 
 import { getCodec } from "@swarmkit/proto";
 import type { Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
@@ -19,11 +19,11 @@ export type ServiceStep = { readonly wanted: StackService } & (
       readonly spec: ServiceSpec;
       readonly changes: Changes;
     }
-  /** A service's mode cannot change, so it is removed and created again. */
+  /** A service's mode cannot change, so the service is recreated. */
   | { readonly kind: "replace"; readonly service: Service; readonly spec: ServiceSpec }
 );
 
-/** The ids of what services refer to by name. What is still to be created has a placeholder. */
+/** The IDs of objects that services refer to by name. Objects that do not exist yet have placeholders. */
 export interface References {
   readonly networks: ReadonlyMap<string, string>;
   readonly secrets: ReadonlyMap<string, FileObject>;
@@ -32,24 +32,27 @@ export interface References {
 
 export interface FileObject {
   readonly id: string;
-  /** Of the version that services are to have. */
+  /** The name of the version that services should use. */
   readonly name: string;
 }
 
 export interface ServiceFacts {
   readonly present: ReadonlyMap<string, Service>;
-  /** The services when the command began. Restarts are counted from there, so that planning again repeats none. */
+  /**
+   * The services when the command started. Restarts are counted from this state, so that replanning does not repeat
+   * them.
+   */
   readonly initial: ReadonlyMap<string, Service>;
-  /** By service ID, when the command began. */
+  /** By service ID, determined when the command started. */
   readonly retries: ReadonlyMap<string, Retry>;
   readonly references: References;
-  /** By the services' names: puts in the version of the image. */
+  /** By service name, a function that sets the resolved image. */
   readonly images: ReadonlyMap<string, (spec: ServiceSpec) => ServiceSpec>;
-  /** Rules for system calls, by the services' names. */
+  /** Seccomp profiles by service name. */
   readonly profiles: ReadonlyMap<string, Uint8Array>;
 }
 
-/** In the order in which they are to be done: what others need comes first. */
+/** Returns the steps in execution order, dependencies first. */
 export function planServices(
   services: readonly StackService[],
   facts: ServiceFacts,
@@ -64,7 +67,7 @@ export function planServices(
   });
 }
 
-/** By the name of a dependency, the services that are restarted when it changes. */
+/** Returns, by dependency name, the services to restart when it changes. */
 function findRestartedDependents(
   services: readonly StackService[],
   { initial }: ServiceFacts,
@@ -116,7 +119,7 @@ function planService(
   }
 }
 
-/** A job that others wait for runs at each deployment, and some services restart with their dependencies. */
+/** A job that other services depend on runs on every deployment, and some services restart with their dependencies. */
 function findForceUpdate(
   { name, dependencies, isAwaited }: StackService,
   service: Service,
@@ -135,7 +138,9 @@ function findForceUpdate(
   );
 }
 
-/** New registry credentials are stored without replacing tasks. A job keeps its old ones: any update would run it again. */
+/**
+ * Stores new registry credentials without replacing tasks. A job keeps its old ones, because any update would rerun it.
+ */
 function planCredentials(
   step: Extract<ServiceStep, { kind: "keep" }>,
   facts: ServiceFacts,
@@ -147,7 +152,7 @@ function planCredentials(
   return { ...step, kind: "update", spec: { ...spec, task }, changes };
 }
 
-/** The same object unless the wanted spec has other credentials. */
+/** Returns the same object unless the wanted spec has different credentials. */
 function withCredentials(task: TaskSpec, wanted: ServiceSpec): TaskSpec {
   const { container } = task;
   const pullOptions = wanted.task.container?.pullOptions;
@@ -178,7 +183,7 @@ function toSpec({ name, spec }: StackService, facts: ServiceFacts): ServiceSpec 
     : found({ ...complete, task: guarded });
 }
 
-/** Puts ids where the files have names. */
+/** Replaces the names from the files with IDs. */
 function refer(task: TaskSpec, { networks, secrets, configs }: References): TaskSpec {
   const { container } = task;
   const attached = task.networks.map((network) => ({

@@ -1,4 +1,4 @@
-// Waits for the services of a deployment, changed or not, and explains a failure with the task's last log lines.
+// Waits for all services of a deployment, changed or not, and shows the last log lines of a failed task.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { RpcError } from "../client/rpc-error.ts";
 import { endOf, lostSight } from "../commands/service/rollout-errors.ts";
@@ -19,13 +19,16 @@ const logTimeoutMs = 3000;
 export class StackWait {
   readonly #context: CommandContext;
   readonly #isQuiet: boolean;
-  /** By name, the services that were written or have to be waited for. */
+  /** The value of --timeout, for error messages. The context has only the time that remains. */
+  readonly #timeoutMs: number | undefined;
+  /** By name, the services that were written or must be waited for. */
   readonly #added = new Map<string, Parameters<ServicesWatch["add"]>[0]>();
   #watch: ServicesWatch | undefined;
 
-  constructor(context: CommandContext, isQuiet: boolean) {
+  constructor(context: CommandContext, isQuiet: boolean, timeoutMs: number | undefined) {
     this.#context = context;
     this.#isQuiet = isQuiet;
+    this.#timeoutMs = timeoutMs;
   }
 
   /** A service that this deployment has just created or updated. */
@@ -35,14 +38,14 @@ export class StackWait {
     this.#added.set(nameOf(service), { service, sinceIndex, isRollback: false });
   }
 
-  /** A service that already matches the files. Only its young tasks have to pass the monitor period. */
+  /** A service that already matches the files. Only its recently started tasks must pass the monitor period. */
   addUnchanged(service: Service, tasks: readonly Task[]): void {
     if (this.#added.has(nameOf(service))) return;
     const provenMs = this.#context.now() - monitorMs(service);
     const sinceIndex = tasks
       .filter(({ status }) => toMs(status.timestamp) <= provenMs)
       .reduce((newest, { meta }) => Math.max(newest, meta.version.index), 0);
-    // The files have the spec that the rollback leads to.
+    // The files match the spec that the rollback restores.
     const isRollback = service.updateStatus?.state.startsWith("ROLLBACK") === true;
     this.#added.set(nameOf(service), { service, sinceIndex, isRollback });
   }
@@ -53,8 +56,8 @@ export class StackWait {
   }
 
   /**
-   * Resolves when the named services run. Throws CliError when any added service fails, or on a timeout. The failure of
-   * a tolerated service is a warning.
+   * Resolves when the named services are running. Throws CliError if any added service fails, or on a timeout. The
+   * failure of a tolerated service is only a warning.
    */
   async until(names: ReadonlySet<string>, isTolerated: (name: string) => boolean): Promise<void> {
     if (names.size === 0) return;
@@ -62,7 +65,7 @@ export class StackWait {
       const failure = await this.#findFailure(names);
       if (failure === undefined) return;
       const { name, lastCrash } = failure.watched;
-      const error = endOf(failure.verdict, name, "a deployment of corrected files");
+      const error = endOf(failure.verdict, name, this.#timeoutMs, "'swarmctl stack deploy'");
       if (!isTolerated(name) || error.kind !== "not-converged") {
         if (lastCrash !== undefined) await showLastLines(this.#context, lastCrash);
         throw error;
@@ -93,7 +96,7 @@ async function showLastLines(context: CommandContext, task: Task): Promise<void>
   context.tell([heading, ...shown].map((line) => `${toPrintable(line)}\n`).join(""));
 }
 
-/** Whatever arrives in time. A task that was rejected has no output, and some log drivers cannot be read. */
+/** Returns the logs that arrive before the timeout. A rejected task has none, and some log drivers cannot be read. */
 async function readLastOutput(
   { client, now, pause }: CommandContext,
   { id }: Task,

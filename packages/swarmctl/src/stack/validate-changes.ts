@@ -1,4 +1,4 @@
-// Has the manager validate every change of a deployment before the first is made, and points at the lines that it refuses.
+// Asks the manager to validate every change before the first is applied, and maps rejections to lines in the files.
 import { getCodec } from "@swarmkit/proto";
 import type { DeepPartial, PlannedChange, RefusedChange, ServiceSpec } from "@swarmkit/proto/types";
 import {
@@ -33,7 +33,7 @@ export async function validateChanges(
 ): Promise<void> {
   const all = [
     ...[...objects, ...volumes]
-      // A comparison of secrets is expected to be refused when they differ.
+      // A secret comparison is expected to be rejected when the data differs.
       .filter(({ request }) => request.updateSecret === undefined)
       .map((change) => ({ request: change.request, subject: findSubject(stack, change) })),
     ...services.flatMap((change) => {
@@ -46,7 +46,7 @@ export async function validateChanges(
   const changes = all.map(({ request }) => getCodec("PlannedChange").create(request));
   const refusals =
     (await dryRun(context, withoutPlainData(changes))) ?? checkAlone(changes, present);
-  // A service is refused, too, when something that it refers to was. The cause is enough.
+  // A service is also rejected when an object it refers to is. Report only the root cause.
   const causes = refusals.filter(({ index }) => all[index]?.subject.keyPlaces === undefined);
   for (const { index, message, field } of causes.length > 0 ? causes : refusals) {
     const { path = "", place, keyPlaces } = all[index]?.subject ?? {};
@@ -54,12 +54,12 @@ export async function validateChanges(
     problems.refuse(keyPlaces?.get(key) ?? place, {
       what: `${path}${key === "" ? "" : `.${key}`} is invalid`,
       why: message.replace(/\.$/, ""),
-      remedy: "correct the file",
+      remedy: "fix the file",
     });
   }
 }
 
-/** Asks the manager whether secrets without a digest have the data of the files. Nobody else can read them. */
+/** Asks the manager whether secrets without a digest match the data in the files. Clients cannot read secrets. */
 export async function compareSecrets(
   context: CommandContext,
   steps: readonly DataStep[],
@@ -76,7 +76,7 @@ export async function compareSecrets(
   return comparisons;
 }
 
-/** Undefined when the manager has no dry run, or the request is too large for it. */
+/** Returns undefined if the manager does not support dry runs or the request is too large. */
 async function dryRun(
   { client }: CommandContext,
   changes: readonly DeepPartial<PlannedChange>[],
@@ -90,7 +90,10 @@ async function dryRun(
   }
 }
 
-/** Only templates depend on the data, whose size was checked when it was read. Five configs could exceed a request. */
+/**
+ * Strips data that validation does not need, because five configs could exceed the request limit. Only templates need
+ * it, and sizes were checked on load.
+ */
 function withoutPlainData(
   changes: readonly PlannedChange[],
 ): readonly DeepPartial<PlannedChange>[] {
@@ -107,7 +110,9 @@ function withoutPlainData(
   });
 }
 
-/** For Docker's managers and older ones of ours: the rules that need nothing but the spec. */
+/**
+ * Client-side fallback for Docker's managers and older swarmd releases. Applies the rules that depend only on the spec.
+ */
 function checkAlone(changes: readonly PlannedChange[], present: Present): readonly RefusedChange[] {
   const specs = new Map(present.services.map(({ id, spec }) => [id, spec]));
   return changes.flatMap((change, index) => {
@@ -124,7 +129,7 @@ function checkAlone(changes: readonly PlannedChange[], present: Present): readon
 
 function checkObject(change: PlannedChange): string | undefined {
   const { createNetwork, createSecret, createConfig, createVolume } = change;
-  // Docker's managers may have network plug-ins, whose rules we do not know.
+  // Docker's managers may have network plugins with unknown rules.
   const network = createNetwork?.spec?.driverConfig?.name === "overlay" ? createNetwork : undefined;
   const refusal =
     (network?.spec && checkNetworkSpec(network.spec)) ??

@@ -1,4 +1,4 @@
-// What is to be done with each cluster volume of a stack. Managers change only a volume's labels and availability.
+// Plans the cluster volumes of a stack. Only a volume's labels and availability can be updated.
 import { isDeepStrictEqual } from "node:util";
 import { getCodec } from "@swarmkit/proto";
 import type { Volume, VolumeSpec } from "@swarmkit/proto/types";
@@ -26,7 +26,7 @@ const fixedParts: Parts = {
   driver_opts: ({ driver }) => ({ options: driver?.options }),
   group: ({ group }) => group,
   access_mode: ({ accessMode }) => [accessMode, accessMode?.block !== undefined],
-  // A secret that has been rotated since has another ID, and the volume keeps the version it was created with.
+  // Compare only keys. A rotated secret has a new ID, and the volume keeps the version it was created with.
   secrets: ({ secrets }) => secrets.map(({ key }) => key),
   accessibility_requirements: (spec) => spec.AccessibilityRequirements,
   capacity_range: ({ capacityRange }) => capacityRange,
@@ -63,7 +63,7 @@ function findDifferences(parts: Parts, actual: VolumeSpec, wanted: VolumeSpec): 
   return Object.entries(parts).flatMap(([key, read]) => (differs(read) ? [key] : []));
 }
 
-/** The files may name a secret by its key, its name or its ID. Managers take only the ID. */
+/** The files can refer to a secret by key, name or ID. Managers accept only the ID. */
 function withSecretIds(spec: VolumeSpec, stack: Stack, references: References): VolumeSpec {
   const secrets = spec.secrets.map(({ key, secret }) => {
     const name = stack.secrets.find((declared) => declared.key === secret)?.name ?? secret;

@@ -1,4 +1,4 @@
-// Makes one change of a deployment.
+// Applies one change of a deployment.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isOutOfSequence, RpcError } from "../client/rpc-error.ts";
 import { changeNewest } from "../commands/change-newest.ts";
@@ -28,7 +28,7 @@ export async function writeObject(
   if (request.updateVolume) await client.call("UpdateVolume", request.updateVolume);
 }
 
-/** Returns the service as the manager has stored it; undefined after a removal. */
+/** Returns the service as stored by the manager, or undefined after a removal. */
 export async function writeService(
   context: CommandContext,
   change: ServiceChange,
@@ -68,7 +68,10 @@ async function create({ client }: CommandContext, spec: ServiceSpec): Promise<Se
   return (await client.call("CreateService", { spec })).service;
 }
 
-/** Managers write a service's status all the time, which is no conflict. A new spec is one, and calls for a new plan. */
+/**
+ * Retries on status updates, which managers write constantly. A changed spec is a real conflict and requires a new
+ * plan.
+ */
 async function update(
   { client }: CommandContext,
   planned: Service,
@@ -79,7 +82,7 @@ async function update(
     look: async () => {
       const { service: newest } = await client.call("GetService", { serviceId });
       if (newest !== undefined && newest.specVersion?.index === specVersion?.index) return newest;
-      throw new RpcError("ABORTED", `service ${nameOf(planned)} was changed by someone else`);
+      throw new RpcError("ABORTED", `service ${nameOf(planned)} was changed by another client`);
     },
     write: ({ meta }) =>
       client.call("UpdateService", { serviceId, serviceVersion: meta.version, spec }),
@@ -87,7 +90,10 @@ async function update(
   return service;
 }
 
-/** The old tasks stop first, since they may hold volumes and ports. If the new service is not created, the old one returns. */
+/**
+ * Stops the old tasks first, because they may hold volumes and ports. Restores the old service if the new one is
+ * rejected.
+ */
 async function replace(
   context: CommandContext,
   old: Service,
@@ -118,7 +124,7 @@ async function restore(context: CommandContext, { spec }: Service): Promise<bool
   }
 }
 
-/** Whether another client may have caused the refusal, so that a new plan may succeed. */
+/** Whether a concurrent client may have caused the error, so that a new plan may succeed. */
 export function isConflict(error: RpcError): boolean {
   const statuses = ["ABORTED", "ALREADY_EXISTS", "NOT_FOUND", "INVALID_ARGUMENT"];
   return isOutOfSequence(error) || statuses.includes(error.status);

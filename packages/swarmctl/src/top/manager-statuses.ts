@@ -1,7 +1,7 @@
-// What managers are to each other. Lists have it with each node, and changes of nodes do not.
+// The Raft status of managers. It is included in node lists, but not in node events.
 import type { ManagerStatus, Node } from "@swarmkit/proto/types";
 
-/** By the node's id. */
+/** By node ID. */
 export type ManagerStatuses = ReadonlyMap<string, ManagerStatus>;
 
 export function statusesOf(nodes: readonly Node[]): ManagerStatuses {

@@ -1,4 +1,4 @@
-// What is on the screen: as many rows of each pane as there is room for, around the selected one.
+// Lays out the screen. Each pane shows as many rows as fit, centered on the selected one.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isWanted } from "@swarmkit/spec";
 import { managerStatus } from "../format/node-table.ts";
@@ -17,14 +17,14 @@ import {
 export interface Row {
   readonly id: string;
   readonly isSelected: boolean;
-  /** Something is wrong with it. */
+  /** Whether the object has a problem. */
   readonly isBad: boolean;
   readonly cells: readonly string[];
 }
 
 export interface Column {
   readonly title: string;
-  /** Its cells are what others have written, of any length: names, errors. */
+  /** The cells hold text of unbounded length, such as names or errors. */
   readonly isLong?: boolean;
 }
 
@@ -35,7 +35,7 @@ export interface Pane {
   readonly rows: readonly Row[];
 }
 
-/** What follows the names. */
+/** The columns after the name column. */
 const columns: Readonly<Record<PaneName, readonly Column[]>> = {
   nodes: [
     { title: "STATE" },
@@ -47,14 +47,14 @@ const columns: Readonly<Record<PaneName, readonly Column[]>> = {
   tasks: [{ title: "STATE" }, { title: "NODE", isLong: true }, { title: "REASON", isLong: true }],
 };
 
-/** The first line and the last, which are always there. */
+/** The status line and the help line. */
 const frameLines = 2;
-/** A pane's columns, and the line that parts it from the next. */
+/** A pane's header and the blank line below the pane. */
 const paneLines = 2;
-/** With less room for the rows of all panes, only the focused one is shown. */
+/** If fewer rows are available for all panes together, only the focused pane is shown. */
 const sharedRowsMin = 6;
 
-/** The panes that fit on a terminal of so many lines. */
+/** Returns the panes that fit on a terminal of the given height. */
 export function composePanes(
   overview: Overview,
   viewpoint: Viewpoint,
@@ -64,7 +64,7 @@ export function composePanes(
   if (room < sharedRowsMin) {
     return [composePane(overview, viewpoint, viewpoint.pane, lines - frameLines - paneLines)];
   }
-  // Tasks are the most: they get what the others leave.
+  // Tasks are the longest list, so they get the remaining space.
   const third = Math.floor(room / 3);
   const nodes = Math.min(overview.nodes.length, third);
   const services = Math.min(overview.services.length, third);
@@ -138,7 +138,7 @@ function taskCells({ nodeNames }: Overview, task: Task): readonly string[] {
   return [name, state, nodeNames.get(task.nodeId) ?? task.nodeId, err];
 }
 
-/** A task that is stopped before it starts keeps its last state, and what it waited for, until it is removed. */
+/** A task that is stopped before it starts keeps its last state and error until it is removed. */
 function shownStatus(task: Task): { readonly state: string; readonly err: string } {
   const isCancelled = !isWanted(task) && compareTaskStates(task.status.state, "RUNNING") < 0;
   return isCancelled ? { state: "CANCELLED", err: "" } : task.status;

@@ -5,29 +5,29 @@ import { sortNodes } from "../format/node-table.ts";
 import { sortServices } from "../format/service-table.ts";
 import { sortTasks } from "../format/task-table.ts";
 
-/** All that there is at one moment. */
+/** A snapshot of the swarm. */
 export interface Swarm {
   readonly nodes: readonly Node[];
   readonly services: readonly Service[];
   readonly tasks: readonly Task[];
 }
 
-/** What is known of the swarm, and why it may be old. */
+/** The latest snapshot, and the reason it may be stale. */
 export interface Sight {
   readonly swarm: Swarm;
-  /** Why there is no news at the moment; undefined while there is. */
+  /** Why updates have stopped. Undefined while they are arriving. */
   readonly trouble: string | undefined;
 }
 
-/** A swarm in order and counted: made once for many looks at it. */
+/** A snapshot that is sorted and counted once, and reused for many renders. */
 export interface Overview {
   readonly nodes: readonly Node[];
   readonly services: readonly Service[];
   readonly nodeNames: NamesById;
-  /** How many tasks run, by the node's id. */
+  /** Running task counts by node ID. */
   readonly runningOn: ReadonlyMap<string, number>;
   readonly taskCounts: ReadonlyMap<string, TaskCounts>;
-  /** In order, by the service's id. */
+  /** Sorted tasks by service ID. */
   readonly tasksOf: ReadonlyMap<string, readonly Task[]>;
 }
 

@@ -1,11 +1,11 @@
-// Where the user is, and where a key takes him.
+// The focused pane and selected rows, and how key presses move them.
 import type { Task } from "@swarmkit/proto/types";
 import type { Overview } from "./swarm.ts";
 
 export const paneNames = ["nodes", "services", "tasks"] as const;
 export type PaneName = (typeof paneNames)[number];
 
-/** A row by its object. Its place is for when the object has gone. */
+/** A row, identified by its object's ID. The index is the fallback if the object is removed. */
 interface Selected {
   readonly id: string;
   readonly index: number;
@@ -34,7 +34,7 @@ const steps: Readonly<Partial<Record<Press, number>>> = {
   "page-down": pageRows,
 };
 
-/** What a pane lists: tasks are those of the selected service. */
+/** Returns a pane's objects. The task pane lists the tasks of the selected service. */
 export function listPane(
   overview: Overview,
   viewpoint: Viewpoint,
@@ -48,7 +48,7 @@ export function listTasks(overview: Overview, viewpoint: Viewpoint): readonly Ta
   return overview.tasksOf.get(service?.id ?? "") ?? [];
 }
 
-/** The index of the selected row, whatever has changed around it; -1 when there is none. */
+/** Returns the current index of the selected row, or -1 if the pane is empty. */
 export function findSelected(overview: Overview, viewpoint: Viewpoint, pane: PaneName): number {
   const rows = listPane(overview, viewpoint, pane);
   const { id, index } = viewpoint.selected[pane];

@@ -4,15 +4,15 @@ import type { Pane, Row } from "../top/screen.ts";
 
 export interface PaneTableProps {
   readonly pane: Pane;
-  /** How wide the terminal is. */
+  /** The terminal width. */
   readonly width: number;
   readonly hasColor: boolean;
 }
 
-/** What a long column gets at most, so that one long name does not hide all else. */
+/** The largest share of the width for a long column, so that one long name cannot hide the others. */
 const longShare = 0.3;
 
-/** A pane column by column: each is as wide as its widest cell, and long ones give way. */
+/** Renders a pane. Each column is as wide as its widest cell, and long columns shrink to fit. */
 export function PaneTable({ pane, width, hasColor }: PaneTableProps): ReactNode {
   const { name, isFocused, columns, rows } = pane;
   return (

@@ -1,4 +1,4 @@
-// The entry of dist/swarmctl-ui.mjs.
+// The entry point of dist/swarmctl-ui.mjs.
 import { render } from "ink";
 import type { ReactNode } from "react";
 import type { Sight } from "../top/swarm.ts";
@@ -6,23 +6,23 @@ import { Top } from "./top.tsx";
 
 export interface TopOptions {
   readonly hasColor: boolean;
-  /** The terminal; by default the process' own. */
+  /** The terminal streams. Default to those of the process. */
   readonly stdin?: NodeJS.ReadStream;
   readonly stdout?: NodeJS.WriteStream;
 }
 
-/** Shows each sight until the user leaves, then gives the terminal back as it was. */
+/** Renders each snapshot until the user quits, then restores the terminal. */
 export async function runTop(
   sights: AsyncGenerator<Sight, void, undefined>,
   { hasColor, ...streams }: TopOptions,
 ): Promise<void> {
   const toView = (sight: Sight): ReactNode => <Top sight={sight} hasColor={hasColor} />;
-  // What goes wrong before there is anything to show is said as by any other command.
+  // An error before the first snapshot is reported like that of any other command.
   const first = await sights.next();
   if (first.done === true) return;
   const app = render(toView(first.value), {
     ...streams,
-    // Ink takes an environment that says CI for one without a terminal.
+    // Ink would otherwise assume that there is no terminal when $CI is set.
     interactive: true,
     alternateScreen: true,
     incrementalRendering: true,

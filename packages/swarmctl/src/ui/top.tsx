@@ -9,7 +9,7 @@ export interface TopProps {
   readonly hasColor: boolean;
 }
 
-/** The view with its keys. */
+/** The root component, which handles key presses. */
 export function Top({ sight: { swarm, trouble }, hasColor }: TopProps): ReactNode {
   const size = useWindowSize();
   const { exit } = useApp();
@@ -26,7 +26,7 @@ export function Top({ sight: { swarm, trouble }, hasColor }: TopProps): ReactNod
 
 const letters: Readonly<Record<string, Press>> = { j: "down", k: "up" };
 
-/** Letters that are typed quickly come together. */
+/** Letters that are typed quickly arrive in one input string. */
 function toPresses(input: string, key: Key): readonly Press[] {
   if (key.upArrow) return ["up"];
   if (key.downArrow) return ["down"];

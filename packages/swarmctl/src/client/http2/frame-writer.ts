@@ -2,21 +2,21 @@ import type { Duplex } from "node:stream";
 import { flags, frameTypes, writeFrame } from "./frames.ts";
 import { type ErrorCode, errorCodes, Http2Error } from "./http2-error.ts";
 
-/** Acknowledgements that the server has not read: it shall not fill our memory with them. */
+/** Limit on queued acknowledgments, so that a server that never reads cannot exhaust the client's memory. */
 const unsentAnswersMax = 10_000;
 
-/** Writes frames into a connection; what is written in one go leaves as one packet. */
+/** Writes frames to a socket. Frames written in the same tick are coalesced into one packet. */
 export class FrameWriter {
   readonly #socket: Duplex;
   #unsentAnswers = 0;
 
-  /** `preface` comes before the first frame. */
+  /** `preface` is sent before the first frame. */
   constructor(socket: Duplex, preface: string) {
     this.#socket = socket;
     this.#write(Buffer.from(preface));
   }
 
-  /** `done` is called when the frame has left, or never will. */
+  /** `done` is called when the frame is flushed or discarded. */
   write(
     type: number,
     options: { readonly flags?: number; readonly streamId?: number; readonly done?: () => void },
@@ -26,23 +26,23 @@ export class FrameWriter {
     this.#write(writeFrame(type, bits, streamId, payload), done);
   }
 
-  /** Lets the server send so many bytes more, on a stream or, with 0, on all together. */
+  /** Sends a WINDOW_UPDATE for a stream, or for the connection if `streamId` is 0. */
   askFor(streamId: number, bytes: number): void {
     const increment = Buffer.alloc(4);
     increment.writeUInt32BE(bytes);
     this.write(frameTypes.windowUpdate, { streamId }, increment);
   }
 
-  /** Gives a stream up. */
+  /** Cancels a stream with RST_STREAM. */
   cancel(streamId: number): void {
     this.write(frameTypes.resetStream, { streamId }, Buffer.of(0, 0, 0, errorCodes.CANCEL));
   }
 
-  /** Answers settings, or a ping. Throws Http2Error when too many answers wait. */
+  /** Acknowledges a SETTINGS or PING frame. Throws Http2Error if too many acknowledgments are queued. */
   acknowledge(type: number, payload: Buffer): void {
     this.#unsentAnswers += 1;
     if (this.#unsentAnswers > unsentAnswersMax) {
-      throw new Http2Error("ENHANCE_YOUR_CALM", "it asks and does not listen");
+      throw new Http2Error("ENHANCE_YOUR_CALM", "too many unread acknowledgments");
     }
     const done = (): void => {
       this.#unsentAnswers -= 1;
@@ -50,10 +50,10 @@ export class FrameWriter {
     this.write(type, { flags: flags.ack, done }, payload);
   }
 
-  /** Ends the connection. A server that broke the rules hears which. */
+  /** Closes the connection. After a protocol error, sends GOAWAY with the error code first. */
   close(errorCode: ErrorCode): void {
     if (errorCode === "NO_ERROR") return void this.#socket.destroy();
-    // No stream of the server's was ever begun.
+    // The last stream ID is 0, because the server never opens a stream.
     const payload = Buffer.of(0, 0, 0, 0, 0, 0, 0, errorCodes[errorCode]);
     this.write(frameTypes.goAway, {}, payload);
     this.#socket.end(() => this.#socket.destroy());

@@ -1,4 +1,4 @@
-// HTTP/2's frames (RFC 9113 sections 4 and 6): nine bytes of head, and a payload.
+// HTTP/2 frames (RFC 9113 sections 4 and 6): a nine-byte header and a payload.
 import { Http2Error } from "./http2-error.ts";
 
 export const frameTypes = {
@@ -13,23 +13,23 @@ export const frameTypes = {
   continuation: 9,
 } as const;
 
-/** An acknowledgement has the bit that ends a stream elsewhere. */
+/** ACK and END_STREAM use the same bit, on different frame types. */
 export const flags = { endStream: 0x1, ack: 0x1, endHeaders: 0x4, padded: 0x8, priority: 0x20 };
 
 const headBytes = 9;
-/** The largest payload that anybody sends to whom has not asked for more. */
+/** The default maximum payload size (SETTINGS_MAX_FRAME_SIZE). */
 export const payloadBytesMax = 16_384;
 
 export interface Frame {
-  /** One of `frameTypes`, or one that we do not know. */
+  /** One of `frameTypes`, or an unknown type. */
   readonly type: number;
   readonly flags: number;
-  /** 0 for what concerns the whole connection. */
+  /** 0 for connection-level frames. */
   readonly streamId: number;
   readonly payload: Buffer;
 }
 
-/** A frame as bytes. */
+/** Serializes a frame. */
 export function writeFrame(
   type: number,
   flagBits: number,
@@ -45,11 +45,11 @@ export function writeFrame(
   return bytes;
 }
 
-/** Cuts what arrives into frames. Their payloads may share memory with what was pushed. */
+/** Splits incoming bytes into frames. Payloads may share memory with the pushed chunks. */
 export class FrameReader {
   #rest: Buffer = Buffer.alloc(0);
 
-  /** The frames that are whole now. Throws Http2Error as soon as one is known to be too large. */
+  /** Yields each complete frame. Throws Http2Error as soon as a header announces an oversized frame. */
   *push(chunk: Buffer): Generator<Frame, void, undefined> {
     let bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
     while (bytes.length >= headBytes) {
@@ -62,7 +62,7 @@ export class FrameReader {
       yield {
         type: bytes.readUInt8(3),
         flags: bytes.readUInt8(4),
-        // The first bit means nothing.
+        // The high bit is reserved.
         streamId: bytes.readUInt32BE(5) & 0x7fffffff,
         payload: bytes.subarray(headBytes, end),
       };
@@ -72,12 +72,12 @@ export class FrameReader {
   }
 }
 
-/** The payload of a DATA or HEADERS frame without its padding and priority. Throws Http2Error. */
+/** Strips the padding and priority fields from a DATA or HEADERS payload. Throws Http2Error. */
 export function unpad({ type, flags: bits, payload }: Frame): Buffer {
   const isPadded = (bits & flags.padded) !== 0;
   const hasPriority = type === frameTypes.headers && (bits & flags.priority) !== 0;
   const begin = (isPadded ? 1 : 0) + (hasPriority ? 5 : 0);
   const end = payload.length - (isPadded ? (payload[0] ?? 0) : 0);
-  if (begin > end) throw new Http2Error("PROTOCOL_ERROR", "a frame is all padding");
+  if (begin > end) throw new Http2Error("PROTOCOL_ERROR", "the padding is longer than the frame");
   return payload.subarray(begin, end);
 }

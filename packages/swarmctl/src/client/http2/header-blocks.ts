@@ -3,40 +3,40 @@ import { type Frame, flags, frameTypes, unpad } from "./frames.ts";
 import { HeaderDecoder, type Headers } from "./headers.ts";
 import { Http2Error } from "./http2-error.ts";
 
-/** Of one answer, as it is sent. */
+/** Maximum encoded size of a header block. */
 const blockBytesMax = 64 * 1024;
-/** Frames that it may come in: empty ones would go on for ever. */
+/** Maximum frames per header block. Without a limit, empty CONTINUATION frames could arrive forever. */
 const framesMax = 64;
 
 export interface ReceivedHeaders {
   readonly streamId: number;
   readonly headers: Headers;
-  /** Whether nothing follows on the stream. */
+  /** Whether the headers end the stream. */
   readonly isLast: boolean;
 }
 
-/** Puts together the headers that come in several frames, and reads them. */
+/** Reassembles and decodes header blocks that span several frames. */
 export class HeaderBlocks {
   readonly #decoder = new HeaderDecoder();
   #open: { readonly first: Frame; readonly parts: Buffer[]; bytes: number } | undefined;
 
-  /** Whether only the rest of a block may come now. */
+  /** Whether a block is incomplete, so that only CONTINUATION frames may follow. */
   get isOpen(): boolean {
     return this.#open !== undefined;
   }
 
-  /** Takes a HEADERS or CONTINUATION frame. Gives the headers when they are whole; throws Http2Error. */
+  /** Accepts a HEADERS or CONTINUATION frame, and returns the headers once they are complete. Throws Http2Error. */
   push(frame: Frame): ReceivedHeaders | undefined {
     const isFirst = frame.type === frameTypes.headers;
     const open = isFirst ? { first: frame, parts: [], bytes: 0 } : this.#open;
     if (isFirst === this.isOpen || open?.first.streamId !== frame.streamId) {
-      throw new Http2Error("PROTOCOL_ERROR", "headers came out of turn");
+      throw new Http2Error("PROTOCOL_ERROR", "unexpected header frame");
     }
     const part = isFirst ? unpad(frame) : frame.payload;
     open.parts.push(part);
     open.bytes += part.length;
     if (open.bytes > blockBytesMax || open.parts.length > framesMax) {
-      throw new Http2Error("ENHANCE_YOUR_CALM", "the headers of an answer are too large");
+      throw new Http2Error("ENHANCE_YOUR_CALM", "the response headers are too large");
     }
     const isWhole = (frame.flags & flags.endHeaders) !== 0;
     this.#open = isWhole ? undefined : open;

@@ -1,17 +1,17 @@
-// Headers of requests and answers, as blocks of bytes (RFC 7541).
+// HPACK encoding and decoding of headers (RFC 7541).
 import { decodeHpackString, encodeHpackString, HpackError, readHpackField } from "@swarmkit/proto";
 import { type Header, staticHeaders } from "./static-headers.ts";
 
 export type Headers = ReadonlyMap<string, string>;
 
-/** All headers of one answer, by the RFC's count. A small block can stand for large ones. */
+/** Maximum decoded size of a header list, as the RFC counts it. A small block can expand to large headers. */
 const listBytesMax = 64 * 1024;
-/** What every server may have us remember, since we have asked for nothing else. */
+/** The default dynamic table size, which this client never changes. */
 const tableBytesMax = 4096;
-/** What a header counts beside its text. */
+/** Per-entry overhead in the RFC's size calculation. */
 const headerBytes = 32;
 
-/** Every header as text: a request has few, and nothing has to be remembered for the next. */
+/** Encodes every header as a literal. Requests have few headers, and this needs no dynamic table. */
 export function encodeHeaders(headers: Readonly<Record<string, string>>): Buffer {
   const literal = Uint8Array.of(0);
   const parts = Object.entries(headers).flatMap(([name, value]) => [
@@ -22,9 +22,9 @@ export function encodeHeaders(headers: Readonly<Record<string, string>>): Buffer
   return Buffer.concat(parts);
 }
 
-/** Reads the blocks of one connection, in their order: later ones refer to earlier ones. */
+/** Decodes the header blocks of one connection. They must be decoded in order, because they share a dynamic table. */
 export class HeaderDecoder {
-  /** The latest first. */
+  /** The dynamic table, newest entry first. */
   readonly #remembered: Header[] = [];
   #bytes = 0;
   #bytesMax = tableBytesMax;
@@ -37,7 +37,8 @@ export class HeaderDecoder {
       const field = readHpackField(block, begin);
       begin = field.end;
       if (field.kind === "table-size") {
-        if (field.bytesMax > tableBytesMax) throw new HpackError("too much is to be remembered");
+        if (field.bytesMax > tableBytesMax)
+          throw new HpackError("the dynamic table size is too large");
         this.#bytesMax = field.bytesMax;
         this.#forget();
         continue;
@@ -59,7 +60,7 @@ export class HeaderDecoder {
 
   #find(index: number): Header {
     const header = staticHeaders[index - 1] ?? this.#remembered[index - 1 - staticHeaders.length];
-    if (header === undefined) throw new HpackError(`there is no header ${index}`);
+    if (header === undefined) throw new HpackError(`invalid header index ${index}`);
     return header;
   }
 
@@ -69,7 +70,7 @@ export class HeaderDecoder {
     this.#forget();
   }
 
-  /** The oldest go first, and one that is too large itself takes all others with it. */
+  /** Evicts the oldest entries first. An entry larger than the table empties it. */
   #forget(): void {
     while (this.#bytes > this.#bytesMax) {
       const oldest = this.#remembered.pop();

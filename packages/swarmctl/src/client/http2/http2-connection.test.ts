@@ -65,8 +65,10 @@ describe("a connection", () => {
     await server.take(headers, 2);
     server.send(goAway, { payload: numbers(1, 0) });
     await server.connection.closed;
-    await expect(second.read()).rejects.toThrow("the server ends");
-    await expect(server.connection.request({}).read()).rejects.toThrow("the server ends");
+    await expect(second.read()).rejects.toThrow("the server is closing the connection");
+    await expect(server.connection.request({}).read()).rejects.toThrow(
+      "the server is closing the connection",
+    );
     server.sendHeaders(1, endHeaders | endStream, { ":status": "200" });
     expect(await first.read()).toBeUndefined();
   });
@@ -112,7 +114,7 @@ describe("an answer", () => {
     server.send(data, { streamId: 1, payload: Buffer.from("a") });
     server.send(resetStream, { streamId: 1, payload: numbers(2) });
     expect(String(await stream.read())).toBe("a");
-    await expect(stream.read()).rejects.toThrow("gave up the call (HTTP/2 error 2)");
+    await expect(stream.read()).rejects.toThrow("reset the stream (HTTP/2 error 2)");
   });
 
   test("that nobody wants is refused, and what still comes of it is skipped", async () => {

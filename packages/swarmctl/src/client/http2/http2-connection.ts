@@ -1,5 +1,5 @@
-// The client's end of an HTTP/2 connection (RFC 9113), with what gRPC needs of it. Node's own takes longer to load than
-// a short command takes to run. Whoever breaks the rules on one stream is not listened to on the others either.
+// The subset of an HTTP/2 client (RFC 9113) that gRPC needs. Node's http2 module takes longer to load than a short
+// command takes to run. A protocol error on any stream closes the whole connection.
 import type { Duplex } from "node:stream";
 import { FlowWindow, windowBytesMax } from "./flow-window.ts";
 import { FrameWriter } from "./frame-writer.ts";
@@ -10,13 +10,13 @@ import { Http2Error } from "./http2-error.ts";
 import { Http2Stream, type StreamLink } from "./http2-stream.ts";
 import { readSettings, writeSettings } from "./settings.ts";
 
-/** What a server may send ahead of our reading: large lists would crawl with HTTP/2's own 64 KiB. */
+/** The receive window. Large lists would be slow with HTTP/2's default of 64 KiB. */
 const windowBytes = 8 * 1024 * 1024;
-/** What either end takes until it says otherwise. */
+/** The initial window size, until SETTINGS changes it. */
 const firstWindowBytes = 65_535;
 
 const preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
-/** The first bit of such numbers means nothing. */
+/** Clears the reserved high bit of stream IDs and window increments. */
 const numberMask = 0x7fffffff;
 
 interface Request {
@@ -25,24 +25,24 @@ interface Request {
 }
 
 export class Http2Connection {
-  /** Whether it encrypts what it sends. */
+  /** Whether the connection uses TLS. */
   readonly isEncrypted: boolean;
   readonly #writer: FrameWriter;
   readonly #reader = new FrameReader();
   readonly #headerBlocks = new HeaderBlocks();
   readonly #window = new FlowWindow(windowBytes);
   readonly #streams = new Map<number, Http2Stream>();
-  /** The server allows no more streams at present. */
+  /** Requests queued behind the server's limit on concurrent streams. */
   readonly #waiting: Request[] = [];
   #streamsMax = Infinity;
   #lastId = -1;
-  /** What the server takes on all streams together, and on a new one. */
+  /** The connection's send window, and the initial send window of a new stream. */
   #outgoingBytes = firstWindowBytes;
   #outgoingStreamBytes = firstWindowBytes;
   #hasSettings = false;
   readonly #spoken = Promise.withResolvers<boolean>();
   readonly #closed = Promise.withResolvers<void>();
-  /** Why it takes no more requests. */
+  /** The reason that the connection accepts no more requests. */
   #end: Http2Error | undefined;
   #isOver = false;
 
@@ -51,19 +51,21 @@ export class Http2Connection {
     socket.on("data", (chunk: Buffer) => this.#receive(chunk));
     socket.on("error", (cause) => this.#fail(new Http2Error("NO_ERROR", cause.message, { cause })));
     for (const event of ["end", "close"]) {
-      socket.once(event, () => this.#fail(new Http2Error("NO_ERROR", "the connection ended")));
+      socket.once(event, () =>
+        this.#fail(new Http2Error("NO_ERROR", "the peer closed the connection")),
+      );
     }
     this.#writer = new FrameWriter(socket, preface);
     this.#writer.write(frameTypes.settings, {}, writeSettings(windowBytes));
     this.#writer.askFor(0, windowBytes - firstWindowBytes);
   }
 
-  /** Whether the server has said anything; false when the connection has ended before. */
+  /** Resolves to true when the server's settings arrive, or to false if the connection closes first. */
   get hasSpoken(): Promise<boolean> {
     return this.#spoken.promise;
   }
 
-  /** Resolves as soon as it takes no more requests. */
+  /** Resolves when the connection stops accepting requests. */
   get closed(): Promise<void> {
     return this.#closed.promise;
   }
@@ -72,7 +74,7 @@ export class Http2Connection {
     return this.#end !== undefined;
   }
 
-  /** Begins a request, once the server allows one more. On a closed connection it fails when it is read. */
+  /** Starts a request once the server allows another stream. On a closed connection, reading the stream fails. */
   request(headers: Readonly<Record<string, string>>): Http2Stream {
     const stream = new Http2Stream(this.#link, windowBytes);
     if (this.#end === undefined) {
@@ -84,7 +86,7 @@ export class Http2Connection {
     return stream;
   }
 
-  /** Nobody waits for the answer. */
+  /** Sends a PING without waiting for the acknowledgment. */
   ping(): void {
     this.#writer.write(frameTypes.ping, {}, Buffer.alloc(8));
   }
@@ -120,7 +122,7 @@ export class Http2Connection {
     }
   }
 
-  /** Sends what the server takes now: one frame of each stream in turn. */
+  /** Sends as much as flow control allows, round-robin with one frame per stream. */
   #send(): void {
     for (let hasSent = true; hasSent; ) {
       hasSent = false;
@@ -157,12 +159,12 @@ export class Http2Connection {
 
   #handle(frame: Frame): void {
     if (!this.#hasSettings && frame.type !== frameTypes.settings) {
-      throw new Http2Error("PROTOCOL_ERROR", "it does not begin as HTTP/2 does");
+      throw new Http2Error("PROTOCOL_ERROR", "the first frame is not SETTINGS");
     }
     if (this.#headerBlocks.isOpen && frame.type !== frameTypes.continuation) {
-      throw new Http2Error("PROTOCOL_ERROR", "headers were not finished");
+      throw new Http2Error("PROTOCOL_ERROR", "expected a CONTINUATION frame");
     }
-    // Unknown ones are allowed, and mean nothing to us.
+    // Unknown frame types are ignored, as the RFC requires.
     this.#receivers.get(frame.type)?.(frame);
   }
 
@@ -181,7 +183,7 @@ export class Http2Connection {
   #receiveData(frame: Frame): void {
     const { streamId, payload, flags: bits } = frame;
     const stream = this.#find(streamId);
-    // A stream that nobody reads does not hold up the others.
+    // Release the connection window at once, so that an unread stream does not block the others.
     this.#window.take(payload.length);
     const more = this.#window.free(payload.length);
     if (more > 0) this.#writer.askFor(0, more);
@@ -191,7 +193,7 @@ export class Http2Connection {
 
   #receiveHeaders(frame: Frame): void {
     const stream = this.#find(frame.streamId);
-    // Also those that nobody waits for: later ones refer to them.
+    // Decode the headers of canceled streams too, to keep the dynamic table in sync.
     const received = this.#headerBlocks.push(frame);
     if (received === undefined) return;
     stream?.receiveHeaders(received.headers, received.isLast);
@@ -201,7 +203,7 @@ export class Http2Connection {
   #receiveReset({ streamId, payload }: Frame): void {
     const stream = this.#find(streamId);
     const code = readNumber(payload, 0);
-    stream?.fail(new Http2Error("NO_ERROR", `the server gave up the call (HTTP/2 error ${code})`));
+    stream?.fail(new Http2Error("NO_ERROR", `the server reset the stream (HTTP/2 error ${code})`));
     if (stream !== undefined) this.#forget(stream);
   }
 
@@ -226,11 +228,14 @@ export class Http2Connection {
     if ((bits & flags.ack) === 0) this.#writer.acknowledge(type, payload);
   }
 
-  /** The server finishes what it has begun, and nothing else. */
+  /** The server finishes the streams that it has accepted. All others fail. */
   #receiveGoAway({ payload }: Frame): void {
     const lastId = readNumber(payload, 0) & numberMask;
     const code = readNumber(payload, 4);
-    this.#end ??= new Http2Error("NO_ERROR", `the server ends (HTTP/2 error ${code})`);
+    this.#end ??= new Http2Error(
+      "NO_ERROR",
+      `the server is closing the connection (HTTP/2 error ${code})`,
+    );
     this.#closed.resolve();
     for (const { stream } of this.#waiting.splice(0)) stream.fail(this.#end);
     for (const stream of this.#streams.values()) {
@@ -243,19 +248,19 @@ export class Http2Connection {
 
   #receiveWindow({ streamId, payload }: Frame): void {
     const increment = readNumber(payload, 0) & numberMask;
-    if (increment === 0) throw new Http2Error("PROTOCOL_ERROR", "a window grows by nothing");
+    if (increment === 0) throw new Http2Error("PROTOCOL_ERROR", "the window increment is zero");
     if (streamId === 0) this.#outgoingBytes += increment;
     else this.#find(streamId)?.outgoing.grow(increment);
     if (this.#outgoingBytes > windowBytesMax) {
-      throw new Http2Error("FLOW_CONTROL_ERROR", "a window is too large");
+      throw new Http2Error("FLOW_CONTROL_ERROR", "the flow-control window is too large");
     }
     this.#send();
   }
 
-  /** Undefined for a stream that is over. Throws for one that never was. */
+  /** Returns undefined for a closed stream. Throws for a stream that was never opened. */
   #find(streamId: number): Http2Stream | undefined {
     if (streamId % 2 === 1 && streamId <= this.#lastId) return this.#streams.get(streamId);
-    throw new Http2Error("PROTOCOL_ERROR", `there is no stream ${streamId}`);
+    throw new Http2Error("PROTOCOL_ERROR", `unknown stream ${streamId}`);
   }
 
   #fail(error: Http2Error): void {
@@ -272,7 +277,7 @@ export class Http2Connection {
 }
 
 function refusePush(): never {
-  throw new Http2Error("PROTOCOL_ERROR", "it sends what nobody asked for");
+  throw new Http2Error("PROTOCOL_ERROR", "server push is disabled");
 }
 
 function readNumber(payload: Buffer, at: number): number {

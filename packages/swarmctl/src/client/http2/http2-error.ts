@@ -1,4 +1,4 @@
-/** Why a connection or a stream ends before its time (RFC 9113 section 7): as much as we say or explain. */
+/** The HTTP/2 error codes that this client uses (RFC 9113 section 7). */
 export const errorCodes = {
   NO_ERROR: 0,
   PROTOCOL_ERROR: 1,
@@ -11,10 +11,10 @@ export const errorCodes = {
 
 export type ErrorCode = keyof typeof errorCodes;
 
-/** The other end broke HTTP/2's rules, gave up a stream, or is gone. */
+/** The peer violated the protocol, reset a stream, or disconnected. */
 export class Http2Error extends Error {
   override readonly name = "Http2Error";
-  /** What the other end is told. */
+  /** The code sent to the peer. */
   readonly errorCode: ErrorCode;
 
   constructor(errorCode: ErrorCode, message: string, options?: ErrorOptions) {

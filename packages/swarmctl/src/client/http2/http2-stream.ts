@@ -1,47 +1,47 @@
-// One request and its answer.
+// One HTTP/2 stream: a request and its response.
 import { FlowWindow } from "./flow-window.ts";
 import type { Headers } from "./headers.ts";
 import { Http2Error } from "./http2-error.ts";
 import { Outgoing } from "./outgoing.ts";
 
-/** What a stream wants of its connection. */
+/** The connection operations that a stream uses. */
 export interface StreamLink {
-  /** There is something to send. */
+  /** Signals that the stream has data to send. */
   readonly send: () => void;
-  /** The other end may send so many bytes more. */
+  /** Grows the stream's receive window by `bytes`. */
   readonly askFor: (stream: Http2Stream, bytes: number) => void;
-  /** Nothing more is sent or read. */
+  /** Cancels the stream in both directions. */
   readonly abandon: (stream: Http2Stream) => void;
 }
 
 export class Http2Stream {
-  /** For the connection: 0 until the stream is open. */
+  /** Assigned by the connection. 0 until the stream is open. */
   id = 0;
-  /** Of the answer; there are none until something was read. */
+  /** The response headers. Empty until they arrive. */
   headers: Headers = new Map();
-  /** What came behind the answer. */
+  /** The response trailers. */
   trailers: Headers | undefined;
   readonly outgoing: Outgoing = new Outgoing();
   readonly #link: StreamLink;
   readonly #window: FlowWindow;
   readonly #pieces: Buffer[] = [];
-  /** True once the answer is whole. */
+  /** True once the response is complete. */
   #isAnswered = false;
   #failure: { readonly error: unknown } | undefined;
   #wake: () => void = () => undefined;
 
-  /** The other end sends at most `windowBytes` ahead of who reads. */
+  /** `windowBytes` limits how far the peer can send ahead of the reader. */
   constructor(link: StreamLink, windowBytes: number) {
     this.#link = link;
     this.#window = new FlowWindow(windowBytes);
   }
 
-  /** Whether nothing will come or go any more. */
+  /** Whether the stream is closed in both directions. */
   get isOver(): boolean {
     return this.#failure !== undefined || (this.#isAnswered && this.outgoing.isFinished);
   }
 
-  /** Waits until the bytes are sent, or nobody wants them any more. */
+  /** Resolves when the bytes are sent or the stream is closed. */
   write(bytes: Uint8Array, isLast: boolean): Promise<void> {
     return new Promise((resolve) => {
       if (this.outgoing.isFinished) return resolve();
@@ -50,7 +50,10 @@ export class Http2Stream {
     });
   }
 
-  /** The answer's next piece, or undefined at its end. Throws what `cancel` was given, or Http2Error. */
+  /**
+   * Returns the next chunk of the response, or undefined at its end. Throws the error passed to `cancel`, or
+   * Http2Error.
+   */
   async read(): Promise<Buffer | undefined> {
     while (this.#pieces.length === 0 && !this.#isAnswered && this.#failure === undefined) {
       await new Promise<void>((resolve) => {
@@ -66,7 +69,7 @@ export class Http2Stream {
     return undefined;
   }
 
-  /** Ends it, unless it has ended by itself and was read to its end; whoever reads gets the error. */
+  /** Cancels the stream, unless it is complete and fully read. The reader receives `error`. */
   cancel(error: unknown): void {
     const wasOver = this.isOver;
     if (wasOver && this.#pieces.length === 0) return;
@@ -77,26 +80,26 @@ export class Http2Stream {
     if (!wasOver) this.#link.abandon(this);
   }
 
-  /** For the connection: nothing more comes or goes. What has come can still be read. */
+  /** Called by the connection to close the stream. Buffered data can still be read. */
   fail(error: unknown): void {
-    // An answer that is whole stays so.
+    // A complete response remains valid.
     if (!this.#isAnswered) this.#failure ??= { error };
     this.outgoing.drop();
     this.#wake();
   }
 
-  /** For the connection: the headers of the answer, or what stands behind it. */
+  /** Called by the connection with the response headers or trailers. */
   receiveHeaders(headers: Headers, isLast: boolean): void {
     if (this.headers.size > 0) this.trailers = headers;
-    // What only announces the answer is skipped.
+    // Skip informational (1xx) responses.
     else if (isLast || !headers.get(":status")?.startsWith("1")) this.headers = headers;
     this.#finish(isLast);
   }
 
-  /** For the connection: a piece of the answer, which took `frameBytes` with its padding. */
+  /** Called by the connection with response data. `frameBytes` includes the padding. */
   receiveData(piece: Buffer, frameBytes: number, isLast: boolean): void {
     if (this.headers.size === 0) {
-      throw new Http2Error("PROTOCOL_ERROR", "an answer came without headers");
+      throw new Http2Error("PROTOCOL_ERROR", "received data before the response headers");
     }
     this.#window.take(frameBytes);
     this.#free(frameBytes - piece.length);

@@ -5,18 +5,18 @@ import { Http2Error } from "./http2-error.ts";
 interface Piece {
   readonly bytes: Uint8Array;
   readonly isLast: boolean;
-  /** Called when it is sent, or never will be. */
+  /** Called when the chunk is sent or discarded. */
   readonly done: () => void;
 }
 
-/** What is to be sent on one stream, and how much of it the other end takes now. */
+/** The send queue and send window of one stream. */
 export class Outgoing {
   readonly #pieces: Piece[] = [];
-  /** Below 0 when the other end has thought better of it. */
+  /** Can be negative if the peer reduces its initial window size. */
   #window = 0;
   #isFinished = false;
 
-  /** Whether nothing more is sent. */
+  /** Whether the sending side is closed. */
   get isFinished(): boolean {
     return this.#isFinished;
   }
@@ -25,20 +25,20 @@ export class Outgoing {
     this.#pieces.push(piece);
   }
 
-  /** Throws Http2Error when that is more than a window can be. */
+  /** Throws Http2Error if the window would exceed its maximum. */
   grow(bytes: number): void {
     this.#window += bytes;
     if (this.#window <= windowBytesMax) return;
-    throw new Http2Error("FLOW_CONTROL_ERROR", "a window is too large");
+    throw new Http2Error("FLOW_CONTROL_ERROR", "the flow-control window is too large");
   }
 
-  /** What can be sent in one frame, if at most `bytesMax` are allowed; undefined when nothing can. */
+  /** Dequeues one frame's worth of data, up to `bytesMax`. Returns undefined if nothing can be sent. */
   take(bytesMax: number): Piece | undefined {
     const [piece] = this.#pieces;
     if (piece === undefined) return undefined;
     const { bytes, isLast, done } = piece;
     const length = Math.min(bytes.length, payloadBytesMax, bytesMax, this.#window);
-    // The word that nothing follows needs no room.
+    // An empty END_STREAM frame does not consume any window.
     if (length <= 0 && bytes.length > 0) return undefined;
     this.#window -= length;
     if (length < bytes.length) {
@@ -50,7 +50,7 @@ export class Outgoing {
     return { bytes, isLast, done };
   }
 
-  /** Nothing of it is wanted any more. */
+  /** Discards all queued data. */
   drop(): void {
     this.#isFinished = true;
     for (const { done } of this.#pieces.splice(0)) done();

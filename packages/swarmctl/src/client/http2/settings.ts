@@ -1,4 +1,4 @@
-// What either end tells the other about itself (RFC 9113 section 6.5).
+// The SETTINGS frame (RFC 9113 section 6.5).
 import { windowBytesMax } from "./flow-window.ts";
 import { Http2Error } from "./http2-error.ts";
 
@@ -7,11 +7,11 @@ const settingBytes = 6;
 
 export interface PeerSettings {
   readonly concurrentStreamsMax?: number;
-  /** What it takes on a stream ahead of its reading. */
+  /** The peer's initial receive window for each stream. */
   readonly initialWindowBytes?: number;
 }
 
-/** Ours: no answers that nobody asked for, and how far an answer may run ahead. */
+/** Encodes the client's settings: no server push, and the initial receive window. */
 export function writeSettings(windowBytes: number): Buffer {
   const payload = Buffer.alloc(2 * settingBytes);
   payload.writeUInt16BE(settingIds.enablePush, 0);
@@ -20,10 +20,12 @@ export function writeSettings(windowBytes: number): Buffer {
   return payload;
 }
 
-/** Those of the other end that concern us. Its largest frame does not: ours are never above the least of all limits. */
+/**
+ * Decodes the relevant peer settings. The maximum frame size is ignored, because this client never exceeds the default.
+ */
 export function readSettings(payload: Buffer): PeerSettings {
   if (payload.length % settingBytes !== 0) {
-    throw new Http2Error("FRAME_SIZE_ERROR", "settings end too early");
+    throw new Http2Error("FRAME_SIZE_ERROR", "the SETTINGS frame is truncated");
   }
   const settings = new Map<number, number>();
   for (let at = 0; at < payload.length; at += settingBytes) {
@@ -32,7 +34,7 @@ export function readSettings(payload: Buffer): PeerSettings {
   const concurrentStreamsMax = settings.get(settingIds.concurrentStreamsMax);
   const initialWindowBytes = settings.get(settingIds.initialWindowBytes);
   if (initialWindowBytes !== undefined && initialWindowBytes > windowBytesMax) {
-    throw new Http2Error("FLOW_CONTROL_ERROR", "a window is too large");
+    throw new Http2Error("FLOW_CONTROL_ERROR", "the flow-control window is too large");
   }
   return {
     ...(concurrentStreamsMax !== undefined && { concurrentStreamsMax }),

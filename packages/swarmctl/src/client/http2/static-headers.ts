@@ -1,4 +1,4 @@
-/** The headers that both ends know by their number from 1 on (RFC 7541 appendix A), as `name=value` with `_` for a space. */
+/** The HPACK static table, indexed from 1 (RFC 7541 appendix A). Entries are `name=value`, with `_` for a space. */
 const listed = `:authority= :method=GET :method=POST :path=/ :path=/index.html :scheme=http :scheme=https
 :status=200 :status=204 :status=206 :status=304 :status=400 :status=404 :status=500 accept-charset=
 accept-encoding=gzip,_deflate accept-language= accept-ranges= accept= access-control-allow-origin= age= allow=

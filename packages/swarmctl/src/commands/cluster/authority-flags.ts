@@ -1,4 +1,4 @@
-// Flags about who signs the swarm's certificates, and under which root.
+// Flags that configure the swarm's root CA and external CAs.
 import type { CAConfig, ExternalCA } from "@swarmkit/proto/types";
 import { type ExternalAuthority, parseExternalAuthorities } from "../../args/external-ca.ts";
 import { parseName } from "../../args/text.ts";
@@ -16,18 +16,21 @@ export interface AuthorityFlags {
 const file = { kind: "value", placeholder: "file", parse: parseName } as const;
 
 export const authorityFlags: FlagRecords<AuthorityFlags> = {
-  caCert: { ...file, summary: "PEM file with the root certificate to use from now on" },
-  caKey: { ...file, summary: "PEM file with its key; without it an external CA has to sign" },
+  caCert: { ...file, summary: "PEM file with the new root CA certificate" },
+  caKey: {
+    ...file,
+    summary: "PEM file with the new root CA key; omit it only if an external CA signs",
+  },
   externalCa: {
     kind: "list",
     placeholder: "protocol=cfssl,url=url",
-    summary: "who signs in place of the managers; also cacert=file, its root",
+    summary: "external CA that signs node certificates; add cacert=file for its root certificate",
     parse: parseExternalAuthorities,
   },
-  rotateCa: { kind: "switch", summary: "replace the root certificate by a new one" },
+  rotateCa: { kind: "switch", summary: "generate a new root CA certificate and key" },
 };
 
-/** Throws CliError when the flags contradict each other or a file cannot be read. */
+/** Throws CliError if the flags conflict or a file cannot be read. */
 export async function applyAuthorityFlags(
   config: CAConfig,
   flags: FlagValues<AuthorityFlags>,
@@ -35,12 +38,12 @@ export async function applyAuthorityFlags(
 ): Promise<CAConfig> {
   const { caCert, caKey, externalCa, rotateCa } = flags;
   if (caKey !== undefined && caCert === undefined) {
-    const why = "a key alone does not say which root is meant";
-    throw usageError("--ca-key needs --ca-cert", why, "give the certificate of that key, too");
+    const why = "a key alone does not identify the root CA";
+    throw usageError("--ca-key requires --ca-cert", why, "pass the key's certificate too");
   }
   if (rotateCa === true && caCert !== undefined) {
-    const why = "the first makes a new root, the second brings one along";
-    throw usageError("--rotate-ca contradicts --ca-cert", why, "give one of both");
+    const why = "--rotate-ca generates a root CA and --ca-cert supplies one";
+    throw usageError("--rotate-ca conflicts with --ca-cert", why, "use only one of them");
   }
   return {
     ...config,

@@ -1,4 +1,4 @@
-// Waits until every node has a certificate of the new root, and tells on stderr how many have.
+// Waits until every node has a certificate from the new root CA, and reports progress on stderr.
 import type { Cluster, Node, WatchMessage } from "@swarmkit/proto/types";
 import { interrupted } from "../../client/call-errors.ts";
 import { RpcError } from "../../client/rpc-error.ts";
@@ -10,11 +10,11 @@ import { findCluster } from "../find-object.ts";
 import { Patience } from "../patience.ts";
 import { measureRootProgress } from "./root-progress.ts";
 
-/** Between two lines: a large swarm has many nodes. */
+/** Minimum interval between progress lines, so that a large swarm does not flood the output. */
 const lineMs = 1000;
-const see = "'swarmctl cluster inspect default' shows how many nodes have followed";
+const see = "run 'swarmctl cluster inspect default' to see the progress";
 
-/** Resolves with the cluster under its new root. Throws CliError when the time is over before. */
+/** Resolves with the cluster object once the rotation is complete. Throws CliError on a timeout. */
 export async function awaitRoot(
   context: CommandContext,
   { id }: Cluster,
@@ -46,7 +46,7 @@ async function watch(context: CommandContext, id: string, watching: Watching): P
   const entries = ["cluster", "node"].map((kind) => ({ kind, action: 7 }));
   const messages = new TimedIterator(client.watch({ entries }), pause);
   try {
-    // The first says that nothing is missed from now on.
+    // The first message confirms that the watch is established.
     await messages.next(Infinity);
     const cluster = await findCluster(context, id);
     const { nodes } = await client.call("ListNodes", {});
@@ -74,7 +74,8 @@ async function follow(
   let [said, saidMs] = ["", -Infinity];
   for (;;) {
     const [cluster] = clusters.all;
-    if (cluster === undefined) throw new RpcError("UNAVAILABLE", "the cluster is not there");
+    if (cluster === undefined)
+      throw new RpcError("UNAVAILABLE", "the cluster object does not exist");
     const progress = measureRootProgress(cluster, nodes.all);
     if (progress === undefined) return cluster;
     const { nodeCount, waiting } = progress;
@@ -85,7 +86,7 @@ async function follow(
     }
     if (now() >= deadlineMs) throw notYet(waiting);
     const result = await messages.next(deadlineMs - now());
-    if (result?.done === true) throw new RpcError("UNAVAILABLE", "the watch has ended");
+    if (result?.done === true) throw new RpcError("UNAVAILABLE", "the watch stream closed");
     for (const { action, object } of result?.value.events ?? []) {
       clusters.apply(action, object?.cluster);
       nodes.apply(action, object?.node);
@@ -93,16 +94,16 @@ async function follow(
   }
 }
 
-/** Nodes that are named at most. */
+/** Maximum number of nodes named in the error. */
 const namesMax = 5;
 
 function notYet(waiting: readonly string[]): Error {
-  const why = `it waits for ${waiting.slice(0, namesMax).join(", ")}, and goes on in the swarm`;
+  const why = `still waiting for ${waiting.slice(0, namesMax).join(", ")}; the rotation continues in the background`;
   const what = "not all nodes have new certificates yet";
   return new CliError("timeout", { what, why, remedy: see });
 }
 
 function stopped({ kind }: CliError): CliError {
-  const why = "the root certificate is replaced all the same";
+  const why = "the root CA rotation continues in the background";
   return new CliError(kind, { what: "stopped waiting", why, remedy: see });
 }

@@ -17,22 +17,22 @@ interface Flags extends Omit<AuthorityFlags, "rotateCa"> {
 const { rotateCa: _, ...rootFlags } = authorityFlags;
 
 export const clusterCa: AnyCommand = defineCommand<Flags>({
-  summary: "Show the root certificate, or replace it",
+  summary: "Show or rotate the root CA certificate",
   flags: {
     rotate: {
       kind: "switch",
       summary:
-        "replace it, by a new one if there is no --ca-cert, and wait until all nodes have it",
+        "rotate the root CA and wait for all nodes; generates a new CA unless --ca-cert is set",
     },
     ...rootFlags,
     certExpiry: {
       kind: "value",
       placeholder: "duration",
-      summary: "how long node certificates are valid, at least 1h",
+      summary: "validity period of node certificates (minimum 1h)",
       parse: parseDuration,
     },
-    detach: { kind: "switch", short: "d", summary: "do not wait for the nodes" },
-    quiet: { kind: "switch", short: "q", summary: "say nothing while it is replaced" },
+    detach: { kind: "switch", short: "d", summary: "do not wait for the rotation to finish" },
+    quiet: { kind: "switch", short: "q", summary: "suppress progress output" },
   },
   async run(context, { flags }) {
     const { rotate = false, detach = false, quiet: isQuiet = false, ...changes } = flags;
@@ -52,8 +52,8 @@ async function findRoot(
   changes: readonly string[],
 ): Promise<Cluster> {
   if (!isRotation && changes.length > 0) {
-    const why = "without it the certificate is only shown";
-    throw usageError("--rotate is missing", why, "add --rotate, or leave the other flags out");
+    const why = "the other flags apply only to a rotation";
+    throw usageError("--rotate is missing", why, "add --rotate, or remove the other flags");
   }
   return await findCluster(context);
 }

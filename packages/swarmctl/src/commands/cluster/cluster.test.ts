@@ -118,6 +118,6 @@ describe("joining", () => {
       handlers: fakeCluster({ clusters: [{ ...cluster, spec }] }),
     });
     expect(shown).toMatch(/Renewed After Expiry Up To\s+: 48h0m0s\n/);
-    expect(shown).toMatch(/Auto-accept\s+: WORKER: whoever reaches a manager joins/);
+    expect(shown).toMatch(/Auto-accept\s+: WORKER: any host that can reach a manager joins/);
   });
 });

@@ -14,7 +14,7 @@ import {
   toSwarmdFlags,
 } from "./run-elsewhere.ts";
 
-/** What a manager can be told once it is there. */
+/** Settings that are applied with `swarm update` once the manager is running. */
 interface SettingFlags {
   readonly certExpiry: string;
   readonly dispatcherHeartbeat: string;
@@ -30,26 +30,29 @@ interface Flags extends NodeFlags, SettingFlags {
 }
 
 const settingFlags: FlagRecords<SettingFlags> = {
-  certExpiry: passedOn("duration", "how long node certificates are valid"),
-  dispatcherHeartbeat: passedOn("duration", "time between two signs of life of a node"),
-  maxSnapshots: passedOn("count", "snapshots of the log kept besides the newest"),
-  snapshotInterval: passedOn("count", "entries between two snapshots of the log"),
-  taskHistoryLimit: passedOn("count", "tasks kept of each replica"),
+  certExpiry: passedOn("duration", "validity period of node certificates"),
+  dispatcherHeartbeat: passedOn("duration", "interval between node heartbeats"),
+  maxSnapshots: passedOn("count", "number of old Raft snapshots to keep"),
+  snapshotInterval: passedOn("count", "number of log entries between Raft snapshots"),
+  taskHistoryLimit: passedOn("count", "number of tasks to keep per replica"),
 };
 
 export const clusterInit: AnyCommand = defineCommand<Flags>({
-  summary: "Say how a swarm is founded: by starting swarmd",
+  summary: "Print the swarmd command that initializes a swarm",
   flags: {
     ...nodeFlags,
     ...settingFlags,
-    autolock: { kind: "switch", summary: "managers need an unlock key to start again" },
+    autolock: { kind: "switch", summary: "require an unlock key to restart a manager" },
     externalCa: {
       kind: "list",
       placeholder: "protocol=cfssl,url=url",
-      summary: "who signs in place of the managers",
+      summary: "external CA that signs node certificates",
       parse: (_, given) => ({ ok: true, value: given }),
     },
-    forceNewCluster: { kind: "switch", summary: "go on alone with this manager's data" },
+    forceNewCluster: {
+      kind: "switch",
+      summary: "create a single-manager swarm from this manager's current state",
+    },
   },
   async run(context, { flags }) {
     const { autolock, externalCa = [], forceNewCluster } = flags;
@@ -67,9 +70,9 @@ export const clusterInit: AnyCommand = defineCommand<Flags>({
     const update: readonly Line[] =
       settings.length === 0 ? [] : [["swarmctl", "swarm", "update", ...settings]];
     runElsewhere(context, [swarmd, ...update, ...toNodeLines(flags, "self")], {
-      what: "swarmctl founds no swarm",
-      why: "swarmd does when it starts, and runs as long as the node does",
-      remedy: "run what is shown, as root",
+      what: "swarmctl cannot initialize a swarm",
+      why: "swarmd, the node's daemon, does that when it starts",
+      remedy: "run the commands above as root",
     });
   },
 });

@@ -7,7 +7,7 @@ import { type InspectFlags, inspectAll, inspectFlags } from "../inspect-output.t
 import { measureRootProgress } from "./root-progress.ts";
 
 export const clusterInspect: AnyCommand = defineCommand<InspectFlags>({
-  summary: "Show the cluster's settings and join tokens",
+  summary: "Show the swarm's settings and join tokens",
   argument: { name: "cluster", completes: "cluster", isVariadic: true },
   flags: inspectFlags,
   run: (context, input) =>

@@ -16,11 +16,11 @@ const roles = { worker: "worker", manager: "manager" } as const;
 const rotationOf = { worker: "workerJoinToken", manager: "managerJoinToken" } as const;
 
 export const clusterJoinToken: AnyCommand = defineCommand<Flags>({
-  summary: "Show how a worker or a manager joins",
+  summary: "Show or rotate the join token for workers or managers",
   argument: { name: "role", choices: Object.keys(roles) },
   flags: {
     quiet: { kind: "switch", short: "q", summary: "print only the token" },
-    rotate: { kind: "switch", summary: "replace the token first; members stay" },
+    rotate: { kind: "switch", summary: "rotate the token first; existing nodes are not affected" },
   },
   async run(context, { names: [wanted], flags }) {
     const role = parseChoice(roles)(wanted);
@@ -33,7 +33,7 @@ export const clusterJoinToken: AnyCommand = defineCommand<Flags>({
   },
 });
 
-/** Shows a token with the command that takes it. */
+/** Prints a join token and the command that uses it. */
 export async function writeJoinToken(
   context: CommandContext,
   cluster: Cluster,

@@ -15,11 +15,14 @@ interface Flags extends NodeFlags {
 }
 
 export const clusterJoin: AnyCommand = defineCommand<Flags>({
-  summary: "Say how this machine joins a swarm: by starting swarmd",
+  summary: "Print the swarmd command that joins this host to a swarm",
   argument: { name: "manager" },
   flags: {
     ...nodeFlags,
-    token: passedOn("token", "what 'swarmctl swarm join-token' shows; without it somebody accepts"),
+    token: passedOn(
+      "token",
+      "token from 'swarmctl swarm join-token'; without one, the node must be accepted",
+    ),
   },
   async run(context, { names: [manager], flags }) {
     const { token } = flags;
@@ -29,9 +32,9 @@ export const clusterJoin: AnyCommand = defineCommand<Flags>({
       ...toSwarmdFlags(flags),
     ];
     runElsewhere(context, [swarmd, ...toNodeLines(flags, "NODE")], {
-      what: "swarmctl joins no swarm",
-      why: "swarmd does when it starts, and runs as long as the node does",
-      remedy: "run what is shown, as root; what follows swarmd, on a manager",
+      what: "swarmctl cannot join a swarm",
+      why: "swarmd, the node's daemon, does that when it starts",
+      remedy: "run the swarmd command above as root, and any other command on a manager",
     });
   },
 });

@@ -8,9 +8,9 @@ interface Flags {
 }
 
 export const clusterLeave: AnyCommand = defineCommand<Flags>({
-  summary: "Take this node out of the swarm: its tasks end, then its swarmd",
+  summary: "Leave the swarm: stop this node's tasks, then swarmd",
   flags: {
-    force: { kind: "switch", short: "f", summary: "even if it is a manager" },
+    force: { kind: "switch", short: "f", summary: "leave even if this node is a manager" },
   },
   async run({ client, tell, timeoutMs = timeoutMsMax, write }, { flags }) {
     const request = { force: flags.force === true };
@@ -22,14 +22,14 @@ export const clusterLeave: AnyCommand = defineCommand<Flags>({
     write("Node left the swarm.\n");
     if (nodeId === "") return;
     const demotion = isManager ? `'swarmctl node demote ${nodeId}' on another manager, then ` : "";
-    tell(`It stays on the list as DOWN until ${demotion}'swarmctl node remove ${nodeId}'.\n`);
+    tell(`The node is listed as DOWN until you run ${demotion}'swarmctl node remove ${nodeId}'.\n`);
   },
 });
 
-/** A node that can leave, and should not. */
+/** Explains the refusal of a node that would need --force to leave. */
 function toRefusal(error: unknown): unknown {
   if (!(error instanceof RpcError) || error.status !== "FAILED_PRECONDITION") return error;
   const why = error.message;
-  const remedy = "--force leaves all the same";
-  return new CliError("failed", { what: "this node stays in the swarm", why, remedy });
+  const remedy = "use --force to leave anyway";
+  return new CliError("failed", { what: "cannot leave the swarm", why, remedy });
 }

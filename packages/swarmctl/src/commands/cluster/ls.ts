@@ -9,7 +9,7 @@ export const clusterLs: AnyCommand = defineCommand<ListFlags>({
   flags: listFlags(clusterKeys),
   async run(context, { flags }) {
     const { clusters } = await context.client.call("ListClusters", {});
-    // Who wants to see the join tokens inspects the cluster.
+    // Join tokens are omitted here. `cluster inspect` shows them.
     const shown = filterObjects(clusterKeys, flags.filter, clusters);
     const objects = shown.map((cluster) => {
       const { joinTokens: _, ...rootCa } = cluster.rootCa;

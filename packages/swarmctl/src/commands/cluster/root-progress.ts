@@ -3,7 +3,7 @@ import type { Cluster, Node } from "@swarmkit/proto/types";
 import type { RootProgress } from "../../format/cluster.ts";
 import { isPending } from "../../format/membership.ts";
 
-/** How far a rotation of the root certificate is; undefined when there is none. */
+/** Returns the progress of a root CA rotation, or undefined if none is in progress. */
 export function measureRootProgress(
   { rootCa }: Cluster,
   nodes: readonly Node[],

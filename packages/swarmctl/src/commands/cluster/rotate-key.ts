@@ -4,7 +4,7 @@ import { CliError } from "../../errors.ts";
 import { changeNewest } from "../change-newest.ts";
 import { findCluster } from "../find-object.ts";
 
-/** Replaces keys of the cluster, and changes nothing else. */
+/** Rotates join tokens or the unlock key without changing the cluster spec. */
 export async function rotateKey(
   context: CommandContext,
   seen: Cluster,
@@ -20,12 +20,12 @@ export async function rotateKey(
   });
 }
 
-/** Throws CliError when there is no unlock key that could be replaced. */
+/** Throws CliError if autolock is off, because there is no unlock key to rotate. */
 export function checkLocked({ autoLockManagers }: Cluster["spec"]["encryptionConfig"]): void {
   if (autoLockManagers) return;
   throw new CliError("failed", {
     what: "there is no unlock key to rotate",
-    why: "the managers are not locked",
-    remedy: "'swarmctl swarm update --autolock' locks them, which makes one",
+    why: "autolock is not enabled",
+    remedy: "run 'swarmctl swarm update --autolock' to enable it and generate a key",
   });
 }

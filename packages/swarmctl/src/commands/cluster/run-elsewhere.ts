@@ -1,4 +1,5 @@
-// What Docker's client has its engine do, and here is done by starting swarmd: the answer is the lines to run.
+// Docker runs `swarm init`, `join` and `unlock` through its engine. Here they are done by starting swarmd, so these
+// commands only print the command lines to run.
 import { defaultPort, portOf, withPort } from "../../args/node-address.ts";
 import { parseText } from "../../args/text.ts";
 import type { CommandContext } from "../../context.ts";
@@ -8,7 +9,7 @@ import { formatShellLine } from "../../format/shell-line.ts";
 
 export type Line = readonly string[];
 
-/** Shows the lines as data, for they may hold a token, and fails: nothing was done. */
+/** Prints the command lines to stdout, since they may contain a token, then fails because nothing was done. */
 export function runElsewhere(
   { write }: CommandContext,
   lines: readonly Line[],
@@ -18,12 +19,12 @@ export function runElsewhere(
   throw new CliError("failed", parts);
 }
 
-/** A flag of Docker's whose value is passed on as it is. */
+/** A Docker flag whose value is passed through unchanged. */
 export function passedOn(placeholder: string, summary: string): ValueFlag<string> {
   return { kind: "value", placeholder, summary, parse: parseText };
 }
 
-/** What `swarm init` and `swarm join` have in common. */
+/** Flags shared by `swarm init` and `swarm join`. */
 export interface NodeFlags {
   readonly advertiseAddr: string;
   readonly availability: string;
@@ -32,13 +33,13 @@ export interface NodeFlags {
 }
 
 export const nodeFlags: FlagRecords<NodeFlags> = {
-  advertiseAddr: passedOn("address", "what other nodes are told to dial"),
-  availability: passedOn("choice", "whether the node gets tasks: active, pause, drain"),
+  advertiseAddr: passedOn("address", "address advertised to other nodes"),
+  availability: passedOn("choice", "availability of the node: active, pause, drain"),
   dataPathAddr: passedOn("address", "IP address or interface for overlay traffic"),
-  listenAddr: passedOn("address", "where it listens for other nodes"),
+  listenAddr: passedOn("address", "address to listen on for other nodes"),
 };
 
-/** The flags of swarmd for them. */
+/** Translates the flags to their swarmd equivalents. */
 export function toSwarmdFlags({
   advertiseAddr,
   dataPathAddr,
@@ -54,7 +55,7 @@ export function toSwarmdFlags({
   ];
 }
 
-/** What is left to be said to a manager when the node is there. */
+/** Returns the commands to run on a manager after the node has joined. */
 export function toNodeLines(
   { availability }: FlagValues<NodeFlags>,
   node: string,

@@ -47,7 +47,7 @@ test("keys are shown and replaced, and settings have Docker's names", async () =
     clusters: [{ ...cluster, spec: { annotations: { name: "default" } } }],
   });
   const { stderr } = await runSwarmctl("swarm unlock-key --rotate", { handlers: unlocked });
-  expect(stderr).toContain("managers are not locked; 'swarmctl swarm update --autolock'");
+  expect(stderr).toContain("autolock is not enabled; run 'swarmctl swarm update --autolock'");
 });
 
 test("what swarmd does is answered with the lines to run", async () => {
@@ -132,5 +132,5 @@ test("ca replaces the root certificate, and waits until all nodes have followed"
     },
   });
   expect(late).toMatchObject({ exitCode: 9, stdout: "" });
-  expect(late.stderr).toContain("it waits for b, and goes on in the swarm");
+  expect(late.stderr).toContain("still waiting for b; the rotation continues in the background");
 });

@@ -9,11 +9,15 @@ interface Flags {
 }
 
 export const clusterUnlockKey: AnyCommand = defineCommand<Flags>({
-  summary: "Show the key that managers need to start again",
+  summary: "Show or rotate the key that unlocks managers",
   moreArguments: [{ name: "cluster", completes: "cluster" }],
   flags: {
-    quiet: { kind: "switch", short: "q", summary: "print only the key; nothing if there is none" },
-    rotate: { kind: "switch", summary: "replace the key first" },
+    quiet: {
+      kind: "switch",
+      short: "q",
+      summary: "print only the key, or nothing if autolock is off",
+    },
+    rotate: { kind: "switch", summary: "rotate the key first" },
   },
   async run(context, { more: [wanted], flags }) {
     const cluster = await findCluster(context, wanted);

@@ -2,15 +2,15 @@ import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { runElsewhere } from "./run-elsewhere.ts";
 
 export const clusterUnlock: AnyCommand = defineCommand<object>({
-  summary: "Say how a locked manager starts: swarmd is given the key",
+  summary: "Print the swarmd command that starts a locked manager",
   flags: {},
   async run(context) {
     runElsewhere(context, [["swarmd", "--unlock-key-file", "FILE"]], {
-      what: "swarmctl unlocks no manager",
-      why: "swarmd is given the key when it starts",
+      what: "swarmctl cannot unlock a manager",
+      why: "swarmd reads the unlock key when it starts",
       remedy:
-        "write the key into a file that only root can read, and run what is shown with its usual flags; " +
-        "'swarmctl swarm unlock-key' on another manager shows the key",
+        "save the key in a file that only root can read, and run the command above with your usual flags; " +
+        "run 'swarmctl swarm unlock-key' on another manager to get the key",
     });
   },
 });

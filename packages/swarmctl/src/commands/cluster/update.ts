@@ -53,52 +53,55 @@ const specFlags: FlagRecords<SpecFlags> = {
   autoAccept: {
     kind: "value",
     placeholder: "role",
-    summary: "worker: whoever reaches a manager may join as a worker; none: ask for each",
+    summary: "worker accepts any host that can reach a manager as a worker; none turns this off",
     choices: ["worker", "none"],
     parse: parseChoice({ worker: "worker", none: "none" }),
   },
-  autolock: { kind: "switch", summary: "managers need an unlock key to start again" },
+  autolock: { kind: "switch", summary: "require an unlock key to restart a manager" },
   certExpiry: {
     ...duration,
-    summary: "how long node certificates are valid, at least 1h",
+    summary: "validity period of node certificates (minimum 1h)",
     otherNames: ["certexpiry"],
   },
   certExpiryGrace: {
     ...duration,
-    summary: "how long after its end a certificate is still renewed, for nodes that were off",
+    summary: "how long an expired certificate can still be renewed, for nodes that were offline",
     otherNames: ["certexpiryGrace"],
   },
   dispatcherHeartbeat: {
     ...duration,
-    summary: "time between two signs of life of a node",
+    summary: "interval between node heartbeats",
     otherNames: ["heartbeatperiod"],
   },
   maxSnapshots: {
     ...count,
-    summary: "snapshots of the log kept besides the newest",
+    summary: "number of old Raft snapshots to keep",
     otherNames: ["keepOldSnapshots"],
   },
   logDriver: {
     kind: "value",
     placeholder: "driver",
-    summary: "log driver of tasks whose service names none",
+    summary: "default log driver for services that do not set one",
     parse: parseName,
   },
   logEntriesForSlowFollowers: {
     ...count,
-    summary: "entries kept behind a snapshot for managers that are a little late",
+    summary: "number of log entries to keep after a snapshot, for slow followers",
   },
-  logOpt: keyValueFlag("options of the log driver; they replace all others"),
-  snapshotInterval: { ...count, summary: "entries between two snapshots of the log (0 = none)" },
+  logOpt: keyValueFlag("options of the default log driver; replaces all existing options"),
+  snapshotInterval: {
+    ...count,
+    summary: "number of log entries between Raft snapshots (0 = no snapshots)",
+  },
   taskHistoryLimit: {
     ...count,
-    summary: "tasks kept of each replica, the present one included",
+    summary: "number of tasks to keep per replica, including the current one",
     otherNames: ["taskhistory"],
   },
 };
 
 export const clusterUpdate: AnyCommand = defineCommand<Flags>({
-  summary: "Change what the flags say about the cluster",
+  summary: "Update the swarm's settings",
   moreArguments: [{ name: "cluster", completes: "cluster" }],
   flags: {
     ...specFlags,
@@ -106,11 +109,11 @@ export const clusterUpdate: AnyCommand = defineCommand<Flags>({
     rotateJoinToken: {
       kind: "value",
       placeholder: "role",
-      summary: "replace the token that workers or managers join with",
+      summary: "rotate the worker or manager join token",
       choices: ["worker", "manager"],
       parse: parseChoice({ worker: "worker", manager: "manager" }),
     },
-    rotateUnlockKey: { kind: "switch", summary: "replace the managers' unlock key" },
+    rotateUnlockKey: { kind: "switch", summary: "rotate the managers' unlock key" },
   },
   async run(context, { more: [wanted], flags }) {
     const cluster = await findCluster(context, wanted);
@@ -179,7 +182,7 @@ function applyExpiryGrace(annotations: Annotations, grace: Duration | undefined)
   return { ...annotations, labels };
 }
 
-/** The field is SwarmKit's, from before it had join tokens. */
+/** Uses the acceptance policy field, which dates from before SwarmKit had join tokens. */
 function applyAutoAccept(
   policy: AcceptancePolicy,
   choice: "worker" | "none" | undefined,
@@ -193,8 +196,8 @@ function applyLogFlags(driver: Driver | undefined, flags: FlagValues<Flags>): Dr
   if (name !== undefined) return { name, options: options ?? {} };
   if (options === undefined) return driver;
   if (driver === undefined) {
-    const why = "the cluster has no default log driver for it";
-    throw usageError("--log-opt has nothing to set", why, "name one with --log-driver");
+    const why = "the swarm has no default log driver";
+    throw usageError("--log-opt cannot be used", why, "set one with --log-driver");
   }
   return { ...driver, options };
 }
@@ -207,7 +210,7 @@ function isSame(left: ClusterSpec, right: ClusterSpec): boolean {
 function noChanges({ spec }: Cluster): CliError {
   return new CliError("failed", {
     what: "no changes detected",
-    why: `cluster ${spec.annotations.name} is that way already`,
-    remedy: "'swarmctl cluster inspect' shows how it is",
+    why: `cluster ${spec.annotations.name} already has these settings`,
+    remedy: "run 'swarmctl cluster inspect' to see the current settings",
   });
 }

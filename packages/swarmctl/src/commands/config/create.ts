@@ -8,7 +8,7 @@ import {
 } from "../payload-flags.ts";
 
 export const configCreate: AnyCommand = defineCommand<PayloadFlags>({
-  summary: "Create a config from a file, or from standard input",
+  summary: "Create a config from a file or standard input",
   argument: { name: "name" },
   moreArguments: payloadArguments,
   flags: payloadFlags,

@@ -10,7 +10,7 @@ import {
 } from "../inspect-output.ts";
 
 export const configInspect: AnyCommand = defineCommand<InspectFlags & PrettyFlag>({
-  summary: "Show configs with their data",
+  summary: "Show details of configs, including their data",
   argument: { name: "config", completes: "config", isVariadic: true },
   flags: { ...inspectFlags, ...prettyFlag },
   run: (context, input) =>

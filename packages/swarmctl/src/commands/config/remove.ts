@@ -3,7 +3,7 @@ import { findConfig } from "../find-object.ts";
 import { removeEach } from "../remove-each.ts";
 
 export const configRemove: AnyCommand = defineCommand<object>({
-  summary: "Remove configs that no service uses",
+  summary: "Remove configs that are not in use",
   argument: { name: "config", completes: "config", isVariadic: true },
   flags: {},
   async run(context, { names }) {

@@ -9,20 +9,20 @@ interface Flags {
 }
 
 export const contextCreate: AnyCommand = defineCommand<Flags>({
-  summary: "Give a manager a name",
+  summary: "Create a context for connecting to a manager",
   argument: { name: "name" },
   flags: {
     host: {
       kind: "value",
       placeholder: "url",
-      summary: "the manager, as in ssh://me@manager",
+      summary: "address of the manager, for example ssh://me@manager",
       isRequired: true,
       parse: checkPlace,
     },
     description: {
       kind: "value",
       placeholder: "text",
-      summary: "what it is",
+      summary: "description of the context",
       parse: parseText,
     },
   },
@@ -32,7 +32,7 @@ export const contextCreate: AnyCommand = defineCommand<Flags>({
   },
 });
 
-/** It is kept as it was written. */
+/** Validates the address and returns it exactly as typed. */
 function checkPlace(text: string): Parsed<string> {
   const place = parseManagerPlace(text);
   return place.ok ? accept(text) : place;

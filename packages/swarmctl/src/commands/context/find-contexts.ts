@@ -1,4 +1,4 @@
-// Contexts as lists and inspections show them.
+// Looks up contexts for `context ls` and `context inspect`.
 import { defaultSocketPath } from "../../args/socket-path.ts";
 import type { CommandContext } from "../../context.ts";
 import { defaultContext, type StoredContext } from "../../contexts/context-store.ts";
@@ -8,18 +8,18 @@ export interface NamedContext extends StoredContext {
   readonly current: boolean;
 }
 
-/** Throws CliError for one that does not exist, or whose file is damaged. */
+/** Throws CliError if the context does not exist or its file is corrupt. */
 export function findContext(world: CommandContext, name: string): NamedContext {
   const stored = name === defaultContext ? here : world.contexts.read(name);
   return { name, current: name === findCurrent(world), ...stored };
 }
 
-/** Docker's rule: the variable counts more. */
+/** As in Docker, the environment variable takes precedence over the saved context. */
 export function findCurrent({ contexts, environment }: CommandContext): string {
   return environment["SWARM_CONTEXT"] || contexts.findCurrent();
 }
 
 const here: StoredContext = {
   host: `unix://${defaultSocketPath}`,
-  description: "The manager of this host",
+  description: "The manager on this host",
 };

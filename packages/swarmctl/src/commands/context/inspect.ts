@@ -11,7 +11,7 @@ import {
 import { findContext, type NamedContext } from "./find-contexts.ts";
 
 export const contextInspect: AnyCommand = defineCommand<InspectFlags & PrettyFlag>({
-  summary: "Show contexts",
+  summary: "Show details of contexts",
   argument: { name: "context", completes: "context", isVariadic: true },
   flags: { ...inspectFlags, ...prettyFlag },
   run: (context, input) =>

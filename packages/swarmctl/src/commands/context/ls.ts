@@ -12,13 +12,13 @@ interface Flags extends FormatFlags {
 }
 
 interface ListedContext extends NamedContext {
-  /** Why it cannot be used. */
+  /** The reason the context is unusable. */
   readonly error?: string;
 }
 
 export const contextLs: AnyCommand = defineCommand<Flags>({
   summary: "List contexts",
-  flags: { quiet: { kind: "switch", short: "q", summary: "print only the names" }, ...formatFlags },
+  flags: { quiet: { kind: "switch", short: "q", summary: "print only names" }, ...formatFlags },
   async run(context, { flags }) {
     const names = [defaultContext, ...context.contexts.list()];
     const listed = names.map((name) => describe(context, name));
@@ -30,7 +30,7 @@ export const contextLs: AnyCommand = defineCommand<Flags>({
   },
 });
 
-/** A damaged one is no reason to hide the others. */
+/** Lists a corrupt context with its error, so that the other contexts are still shown. */
 function describe(context: CommandContext, name: string): ListedContext {
   try {
     return findContext(context, name);

@@ -8,14 +8,20 @@ interface Flags {
 }
 
 export const contextRemove: AnyCommand = defineCommand<Flags>({
-  summary: "Remove contexts; their managers stay as they are",
+  summary: "Remove contexts; their managers are not affected",
   argument: { name: "context", completes: "context", isVariadic: true },
-  flags: { force: { kind: "switch", short: "f", summary: "remove the one in use, too" } },
+  flags: {
+    force: {
+      kind: "switch",
+      short: "f",
+      summary: "remove a context even if it is the current one",
+    },
+  },
   async run(context, { names, flags }) {
     const { contexts } = context;
     await removeEach(context, names, async (name) => {
       if (name === defaultContext) {
-        throw usageError("cannot remove default", "it is the manager of this host", "leave it out");
+        throw usageError("cannot remove context default", "it is built in", "omit it");
       }
       const isUsed = name === contexts.findCurrent();
       if (isUsed && flags.force !== true) throw inUse(name);
@@ -28,7 +34,8 @@ export const contextRemove: AnyCommand = defineCommand<Flags>({
 function inUse(name: string): CliError {
   return new CliError("failed", {
     what: `cannot remove context ${name}`,
-    why: "it is in use",
-    remedy: "use another first, as with 'swarmctl context use default', or give --force",
+    why: "it is the current context",
+    remedy:
+      "switch to another one, for example with 'swarmctl context use default', or use --force",
   });
 }

@@ -2,7 +2,7 @@ import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { findCurrent } from "./find-contexts.ts";
 
 export const contextShow: AnyCommand = defineCommand<object>({
-  summary: "Print the name of the context in use",
+  summary: "Print the name of the current context",
   flags: {},
   async run(context) {
     context.write(`${findCurrent(context)}\n`);

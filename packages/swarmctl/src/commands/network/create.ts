@@ -39,31 +39,31 @@ const flagRecords: FlagRecords<Flags> = {
     choices: ["overlay", "bridge", "host", "ipvlan", "macvlan"],
     parse: parseName,
   },
-  opt: { ...keyValueFlag("options of the driver"), short: "o", otherNames: ["opts"] },
+  opt: { ...keyValueFlag("driver options"), short: "o", otherNames: ["opts"] },
   ...poolFlags,
   ipamDriver: {
     kind: "value",
     placeholder: "driver",
-    summary: "driver that gives out addresses",
+    summary: "IP address management (IPAM) driver",
     parse: parseName,
   },
-  ipamOpt: keyValueFlag("options of that driver"),
+  ipamOpt: keyValueFlag("IPAM driver options"),
   label: keyValueFlag("network labels"),
-  attachable: { kind: "switch", summary: "let containers join that were started by hand" },
-  ingress: { kind: "switch", summary: "make it the network of the routing mesh" },
-  internal: { kind: "switch", summary: "give it no way out of the swarm" },
+  attachable: { kind: "switch", summary: "allow standalone containers to attach" },
+  ingress: { kind: "switch", summary: "create the ingress network for the routing mesh" },
+  internal: { kind: "switch", summary: "block external access from the network" },
   configFrom: {
     kind: "value",
     placeholder: "network",
-    summary: "take the settings from this network of each node, made there with --config-only",
+    summary: "use the configuration of this network, created on each node with --config-only",
     parse: parseName,
   },
-  ipv4: { kind: "switch", summary: "give out IPv4 addresses, as is usual", isHidden: true },
-  ipv6: { kind: "switch", summary: "give out IPv6 addresses, too" },
+  ipv4: { kind: "switch", summary: "enable IPv4 (the default)", isHidden: true },
+  ipv6: { kind: "switch", summary: "enable IPv6" },
   scope: {
     kind: "value",
     placeholder: "scope",
-    summary: "swarm, as all networks here",
+    summary: "network scope; only swarm is supported",
     choices: ["swarm"],
     parse: parseChoice({ swarm: "swarm" }),
   },
@@ -78,7 +78,7 @@ export const networkCreate: AnyCommand = defineCommand<Flags>({
     const name = findNewName(input);
     const { configFrom, label: labels = {} } = flags;
     if (flags.ipv4 === false && flags.ipv6 !== true) {
-      throw usageError("--ipv4=false", "the network would have no addresses", "add --ipv6");
+      throw usageError("--ipv4=false", "the network would have no IP addresses", "add --ipv6");
     }
     const spec = {
       annotations: { name, labels },
@@ -95,7 +95,7 @@ export const networkCreate: AnyCommand = defineCommand<Flags>({
   },
 });
 
-/** Options are those of overlays where no driver is named. */
+/** Options apply to the overlay driver if no driver is specified. */
 function describeDriver({
   driver,
   ipv4,

@@ -4,7 +4,7 @@ import { findNode } from "../find-object.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../inspect-output.ts";
 
 export const networkDoctor: AnyCommand = defineCommand<ReportFlags>({
-  summary: "Say what keeps networks between hosts from working, and what to do",
+  summary: "Diagnose overlay network problems and suggest fixes",
   moreArguments: [{ name: "node", completes: "node" }],
   flags: reportFlags,
   async run(context, { more: [name], flags }) {

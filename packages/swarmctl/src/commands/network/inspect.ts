@@ -8,7 +8,7 @@ import { findNetwork } from "../find-object.ts";
 import { type InspectFlags, inspectAll, inspectFlags } from "../inspect-output.ts";
 
 export const networkInspect: AnyCommand = defineCommand<InspectFlags>({
-  summary: "Show networks, and who is in them",
+  summary: "Show details of networks and their endpoints",
   argument: { name: "network", completes: "network", isVariadic: true },
   flags: inspectFlags,
   run: (context, input) =>

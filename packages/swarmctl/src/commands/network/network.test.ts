@@ -165,7 +165,7 @@ test("doctor names the port, addresses and IP versions that nodes really use", a
     return transcribe(["network doctor"], { handlers: fakeCluster({ nodes }) });
   };
   const version4 = ["10.88.0.1", "10.88.0.2"];
-  expect(await ask(version4, "silent")).toContain("7789 through between 10.88.0.1 and 10.88.0.2");
+  expect(await ask(version4, "silent")).toContain("7789 between 10.88.0.1 and 10.88.0.2");
   expect(await ask(version4, "silent", { "data-path-port": "4790" })).toContain("port 4790");
   expect(await ask(version4, "silent", { encrypted: "" })).toContain("ports 51821 and 789");
   expect(await ask(version4, "large")).toContain("mtu=1230' (1170 if encrypted)");

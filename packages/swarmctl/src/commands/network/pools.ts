@@ -1,5 +1,5 @@
-// The pools of a new network: each range and gateway belongs to the subnet that holds it, as in
-// SwarmKit's swarmctl.
+// Builds the address pools of a new network. As in Go SwarmKit's swarmctl, each range and gateway is matched to the
+// subnet that contains it.
 import type { DeepPartial, IPAMConfig } from "@swarmkit/proto/types";
 import { isVersion6 } from "@swarmkit/spec/addresses";
 import {
@@ -24,25 +24,25 @@ export const poolFlags: FlagRecords<PoolFlags> = {
     kind: "list",
     placeholder: "subnet",
     summary:
-      "subnets, as 10.1.0.0/24, and with --ipv6 one as fd00:1::/64 (default: the next free one)",
+      "subnets, such as 10.1.0.0/24 or, with --ipv6, fd00:1::/64 (default: next free subnet)",
     parse: parseSubnets,
   },
   gateway: {
     kind: "list",
     placeholder: "address",
-    summary: "gateways of the subnets (default: their first addresses)",
+    summary: "gateways of the subnets (default: first address of each)",
     parse: parseAddresses,
   },
   ipRange: {
     kind: "list",
     placeholder: "subnet",
-    summary: "parts of the subnets to take addresses from",
+    summary: "ranges within the subnets to allocate addresses from",
     parse: parseSubnets,
   },
   auxAddress: {
     kind: "list",
     placeholder: "name=address",
-    summary: "addresses of something else in the subnets, which no task gets",
+    summary: "reserved addresses in the subnets, never assigned to tasks",
     parse: parseNamedAddresses,
   },
 };
@@ -65,12 +65,12 @@ export function toPools(flags: FlagValues<PoolFlags>): readonly DeepPartial<IPAM
   }));
 }
 
-/** Throws CliError when no subnet holds the part. */
+/** Throws CliError if no subnet contains the address or range. */
 function findSubnet(subnets: readonly Subnet[], part: Subnet, flag: string): Subnet {
   const subnet = subnets.find((candidate) => isInSubnet(candidate, part));
   if (subnet !== undefined) return subnet;
-  const remedy = "give the subnet that holds it with --subnet";
-  throw usageError(`${flag} ${part.text} cannot be used`, "no subnet holds it", remedy);
+  const remedy = "specify its subnet with --subnet";
+  throw usageError(`${flag} ${part.text} cannot be used`, "no subnet contains it", remedy);
 }
 
 function matchEach(
@@ -82,8 +82,12 @@ function matchEach(
   for (const part of parts) {
     const subnet = findSubnet(subnets, part, flag);
     if (matched.has(subnet)) {
-      const why = `subnet ${subnet.text} has one already`;
-      throw usageError(`${flag} ${part.text} cannot be used`, why, "give one for each subnet");
+      const why = `subnet ${subnet.text} already has one`;
+      throw usageError(
+        `${flag} ${part.text} cannot be used`,
+        why,
+        "specify at most one per subnet",
+      );
     }
     matched.set(subnet, part.text);
   }

@@ -8,10 +8,10 @@ interface Flags {
 }
 
 export const networkRemove: AnyCommand = defineCommand<Flags>({
-  summary: "Remove networks that nobody uses",
+  summary: "Remove networks that are not in use",
   argument: { name: "network", completes: "network", isVariadic: true },
   flags: {
-    force: { kind: "switch", short: "f", summary: "it is no error if there is no such network" },
+    force: { kind: "switch", short: "f", summary: "do not fail if a network does not exist" },
   },
   async run(context, { names, flags: { force = false } }) {
     await removeEach(context, names, async (wanted) => {

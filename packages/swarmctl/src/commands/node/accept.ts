@@ -8,16 +8,19 @@ interface Flags {
 }
 
 export const nodeAccept: AnyCommand = defineCommand<Flags>({
-  summary: "Let machines in that ask to become nodes",
+  summary: "Accept pending nodes into the swarm",
   argument: { name: "node", completes: "node", isVariadic: true },
   flags: {
-    manager: { kind: "switch", summary: "as managers, with all rights, and not as workers" },
+    manager: {
+      kind: "switch",
+      summary: "accept as managers, with full control of the swarm, instead of workers",
+    },
   },
   async run(context, { names, flags }) {
     const desiredRole = flags.manager === true ? "MANAGER" : "WORKER";
     for (const wanted of names) {
       const node = await findNode(context, wanted);
-      if (!isPending(node)) throw noChange(`node ${wanted} is a member already`);
+      if (!isPending(node)) throw noChange(`node ${wanted} is already a member`);
       await changeNode(context, node, { membership: "ACCEPTED", desiredRole });
       context.write(`${wanted}\n`);
     }

@@ -2,7 +2,7 @@ import type { AnyCommand } from "../../define-command.ts";
 import { defineAvailabilityCommand } from "./change-node.ts";
 
 export const nodeActivate: AnyCommand = defineAvailabilityCommand(
-  "Let a node get tasks again",
+  "Allow new tasks to be scheduled on a node",
   "ACTIVE",
   "is already active",
 );

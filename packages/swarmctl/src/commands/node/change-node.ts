@@ -5,7 +5,7 @@ import { CliError } from "../../errors.ts";
 import { changeNewest } from "../change-newest.ts";
 import { findNode } from "../find-object.ts";
 
-/** Replaces parts of a node's spec, which may follow from how it is. */
+/** Updates fields of a node's spec. `change` can be a function of the current spec. */
 export async function changeNode(
   context: CommandContext,
   seen: Node,
@@ -22,16 +22,16 @@ export async function changeNode(
   });
 }
 
-/** Nothing to do: the node is that way. */
+/** The error for a node that is already in the requested state. */
 export function noChange(what: string): CliError {
   return new CliError("failed", {
     what,
     why: "there is nothing to change",
-    remedy: "'swarmctl node ls' shows how the nodes are",
+    remedy: "run 'swarmctl node ls' to see the state of each node",
   });
 }
 
-/** A command that sets a node's availability; `state` ends the sentence "node X …". */
+/** Defines a command that sets a node's availability. `state` completes the sentence "node X …". */
 export function defineAvailabilityCommand(
   summary: string,
   availability: NodeSpecAvailability,

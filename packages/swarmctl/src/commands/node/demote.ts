@@ -9,16 +9,16 @@ interface Flags {
 }
 
 export const nodeDemote: AnyCommand = defineCommand<Flags>({
-  summary: "Make managers workers",
+  summary: "Demote managers to workers",
   argument: { name: "node", completes: "node", isVariadic: true },
   flags: {
-    force: { kind: "switch", summary: "even if the managers lose their quorum by it" },
+    force: { kind: "switch", summary: "demote even if the managers would lose quorum" },
   },
   async run(context, { names, flags }) {
     for (const wanted of names) {
       const node = await findNode(context, wanted);
       const isForced = flags.force === true;
-      // A demotion that waits for the quorum can be forced later.
+      // A pending demotion that is blocked by quorum can still be forced.
       if (node.spec.desiredRole === "WORKER" && !(isForced && node.role === "MANAGER")) {
         throw noChange(`node ${wanted} is already a worker`);
       }

@@ -15,11 +15,11 @@ import { askEngines } from "../ask-engines.ts";
 import { findNode } from "../find-object.ts";
 import { type FormatFlags, formatFlags, writeList } from "../output-flags.ts";
 
-/** The newest version of the API that answers in this shape; older engines have no other. */
+/** The latest API version with this response format. Older engines all use it. */
 const versionMax = 51;
 
 export const nodeDf: AnyCommand = defineCommand<FormatFlags>({
-  summary: "Show what Docker keeps on the disks of nodes, by default of all",
+  summary: "Show Docker disk usage on nodes (default: all nodes)",
   moreArguments: [{ name: "node", completes: "node", isVariadic: true }],
   flags: formatFlags,
   async run(context, { more: names, flags }) {
@@ -39,7 +39,7 @@ export const nodeDf: AnyCommand = defineCommand<FormatFlags>({
   },
 });
 
-/** Nodes that run tasks in another way say so in the place of their engine's version. */
+/** Nodes with another executor report its name instead of an engine version. */
 async function findNodesWithEngine({ client }: CommandContext): Promise<readonly Node[]> {
   const { nodes } = await client.call("ListNodes", {});
   return sortNodes(

@@ -2,7 +2,7 @@ import type { AnyCommand } from "../../define-command.ts";
 import { defineAvailabilityCommand } from "./change-node.ts";
 
 export const nodeDrain: AnyCommand = defineAvailabilityCommand(
-  "Move a node's tasks elsewhere and give it no more",
+  "Move a node's tasks to other nodes and stop scheduling on it",
   "DRAIN",
-  "was already drained",
+  "is already drained",
 );

@@ -20,7 +20,7 @@ interface Flags extends InspectFlags, PrettyFlag {
 }
 
 export const nodeInspect: AnyCommand = defineCommand<Flags>({
-  summary: "Show nodes and their tasks; self is the node of the socket",
+  summary: "Show details of nodes and their tasks; use self for the connected node",
   argument: { name: "node", completes: "node", isVariadic: true },
   flags: { ...inspectFlags, ...prettyFlag, all: allTasksFlag },
   run: (context, input) =>

@@ -29,7 +29,7 @@ export const nodeLs: AnyCommand = defineCommand<ListFlags>({
   },
 });
 
-/** The key by which the swarm signs certificates: during a rotation that of its next root. */
+/** Returns the public key of the signing CA. During a rotation, that is the new root's key. */
 async function loadIssuerKey({ client }: CommandContext): Promise<Uint8Array | undefined> {
   const { clusters } = await client.call("ListClusters", {});
   const { caCert = new Uint8Array(), rootRotation } = clusters[0]?.rootCa ?? {};

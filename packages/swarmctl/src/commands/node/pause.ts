@@ -2,7 +2,7 @@ import type { AnyCommand } from "../../define-command.ts";
 import { defineAvailabilityCommand } from "./change-node.ts";
 
 export const nodePause: AnyCommand = defineAvailabilityCommand(
-  "Give a node no more tasks, and leave it those it has",
+  "Stop scheduling new tasks on a node; existing tasks keep running",
   "PAUSE",
-  "was already paused",
+  "is already paused",
 );

@@ -3,7 +3,7 @@ import { findNode } from "../find-object.ts";
 import { changeNode, noChange } from "./change-node.ts";
 
 export const nodePromote: AnyCommand = defineCommand<object>({
-  summary: "Make nodes managers",
+  summary: "Promote workers to managers",
   argument: { name: "node", completes: "node", isVariadic: true },
   flags: {},
   async run(context, { names }) {

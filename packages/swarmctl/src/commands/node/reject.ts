@@ -4,7 +4,7 @@ import { isPending } from "../../format/membership.ts";
 import { findNode } from "../find-object.ts";
 
 export const nodeReject: AnyCommand = defineCommand<object>({
-  summary: "Turn machines away that ask to become nodes",
+  summary: "Reject pending nodes",
   argument: { name: "node", completes: "node", isVariadic: true },
   flags: {},
   async run(context, { names }) {
@@ -20,7 +20,7 @@ export const nodeReject: AnyCommand = defineCommand<object>({
 function isMember(wanted: string): CliError {
   return new CliError("failed", {
     what: `node ${wanted} cannot be rejected`,
-    why: "it is a member already",
-    remedy: "'swarmctl node remove' takes it out",
+    why: "it is already a member",
+    remedy: "use 'swarmctl node remove' to remove it",
   });
 }

@@ -7,10 +7,10 @@ interface Flags {
 }
 
 export const nodeRemove: AnyCommand = defineCommand<Flags>({
-  summary: "Remove nodes from the cluster for good",
+  summary: "Permanently remove nodes from the swarm",
   argument: { name: "node", completes: "node", isVariadic: true },
   flags: {
-    force: { kind: "switch", short: "f", summary: "even those that are up" },
+    force: { kind: "switch", short: "f", summary: "remove a node even if it is not down" },
   },
   async run(context, { names, flags }) {
     await removeEach(context, names, async (wanted) => {

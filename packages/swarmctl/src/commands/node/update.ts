@@ -13,25 +13,25 @@ interface Flags extends LabelFlags {
 }
 
 export const nodeUpdate: AnyCommand = defineCommand<Flags>({
-  summary: "Change the availability, role or labels of nodes",
+  summary: "Update the availability, role or labels of nodes",
   argument: { name: "node", completes: "node", isVariadic: true },
   flags: {
     availability: choiceFlag(
-      "whether it gets tasks: active; pause for no new ones; drain moves all elsewhere",
+      "availability (pause blocks new tasks, drain also moves existing ones)",
       { active: "ACTIVE", pause: "PAUSE", drain: "DRAIN" },
     ),
-    role: choiceFlag("what it is", { worker: "WORKER", manager: "MANAGER" }),
+    role: choiceFlag("role of the node", { worker: "WORKER", manager: "MANAGER" }),
     ...labelFlags,
   },
   async run(context, { names, flags }) {
     if (Object.keys(flags).length === 0) {
-      const remedy = "give --availability, --role, --label-add key=value or --label-rm key";
-      throw usageError("no change asked for", "there is no flag that says one", remedy);
+      const remedy = "use --availability, --role, --label-add key=value or --label-rm key";
+      throw usageError("nothing to update", "no flags were given", remedy);
     }
     for (const wanted of names) {
       const node = await findNode(context, wanted);
       const isDone = isAsFlagged(node, flags);
-      // SwarmKit's flag has always said so. Scripts with Docker's may run twice.
+      // Go SwarmKit's --label fails when nothing changes. Docker's flags are idempotent, and scripts rely on that.
       if (isDone && flags.label !== undefined) throw noChange(`no change for node ${wanted}`);
       if (!isDone) await changeNode(context, node, (spec) => applyFlags(spec, flags));
       context.write(`${wanted}\n`);
@@ -55,7 +55,7 @@ function isAsFlagged({ spec }: Node, flags: FlagValues<Flags>): boolean {
   return (
     availability === spec.availability &&
     desiredRole === spec.desiredRole &&
-    // Sorted and joined, equal maps give equal texts.
+    // The formatted text is sorted, so equal maps compare equal.
     formatKeyValues(annotations.labels) === formatKeyValues(spec.annotations.labels)
   );
 }

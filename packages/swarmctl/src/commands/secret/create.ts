@@ -14,7 +14,7 @@ interface Flags extends PayloadFlags {
 }
 
 export const secretCreate: AnyCommand = defineCommand<Flags>({
-  summary: "Create a secret from a file, or from standard input",
+  summary: "Create a secret from a file or standard input",
   argument: { name: "name" },
   moreArguments: payloadArguments,
   flags: {
@@ -23,7 +23,7 @@ export const secretCreate: AnyCommand = defineCommand<Flags>({
       kind: "value",
       short: "d",
       placeholder: "driver",
-      summary: "have this driver give the data to each task",
+      summary: "secret driver that supplies the data to each task",
       parse: parseName,
     },
   },
@@ -32,8 +32,8 @@ export const secretCreate: AnyCommand = defineCommand<Flags>({
     const file = findPayloadFile(input);
     const { driver } = flags;
     if (file !== undefined && driver !== undefined) {
-      const what = `both the file ${file} and --driver`;
-      throw usageError(what, "the data has one source", "leave one of them out");
+      const what = `both the file ${file} and --driver were given`;
+      throw usageError(what, "only one data source is allowed", "omit one of them");
     }
     const source =
       driver === undefined

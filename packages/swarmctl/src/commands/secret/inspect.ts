@@ -10,7 +10,7 @@ import {
 } from "../inspect-output.ts";
 
 export const secretInspect: AnyCommand = defineCommand<InspectFlags & PrettyFlag>({
-  summary: "Show secrets, but not their data",
+  summary: "Show details of secrets, without their data",
   argument: { name: "secret", completes: "secret", isVariadic: true },
   flags: { ...inspectFlags, ...prettyFlag },
   run: (context, input) =>

@@ -3,7 +3,7 @@ import { findSecret } from "../find-object.ts";
 import { removeEach } from "../remove-each.ts";
 
 export const secretRemove: AnyCommand = defineCommand<object>({
-  summary: "Remove secrets that no service uses",
+  summary: "Remove secrets that are not in use",
   argument: { name: "secret", completes: "secret", isVariadic: true },
   flags: {},
   async run(context, { names }) {

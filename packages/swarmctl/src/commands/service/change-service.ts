@@ -3,7 +3,7 @@ import type { CommandContext } from "../../context.ts";
 import { changeNewest } from "../change-newest.ts";
 import { findService } from "../find-object.ts";
 
-/** Has a service be what `change` makes of it. */
+/** Applies `change` to a service's spec, retrying on version conflicts. */
 export async function changeService(
   context: CommandContext,
   seen: Service,

@@ -27,38 +27,41 @@ export const serviceCreate: AnyCommand = defineCommand<WaitFlags>({
   },
 });
 
-/** Other commands take their flags anywhere. Here, as with Docker, those behind the image are the container's. */
+/**
+ * Warns about a service flag after the image. As in Docker, everything after the image is passed to the container,
+ * although other commands accept flags anywhere.
+ */
 function explainMisplaced(word = ""): string {
   const [name] = word.split("=");
   const isOurs = Object.keys(flagsOf("create")).some((key) => flagName(key) === name);
   return isOurs
-    ? `Note: ${name} stands behind the image, so the container gets it; flags of the service come before\n`
+    ? `Note: ${name} comes after the image, so it is passed to the container; put service flags before the image\n`
     : "";
 }
 
 function newSpec(): ServiceSpec {
   const [task, replicated] = [{ container: {} }, { replicas: 1 }];
-  // Docker's client says the mode, too, and templates for its JSON read it.
+  // Docker's client also sets the endpoint mode, and --format templates read it.
   return getCodec("ServiceSpec").create({ task, replicated, endpoint: { mode: "VIP" } });
 }
 
-/** The image and the arguments of its command may stand as words, as with Docker, or behind flags. */
+/** The image and its arguments can be positional, as in Docker, or given with --image and --args. */
 function addWords(flags: Values, [image, ...args]: readonly string[]): Values {
-  // A variable of the shell that is not set leaves an empty word.
+  // An unset shell variable expands to an empty argument.
   if (image === undefined || image.trim() === "") {
     if (image === undefined && flags["image"] !== undefined) return flags;
-    const remedy = "name it after all flags, or with --image <image>";
-    throw usageError("the image is missing", "a service needs one", remedy);
+    const remedy = "specify it after all flags, or with --image <image>";
+    throw usageError("the image is missing", "every service requires one", remedy);
   }
   if (flags["image"] !== undefined) {
-    const why = `--image ${flags["image"]} is there, and the word ${image}`;
-    const remedy = "leave --image out, or give arguments with --args";
-    throw usageError("the image is there twice", why, remedy);
+    const why = `both --image ${flags["image"]} and the argument ${image} were given`;
+    const remedy = "omit --image, or pass arguments with --args";
+    throw usageError("the image is specified twice", why, remedy);
   }
   if (args.length === 0) return { ...flags, image };
   if (flags["args"] !== undefined) {
-    const why = "--args is there, and words behind the image";
-    throw usageError("the arguments are there twice", why, "leave --args out");
+    const why = "both --args and arguments after the image were given";
+    throw usageError("the arguments are specified twice", why, "omit --args");
   }
   return { ...flags, image, args };
 }

@@ -7,7 +7,7 @@ import {
 import type { CommandContext } from "../../context.ts";
 import { CliError } from "../../errors.ts";
 
-/** The variables of some files; of two with one name the later counts. Throws CliError for what is none. */
+/** Reads variables from env files. Later definitions override earlier ones. Throws CliError for an invalid file. */
 export async function readEnvironmentFiles(
   context: CommandContext,
   paths: readonly string[] = [],
@@ -19,7 +19,7 @@ export async function readEnvironmentFiles(
       const what = `cannot use ${path === "-" ? "standard input" : path} for --env-file`;
       throw new CliError("failed", { what, why: parsed.why, remedy: parsed.remedy });
     }
-    // As Docker: a name alone stands for the user's own variable, or for none.
+    // As in Docker, a bare name takes its value from the user's environment and is dropped if unset.
     const filled = fillVariables(parsed.value, context.environment);
     variables = mergeVariables(
       variables,
@@ -29,7 +29,7 @@ export async function readEnvironmentFiles(
   return variables;
 }
 
-/** The variables of both; where both have one, the second counts. */
+/** Merges two lists of variables. The second list takes precedence. */
 function mergeVariables(
   first: readonly Variable[],
   second: readonly Variable[],

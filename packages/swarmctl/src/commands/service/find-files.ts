@@ -1,11 +1,11 @@
-// Secrets and configs of a service's containers.
+// Resolves the secrets and configs that a service references.
 import type { ConfigReference, FileTarget, SecretReference } from "@swarmkit/proto/types";
 import type { FileReference } from "../../args/file-reference.ts";
 import type { CommandContext } from "../../context.ts";
 import type { ObjectKind } from "../../define-command.ts";
 import { notFound } from "../find-object.ts";
 
-/** Asks the manager which secrets are meant. Throws CliError for one that does not exist. */
+/** Resolves secret names to references. Throws CliError if a secret does not exist. */
 export async function findSecrets(
   { client }: CommandContext,
   wanted: readonly FileReference[] = [],
@@ -21,7 +21,7 @@ export async function findSecrets(
   }));
 }
 
-/** Asks the manager which configs are meant. Throws CliError for one that does not exist. */
+/** Resolves config names to references. Throws CliError if a config does not exist. */
 export async function findConfigs(
   { client }: CommandContext,
   wanted: readonly FileReference[] = [],

@@ -73,10 +73,13 @@ describe("the version of an image", () => {
 
   test.each([
     [isDown, "registry r.example: it does not answer"],
-    [fails(new RpcError("UNIMPLEMENTED", "unknown service")), "this manager cannot ask registries"],
+    [
+      fails(new RpcError("UNIMPLEMENTED", "unknown service")),
+      "this manager does not support registry lookups",
+    ],
     [
       fails(new RpcError("FAILED_PRECONDITION", "registry r.example: it wants credentials")),
-      "registry r.example: it wants credentials; --with-registry-auth gives yours",
+      "registry r.example: it wants credentials; use --with-registry-auth to send your credentials",
     ],
     [
       fails(new CliError("timeout", { what: "no answer", why: "it took too long", remedy: "" })),
@@ -88,8 +91,8 @@ describe("the version of an image", () => {
       exitCode: 0,
       stdout: "newserviceid\n",
       stderr:
-        `Warning: image r.example/shop:2 was not looked up (${why}): each node runs what it has or ` +
-        "finds by that name, which may be different versions\n",
+        `Warning: cannot resolve image r.example/shop:2 (${why}): each node resolves the tag ` +
+        "itself, so nodes may run different versions\n",
     });
     expect(taskOf(created)).toMatchObject({ container: { image: "r.example/shop:2" } });
   });
@@ -98,7 +101,7 @@ describe("the version of an image", () => {
     const words = "update -d shop --replicas 5 --image r.example/shop";
     const updated = await run(words, isDown);
     expect(taskOf(updated)).toMatchObject({ container: { image: old } });
-    expect(updated.stderr).toContain("the service keeps the version that it has\n");
+    expect(updated.stderr).toContain("the service keeps its current digest\n");
   });
 
   test("is the digest that the user names, also when the registry is down", async () => {
@@ -133,8 +136,8 @@ describe("an image that its registry does not have", () => {
       expect(refused).toMatchObject({
         exitCode: 3,
         stderr:
-          `Error: cannot update to image ${image}: registry r.example: it has no such image; correct ` +
-          "the name or push the image; if the nodes already have it, give --no-resolve-image\n",
+          `Error: cannot update to image ${image}: registry r.example: it has no such image; fix ` +
+          "the name or push the image; if the nodes already have it, use --no-resolve-image\n",
       });
       expect(refused.calls.map(({ method }) => method)).not.toContain("UpdateService");
     },
@@ -194,8 +197,7 @@ describe("credentials", () => {
     const words = "create -d --name a --image shop --with-registry-auth";
     expect(await run(words, answers(2), { logins })).toMatchObject({
       exitCode: 0,
-      stderr:
-        "Warning: you have no credentials for registry docker.io: 'docker login' makes them\n",
+      stderr: "Warning: no credentials found for registry docker.io; run 'docker login' first\n",
     });
   });
 });

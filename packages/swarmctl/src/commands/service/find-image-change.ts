@@ -1,4 +1,4 @@
-// Which version of its image a service gets, and with whose credentials nodes pull it.
+// Resolves a service's image to a digest and finds the registry credentials that nodes pull it with.
 import type { ContainerSpec, Placement, Platform, ServiceSpec } from "@swarmkit/proto/types";
 import { defaultPlacement, isSameTag, parseImageName } from "@swarmkit/spec";
 import { RpcError } from "../../client/rpc-error.ts";
@@ -6,28 +6,28 @@ import type { CommandContext } from "../../context.ts";
 import { CliError } from "../../errors.ts";
 import { changeTask, containerPart } from "./settings/parts.ts";
 
-/** What the command line says about it. */
+/** The image-related flags. */
 interface ImageValues {
   readonly image?: string;
   readonly noResolveImage?: boolean;
   readonly withRegistryAuth?: boolean;
-  /** An image that its registry does not have is only a warning. */
+  /** Treat an image that is missing from its registry as a warning. */
   readonly mayBeMissing?: boolean;
-  /** The registry has resolved another tag of the repository, so the image is not one that only the nodes have. */
+  /** The registry resolved another tag of this repository, so the image is not local to the nodes. */
   readonly isKnownRepository?: boolean;
 }
 
-/** What the flags make of a service's image. */
+/** The effect of the flags on a service's image. */
 export interface ImageChange {
   readonly apply: (spec: ServiceSpec) => ServiceSpec;
-  /** For stderr once the service is changed, line ends included; empty if all is well. */
+  /** A warning to print on stderr after the update, including its newline. Empty if there is none. */
   readonly warning: string;
 }
 
 /**
- * Asks the manager which version is meant, so that all nodes run the same one. Goes on without when the registry or
- * the manager cannot tell, but throws when the registry of the service's current image does not have the new one.
- * `present` is the container that the service has so far.
+ * Asks the manager to resolve the image to a digest, so that all nodes run the same version. Continues without a digest
+ * if the lookup fails, but throws if the registry of the service's current image does not have the new one. `present`
+ * is the service's current container spec.
  */
 export async function findImageChange(
   context: CommandContext,
@@ -76,15 +76,15 @@ async function findLogin(context: CommandContext, image: string): Promise<Login>
   const auth = await context.findRegistryAuth(registry);
   const warning =
     auth === undefined
-      ? `Warning: you have no credentials for registry ${registry}: 'docker login' makes them\n`
+      ? `Warning: no credentials found for registry ${registry}; run 'docker login' first\n`
       : "";
   return { auth, warning };
 }
 
 interface Version {
-  /** Undefined for the one that the service has. */
+  /** Undefined to keep the current image. */
   readonly image: string | undefined;
-  /** Undefined for those that the service has. */
+  /** Undefined to keep the current platforms. */
   readonly platforms: readonly Platform[] | undefined;
   readonly warning?: string;
 }
@@ -100,34 +100,34 @@ async function findVersion(
   image: string,
   { auth, mustExist, present }: Known,
 ): Promise<Version> {
-  // The manager says what is wrong with a name when it is to keep it.
+  // The manager reports an invalid image name when it validates the spec.
   if (parseImageName(image) === undefined) return { image, platforms: [] };
   const registryAuth = auth ?? findStoredAuth(image, present);
   try {
     return await client.call("ResolveImage", { image, registryAuth });
   } catch (error) {
     const why = explain(error, auth !== undefined);
-    // Nodes would no longer agree on one version, and nobody knows of a newer one.
+    // Keep the existing digest. Dropping it could leave nodes on different versions, and no newer one is known.
     const isKnown = present !== undefined && isPinnedVersionOf(present.image, image);
     const isMissing = error instanceof RpcError && error.status === "NOT_FOUND";
     if (isMissing && !isKnown && mustExist) throw missingImage(image, why);
     const result = isKnown
-      ? "the service keeps the version that it has"
-      : "each node runs what it has or finds by that name, which may be different versions";
-    const warning = `Warning: image ${image} was not looked up (${why}): ${result}\n`;
+      ? "the service keeps its current digest"
+      : "each node resolves the tag itself, so nodes may run different versions";
+    const warning = `Warning: cannot resolve image ${image} (${why}): ${result}\n`;
     if (isKnown) return { image: present.image, platforms: undefined, warning };
     return { image, platforms: [], warning };
   }
 }
 
-/** Whether `pinned` has a digest that `image` stands for, as far as anyone knows without the registry. */
+/** Whether `pinned` is `image` with a digest, as far as can be determined without the registry. */
 function isPinnedVersionOf(pinned: string, image: string): boolean {
   const [known, wanted] = [parseImageName(pinned)?.digest, parseImageName(image)?.digest];
   if (known === undefined || (wanted !== undefined && wanted !== known)) return false;
   return image === pinned || isSameTag(image, pinned);
 }
 
-/** Then the service's images come from that registry, and are not loaded on each node. */
+/** Whether the current image was resolved by the same registry, and so was not preloaded on the nodes. */
 function wasResolvedThere(image: string, present: ContainerSpec | undefined): boolean {
   return present?.image.includes("@") === true && isSameRegistry(image, present.image);
 }
@@ -136,12 +136,11 @@ function missingImage(image: string, why: string): CliError {
   return new CliError("not-found", {
     what: `cannot update to image ${image}`,
     why,
-    remedy:
-      "correct the name or push the image; if the nodes already have it, give --no-resolve-image",
+    remedy: "fix the name or push the image; if the nodes already have it, use --no-resolve-image",
   });
 }
 
-/** A service's credentials are for the registry of its image alone. */
+/** A service's stored credentials are only sent to the registry of its current image. */
 function findStoredAuth(image: string, present: ContainerSpec | undefined): string {
   return isSameRegistry(image, present?.image ?? "")
     ? (present?.pullOptions?.registryAuth ?? "")
@@ -152,16 +151,18 @@ function isSameRegistry(left: string, right: string): boolean {
   return parseImageName(left)?.registry === parseImageName(right)?.registry;
 }
 
-/** Why there is no answer. Throws the error if the command cannot go on either. */
+/** Explains why the lookup failed. Rethrows errors that are fatal to the command. */
 function explain(error: unknown, hasLogin: boolean): string {
   if (error instanceof CliError && error.kind === "timeout") return error.parts.why;
   if (!(error instanceof RpcError)) throw error;
-  if (error.status === "UNIMPLEMENTED") return "this manager cannot ask registries";
+  if (error.status === "UNIMPLEMENTED") return "this manager does not support registry lookups";
   const isRefused = error.status === "FAILED_PRECONDITION" && !hasLogin;
-  return isRefused ? `${error.message}; --with-registry-auth gives yours` : error.message;
+  return isRefused
+    ? `${error.message}; use --with-registry-auth to send your credentials`
+    : error.message;
 }
 
-/** Platforms are the image's: those of the one before would keep tasks from their nodes. */
+/** Platforms belong to the image. Keeping those of the previous image could exclude suitable nodes. */
 function applyPlatforms(
   placement: Placement | undefined,
   platforms: readonly Platform[] | undefined,

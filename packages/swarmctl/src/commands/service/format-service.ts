@@ -5,7 +5,7 @@ import { formatReplicas } from "../../format/service-table.ts";
 import { formatAgo } from "../../format/time.ts";
 import { detailsAt } from "./settings/table.ts";
 
-/** What there is to know about a service. */
+/** Formats a service for `service inspect`. */
 export function formatService(
   service: Service,
   facts: { readonly counts: TaskCounts | undefined; readonly nowMs: number },

@@ -22,14 +22,14 @@ interface Flags extends InspectFlags, PrettyFlag {
 }
 
 export const serviceInspect: AnyCommand = defineCommand<Flags>({
-  summary: "Show services and their tasks",
+  summary: "Show details of services and their tasks",
   argument: { name: "service", completes: "service", isVariadic: true },
   flags: { ...inspectFlags, ...prettyFlag, all: allTasksFlag },
   run: (context, input) =>
     inspectAll(context, input, {
       find: (wanted) => findService(context, wanted),
       makeText: (service) => formatWithTasks(context, service, input.flags.all),
-      // Docker's own command asks for the defaults, too.
+      // `docker service inspect` also fills in the defaults.
       toDocker: ({ toDockerService }, service) =>
         toDockerService({ ...service, spec: insertDefaults(service.spec) }),
     }),
@@ -56,7 +56,7 @@ async function formatWithTasks(
   return summary + formatDetails(taken) + formatTasksBelow(context, tasks, { all, nodeNames });
 }
 
-/** For display only: a spec refers to its networks by id. */
+/** Replaces network IDs with names, for display only. */
 async function withNetworkNames(context: CommandContext, service: Service): Promise<Service> {
   const { spec } = service;
   const idPrefixes = spec.task.networks.map(({ target }) => target);

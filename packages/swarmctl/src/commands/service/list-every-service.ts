@@ -1,4 +1,4 @@
-// All services of the swarm, which may be many: a manager is asked for no more than is shown.
+// Lists all services page by page, requesting only the fields that are displayed.
 import type { Service } from "@swarmkit/proto/types";
 import type { TaskCounts } from "@swarmkit/spec";
 import type { CommandContext } from "../../context.ts";
@@ -6,7 +6,9 @@ import type { FlagValues } from "../../define-command.ts";
 import type { ListFlags } from "../output-flags.ts";
 import { writeServices } from "./list-services.ts";
 
-/** Prints ids or a table. Rejects with an unknown call, before anything is printed, where the manager has no pages. */
+/**
+ * Prints IDs or a table. If the manager does not support paging, rejects with UNIMPLEMENTED before printing anything.
+ */
 export async function listEveryService(
   context: CommandContext,
   flags: FlagValues<ListFlags>,

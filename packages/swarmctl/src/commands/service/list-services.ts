@@ -1,4 +1,4 @@
-// Services with how many of their tasks run.
+// Lists services with their task counts.
 
 import type { Service } from "@swarmkit/proto/types";
 import { countTasks, type TaskCounts } from "@swarmkit/spec";
@@ -16,7 +16,7 @@ export async function listServices(
   load: () => Promise<readonly Service[]>,
 ): Promise<void> {
   const loading = load();
-  // Under way while the services are: ids alone need none.
+  // Load the counts concurrently with the services. --quiet does not need them.
   const counting = flags.quiet === true ? undefined : loadCounts(context, loading);
   const [listed, counts = new Map()] = await Promise.all([loading, counting]);
   const services = sortServices(filterObjects(serviceKeys, flags.filter, listed));

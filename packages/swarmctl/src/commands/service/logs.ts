@@ -6,7 +6,7 @@ import { type LogFlags, logFlags } from "../log-flags.ts";
 import { showLogs } from "../show-logs.ts";
 
 export const serviceLogs: AnyCommand = defineCommand<LogFlags>({
-  summary: "Show what a service's tasks write",
+  summary: "Show the logs of services",
   argument: { name: "service", completes: "service", isVariadic: true },
   flags: logFlags,
   async run(given, input) {
@@ -22,8 +22,8 @@ export const serviceLogs: AnyCommand = defineCommand<LogFlags>({
 type Input = Pick<CommandInput<LogFlags>, "names" | "flags">;
 
 /**
- * Docker's `-n 2` is `--tail 2`. Here `-n` stands for `--no-resolve`, with every command, and the number is a word like
- * the services' names. It is a number of lines beside a name, unless a service is called so.
+ * Supports Docker's `-n 2` for `--tail 2`. In swarmctl, `-n` is the global `--no-resolve` flag, so the number is parsed
+ * as a service name. It is treated as a line count if there is another name and no service has that name.
  */
 async function readLetterN(
   context: CommandContext,

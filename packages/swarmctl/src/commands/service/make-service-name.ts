@@ -2,12 +2,12 @@ import { parseImageName } from "@swarmkit/spec";
 
 const letters = "abcdefghijkmnpqrstuvwxyz23456789";
 const endingLength = 5;
-/** Longer ones make lists hard to read. */
+/** Longer names make lists hard to read. */
 const imagePartMax = 30;
 
 /**
- * A name for a service that was given none, from its image: `nginx-k7f2q`. Docker's managers make one up as well;
- * SwarmKit's, and ours, refuse a service without. `random` gives numbers from 0 to below 1.
+ * Generates a service name from its image, such as `nginx-k7f2q`. Docker generates missing names on the manager, but Go
+ * SwarmKit and swarmd require one. `random` returns a number in [0, 1).
  */
 export function makeServiceName(image: string, random: () => number): string {
   const repository = parseImageName(image)?.repository ?? "";

@@ -6,7 +6,7 @@ import { findService } from "../find-object.ts";
 import { listTasks, type TaskListFlags, taskListFlags } from "../list-tasks.ts";
 
 export const servicePs: AnyCommand = defineCommand<TaskListFlags>({
-  summary: "List the tasks of services, with what went wrong",
+  summary: "List the tasks of services and their errors",
   argument: { name: "service", completes: "service", isVariadic: true },
   flags: taskListFlags,
   async run(context, { names, flags }) {
@@ -22,7 +22,7 @@ export const servicePs: AnyCommand = defineCommand<TaskListFlags>({
   },
 });
 
-/** No task shows that callers do not get to it. */
+/** Reports published ports that a node cannot open. The task list does not show this problem. */
 async function tellTakenPorts(
   context: CommandContext,
   services: readonly Service[],

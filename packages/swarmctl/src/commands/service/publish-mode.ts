@@ -4,8 +4,8 @@ import type { WantedPort } from "../../args/publish.ts";
 import type { CommandContext } from "../../context.ts";
 
 /**
- * Ports as they will be published. Docker's own choice is the routing mesh. While no node can join it, such a service
- * would wait for ever, so its ports are published on the nodes of its tasks, as `--ports` does.
+ * Fills in the default publish mode. As in Docker, the default is the routing mesh. If no node supports the mesh, the
+ * service would stay pending forever, so host mode is used instead, as with `--ports`.
  */
 export async function choosePublishModes(
   context: CommandContext,
@@ -15,9 +15,9 @@ export async function choosePublishModes(
   const { nodes } = isOpen ? await context.client.call("ListNodes", {}) : { nodes: [] };
   const usual = nodes.some(canJoinMesh) ? "INGRESS" : "HOST";
   if (isOpen && usual === "HOST") {
-    const why = "no node has the routing mesh";
+    const why = "no node supports the routing mesh";
     context.tell(
-      `Note: ${why}: the ports are published on the nodes that run the tasks (mode=host)\n`,
+      `Note: ${why}, so the ports are published only on nodes that run a task (mode=host)\n`,
     );
   }
   return ports.map((port) => ({ ...port, publishMode: port.publishMode ?? usual }));

@@ -3,7 +3,7 @@ import type { CommandContext } from "../../context.ts";
 import type { FlagValues } from "../../define-command.ts";
 import { type WaitFlags, waitAsFlagged } from "./wait-flags.ts";
 
-/** Makes a service what it was before its last update. */
+/** Reverts a service to its previous spec. */
 export async function rollBack(
   context: CommandContext,
   service: Service,
@@ -12,7 +12,7 @@ export async function rollBack(
   const response = await context.client.call("UpdateService", {
     serviceId: service.id,
     serviceVersion: service.meta.version,
-    // The manager checks it, and takes the one before.
+    // The manager validates this spec but applies the previous one.
     spec: service.spec,
     rollback: "PREVIOUS",
   });

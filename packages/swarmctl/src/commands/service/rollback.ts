@@ -4,7 +4,7 @@ import { rollBack } from "./roll-back.ts";
 import { type WaitFlags, waitFlags } from "./wait-flags.ts";
 
 export const serviceRollback: AnyCommand = defineCommand<WaitFlags>({
-  summary: "Go back to what a service was before its last update",
+  summary: "Revert a service to its previous configuration",
   argument: { name: "service", completes: "service" },
   flags: waitFlags,
   async run(context, { names: [wanted], flags }) {

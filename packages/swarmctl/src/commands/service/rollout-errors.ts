@@ -1,78 +1,86 @@
-// How waiting for a service may end, but well.
+// Errors for a service that did not converge.
+import { toDuration } from "@swarmkit/spec";
+import { formatDuration } from "@swarmkit/spec/words";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
 import { CliError } from "../../errors.ts";
 import type { Verdict } from "../../rollout/judge.ts";
 
-/** The error for a wait that did not succeed. `update` is how the user changes the service. */
+/** Builds the error for a failed wait. `update` describes how the user can change the service. */
 export function endOf(
   verdict: Exclude<Verdict, { kind: "done" }>,
   name: string,
+  timeoutMs: number | undefined,
   update = `'swarmctl service update ${name}'`,
 ): CliError {
-  const see = `'swarmctl service ps ${name}' shows its tasks`;
+  const see = `run 'swarmctl service ps ${name}' to see its tasks`;
   switch (verdict.kind) {
     case "under-way": {
-      const why = "the time is over, and it goes on in the swarm";
+      const why = `timed out after ${formatTimeout(timeoutMs ?? 0)}; the update continues in the background`;
       return new CliError("timeout", {
-        what: `service ${name} is not there yet`,
+        what: `service ${name} has not converged`,
         why,
         remedy: see,
       });
     }
     case "removed": {
-      const why = "somebody else did it meanwhile";
+      const why = "another client removed it while this command was waiting";
       const parts = {
         what: `service ${name} was removed`,
         why,
-        remedy: "create it again if need be",
+        remedy: "create it again if you still need it",
       };
       return new CliError("conflict", parts);
     }
     case "paused": {
-      const ways = [`${update} goes on with another spec`, ...describeWayBack(verdict, name)];
-      const remedy = ways.join(", ");
-      const parts = { what: `service ${name} is paused`, why: verdict.why, remedy };
+      const ways = [`use ${update} to apply a fix`, ...describeWayBack(verdict, name)];
+      const remedy = ways.join(", or ");
+      const parts = { what: `the update of service ${name} is paused`, why: verdict.why, remedy };
       return new CliError("not-converged", parts);
     }
     case "failed": {
-      const parts = { what: `service ${name} does not run`, why: verdict.why, remedy: see };
+      const parts = { what: `service ${name} failed`, why: verdict.why, remedy: see };
       return new CliError("not-converged", parts);
     }
     case "crash-loop": {
-      const remedy = `fix the cause and deploy again; 'swarmctl service logs ${name}' shows more`;
+      const remedy = `fix the cause and deploy again; run 'swarmctl service logs ${name}' for details`;
       const parts = { what: `service ${name} keeps crashing`, why: verdict.why, remedy };
       return new CliError("not-converged", parts);
     }
     case "rolled-back": {
-      const remedy = `it runs as before; ${update} tries another spec`;
+      const remedy = `it is running its previous configuration; use ${update} to try again`;
       const parts = { what: `service ${name} was rolled back`, why: verdict.why, remedy };
       return new CliError("rolled-back", parts);
     }
   }
 }
 
-/** Says which image a rollback leads to: after several updates it need not be the last one. */
+/** Formats a timeout without trailing zero units: `5m` rather than `5m0s`. */
+function formatTimeout(timeoutMs: number): string {
+  return formatDuration(toDuration(timeoutMs)).replace(/(?<=h)0m0s$|(?<=m)0s$/, "");
+}
+
+/** Names the image that a rollback would restore. After several updates, it may not be the most recent one. */
 function describeWayBack(
   { wayBack }: Extract<Verdict, { kind: "paused" }>,
   name: string,
 ): readonly string[] {
   const rollback = `'swarmctl service rollback ${name}'`;
   if (wayBack.kind === "none") return [];
-  if (wayBack.kind === "once-more") return [`${rollback} tries once more`];
+  if (wayBack.kind === "once-more") return [`${rollback} to retry the rollback`];
   const { image = "" } = wayBack;
-  return [`${rollback} goes back${image === "" ? "" : ` to ${image}`}`];
+  return [`${rollback} to roll back${image === "" ? "" : ` to ${image}`}`];
 }
 
-/** An error that ended the waiting: what was asked for goes on without us, which its words must say. */
+/** Rewords an error that interrupted the wait, to make clear that the operation itself continues. */
 export function lostSight(error: unknown, name: string): unknown {
-  const remedy = `'swarmctl service ps ${name}' shows how far it is`;
+  const remedy = `run 'swarmctl service ps ${name}' to see the progress`;
   const known = error instanceof RpcError ? describeRpcError(error, "watching") : error;
   if (!(known instanceof CliError)) return error;
   if (known.kind === "interrupted") {
-    const why = `what was asked of service ${name} goes on in the swarm`;
+    const why = `the update of service ${name} continues in the background`;
     return new CliError("interrupted", { what: "stopped waiting", why, remedy }, { cause: error });
   }
   if (known.kind !== "unavailable" && !(error instanceof RpcError)) return error;
-  const what = `service ${name} goes on in the swarm, but it cannot be watched`;
+  const what = `cannot watch service ${name}, whose update continues in the background`;
   return new CliError(known.kind, { what, why: known.parts.why, remedy }, { cause: error });
 }

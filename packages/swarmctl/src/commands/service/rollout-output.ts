@@ -5,23 +5,23 @@ import { formatCounts, formatLive } from "../../format/rollout.ts";
 import { LiveArea } from "../../live-area.ts";
 import type { Progress } from "../../rollout/rollout.ts";
 
-/** Most lines of tasks on their way that a terminal shows at a time. */
+/** Maximum number of in-progress task lines shown on a terminal. */
 const liveRowsMax = 20;
-/** A terminal is written to no more often than this, in milliseconds. */
+/** Minimum interval between redraws, in milliseconds. */
 const frameMs = 100;
 const waitingHint =
-  "This command waits until they run: --timeout 60s would limit that, and Ctrl-C ends it; the service stays";
+  "Waiting until the tasks are running. Use --timeout 60s to limit the wait, or press Ctrl-C to stop waiting; the service is not affected";
 
 /**
- * Says how a service comes along: a line for each task, or, on a terminal, lines that change, and one for good
- * for each problem.
+ * Prints the progress of a rollout, one line per task event. On a terminal, progress lines are redrawn in place and
+ * only problems stay on screen.
  */
 export class RolloutOutput {
   readonly #context: CommandContext;
   readonly #options: { readonly nodeNames: NamesById; readonly isQuiet: boolean };
   readonly #live: LiveArea | undefined;
   #lastFrameMs = -Infinity;
-  /** What the next frame leaves behind for good. */
+  /** Permanent lines to print with the next frame. */
   #lasting: string[] = [];
   #frameDueMs = Infinity;
   #isHinted = false;
@@ -35,19 +35,19 @@ export class RolloutOutput {
     this.#live = context.terminal && new LiveArea(context.outputs.stderr);
   }
 
-  /** When to show the same once more, since this time it came too soon after the last. */
+  /** When to redraw, if the last frame was skipped by the rate limit. */
   get frameDueMs(): number {
     return this.#frameDueMs;
   }
 
-  /** Says a line that has to do with no task. */
+  /** Prints a line that is not about a specific task. */
   say(line: string): void {
     if (this.#options.isQuiet) return;
     if (this.#live === undefined) this.#context.tell(`${line}\n`);
     else this.#live.draw([line], []);
   }
 
-  /** Prints what is new about a service's tasks. On a terminal only problems stay, from the next frame on. */
+  /** Prints new task events. On a terminal, only problems are printed, with the next frame. */
   report({ news }: Progress): void {
     if (this.#options.isQuiet) return;
     const shown = this.#live === undefined ? news : news.filter(({ isProblem }) => isProblem);
@@ -60,7 +60,7 @@ export class RolloutOutput {
     this.#print([formatCounts(service, instances)]);
   }
 
-  /** Draws the tasks that a service still waits for, on a terminal. */
+  /** On a terminal, draws the tasks that the service is still waiting for. */
   draw(service: Service | undefined, progress: Progress): void {
     if (this.#options.isQuiet || this.#live === undefined) return;
     const nowMs = this.#context.now();
@@ -72,7 +72,7 @@ export class RolloutOutput {
     this.#flush(this.#frame(service, progress));
   }
 
-  /** Ends the lines that change. */
+  /** Clears the live area. */
   finish(): void {
     if (!this.#options.isQuiet) this.#flush([]);
   }
@@ -88,7 +88,7 @@ export class RolloutOutput {
     this.#lasting = [];
   }
 
-  /** The way out, once, when something may never come about: a script would wait with us. */
+  /** Returns a one-time hint about --timeout when the wait may never finish, which would hang a script. */
   #takeHint(news: Progress["news"]): readonly string[] {
     if (this.#isHinted || this.#context.timeoutMs !== undefined) return [];
     this.#isHinted = news.some(({ isWaiting }) => isWaiting === true);

@@ -8,12 +8,12 @@ import { changeService } from "./change-service.ts";
 import { type WaitFlags, waitAsFlagged, waitFlags } from "./wait-flags.ts";
 
 export const serviceScale: AnyCommand = defineCommand<WaitFlags>({
-  summary: "Change how many tasks services have",
+  summary: "Set the number of replicas of services",
   argument: { name: "service=count", completes: "service", isVariadic: true },
   flags: waitFlags,
   async run(context, { names, flags }) {
     const sizes = joinWords(names).map(parseSize);
-    // All are looked at before the first is changed.
+    // Validate all services before changing any.
     const found: { readonly service: Service; readonly replicas: number }[] = [];
     for (const { name, replicas } of sizes) {
       const service = await findService(context, name);
@@ -23,7 +23,7 @@ export const serviceScale: AnyCommand = defineCommand<WaitFlags>({
     const changed: (Service | undefined)[] = [];
     for (const { service, replicas } of found) {
       if (isUpdatePaused(service) && service.spec.replicated?.replicas === replicas) {
-        // To send the same spec once more would make the update go on.
+        // Sending the same spec again would resume the paused update.
         changed.push(service);
         context.write(`${service.id}\n`);
         continue;
@@ -36,7 +36,7 @@ export const serviceScale: AnyCommand = defineCommand<WaitFlags>({
   },
 });
 
-/** `web 5` can only mean `web=5`. */
+/** Accepts `web 5` as `web=5`. */
 function joinWords(words: readonly string[]): readonly string[] {
   const isPair = words.length === 2 && /^[^=]+ \d+$/.test(words.join(" "));
   return isPair ? [words.join("=")] : words;
@@ -48,7 +48,7 @@ function parseSize(text: string): ServiceSize {
   return size.value;
 }
 
-/** Throws when the service has no size. A job's size is how many of its tasks are to complete. */
+/** Throws for a global service. For a job, the count is the total number of completions. */
 function resize(spec: ServiceSpec, replicas: number): ServiceSpec {
   const { replicated, replicatedJob } = spec;
   if (replicated !== undefined) return { ...spec, replicated: { ...replicated, replicas } };
@@ -56,5 +56,5 @@ function resize(spec: ServiceSpec, replicas: number): ServiceSpec {
     return { ...spec, replicatedJob: { ...replicatedJob, totalCompletions: replicas } };
   }
   const what = `cannot scale service ${spec.annotations.name}`;
-  throw usageError(what, "it has one task on each node", "leave it out");
+  throw usageError(what, "a global service runs one task per node", "omit it");
 }

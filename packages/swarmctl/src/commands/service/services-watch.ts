@@ -1,4 +1,4 @@
-// Follows services on one watch stream until they run or one of them fails, and reports their progress on stderr.
+// Watches services on a single stream until they converge or one fails, and reports progress on stderr.
 import type { Service, WatchMessage } from "@swarmkit/proto/types";
 import { RpcError } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../context.ts";
@@ -19,9 +19,9 @@ export interface WatchOptions {
 
 export interface AddedService {
   readonly service: Service;
-  /** Tasks that have not changed since this version are no news. */
+  /** Tasks that have not changed since this version are not reported. */
   readonly sinceIndex: number;
-  /** A rollback is what the user wants, and no failure. */
+  /** The user requested a rollback, so it does not count as a failure. */
   readonly isRollback: boolean;
 }
 
@@ -31,7 +31,10 @@ export interface WatchFailure {
   readonly verdict: Exclude<Verdict, { readonly kind: "done" }>;
 }
 
-/** A watch takes 100 entries, two for each service. Beyond that all services are watched, and filtered here. */
+/**
+ * A watch accepts 100 entries, and each service needs two. Above this limit, all services are watched and filtered
+ * locally.
+ */
 const filteredServicesMax = 49;
 
 export class ServicesWatch {
@@ -41,7 +44,7 @@ export class ServicesWatch {
   readonly #output: RolloutOutput;
   readonly #ports = new PortNews();
   readonly #services = new Map<string, WatchedService>();
-  /** The last time at which some service was still starting. Others may crash until it is up. */
+  /** When a service was last seen starting. Other services may crash until it is up. */
   #startingMs = -Infinity;
 
   static async open(context: CommandContext, options: WatchOptions): Promise<ServicesWatch> {
@@ -55,7 +58,7 @@ export class ServicesWatch {
     this.#output = new RolloutOutput(context, { nodeNames, isQuiet: options.isQuiet });
   }
 
-  /** A service that is already followed keeps what is known of it. */
+  /** Adding a service that is already watched keeps its state. */
   add({ service, sinceIndex, isRollback }: AddedService): void {
     if (this.#services.has(service.id)) return;
     const nowMs = this.#context.now();
@@ -68,7 +71,10 @@ export class ServicesWatch {
     this.#services.delete(id);
   }
 
-  /** Resolves with undefined when the named services all run at the same time. A failure of any service ends the wait. */
+  /**
+   * Resolves with undefined once all the named services are running at the same time. A failure of any service ends the
+   * wait.
+   */
   async until(names: ReadonlySet<string>): Promise<WatchFailure | undefined> {
     const context = this.#context;
     const deadlineMs = context.now() + (context.timeoutMs ?? Infinity);
@@ -78,7 +84,7 @@ export class ServicesWatch {
       const stream = context.client.watch({ entries: this.#listEntries() });
       const messages = new TimedIterator(stream, context.pause);
       try {
-        // The first says that nothing is missed from now on.
+        // The first message confirms that the watch is established.
         await messages.next(Infinity);
         await this.#list([...this.#services.values()]);
         patience.succeeded();
@@ -155,7 +161,7 @@ export class ServicesWatch {
     if (outdated.length > 0) return await this.#list(outdated);
     const wakeMs = all.reduce((soonest, { checkAtMs }) => Math.min(soonest, checkAtMs), latestMs);
     const result = await messages.next(wakeMs - this.#context.now());
-    if (result?.done === true) throw new RpcError("UNAVAILABLE", "the watch has ended");
+    if (result?.done === true) throw new RpcError("UNAVAILABLE", "the watch stream closed");
     if (result === undefined) return;
     this.#ports.apply(result.value);
     for (const event of result.value.events) {
@@ -170,7 +176,8 @@ export class ServicesWatch {
   async #list(listed: readonly WatchedService[]): Promise<void> {
     const { client } = this.#context;
     const serviceIds = listed.map(({ id }) => id);
-    // Before the tasks, so that a newer spec shows as an outdated view rather than as tasks that are up to date.
+    // List services before tasks, so that a concurrent spec change marks the view as outdated instead of making tasks
+    // look up to date.
     const { services } = await client.call("ListServices", { filters: { idPrefixes: serviceIds } });
     const [{ nodes }, { tasks }, upToDate] = await Promise.all([
       client.call("ListNodes", {}),

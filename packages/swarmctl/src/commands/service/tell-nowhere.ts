@@ -4,8 +4,8 @@ import type { CommandContext } from "../../context.ts";
 import { toPrintable } from "../../format/printable.ts";
 
 /**
- * Says so when a service for every node has none: "0 of 0 tasks" looks like success, and is often a typing error in a
- * constraint. It is no failure, since nodes may be labelled later.
+ * Warns when a global service has no eligible node. "0/0 tasks" looks like success but often means a typo in a
+ * constraint. It is not an error, because nodes can be labeled later.
  */
 export async function tellNowhere(context: CommandContext, { spec }: Service): Promise<void> {
   if (!isGlobal(spec)) return;
@@ -18,10 +18,12 @@ export async function tellNowhere(context: CommandContext, { spec }: Service): P
   const why =
     allowed.length === 0 && constraints.length > 0
       ? `no node meets its constraints (${constraints.join(", ")}); label nodes with ` +
-        `'swarmctl node update NODE --label-add KEY=VALUE', or correct them with ` +
+        `'swarmctl node update NODE --label-add KEY=VALUE', or fix the constraints with ` +
         `--constraint-rm and --constraint-add of 'swarmctl service update ${name}'`
-      : "its nodes are down or drained; 'swarmctl node ls' shows them";
-  context.tell(`Note: service ${toPrintable(name)} runs nowhere: ${toPrintable(why)}\n`);
+      : "all eligible nodes are down or drained; run 'swarmctl node ls' to check them";
+  context.tell(
+    `Note: service ${toPrintable(name)} is not running on any node: ${toPrintable(why)}\n`,
+  );
 }
 
 function isUsable({ spec, status }: Node): boolean {

@@ -86,7 +86,7 @@ describe("service update", () => {
         },
       },
     });
-    expect(stderr).toMatch(/^Error: service update failed: update out of sequence; someone else/);
+    expect(stderr).toMatch(/^Error: service update failed: update out of sequence; another client/);
     expect(exitCode).toBe(5);
     expect(calls.filter(({ method }) => method === "UpdateService")).toHaveLength(10);
   });

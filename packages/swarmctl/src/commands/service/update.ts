@@ -21,8 +21,8 @@ interface OwnFlags {
 }
 
 const ownFlags: FlagRecords<OwnFlags> = {
-  rollback: { kind: "switch", summary: "undo the last update" },
-  // Managers rename no service. Scripts that say the name that it has go on.
+  rollback: { kind: "switch", summary: "roll back to the previous configuration" },
+  // Services cannot be renamed. The flag exists for scripts that pass the current name.
   name: {
     ...{ kind: "value", placeholder: "name", summary: "service name", isHidden: true },
     parse: parseName,
@@ -30,7 +30,7 @@ const ownFlags: FlagRecords<OwnFlags> = {
 };
 
 export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & WaitFlags>({
-  summary: "Change what the flags say about a service",
+  summary: "Update a service",
   argument: { name: "service", completes: "service" },
   flags: { ...flagsOf("update"), ...ownFlags, ...waitFlags },
   async run(context, { names: [wanted], flags }) {
@@ -52,20 +52,20 @@ export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & WaitFlags>({
   },
 });
 
-/** Flags that say nothing about what the service shall be. */
+/** Flags that do not affect the spec. */
 const withoutEffect: readonly string[] = ["name", ...Object.keys(waitFlags)];
 
-/** The spec before the last update is taken as it was. */
+/** A rollback restores the previous spec unchanged, so it excludes all other changes. */
 function checkAlone(flags: object): void {
   const others = Object.keys(flags).filter((key) => !withoutEffect.includes(key));
   const other = others.find((key) => key !== "rollback");
   if (other === undefined) return;
   const what = `--rollback and ${flagName(other)} cannot be used together`;
-  const why = "a rollback takes the service as it was before its last update";
+  const why = "a rollback restores the previous configuration unchanged";
   throw usageError(what, why, "roll back first, then update");
 }
 
-/** What is not there need not be taken away: that is as asked, as with Docker. */
+/** As in Docker, removing an item that does not exist succeeds. */
 function takesAwayOnly(flags: object): boolean {
   const asked = Object.keys(flags).filter((key) => !withoutEffect.includes(key));
   return asked.length > 0 && asked.every((key) => /Rm$|^rm[A-Z]/.test(key));
@@ -73,7 +73,7 @@ function takesAwayOnly(flags: object): boolean {
 
 function checkName({ id, spec }: Service, name: string | undefined): void {
   if (name === undefined || name === spec.annotations.name) return;
-  const why = "a service keeps the name that it was created with";
+  const why = "a service cannot be renamed";
   const remedy = `create service ${name}, then remove ${spec.annotations.name || id}`;
   throw usageError("--name cannot be used", why, remedy);
 }
@@ -87,7 +87,7 @@ function isSame(left: ServiceSpec, right: ServiceSpec): boolean {
 function noChanges(wanted: string): CliError {
   return new CliError("failed", {
     what: "no changes detected",
-    why: `service ${wanted} is that way already`,
-    remedy: "change something, or give --force to replace its tasks",
+    why: `service ${wanted} already has these settings`,
+    remedy: "change a setting, or use --force to replace its tasks",
   });
 }

@@ -3,18 +3,22 @@ import type { CommandContext } from "../../context.ts";
 import type { FlagRecords, FlagValues } from "../../define-command.ts";
 import { tellNowhere } from "./tell-nowhere.ts";
 
-/** The flags of commands that wait until a service is as asked. */
+/** Flags of commands that wait for a service to converge. */
 export interface WaitFlags {
   readonly detach: boolean;
   readonly quiet: boolean;
 }
 
 export const waitFlags: FlagRecords<WaitFlags> = {
-  detach: { kind: "switch", short: "d", summary: "do not wait until the tasks run" },
-  quiet: { kind: "switch", short: "q", summary: "say nothing on the way" },
+  detach: {
+    kind: "switch",
+    short: "d",
+    summary: "exit immediately instead of waiting for the tasks to run",
+  },
+  quiet: { kind: "switch", short: "q", summary: "suppress progress output" },
 };
 
-/** Waits for a service unless the flags say otherwise. */
+/** Waits for a service to converge, unless --detach is set. */
 export async function waitAsFlagged(
   context: CommandContext,
   flags: FlagValues<WaitFlags>,
@@ -26,6 +30,6 @@ export async function waitAsFlagged(
     const { awaitService } = await import("./await-service.ts");
     await awaitService(context, { service, isRollback, isQuiet: flags.quiet });
   }
-  // What was asked for is done, whether or not there is an answer to this.
+  // The operation has succeeded, so ignore a failure of this check.
   await tellNowhere(context, service).catch(() => undefined);
 }

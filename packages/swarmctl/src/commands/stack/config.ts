@@ -11,11 +11,11 @@ interface Flags extends FileFlags {
 
 const flagRecords: FlagRecords<Flags> = {
   ...fileFlags,
-  skipInterpolation: { kind: "switch", summary: "leave variables as they are written" },
+  skipInterpolation: { kind: "switch", summary: "do not interpolate variables" },
 };
 
 export const stackConfig: AnyCommand = defineCommand<Flags>({
-  summary: "Print the Compose files as one, or write one for a stack that runs",
+  summary: "Print the merged Compose files, or export a deployed stack as one",
   moreArguments: [{ name: "stack" }],
   flags: flagRecords,
   async run(context, { more: [name], flags }) {
@@ -36,7 +36,7 @@ export const stackConfig: AnyCommand = defineCommand<Flags>({
 function noStack(name: string): CliError {
   return new CliError("not-found", {
     what: `nothing found in stack: ${name}`,
-    why: "no service belongs to it",
-    remedy: "'swarmctl stack ls' shows what there is, and -f names files",
+    why: "the stack has no services",
+    remedy: "run 'swarmctl stack ls' to list stacks, or use -f to specify Compose files",
   });
 }

@@ -14,7 +14,7 @@ interface Flags extends PlanFlags, WaitFlags, YesFlag {
 
 const flagRecords: FlagRecords<Flags> = {
   ...planFlags,
-  dryRun: { kind: "switch", summary: "say what would be done, and do nothing" },
+  dryRun: { kind: "switch", summary: "show the plan without changing anything" },
   ...yesFlag,
   ...waitFlags,
 };
@@ -37,7 +37,7 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
   },
 });
 
-/** Managers hold back only a service that does not run yet. The order of updates depends on this command's waiting. */
+/** Managers enforce dependencies only when a service first starts. Ordering updates requires this command to wait. */
 function warnOfUnorderedUpdates({ tell }: CommandContext, { services }: StackPlan): void {
   const changed = new Set(
     services.flatMap(({ kind, wanted }) => (kind === "keep" ? [] : [wanted.name])),
@@ -54,7 +54,7 @@ function warnOfUnorderedUpdates({ tell }: CommandContext, { services }: StackPla
   }
 }
 
-/** Whoever sits there is asked before anything goes that does not come back by itself. */
+/** On a terminal, asks for confirmation before anything is permanently removed. */
 async function askFirst(
   { confirm }: CommandContext,
   { services, removals }: StackPlan,
@@ -67,7 +67,7 @@ async function askFirst(
   if (await confirm(`Remove ${lost.join(", ")}?`)) return;
   throw new CliError("failed", {
     what: "nothing was changed",
-    why: "you did not say yes",
-    remedy: "leave --prune out to keep what the files do not name",
+    why: "you did not confirm",
+    remedy: "omit --prune to keep objects that are not in the Compose files",
   });
 }

@@ -1,4 +1,4 @@
-// What a stack consists of, found by its label alone: there is no other record of it.
+// Finds a stack's services by label, which is the only record of membership.
 import type { Service } from "@swarmkit/proto/types";
 import { stackLabel, stackOf } from "@swarmkit/spec/stack";
 import type { CommandContext } from "../../context.ts";

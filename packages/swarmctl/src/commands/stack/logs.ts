@@ -4,7 +4,7 @@ import { showLogs } from "../show-logs.ts";
 import { findStackServices } from "./find-stack.ts";
 
 export const stackLogs: AnyCommand = defineCommand<LogFlags>({
-  summary: "Show what the tasks of a stack write",
+  summary: "Show the logs of a stack",
   argument: { name: "stack" },
   flags: logFlags,
   async run(context, { names: [stack], flags }) {

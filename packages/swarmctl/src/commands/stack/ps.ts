@@ -4,16 +4,16 @@ import { listTasks, type TaskListFlags, taskListFlags } from "../list-tasks.ts";
 import { findStackServices } from "./find-stack.ts";
 
 export const stackPs: AnyCommand = defineCommand<TaskListFlags>({
-  summary: "List the tasks of a stack, with what went wrong",
+  summary: "List the tasks of a stack and their errors",
   argument: { name: "stack" },
   flags: taskListFlags,
   async run(context, { names: [stack], flags }) {
     const services = await findStackServices(context, stack);
     if (services.length === 0) {
-      const remedy = "'swarmctl stack ls' shows what there is";
+      const remedy = "run 'swarmctl stack ls' to list stacks";
       const parts = {
         what: `nothing found in stack: ${stack}`,
-        why: "no service belongs to it",
+        why: "the stack has no services",
         remedy,
       };
       throw new CliError("failed", parts);

@@ -13,11 +13,11 @@ interface Flags extends YesFlag {
 
 const flagRecords: FlagRecords<Flags> = {
   ...yesFlag,
-  detach: { kind: "switch", short: "d", summary: "do not wait until all is gone" },
+  detach: { kind: "switch", short: "d", summary: "do not wait for the removal to finish" },
 };
 
 export const stackRemove: AnyCommand = defineCommand<Flags>({
-  summary: "Remove stacks, but for their volumes",
+  summary: "Remove stacks; volumes are kept",
   argument: { name: "stack", isVariadic: true },
   flags: flagRecords,
   async run(context, { names, flags }) {
@@ -44,7 +44,7 @@ async function findParts(
       ...find("config", present.configs),
       ...find("network", present.networks),
     ];
-    // As with Docker, it is no error to want gone what is not there.
+    // As in Docker, removing a stack that does not exist is not an error.
     if (parts.length === 0) context.tell(`Nothing found in stack: ${stack}\n`);
     return parts;
   });
@@ -54,8 +54,8 @@ async function askFirst({ confirm }: CommandContext, stacks: readonly string[]):
   if (confirm === undefined || (await confirm(`Remove ${stacks.join(", ")}?`))) return;
   const parts = {
     what: "nothing was removed",
-    why: "you did not say yes",
-    remedy: "say y, or --yes",
+    why: "you did not confirm",
+    remedy: "answer y, or use --yes",
   };
   throw new CliError("failed", parts);
 }

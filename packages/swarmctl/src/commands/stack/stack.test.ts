@@ -102,7 +102,7 @@ test("a stack becomes what its files say", { timeout }, async () => {
 test("whoever sits there is asked before something goes", { timeout }, async () => {
   const options = { handlers: running(), files };
   const no = await runSwarmctl("stack deploy --prune -d shop", { ...options, answer: false });
-  expect(no.stderr).toContain("nothing was changed: you did not say yes");
+  expect(no.stderr).toContain("nothing was changed: you did not confirm");
   expect(no.calls.filter(({ method }) => /^(?:Create|Update|Remove)/.test(method))).toEqual([]);
   const kept = await runSwarmctl("stack deploy -d shop", { ...options, answer: false });
   expect(kept.exitCode).toBe(0);

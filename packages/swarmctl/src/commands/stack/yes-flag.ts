@@ -5,5 +5,9 @@ export interface YesFlag {
 }
 
 export const yesFlag: FlagRecords<YesFlag> = {
-  yes: { kind: "switch", short: "y", summary: "do not ask before something is removed" },
+  yes: {
+    kind: "switch",
+    short: "y",
+    summary: "do not ask for confirmation before removing anything",
+  },
 };

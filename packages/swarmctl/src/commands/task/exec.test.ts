@@ -108,23 +108,27 @@ describe("task exec", () => {
     [
       "task exec web ls",
       1,
-      "service web stands for no single task: 2 of its tasks run; name one of them: web.1, web.2",
+      "service web has more than one task: 2 tasks are running; specify one of them: web.1, web.2",
     ],
     [
       "task exec idle ls",
       1,
-      "service idle has no task that runs: none of its 1 tasks is RUNNING; 'swarmctl task why idle' says more",
+      "service idle has no running task: none of its 1 tasks is RUNNING; run 'swarmctl task why idle' for details",
     ],
     [
       "task exec idle.1 ls",
       1,
-      "task idle.1 has no container that runs: its state is PREPARING; 'swarmctl task why idle.1' says more",
+      "task idle.1 has no running container: its state is PREPARING; run 'swarmctl task why idle.1' for details",
     ],
-    ["task exec web.1", 2, "no command: nothing is to be run in web.1; write it behind the task"],
+    [
+      "task exec web.1",
+      2,
+      "the command is missing: there is nothing to run in web.1; add it after the task",
+    ],
     [
       "task exec -it web.1 sh",
       2,
-      "cannot use --tty: standard input is no terminal; leave out --tty, or type the command at a terminal",
+      "cannot use --tty: standard input is not a terminal; omit --tty, or run the command from a terminal",
     ],
   ])("%s is refused", async (line, exitCode, message) => {
     expect(await run(line)).toMatchObject({ exitCode, stderr: `Error: ${message}\n`, asked: [] });
@@ -138,7 +142,7 @@ describe("task exec", () => {
     expect(result).toMatchObject({
       exitCode: 5,
       stderr:
-        "Error: the node's Docker engine refuses: container c1 is paused; correct that and try again\n",
+        "Error: the node's Docker Engine rejected the request: container c1 is paused; fix the problem and try again\n",
     });
   });
 });

@@ -19,52 +19,56 @@ interface Flags {
   readonly privileged: boolean;
 }
 
-/** Times that a terminal's size is sent until the command has begun and takes it. */
+/** Maximum attempts to send the terminal size. The engine rejects it until the command has started. */
 const sizeAttemptsMax = 100;
-/** Pause between them, in milliseconds. */
+/** Delay between those attempts, in milliseconds. */
 const sizeAgainDelayMs = 100;
 
-/** The engine's name for a command that it runs in a container. */
+/** Identifies an exec instance on a node's engine. */
 interface Execution {
   readonly nodeId: string;
   readonly id: string;
 }
 
 export const taskExec: AnyCommand = defineCommand<Flags>({
-  summary: "Run a command in a task's container, on whichever node it is",
+  summary: "Run a command in a task's container, on any node",
   argument: { name: "task", completes: "task" },
   moreArguments: [{ name: "command", isVariadic: true, endsFlags: true }],
   flags: {
-    interactive: { kind: "switch", short: "i", summary: "pass standard input on" },
-    tty: { kind: "switch", short: "t", summary: "give the command a terminal" },
+    interactive: { kind: "switch", short: "i", summary: "attach standard input" },
+    tty: { kind: "switch", short: "t", summary: "allocate a pseudo-TTY" },
     env: {
       kind: "list",
       short: "e",
       placeholder: "name=value",
-      summary: "set a variable; a name alone has its value in your shell",
+      summary: "set an environment variable; a bare name takes its value from your shell",
       commas: noComma,
       parse: (items) => {
         const variables = parseVariables(items);
-        // A name alone is no mistake here.
+        // A bare name is valid here.
         return variables.ok ? accept(variables.value) : variables;
       },
     },
-    user: text("u", "user", "run as this user, as name or id, or user:group"),
-    workdir: text("w", "folder", "begin in this folder of the container"),
-    detach: { kind: "switch", short: "d", summary: "do not wait for the command" },
-    privileged: { kind: "switch", summary: "give the command all rights on the node's kernel" },
+    user: text("u", "user", "user name or ID, optionally as user:group"),
+    workdir: text("w", "path", "working directory in the container"),
+    detach: { kind: "switch", short: "d", summary: "run the command in the background" },
+    privileged: { kind: "switch", summary: "give the command extended privileges" },
   },
   async run(context, { names: [name], more: command, flags }) {
     if (command.length === 0) {
-      throw usageError("no command", `nothing is to be run in ${name}`, "write it behind the task");
+      throw usageError(
+        "the command is missing",
+        `there is nothing to run in ${name}`,
+        "add it after the task",
+      );
     }
     const container = await findRunning(context, name);
     const isAttached = flags.detach !== true;
     const keyboard = isAttached ? await context.openKeyboard() : undefined;
     try {
       if (flags.tty === true && flags.interactive === true && keyboard?.isTerminal === false) {
-        const remedy = "leave out --tty, or type the command at a terminal";
-        throw usageError("cannot use --tty", "standard input is no terminal", remedy);
+        const remedy = "omit --tty, or run the command from a terminal";
+        throw usageError("cannot use --tty", "standard input is not a terminal", remedy);
       }
       const execution = await create(context, container, command, { keyboard, flags });
       if (keyboard === undefined) await startDetached(context, execution);
@@ -99,7 +103,7 @@ async function create(
       AttachStderr: isAttached,
       Tty: flags.tty === true,
       Cmd: command,
-      // Names that the shell does not know would be empty variables.
+      // Drop names that are unset in the shell, which would otherwise become empty variables.
       Env: fillVariables(flags.env ?? [], context.environment).filter((each) => each.includes("=")),
       User: flags.user ?? "",
       WorkingDir: flags.workdir ?? "",
@@ -115,7 +119,7 @@ async function startDetached(context: CommandContext, { nodeId, id }: Execution)
   await askEngine(context, { nodeId, method: "POST", path, content: { Detach: true } });
 }
 
-/** Shows what the command writes until it ends, and throws its exit code unless that is 0. */
+/** Streams the command's output until it exits. Throws CommandExit for a non-zero exit code. */
 async function attach(
   context: CommandContext,
   execution: Execution,
@@ -145,12 +149,12 @@ async function attach(
   }
   const path = `/exec/${id}/json`;
   const ended = await askEngine(context, { nodeId, method: "GET", path });
-  // Who leaves a command by Ctrl-P Ctrl-Q leaves it running, without an exit code.
+  // Detaching with Ctrl-P Ctrl-Q leaves the command running, so there is no exit code.
   const { ExitCode: exitCode } = ended as { readonly ExitCode: number | null };
   if (exitCode !== null && exitCode !== 0) throw new CommandExit(exitCode);
 }
 
-/** For engines that take a size at once; others are told when the command has begun. */
+/** The initial terminal size, for engines that support it. Others get a resize request after the command starts. */
 function sizeOf(
   keyboard: Keyboard | undefined,
   flags: FlagValues<Flags>,
@@ -162,8 +166,8 @@ function sizeOf(
 async function* noInput(): AsyncGenerator<Uint8Array, void, undefined> {}
 
 /**
- * The command's terminal is as large as the user's, now and when that changes, until the result is called. That resolves
- * when nothing is under way any more.
+ * Keeps the remote terminal at the size of the local one. Returns a stop function, which resolves once no resize
+ * request is in flight.
  */
 function followSize(
   context: CommandContext,

@@ -4,14 +4,14 @@ import { CliError } from "../../errors.ts";
 import { nameSome } from "../../format/names.ts";
 import { findTask } from "../find-object.ts";
 
-/** A container of a task that runs, and where it is. */
+/** The container of a running task, and its node. */
 export interface RunningContainer {
   readonly task: Task;
   readonly nodeId: string;
   readonly containerId: string;
 }
 
-/** The container of a task, or of a service that has just one that runs. Throws CliError when there is none. */
+/** Finds the container of a task, or of a service with exactly one running task. Throws CliError if there is none. */
 export async function findRunning(
   context: CommandContext,
   wanted: string,
@@ -20,25 +20,25 @@ export async function findRunning(
   const container = toRunning(task);
   if (container !== undefined) return container;
   throw new CliError("failed", {
-    what: `task ${wanted} has no container that runs`,
+    what: `task ${wanted} has no running container`,
     why: `its state is ${task.status.state}`,
-    remedy: `'swarmctl task why ${wanted}' says more`,
+    remedy: `run 'swarmctl task why ${wanted}' for details`,
   });
 }
 
-/** Undefined for a task without a container that runs. */
+/** Returns undefined if the task has no running container. */
 export function toRunning(task: Task): RunningContainer | undefined {
   const { container, state } = task.status;
   if (state !== "RUNNING" || !container?.containerId) return undefined;
   return { task, nodeId: task.nodeId, containerId: container.containerId };
 }
 
-/** `web.1`; a task of a global service has no slot, and is known by its id. */
+/** Returns a name such as `web.1`. A global task has no slot, so its ID is used instead. */
 export function describeTask({ id, serviceAnnotations, slot }: Task): string {
   return slot === 0 ? `${serviceAnnotations.name}.${id}` : `${serviceAnnotations.name}.${slot}`;
 }
 
-/** A service's whole name comes before the beginning of a task's id, as names do everywhere. */
+/** As in other lookups, an exact service name takes precedence over a task ID prefix. */
 async function findOnlyTask({ client }: CommandContext, name: string): Promise<Task | undefined> {
   if (name === "") return undefined;
   const { services } = await client.call("ListServices", { filters: { names: [name] } });
@@ -50,14 +50,14 @@ async function findOnlyTask({ client }: CommandContext, name: string): Promise<T
   if (running.length === 1) return only;
   if (only === undefined) {
     throw new CliError("failed", {
-      what: `service ${name} has no task that runs`,
+      what: `service ${name} has no running task`,
       why: `none of its ${tasks.length} tasks is RUNNING`,
-      remedy: `'swarmctl task why ${name}' says more`,
+      remedy: `run 'swarmctl task why ${name}' for details`,
     });
   }
   throw new CliError("failed", {
-    what: `service ${name} stands for no single task`,
-    why: `${running.length} of its tasks run`,
-    remedy: `name one of them: ${nameSome(running.map(describeTask).sort())}`,
+    what: `service ${name} has more than one task`,
+    why: `${running.length} tasks are running`,
+    remedy: `specify one of them: ${nameSome(running.map(describeTask).sort())}`,
   });
 }

@@ -9,7 +9,7 @@ import { type InspectFlags, inspectAll, inspectFlags } from "../inspect-output.t
 import { loadNodeNames, loadServiceNames } from "../load-names.ts";
 
 export const taskInspect: AnyCommand = defineCommand<InspectFlags>({
-  summary: "Show tasks and those before them in their slots",
+  summary: "Show details of tasks and the history of their slots",
   argument: { name: "task", completes: "task", isVariadic: true },
   flags: inspectFlags,
   run: (context, input) =>

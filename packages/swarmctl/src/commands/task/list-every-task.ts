@@ -1,4 +1,4 @@
-// All tasks of the swarm, which may be many: what can be printed as it comes is.
+// Lists all tasks page by page, streaming the output where the format allows.
 import type { Task, TaskPage } from "@swarmkit/proto/types";
 import type { CommandContext } from "../../context.ts";
 import type { FlagValues } from "../../define-command.ts";
@@ -11,7 +11,7 @@ type Names = Readonly<Record<"serviceNames" | "nodeNames", NamesById>>;
 
 const noNames: Names = { serviceNames: new Map(), nodeNames: new Map() };
 
-/** Rejects with an unknown call, before anything is printed, where the manager has no pages. */
+/** If the manager does not support paging, rejects with UNIMPLEMENTED before printing anything. */
 export async function listEveryTask(
   context: CommandContext,
   flags: FlagValues<ListFlags>,

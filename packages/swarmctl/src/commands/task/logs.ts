@@ -4,7 +4,7 @@ import { type LogFlags, logFlags } from "../log-flags.ts";
 import { showLogs } from "../show-logs.ts";
 
 export const taskLogs: AnyCommand = defineCommand<LogFlags>({
-  summary: "Show what a task writes",
+  summary: "Show the logs of a task",
   argument: { name: "task", completes: "task" },
   flags: logFlags,
   async run(context, { names: [name], flags }) {

@@ -14,7 +14,7 @@ export const taskLs: AnyCommand = defineCommand<Flags>({
   summary: "List tasks",
   flags: { ...listFlags(taskKeys), all: allTasksFlag },
   async run(context, { flags }) {
-    // Pages come in the order of names.
+    // Pages are sorted by name, so they cannot be used with --no-resolve.
     if (flags.filter === undefined && context.resolvesNames) {
       try {
         return await listEveryTask(context, flags, flags.all === true);
@@ -22,7 +22,7 @@ export const taskLs: AnyCommand = defineCommand<Flags>({
         if (!isUnknownCall(error)) throw error;
       }
     }
-    // Who asks for tasks that are to be ended means those.
+    // A desired-state filter implies --all.
     const isAll = flags.all === true || flags.filter?.has("desired-state") === true;
     const filters = isAll ? {} : { desiredStates: wantedTaskStates };
     await listTasks(context, flags, { filters, isCurrent: !isAll, hasErrors: false });

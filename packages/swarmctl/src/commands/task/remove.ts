@@ -3,7 +3,7 @@ import { findTask } from "../find-object.ts";
 import { removeEach } from "../remove-each.ts";
 
 export const taskRemove: AnyCommand = defineCommand<object>({
-  summary: "Remove a task at once; its service gets another",
+  summary: "Remove tasks immediately; their services replace them",
   argument: { name: "task", completes: "task", isVariadic: true },
   flags: {},
   async run(context, { names }) {

@@ -21,15 +21,15 @@ interface Flags extends FormatFlags {
   readonly noStream: boolean;
 }
 
-/** Pause between two looks, in milliseconds; engines take a second or two for each. */
+/** Delay between samples, in milliseconds. An engine takes one or two seconds per sample. */
 const lookAgainDelayMs = 500;
 
 export const taskStats: AnyCommand = defineCommand<Flags>({
-  summary: "Show what tasks use, by default all that run",
+  summary: "Show the resource usage of tasks (default: all running tasks)",
   moreArguments: [{ name: "task", completes: "task", isVariadic: true }],
   flags: {
     ...formatFlags,
-    noStream: { kind: "switch", summary: "look once, and do not go on" },
+    noStream: { kind: "switch", summary: "print one sample and exit" },
   },
   async run(context, { more: names, flags }) {
     const { signal, outputs, widthMax } = context;

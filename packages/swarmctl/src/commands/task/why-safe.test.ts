@@ -36,12 +36,14 @@ async function adviseOnDatabase(
 
 test.each<readonly [string, DeepPartial<Node>, string, RegExp]>([
   ["down", { status: { state: "DOWN" } }, unavailable, /^wait for a to come back/],
-  ["drained", { spec: { availability: "DRAIN" } }, unavailable, /^'swarmctl node activate a'/],
+  ["drained", { spec: { availability: "DRAIN" } }, unavailable, /^run 'swarmctl node activate a'/],
   ["full", {}, `${unmet}; insufficient resources on 1 node`, /^reserve less.*without its data/],
 ])("a pinned database whose node is %s keeps its constraint", async (_, home, reasons, first) => {
   expect(await adviseOnDatabase(home, reasons)).toEqual([
     expect.stringMatching(first),
-    expect.stringMatching(/^keep them: .* without its data \(volume pgdata\), which stays on a;/),
+    expect.stringMatching(
+      /^keep the constraints: .* without its data \(volume pgdata\), which stays on a;/,
+    ),
   ]);
 });
 
@@ -61,7 +63,7 @@ test.each<readonly [DeepPartial<Mount>, boolean]>([
     mount,
   });
   expect(first).toMatch(/^wait for a/);
-  expect(second).toMatch(isTied ? /^keep them/ : /^change them/);
+  expect(second).toMatch(isTied ? /^keep the constraints/ : /^change the constraints/);
 });
 
 test.each([
@@ -103,11 +105,11 @@ test("after a rollback a slot means its running task, and why tells what failed"
   expect((await why("web.2", objects)).taskId).toBe("older");
   for (const wanted of ["web", "web.1", "web.2"]) {
     const { reasons, summary } = await why(wanted, objects);
-    expect(summary).toMatch(/^runs on a/);
+    expect(summary).toMatch(/^is running on a/);
     expect(reasons).toEqual([
       {
         why: "the last update of web was rolled back 40 seconds ago: task newer of the new version failed with exit code 3",
-        remedy: "'swarmctl task logs newer' shows what it wrote",
+        remedy: "run 'swarmctl task logs newer' to see the logs",
       },
     ]);
   }

@@ -11,7 +11,7 @@ import { findTask } from "../find-object.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../inspect-output.ts";
 
 export const taskWhy: AnyCommand = defineCommand<ReportFlags>({
-  summary: "Say why a task, or a service, is not running, and what to do",
+  summary: "Explain why a task or service is not running and suggest a fix",
   argument: { name: "task", completes: "task" },
   flags: reportFlags,
   async run(context, { names: [wanted], flags }) {
@@ -38,7 +38,7 @@ export const taskWhy: AnyCommand = defineCommand<ReportFlags>({
   },
 });
 
-/** A service's whole name comes before the beginning of a task's id, as names do everywhere. */
+/** As in other lookups, an exact service name takes precedence over a task ID prefix. */
 async function findNamedService(
   { client }: CommandContext,
   name: string,
@@ -48,7 +48,7 @@ async function findNamedService(
   return services.length === 1 ? services[0] : undefined;
 }
 
-/** Tasks outlive their service for a moment. */
+/** Returns undefined for a removed service, whose tasks can briefly outlive it. */
 async function findServiceById(
   { client }: CommandContext,
   serviceId: string,
@@ -62,16 +62,19 @@ function noTasks(name: string, service: Service | undefined, nodes: readonly Nod
   const what = `service ${name} has no tasks`;
   const isEmpty = service?.spec.replicated?.replicas === 0;
   if (isEmpty) {
-    const remedy = `'swarmctl service scale ${name}=1' starts one`;
+    const remedy = `run 'swarmctl service scale ${name}=1' to start one`;
     return new CliError("not-found", { what, why: "it was scaled to 0", remedy });
   }
   if (service !== undefined && isGlobal(service.spec)) {
-    const wish =
-      constraints.length === 0 ? "" : ` and is as it wants: ${constraints.join(" and ")}`;
-    const why = `it has one on each node that is up${wish}; of ${nodes.length} none is so`;
-    return new CliError("not-found", { what, why, remedy: "'swarmctl node ls' shows the nodes" });
+    const wish = constraints.length === 0 ? "" : ` that matches ${constraints.join(" and ")}`;
+    const why = `it runs one task on each available node${wish}, and none of the ${nodes.length} nodes qualifies`;
+    return new CliError("not-found", {
+      what,
+      why,
+      remedy: "run 'swarmctl node ls' to check the nodes",
+    });
   }
-  const why = "the leader has made none yet, or they have all ended";
-  const remedy = `'swarmctl service ps ${name}' shows those that have ended`;
+  const why = "the leader has not created any yet, or they have all stopped";
+  const remedy = `run 'swarmctl service ps ${name}' to see its task history`;
   return new CliError("not-found", { what, why, remedy });
 }

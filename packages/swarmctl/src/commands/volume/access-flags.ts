@@ -1,4 +1,4 @@
-// How a new volume may be used, in the words of `docker volume create`.
+// Access mode flags of a new volume, named as in `docker volume create`.
 import type {
   DeepPartial,
   VolumeAccessMode,
@@ -19,30 +19,30 @@ export interface AccessFlags {
 }
 
 export const accessFlags: FlagRecords<AccessFlags> = {
-  scope: choiceFlag("how many nodes may have it at once (default single)", {
+  scope: choiceFlag("whether one or many nodes can use the volume at once (default single)", {
     single: "SINGLE_NODE",
     multi: "MULTI_NODE",
   }),
-  sharing: choiceFlag("which tasks may use it at once (default none: one task)", {
+  sharing: choiceFlag("how tasks can share the volume (default none, a single task)", {
     none: "NONE",
     readonly: "READ_ONLY",
     onewriter: "ONE_WRITER",
     all: "ALL",
   }),
-  type: choiceFlag("mount it as a directory, or give it as a block device (default mount)", {
+  type: choiceFlag("use as a filesystem or as a block device (default mount)", {
     mount: "mount",
     block: "block",
   }),
   fsType: {
     kind: "value",
     placeholder: "type",
-    summary: "its file system, for example ext4 (default: the plug-in's)",
+    summary: "filesystem type, for example ext4 (default: chosen by the plugin)",
     parse: parseName,
   },
   mountFlags: {
     kind: "list",
     placeholder: "flag",
-    summary: "flags to mount it with, for example noatime",
+    summary: "mount options, for example noatime",
     parse: parseTexts,
   },
 };
@@ -52,7 +52,7 @@ export function toAccessMode(flags: FlagValues<AccessFlags>): DeepPartial<Volume
   if (type !== "block") return { scope, sharing, mount: { fsType, mountFlags } };
   if (fsType !== "" || mountFlags.length > 0) {
     const why = "a block device is not mounted";
-    throw usageError("--fs-type and --mount-flags have no use", why, "leave them out");
+    throw usageError("--fs-type and --mount-flags cannot be used", why, "omit them");
   }
   return { scope, sharing, block: {} };
 }

@@ -3,7 +3,7 @@ import type { FlagRecords } from "../../define-command.ts";
 import { choiceFlag } from "../choice-flag.ts";
 import { keyValueFlag } from "../key-value-flag.ts";
 
-/** What can change about a volume. */
+/** The fields of a volume that can be updated. */
 export interface AvailabilityFlags {
   readonly availability: VolumeSpecVolumeAvailability;
   readonly label: Readonly<Record<string, string>>;
@@ -11,8 +11,8 @@ export interface AvailabilityFlags {
 
 export const availabilityFlags: FlagRecords<AvailabilityFlags> = {
   availability: choiceFlag(
-    "whether tasks get it: active; pause for no new ones; drain takes it from all",
+    "availability (pause blocks new tasks, drain also stops existing ones)",
     { active: "ACTIVE", pause: "PAUSE", drain: "DRAIN" },
   ),
-  label: keyValueFlag("the volume's labels; they replace all that it has"),
+  label: keyValueFlag("volume labels; replaces all existing labels"),
 };

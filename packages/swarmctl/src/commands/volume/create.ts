@@ -28,53 +28,52 @@ const flags: FlagRecords<Flags> = {
   driver: {
     kind: "value",
     short: "d",
-    placeholder: "plug-in",
-    summary: "storage plug-in that provides it",
+    placeholder: "plugin",
+    summary: "CSI plugin that provides the volume",
     parse: parseName,
   },
-  opt: { ...keyValueFlag("options of the plug-in"), short: "o", otherNames: ["opts"] },
+  opt: { ...keyValueFlag("plugin options"), short: "o", otherNames: ["opts"] },
   group: {
     kind: "value",
     placeholder: "group",
-    summary: "group that services may ask for in place of one volume",
+    summary: "volume group; a service can request any volume in a group",
     parse: parseName,
   },
   ...accessFlags,
   requiredBytes: {
     kind: "value",
     placeholder: "size",
-    summary: "least size, for example 10g",
+    summary: "minimum size, for example 10g",
     parse: parseBytes,
   },
   limitBytes: {
     kind: "value",
     placeholder: "size",
-    summary: "greatest size, for example 20g",
+    summary: "maximum size, for example 20g",
     parse: parseBytes,
   },
   secret: {
-    ...keyValueFlag("secrets of the swarm that the plug-in needs, under its own names for them"),
+    ...keyValueFlag("swarm secrets to pass to the plugin, under the keys that it expects"),
     placeholder: "key=secret",
     parse: parseKeyValues,
   },
   topologyRequired: {
     kind: "list",
     placeholder: "key=value",
-    summary:
-      "a place that it must be reachable from, for example zone=a,row=1; may come several times",
+    summary: "topology that the volume must be accessible from, such as zone=a,row=1; repeatable",
     parse: parseTopologies,
   },
   topologyPreferred: {
     kind: "list",
     placeholder: "key=value",
-    summary: "a place that it should rather be reachable from; the first is the best",
+    summary: "topology that the volume should be accessible from, in order of preference",
     parse: parseTopologies,
   },
   ...availabilityFlags,
 };
 
 export const volumeCreate: AnyCommand = defineCommand<Flags>({
-  summary: "Create a volume that the whole cluster can use",
+  summary: "Create a cluster volume",
   moreArguments: nameArguments,
   flags,
   async run(context, input) {
@@ -99,19 +98,22 @@ export const volumeCreate: AnyCommand = defineCommand<Flags>({
   },
 });
 
-const localNote = "this volume waits for a storage plug-in that is called local";
+const localNote = "this volume stays pending until a CSI plugin named local is available";
 
-/** Docker makes a volume of one node without a driver, or with `local`. Services here make those themselves. */
+/**
+ * Docker creates a node-local volume when the driver is omitted or `local`. In a swarm, services create those on
+ * demand.
+ */
 function adviseLocal(name: string): string {
-  return `for a volume of one node say 'swarmctl service create --volume ${name}:/data'`;
+  return `for a node-local volume, use 'swarmctl service create --volume ${name}:/data'`;
 }
 
 function driverMissing(name: string): CliError {
-  const remedy = `name it with --driver; ${adviseLocal(name)}`;
-  return usageError("--driver is missing", "a storage plug-in provides the volume", remedy);
+  const remedy = `specify one with --driver; ${adviseLocal(name)}`;
+  return usageError("--driver is missing", "a cluster volume requires a CSI plugin", remedy);
 }
 
-/** Managers know secrets of volumes by their ids. */
+/** A volume spec refers to secrets by ID. */
 async function findSecrets(
   context: CommandContext,
   wanted: Readonly<Record<string, string>>,

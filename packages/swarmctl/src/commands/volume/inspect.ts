@@ -5,7 +5,7 @@ import { type InspectFlags, inspectAll, inspectFlags } from "../inspect-output.t
 import { loadNodeNames } from "../load-names.ts";
 
 export const volumeInspect: AnyCommand = defineCommand<InspectFlags>({
-  summary: "Show volumes",
+  summary: "Show details of volumes",
   argument: { name: "volume", completes: "volume", isVariadic: true },
   flags: inspectFlags,
   run: (context, input) =>

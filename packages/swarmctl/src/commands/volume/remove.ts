@@ -7,13 +7,14 @@ interface Flags {
 }
 
 export const volumeRemove: AnyCommand = defineCommand<Flags>({
-  summary: "Remove volumes, and all that is in them",
+  summary: "Remove volumes and their data",
   argument: { name: "volume", completes: "volume", isVariadic: true },
   flags: {
     force: {
       kind: "switch",
       short: "f",
-      summary: "forget the volume at once, wherever it is, and do not ask its plug-in to delete it",
+      summary:
+        "remove the volume from the swarm even if it is in use; the plugin does not delete its data",
     },
   },
   async run(context, { names, flags: { force = false } }) {

@@ -6,13 +6,17 @@ import { applyLabelFlags, hasLabelFlags, type LabelFlags, labelFlags } from "../
 import { type AvailabilityFlags, availabilityFlags } from "./availability-flags.ts";
 
 export const volumeUpdate: AnyCommand = defineCommand<AvailabilityFlags & LabelFlags>({
-  summary: "Change a volume's availability or labels",
+  summary: "Update a volume's availability or labels",
   argument: { name: "volume", completes: "volume" },
   flags: { ...availabilityFlags, ...labelFlags },
   async run(context, { names: [wanted], flags }) {
     if (flags.availability === undefined && !hasLabelFlags(flags)) {
-      const remedy = "give --availability, --label-add or --label-rm";
-      throw usageError("no change asked for", "nothing else of a volume can change", remedy);
+      const remedy = "use --availability, --label-add or --label-rm";
+      throw usageError(
+        "nothing to update",
+        "only the availability and labels can be changed",
+        remedy,
+      );
     }
     const { id, meta, spec } = await findVolume(context, wanted);
     const { availability = spec.availability } = flags;
@@ -24,7 +28,7 @@ export const volumeUpdate: AnyCommand = defineCommand<AvailabilityFlags & LabelF
       throw new CliError("failed", {
         what: `no change for volume ${wanted}`,
         why: "there is nothing to change",
-        remedy: `'swarmctl volume inspect ${wanted}' shows how it is`,
+        remedy: `run 'swarmctl volume inspect ${wanted}' to see its settings`,
       });
     }
     const annotations = { ...spec.annotations, labels };

@@ -1,4 +1,4 @@
-// Docker's keys, with Docker's meanings, for what is found by its name and labels alone.
+// Docker-compatible filter keys for objects that are identified by ID, name and labels.
 import type { Cluster, Config, Secret, Volume } from "@swarmkit/proto/types";
 import { type FilterKey, type FilterKeys, labelKey, partKey, prefixKey } from "../filter-key.ts";
 
@@ -12,7 +12,7 @@ interface Described {
   };
 }
 
-/** What everything has. */
+/** The keys that every kind of object supports. */
 export const commonKeys: Readonly<Record<"id" | "label" | "name", FilterKey<Described>>> = {
   id: prefixKey(({ id }) => id),
   label: labelKey(({ spec }) => spec.annotations.labels),

@@ -8,7 +8,7 @@ export const networkKeys: FilterKeys<Network> = {
   id: partKey(({ id }) => id),
   label: commonKeys.label,
   name: partKey(({ spec }) => spec.annotations.name),
-  // The swarm's networks are all that there are here.
+  // swarmctl lists only swarm-scoped networks.
   scope: { words: ["swarm", "global", "local"], fits: (_, scope) => scope === "swarm" },
   type: {
     words: ["custom", "builtin"],

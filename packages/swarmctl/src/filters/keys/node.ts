@@ -13,7 +13,7 @@ export const nodeKeys: FilterKeys<Node> = {
     words: ["accepted", "pending"],
     fits: (node, membership) => membershipOf(node).toLowerCase() === membership,
   },
-  // A node has a host, and may have been given another name.
+  // Match the hostname as well as an assigned name.
   name: {
     fits: (node, prefix) =>
       nodeName(node).startsWith(prefix) || node.description?.hostname.startsWith(prefix) === true,

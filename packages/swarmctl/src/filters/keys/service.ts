@@ -3,7 +3,7 @@ import { modeOf } from "@swarmkit/spec";
 import type { FilterKeys } from "../filter-key.ts";
 import { commonKeys } from "./common.ts";
 
-/** Docker's words for modes. */
+/** Docker's names for service modes. */
 const modes = {
   replicated: "replicated",
   global: "global",

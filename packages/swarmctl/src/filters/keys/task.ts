@@ -4,7 +4,7 @@ import type { Filters } from "../../args/filters.ts";
 import { type FilterKeys, labelKey, prefixKey } from "../filter-key.ts";
 import { type Narrowed, narrowCommon } from "../narrow.ts";
 
-/** A node and a service are given as users name them, and compared by their ids. */
+/** Node and service filters compare IDs. The caller resolves names first. */
 export const taskKeys: FilterKeys<Task> = {
   id: prefixKey(({ id }) => id),
   label: labelKey(({ serviceAnnotations }) => serviceAnnotations.labels),

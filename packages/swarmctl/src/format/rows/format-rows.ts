@@ -1,4 +1,4 @@
-// Rows by the user's own template. Loaded only where there is one: most lists do without the engine.
+// Formats rows with a --format template. Loaded on demand, because most lists do not need the template engine.
 import { compareText } from "@swarmkit/spec";
 import {
   headingFunctions,
@@ -16,16 +16,16 @@ import type { Row, Rows } from "./row.ts";
 
 export interface RowsOptions {
   readonly isTable: boolean;
-  /** Whether control characters of values may do harm. */
+  /** Whether control characters in values must be escaped. */
   readonly isTerminal: boolean;
   readonly widthMax: number;
 }
 
-/** Docker's, and where that is too wide. */
+/** Docker's layout, and a narrower one for when that does not fit. */
 const layout: TableLayout = { cellWidthMin: 10, padding: 3 };
 const narrowLayout: TableLayout = { cellWidthMin: 0, padding: 2 };
 
-/** The text, or what is wrong with the template. */
+/** Returns the formatted text or a template error. */
 export function formatRows(
   template: string,
   { headings, rows }: Rows,
@@ -46,7 +46,7 @@ export function formatRows(
   return parsed(join(align([...heading, ...shorter.value], narrowLayout)));
 }
 
-/** None where the template cannot be applied to headings, as when it compares numbers. */
+/** Omits the header if the template fails on the headings, for example because it compares numbers. */
 function formatHeading(template: string, headings: Rows["headings"]): readonly string[] {
   const format = parseOutputFormat(template, headingFunctions);
   const label = { call: ([key]: readonly TemplateValue[]) => parsed(toHeading(String(key ?? ""))) };
@@ -54,14 +54,14 @@ function formatHeading(template: string, headings: Rows["headings"]): readonly s
   return heading.ok ? [heading.value] : [];
 }
 
-/** Docker's heading for a label: its name's last part. */
+/** As in Docker, a label's heading is the last part of its key. */
 function toHeading(key: string): string {
   return key.slice(key.lastIndexOf(".") + 1).replace(/[-_]/g, " ");
 }
 
 function toDot({ values, labels }: Row, clean: (text: string) => string): TemplateFields {
   const fields = Object.entries(values)
-    // The order in which Docker's JSON has them.
+    // Docker's JSON output sorts the fields by name.
     .sort(([left], [right]) => compareText(left, right))
     .map(([name, value]) => [name, typeof value === "string" ? clean(value) : value] as const);
   if (labels === undefined) return { fields: Object.fromEntries(fields) };

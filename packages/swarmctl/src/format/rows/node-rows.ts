@@ -3,7 +3,7 @@ import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { membershipOf } from "../membership.ts";
 import { type RowOf, type Rows, toWord } from "./row.ts";
 
-/** The last two are ours. */
+/** Docker's field names, plus `Membership` and `Version`. */
 const headings = {
   ID: "ID",
   Self: "",
@@ -17,11 +17,11 @@ const headings = {
   Version: "VERSION",
 } as const;
 
-/** What rows of nodes need beside the nodes. */
+/** Additional data needed to build node rows. */
 export interface NodeFacts {
-  /** The node that the manager runs on. */
+  /** The node of the connected manager. */
   readonly ownNodeId: string | undefined;
-  /** Of who signs certificates at present, in DER; undefined when it is not known. */
+  /** The signing CA's public key in DER, or undefined if it is unknown. */
   readonly issuerKey: Uint8Array | undefined;
 }
 
@@ -46,7 +46,9 @@ export function toNodeRows(nodes: readonly Node[], { ownNodeId, issuerKey }: Nod
   return { headings, rows };
 }
 
-/** Whether the node's certificate is of who signs them at present: during a rotation some are not yet. */
+/**
+ * Reports whether the current CA issued the node's certificate. During a rotation, some nodes still have an old one.
+ */
 function describeCertificate({ description }: Node, issuerKey: Uint8Array | undefined): string {
   const { certIssuerPublicKey: key = new Uint8Array() } = description?.tlsInfo ?? {};
   if (key.length === 0 || issuerKey === undefined) return "Unknown";

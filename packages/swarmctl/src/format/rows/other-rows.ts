@@ -1,4 +1,4 @@
-// Rows of what the swarm has beside services, tasks and nodes.
+// Template rows for clusters, configs, secrets, networks and volumes.
 import type {
   Annotations,
   Cluster,
@@ -19,7 +19,7 @@ interface Described {
   readonly spec: { readonly annotations: Annotations };
 }
 
-/** A row with what everything has, and values of its own. */
+/** Builds a row from the common fields and the given values. */
 function toRow(
   { id, spec }: Described,
   values: Readonly<Record<string, string | boolean>> = {},
@@ -78,7 +78,7 @@ export function toNetworkRows(networks: readonly Network[]): Rows {
       IPv4: "true",
       IPv6: String(spec.ipv6Enabled),
       Internal: String(spec.internal),
-      // As Go prints a time.
+      // Go's default time format.
       CreatedAt: formatTimestamp(meta.createdAt).replace("T", " ").replace("Z", " +0000 UTC"),
     });
   });
@@ -107,7 +107,7 @@ export function toVolumeRows(volumes: readonly Volume[]): Rows {
       Driver: spec.driver?.name ?? "",
       Scope: "global",
       Availability: spec.availability.toLowerCase(),
-      // Each task has its volumes in a place of its own, and no node counts them.
+      // Mount points differ per task, and no node counts links.
       Mountpoint: "",
       Links: "N/A",
       Size: bytes === 0 ? "N/A" : formatBytes(bytes),
@@ -117,7 +117,7 @@ export function toVolumeRows(volumes: readonly Volume[]): Rows {
   return { headings, rows };
 }
 
-/** How far a volume is, in Docker's words. */
+/** Returns a volume's status in Docker's wording. */
 function describeUse({ publishStatus, volumeInfo }: Volume): string {
   if (volumeInfo === undefined || volumeInfo.volumeId === "") return "pending creation";
   if (publishStatus.length === 0) return "created";

@@ -1,13 +1,13 @@
 import type { PortConfig } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
 
-/** Ports that follow each other, to one target or to targets that follow each other as well. */
+/** Consecutive published ports that map to one target port or to consecutive ones. */
 interface Span {
   readonly first: PortConfig;
   readonly last: PortConfig;
 }
 
-/** `*:80->8080/tcp, *:90-92->90-92/tcp`: what is published, as Docker writes it. */
+/** Formats published ports as Docker does: `*:80->8080/tcp, *:90-92->90-92/tcp`. */
 export function formatPorts(ports: readonly PortConfig[]): string {
   const sorted = ports
     .filter(({ publishedPort }) => publishedPort !== 0)

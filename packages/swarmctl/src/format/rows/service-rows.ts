@@ -31,7 +31,7 @@ export function toServiceRows(
         Image: shortenImageName(spec.task.container?.image ?? ""),
         Mode: mode === undefined ? "" : modeWords[mode],
         Name: spec.annotations.name,
-        // Ports of the tasks' own nodes as well: where no node has the routing mesh, they are what `--publish` gives.
+        // Includes host-mode ports, which `--publish` creates when no node supports the routing mesh.
         Ports: formatPorts(endpoint?.ports ?? []),
         Replicas: describeReplicas(spec, counts.get(id)),
       },
@@ -40,11 +40,11 @@ export function toServiceRows(
   return { headings, rows };
 }
 
-/** `2/3`; of jobs also what has completed, of how much that is to. */
+/** Formats `2/3`. Jobs also show their completed and total counts. */
 function describeReplicas(spec: ServiceSpec, counts: TaskCounts | undefined): string {
   const { running = 0, wanted = 0, completed = 0 } = counts ?? {};
   const { globalJob, replicatedJob } = spec;
-  // Docker wants no more of a node that has completed its part.
+  // Docker does not count nodes that have completed the job as desired.
   if (globalJob !== undefined) {
     const all = Math.max(wanted, completed);
     return `${running}/${all - completed} (${completed}/${all} completed)`;

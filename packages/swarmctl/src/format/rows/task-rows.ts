@@ -16,7 +16,7 @@ const headings = {
   Ports: "PORTS",
 } as const;
 
-/** With `isWhole` images have their digests. */
+/** With `isWhole`, images include their digests. */
 export function toTaskRows(
   tasks: readonly Task[],
   { serviceNames, nodeNames, nowMs }: TaskTableFacts,
@@ -28,7 +28,7 @@ export function toTaskRows(
     return {
       values: {
         ID: id,
-        // A global service has a task on each node instead of slots.
+        // A global service has one task per node instead of slots.
         Name: `${serviceNames.get(serviceId) ?? serviceId}.${slot === 0 ? nodeId : slot}`,
         Image: isWhole ? image : shortenImageName(image),
         Node: nodeNames.get(nodeId) ?? nodeId,

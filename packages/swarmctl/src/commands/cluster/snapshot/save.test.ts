@@ -51,16 +51,16 @@ test("a backup is saved and described, and replaces a file only with --force", a
 test("a locked swarm's backup says what it takes to read it", async () => {
   const handlers = serving(chunksOf(content, true));
   const { stdout } = await runSwarmctl("cluster snapshot save /backup", { handlers });
-  expect(stdout).toContain("who has the unlock key of this moment");
+  expect(stdout).toContain("anyone with the current unlock key");
 });
 
 test.each([
-  ["its checksum is wrong", chunksOf(Buffer.from("the bytes of a bäckup").subarray(0, 21))],
-  ["20 bytes of 21 arrived", chunksOf(content.subarray(1))],
-  ["it was cut short", chunksOf(content).slice(0, -1)],
-  ["it was cut short", chunksOf(content).slice(1)],
-  ["it was cut short", []],
-  ["something followed its end", [...chunksOf(content), { data: content }]],
+  ["its checksum does not match", chunksOf(Buffer.from("the bytes of a bäckup").subarray(0, 21))],
+  ["received 20 of 21 bytes", chunksOf(content.subarray(1))],
+  ["it is truncated", chunksOf(content).slice(0, -1)],
+  ["it is truncated", chunksOf(content).slice(1)],
+  ["it is truncated", []],
+  ["data arrived after the end marker", [...chunksOf(content), { data: content }]],
 ] as const)("a stream that is not whole is not kept: %s", async (why, chunks) => {
   const files = new Map<string, Uint8Array>();
   const options = { handlers: serving(chunks), files };

@@ -11,18 +11,17 @@ interface SaveFlags extends ReportFlags {
   readonly force: boolean;
 }
 
-/** What was saved. */
 interface Saved {
   readonly info: SnapshotInfo;
   readonly bytes: number;
 }
 
 export const clusterSnapshotSave: AnyCommand = defineCommand<SaveFlags>({
-  summary: "Save a backup of the swarm, as it is now, to a file",
+  summary: "Save a backup of the swarm's current state to a file",
   argument: { name: "file" },
   flags: {
     ...reportFlags,
-    force: { kind: "switch", short: "f", summary: "replace the file if there is one" },
+    force: { kind: "switch", short: "f", summary: "overwrite the file if it exists" },
   },
   async run(context, { names: [path], flags }) {
     const file = await context.createFile(path, { replaces: flags.force === true });
@@ -39,14 +38,14 @@ export const clusterSnapshotSave: AnyCommand = defineCommand<SaveFlags>({
   },
 });
 
-/** Writes what the manager sends, and makes sure that it is what it should be. */
+/** Writes the manager's stream to the file and verifies its length and checksum. */
 async function receive({ client }: CommandContext, file: NewFile): Promise<Saved> {
   const hash = createHash("sha256");
   let bytes = 0;
   let info: SnapshotInfo | undefined;
   let end: SnapshotEnd | undefined;
   for await (const chunk of client.saveSnapshot()) {
-    if (end !== undefined) throw broken("something followed its end");
+    if (end !== undefined) throw broken("data arrived after the end marker");
     info ??= chunk.info;
     end = chunk.end;
     if (chunk.data === undefined) continue;
@@ -54,15 +53,15 @@ async function receive({ client }: CommandContext, file: NewFile): Promise<Saved
     bytes += chunk.data.length;
     await file.write(chunk.data);
   }
-  if (info === undefined || end === undefined) throw broken("it was cut short");
-  if (end.bytes !== bytes) throw broken(`${bytes} bytes of ${end.bytes} arrived`);
-  if (Buffer.compare(hash.digest(), end.sha256) !== 0) throw broken("its checksum is wrong");
+  if (info === undefined || end === undefined) throw broken("it is truncated");
+  if (end.bytes !== bytes) throw broken(`received ${bytes} of ${end.bytes} bytes`);
+  if (Buffer.compare(hash.digest(), end.sha256) !== 0) throw broken("its checksum does not match");
   return { info, bytes };
 }
 
 function broken(why: string): CliError {
   return new CliError("failed", {
-    what: "the backup did not arrive as it was sent",
+    what: "the backup was corrupted in transit",
     why,
     remedy: "nothing was written; try again",
   });

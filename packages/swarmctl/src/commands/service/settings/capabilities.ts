@@ -11,30 +11,30 @@ import { type Setting, spell, type Values } from "./setting.ts";
 type Lists = Pick<ContainerSpec, "capabilityAdd" | "capabilityDrop">;
 
 /**
- * Docker's `--cap-add` gives back first what was taken away, and `--cap-drop` takes first what was given: the image's
- * own state lies between the two. SwarmKit's flags go the whole way at once.
+ * Docker's `--cap-add` first cancels an earlier drop, and `--cap-drop` first cancels an earlier add, which restores the
+ * default. Go SwarmKit's flags move a capability straight to the other list.
  */
 export const capabilities: Setting = {
   field: "task.container.capabilityAdd, capabilityDrop",
   spellings: [
     ...spell("capAdd", {
-      ...list("capability", "Linux capability, for example NET_ADMIN", each(parseCapability)),
+      ...list("capability", "add a Linux capability, for example NET_ADMIN", each(parseCapability)),
       commas: noComma,
     }),
     ...spell("capDrop", {
-      ...list("capability", "Linux capability to take away", each(parseCapability)),
+      ...list("capability", "drop a Linux capability", each(parseCapability)),
       commas: noComma,
     }),
     ...spell(
       "addCapability",
-      list("capability", "as --cap-add, even if it was dropped", parseTexts),
+      list("capability", "like --cap-add, but also adds a dropped capability", parseTexts),
       {
         uses: ["update"],
       },
     ).map((spelling) => ({ ...spelling, isSwarmkits: true })),
     ...spell(
       "rmCapability",
-      list("capability", "as --cap-drop, even if it was added", parseTexts),
+      list("capability", "like --cap-drop, but also drops an added capability", parseTexts),
       {
         uses: ["update"],
       },
@@ -74,7 +74,7 @@ function applyDockers(
   const dropped = new Set(drop.includes("RESET") ? [] : capabilityDrop.map(tidy));
   const steps = [
     ...add.map((name) => ({ name, from: dropped, to: added })),
-    // What is asked for both ways is given.
+    // A capability that is both added and dropped is added.
     ...drop
       .filter((name) => !add.includes(name))
       .map((name) => ({ name, from: added, to: dropped })),
@@ -90,7 +90,7 @@ function tidy(name: string): string {
   return parsed.ok ? parsed.value : name;
 }
 
-/** Whoever has all needs no other. */
+/** ALL makes every other entry redundant. */
 function settle(names: ReadonlySet<string>): readonly string[] {
   return names.has("ALL") ? ["ALL"] : [...names];
 }

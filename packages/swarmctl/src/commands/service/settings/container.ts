@@ -1,4 +1,4 @@
-// What a container runs, as whom, and what it may do.
+// Container settings: command, user and privileges.
 import type { ContainerSpecIsolation } from "@swarmkit/proto/types";
 import { formatDuration, parseDuration, parseShellWords } from "@swarmkit/spec/words";
 import { afterProgram, betweenWords } from "../../../args/commas.ts";
@@ -22,16 +22,16 @@ const command: Setting = partSetting(containerPart, "command", {
   label: "Command",
   format: formatCommand,
   spellings: [
-    ...spell("entrypoint", value("command", "replaces the image's entry point", parseShellWords)),
+    ...spell("entrypoint", value("command", "override the image's entrypoint", parseShellWords)),
     ...spell("command", {
-      ...list("word", "as --entrypoint, cut at commas: sh,-c", parseTexts),
+      ...list("word", "like --entrypoint, but comma-separated: sh,-c", parseTexts),
       commas: afterProgram,
     }).map((spelling) => ({ ...spelling, isSwarmkits: true })),
   ],
 });
 
 const argsFlag: ListFlag<readonly string[]> = {
-  ...list("word", "arguments; commas cut, blanks do not", parseTexts),
+  ...list("word", "command arguments, separated by commas, not spaces", parseTexts),
   commas: betweenWords,
 };
 
@@ -40,12 +40,12 @@ const plainArgs: Setting = partSetting(containerPart, "args", {
   format: formatList,
   spellings: [
     ...spell("args", argsFlag, { uses: ["update"] }),
-    // Docker has words behind the image there.
+    // On create, Docker takes the arguments after the image.
     { key: "args", uses: ["create"], flag: argsFlag, isSwarmkits: true },
   ],
 });
 
-/** Docker cuts the same flag at blanks. Scripts of ours have whole lines there, for a shell to read. */
+/** Docker splits --args at spaces. swarmctl does not, because existing scripts pass whole shell commands in it. */
 const args: Setting = {
   ...plainArgs,
   findChange: async (context, values, before) => {
@@ -56,7 +56,7 @@ const args: Setting = {
     const isDoubtful = line !== undefined && /\s/.test(line) && !isForShell;
     if (before !== undefined && isDoubtful && values["quiet"] !== true) {
       context.tell(
-        "Note: --args is one argument here, with its spaces; for several write commas between them: --args sleep,10\n",
+        "Note: --args is passed as one argument, including its spaces; separate multiple arguments with commas: --args sleep,10\n",
       );
     }
     return await plainArgs.findChange(context, values, before);
@@ -65,19 +65,19 @@ const args: Setting = {
 
 const hostname: Setting = partSetting(containerPart, "hostname", {
   label: "Hostname",
-  spellings: spell("hostname", value("hostname", "host name of the container", parseText)),
+  spellings: spell("hostname", value("hostname", "container hostname", parseText)),
 });
 
 const user: Setting = partSetting(containerPart, "user", {
   label: "User",
   spellings: spell("user", {
-    ...value("user[:group]", "user that the command runs as", parseText),
+    ...value("user[:group]", "user to run the command as", parseText),
     short: "u",
   }),
 });
 
 const groupWords: ListWords<string, string> = {
-  ...{ name: "group", noun: "further groups of the user" },
+  ...{ name: "group", noun: "supplementary groups" },
   ...{ placeholder: "group", removalPlaceholder: "group" },
   parse: parseTexts,
   find: asGiven,
@@ -87,7 +87,7 @@ const groupWords: ListWords<string, string> = {
 const groups: Setting = listSetting({
   field: "task.container.groups",
   spellings: [
-    giving(groupWords, { summary: "further group of the user" }),
+    giving(groupWords, { summary: "supplementary group for the user" }),
     ...changing(groupWords),
   ],
   shown: {
@@ -110,7 +110,7 @@ const workdir: Setting = partSetting(containerPart, "dir", {
 
 const tty: Setting = partSetting(containerPart, "tty", {
   label: "TTY",
-  spellings: spell<boolean>("tty", toggle("give the container a terminal", "t")),
+  spellings: spell<boolean>("tty", toggle("allocate a pseudo-TTY", "t")),
 });
 
 const openStdin: Setting = partSetting(containerPart, "openStdin", {
@@ -123,7 +123,7 @@ const openStdin: Setting = partSetting(containerPart, "openStdin", {
 
 const init: Setting = valueSetting<boolean>({
   field: "task.container.init",
-  spellings: spell<boolean>("init", toggle("run an init that reaps processes")),
+  spellings: spell<boolean>("init", toggle("run an init process that reaps zombie processes")),
   shown: {
     place: "container",
     toDetails: ({ spec }, depth) =>
@@ -134,12 +134,12 @@ const init: Setting = valueSetting<boolean>({
 
 const readOnly: Setting = partSetting(containerPart, "readOnly", {
   label: "Read-only Root",
-  spellings: spell<boolean>("readOnly", toggle("let nothing write to the image's files")),
+  spellings: spell<boolean>("readOnly", toggle("mount the container's root filesystem read-only")),
 });
 
 const stopSignal: Setting = partSetting(containerPart, "stopSignal", {
   label: "Stop Signal",
-  spellings: spell("stopSignal", value("signal", "signal that ends the container", parseText)),
+  spellings: spell("stopSignal", value("signal", "signal that stops the container", parseText)),
 });
 
 const stopGracePeriod: Setting = partSetting(containerPart, "stopGracePeriod", {
@@ -147,21 +147,21 @@ const stopGracePeriod: Setting = partSetting(containerPart, "stopGracePeriod", {
   format: formatDuration,
   spellings: spell(
     "stopGracePeriod",
-    value("duration", "time before it is killed (default 10s)", parseDuration),
+    value("duration", "time to wait before killing the container (default 10s)", parseDuration),
   ),
 });
 
 const containerLabels: Setting = mapSetting({
-  ...{ name: "containerLabel", noun: "labels of the containers", field: "task.container.labels" },
-  given: { summary: "label of the containers" },
+  ...{ name: "containerLabel", noun: "container labels", field: "task.container.labels" },
+  given: { summary: "container label" },
   ...{ place: "container", label: "Labels" },
   read: ({ task }) => task.container?.labels ?? {},
   write: (spec, labels) => containerPart.change(spec, { labels }),
 });
 
 const sysctls: Setting = mapSetting({
-  ...{ name: "sysctl", noun: "kernel settings", field: "task.container.sysctls" },
-  given: { summary: "kernel setting of the container" },
+  ...{ name: "sysctl", noun: "sysctls", field: "task.container.sysctls" },
+  given: { summary: "kernel parameter (sysctl) for the container" },
   ...{ place: "container", label: "Sysctls" },
   read: ({ task }) => task.container?.sysctls ?? {},
   write: (spec, all) => containerPart.change(spec, { sysctls: all }),
@@ -173,7 +173,7 @@ const isolation: Setting = partSetting(containerPart, "isolation", {
     kind === "ISOLATION_DEFAULT" ? "" : kind.replace("ISOLATION_", "").toLowerCase(),
   spellings: spell(
     "isolation",
-    choiceFlag<ContainerSpecIsolation>("for Windows", {
+    choiceFlag<ContainerSpecIsolation>("container isolation on Windows", {
       default: "ISOLATION_DEFAULT",
       process: "ISOLATION_PROCESS",
       hyperv: "ISOLATION_HYPERV",

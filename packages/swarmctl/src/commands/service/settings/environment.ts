@@ -21,7 +21,7 @@ const words: ListWords<Variable, Variable> = {
   ...{ placeholder: "name=value", removalPlaceholder: "name" },
   parse: (items) => {
     const variables = parseVariables(items);
-    // A name alone is no mistake here: its value is the shell's.
+    // A bare name is valid here. Its value comes from the user's environment.
     return variables.ok ? accept(variables.value) : variables;
   },
   parseRemoval: byName(variableName),
@@ -35,10 +35,10 @@ const words: ListWords<Variable, Variable> = {
 function tellMissing({ tell }: CommandContext, variables: readonly Variable[]): void {
   const missing = variables.filter((variable) => !variable.includes("="));
   if (missing.length === 0) return;
-  tell(`Note: ${missing.join(", ")}: not set in your shell, so the container will not have it\n`);
+  tell(`Note: not set in your shell, so not passed to the container: ${missing.join(", ")}\n`);
 }
 
-/** Lists with commas came first, and scripts have them; names alone stay as they are. */
+/** The older comma-separated form, kept for existing scripts. Bare names are passed through unchanged. */
 const older: ListWords<Variable, Variable> = { ...words, parse: parseVariables, find: asGiven };
 const commas = beforeVariables;
 
@@ -51,15 +51,17 @@ const variables: ListParts = {
   write: (spec, all) => containerPart.change(spec, { env: all }),
 };
 
-/** Before the others: what they say counts more. */
+/** Applied first, so that the other flags override it. */
 export const envFile: Setting = listSetting<Variable>({
   ...variables,
   spellings: [
     {
       ...{ key: "envFile", uses: ["create"], does: "add" },
       flag: {
-        ...list<FindItems<Variable>>("file", "file of variables, one on each line", (paths) =>
-          accept((context) => readEnvironmentFiles(context, paths)),
+        ...list<FindItems<Variable>>(
+          "file",
+          "read environment variables from a file, one per line",
+          (paths) => accept((context) => readEnvironmentFiles(context, paths)),
         ),
         commas: noComma,
       },
@@ -71,9 +73,12 @@ export const env: Setting = listSetting<Variable>({
   ...variables,
   isCommon: true,
   spellings: [
-    giving(words, { key: "e", summary: "environment variable" }),
-    { ...giving(older, { summary: "as -e, but A=1,B=2 is two", commas }), isSwarmkits: true },
-    replacing(older, { summary: "all variables; A=1,B=2 is two", commas }),
+    giving(words, { key: "e", summary: "set an environment variable" }),
+    {
+      ...giving(older, { summary: "like -e, but accepts a list: A=1,B=2", commas }),
+      isSwarmkits: true,
+    },
+    replacing(older, { summary: "replace all environment variables: A=1,B=2", commas }),
     ...changing(words),
   ],
   shown: {

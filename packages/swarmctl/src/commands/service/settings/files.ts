@@ -1,4 +1,4 @@
-// Secrets and configs that containers find as files, and what Windows containers log in with.
+// Secrets and configs mounted as files, and credential specs for Windows containers.
 import type { ConfigReference, Privileges, SecretReference } from "@swarmkit/proto/types";
 import { parseCredentialSpec, type WantedCredentialSpec } from "../../../args/credential-spec.ts";
 import { type FileReference, parseFileReferences } from "../../../args/file-reference.ts";
@@ -32,16 +32,16 @@ const secrets: Setting = listSetting<SecretReference>({
   isCommon: true,
   spellings: [
     giving(secretWords, {
-      summary: "secret, or source=key,target=key.pem",
+      summary: "mount a secret, by name or as source=key,target=key.pem",
     }),
-    replacing(secretWords, { summary: "all secrets" }),
+    replacing(secretWords, { summary: "replace all secrets" }),
     ...withSwarmkits(changing(secretWords)),
   ],
   shown: {
     place: "task",
     toDetails: ({ spec }, depth) => secretDetails(spec.task.container?.secrets ?? [], depth),
   },
-  // Two references to one secret can both be meant: they are two files.
+  // The same secret can be mounted twice, as two files.
   replaces: () => false,
   read: ({ task }) => task.container?.secrets ?? [],
   write: (spec, all) => containerPart.change(spec, { secrets: all }),
@@ -57,9 +57,9 @@ const configs: Setting = listSetting<ConfigReference>({
   field: "task.container.configs",
   spellings: [
     giving(configWords, {
-      summary: "config, or source=site,target=/etc/site",
+      summary: "mount a config, by name or as source=site,target=/etc/site",
     }),
-    replacing(configWords, { summary: "all configs" }),
+    replacing(configWords, { summary: "replace all configs" }),
     ...withSwarmkits(changing(configWords)),
   ],
   shown: {
@@ -71,7 +71,7 @@ const configs: Setting = listSetting<ConfigReference>({
   write: (spec, all) => containerPart.change(spec, { configs: all }),
 });
 
-/** SwarmKit says `--add-secret` for `--secret-add`. */
+/** Adds Go SwarmKit's spellings, such as `--add-secret` for `--secret-add`. */
 function withSwarmkits<Item>(
   spellings: readonly ListSpelling<Item>[],
 ): readonly ListSpelling<Item>[] {
@@ -90,7 +90,11 @@ const credentialSpec: Setting = {
   field: "task.container.privileges.credentialSpec",
   spellings: spell(
     "credentialSpec",
-    value("place", "for Windows: config://, file://, registry://", parseCredentialSpec),
+    value(
+      "place",
+      "Windows credential spec: config://, file:// or registry://",
+      parseCredentialSpec,
+    ),
   ),
   shown: {
     place: "container",
@@ -115,7 +119,7 @@ const credentialSpec: Setting = {
       const { privileges, configs: before = [] } = spec.task.container ?? {};
       const old = privileges?.credentialSpec?.config;
       const kept = before.filter(({ configId, runtime }) => !runtime || configId !== old);
-      // The engine reads the config itself: no file of the container.
+      // The engine reads this config itself. It is not mounted in the container.
       const added = found === undefined ? [] : [{ ...found, file: undefined, runtime: {} }];
       return containerPart.change(spec, {
         privileges: { ...noPrivileges, ...privileges, credentialSpec: source },

@@ -1,4 +1,4 @@
-// Short ways to write a flag's record.
+// Shorthand constructors for flag records.
 import { type Parsed, parseEach } from "@swarmkit/spec/words";
 import type { ListFlag, SwitchFlag, ValueFlag } from "../../../define-command.ts";
 

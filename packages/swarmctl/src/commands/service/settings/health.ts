@@ -11,8 +11,8 @@ const test: Setting = partSetting(healthPart, "test", {
   format: formatList,
   spellings: spell(
     "healthCmd",
-    // Without a command the image's own check counts.
-    value("command", "shell command that checks", (text) =>
+    // An empty command selects the image's own health check.
+    value("command", "shell command that checks the container's health", (text) =>
       accept<readonly string[]>(text === "" ? [] : ["CMD-SHELL", text]),
     ),
   ),
@@ -32,7 +32,7 @@ const timeout: Setting = partSetting(healthPart, "timeout", {
   format: formatDuration,
   spellings: spell(
     "healthTimeout",
-    value("duration", "time for a check (default 30s)", parseDuration),
+    value("duration", "timeout of each check (default 30s)", parseDuration),
   ),
 });
 
@@ -40,7 +40,7 @@ const retries: Setting = partSetting(healthPart, "retries", {
   label: "Retries",
   spellings: spell(
     "healthRetries",
-    value("count", "failures in a row that count (default 3)", parseWholeNumber),
+    value("count", "consecutive failures before a task is unhealthy (default 3)", parseWholeNumber),
   ),
 });
 
@@ -49,7 +49,7 @@ const startPeriod: Setting = partSetting(healthPart, "startPeriod", {
   format: formatDuration,
   spellings: spell(
     "healthStartPeriod",
-    value("duration", "time to start before failures count", parseDuration),
+    value("duration", "startup period during which failures are ignored", parseDuration),
   ),
 });
 
@@ -58,7 +58,7 @@ const startInterval: Setting = partSetting(healthPart, "startInterval", {
   format: formatDuration,
   spellings: spell(
     "healthStartInterval",
-    value("duration", "time between checks while it starts", parseDuration),
+    value("duration", "time between checks during the start period", parseDuration),
   ),
 });
 
@@ -66,7 +66,7 @@ const settings = [test, interval, timeout, retries, startPeriod, startInterval];
 
 const none: Setting = valueSetting<boolean>({
   field: "task.container.healthcheck.test",
-  spellings: spell<boolean>("noHealthcheck", toggle("do not check as the image says")),
+  spellings: spell<boolean>("noHealthcheck", toggle("disable the image's health check")),
   contradicts: settings.flatMap(({ spellings }) => spellings.map(({ key }) => key)),
   write: (spec, isOff) =>
     isOff ? containerPart.change(spec, { healthcheck: { test: ["NONE"], retries: 0 } }) : spec,

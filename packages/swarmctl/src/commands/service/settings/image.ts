@@ -1,4 +1,4 @@
-// Which version of its image a service gets, and with whose credentials nodes pull it.
+// Settings for a service's image, its digest and registry credentials.
 import { parseName } from "../../../args/text.ts";
 import { detail } from "../../../format/details.ts";
 import { findImageChange } from "../find-image-change.ts";
@@ -25,13 +25,16 @@ export const image: Setting = {
 
 export const noResolveImage: Setting = {
   field: "task.container.image, task.placement.platforms",
-  spellings: spell<boolean>("noResolveImage", toggle("let each node look up the image's tag")),
-  // Part of the image's own change.
+  spellings: spell<boolean>("noResolveImage", toggle("do not resolve the image's tag to a digest")),
+  // Handled by the `image` setting.
   findChange: async () => undefined,
 };
 
 export const withRegistryAuth: Setting = {
   field: "task.container.pullOptions.registryAuth",
-  spellings: spell<boolean>("withRegistryAuth", toggle("pull with your docker login credentials")),
+  spellings: spell<boolean>(
+    "withRegistryAuth",
+    toggle("send your 'docker login' credentials to the nodes"),
+  ),
   findChange: async () => undefined,
 };

@@ -51,7 +51,7 @@ describe("service update", () => {
 
   test.each([
     ["full --env-add A=1", "no changes detected"],
-    ["full --name other", "a service keeps the name that it was created with"],
+    ["full --name other", "a service cannot be renamed"],
     ["full --mount-add src=a1,dst=/a --mount-add src=b1,dst=/a", "/a is mounted twice"],
     ["gen --env-add A=1", "the service's tasks are not containers"],
   ])("%s is refused", async (words, why) => {

@@ -1,21 +1,21 @@
-// A setting of which a service has any number: flags add to them, take some away, or stand for all of them.
+// List-valued settings, with flags that add items, remove items or replace the whole list.
 import { isDeepStrictEqual } from "node:util";
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import type { CommandContext } from "../../../context.ts";
 import { flagName, type ListFlag, type ValueFlag } from "../../../define-command.ts";
 import type { Setting, Spelling, Use } from "./setting.ts";
 
-/** Looks up what a flag's words name. */
+/** Resolves a flag's values to items. */
 export type FindItems<Item> = (context: CommandContext) => Promise<readonly Item[]>;
 
-/** What is left of an item; undefined when it goes. */
+/** Returns what remains of an item, or undefined to remove it. */
 export type Removal<Item> = (item: Item) => Item | undefined;
 
 export type FindRemoval<Item> = (context: CommandContext) => Promise<Removal<Item>>;
 
 export type ListSpelling<Item> =
   | (Spelling & {
-      /** `replace`: on a service that exists, what was there before goes. */
+      /** `replace` discards the existing items of a service. */
       readonly does: "add" | "replace";
       readonly flag: ValueFlag<FindItems<Item>> | ListFlag<FindItems<Item>>;
     })
@@ -23,9 +23,9 @@ export type ListSpelling<Item> =
 
 interface ListRecord<Item> extends Omit<Setting, "findChange"> {
   readonly spellings: readonly ListSpelling<Item>[];
-  /** Whether a new item takes the old one's place. */
+  /** Whether a new item replaces an existing one. */
   readonly replaces: (added: Item, old: Item) => boolean;
-  /** Throws CliError for items that cannot be given together. */
+  /** Throws CliError if the items conflict with each other. */
   readonly check?: (added: readonly Item[]) => void;
   readonly read: (spec: ServiceSpec) => readonly Item[];
   readonly write: (spec: ServiceSpec, items: readonly Item[]) => ServiceSpec;
@@ -58,7 +58,7 @@ export function listSetting<Item>(record: ListRecord<Item>): Setting {
       }
       return (spec) => {
         const old = read(spec);
-        // Taken away before others are added, so that one thing can follow another.
+        // Remove before adding, so that one update can replace an item.
         const kept = isAnew ? [] : without(old, removals);
         const isSame = !isAnew && added.length === 0 && kept.every((item, at) => item === old[at]);
         if (isSame && kept.length === old.length) return spec;
@@ -68,12 +68,12 @@ export function listSetting<Item>(record: ListRecord<Item>): Setting {
   };
 }
 
-/** Who wanted to add one should hear of it. The items themselves may be secrets. */
+/** Warns a user who may have meant to add an item. Prints only a count, because the items may be sensitive. */
 function explainLoss(spellings: readonly Spelling[], key: string, lostCount: number): string {
   const adding = spellings.find((spelling) => spelling.key.endsWith("Add"));
   if (lostCount === 0 || adding === undefined) return "";
-  const lost = lostCount === 1 ? "1 entry goes" : `${lostCount} entries go`;
-  return `Note: ${flagName(key)} replaces the whole list, and ${lost}; ${flagName(adding.key)} keeps the others\n`;
+  const lost = lostCount === 1 ? "1 entry" : `${lostCount} entries`;
+  return `Note: ${flagName(key)} replaces the whole list and removes ${lost}; use ${flagName(adding.key)} to keep existing entries\n`;
 }
 
 function without<Item>(

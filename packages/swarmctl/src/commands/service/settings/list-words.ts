@@ -1,4 +1,4 @@
-// How a list is written on the command line: from a few words to the flags that give, add, take away and replace.
+// Generates the set, add, remove and replace flags of a list setting from a short description.
 
 import { accept, type Parsed } from "@swarmkit/spec/words";
 import { type CommaRule, noComma } from "../../../args/commas.ts";
@@ -7,17 +7,17 @@ import type { CommandContext } from "../../../context.ts";
 import type { ListFlag, ObjectKind } from "../../../define-command.ts";
 import type { FindItems, FindRemoval, ListSpelling } from "./list-setting.ts";
 
-/** `Wanted` is what a user can write, `Item` what a spec has. */
+/** `Wanted` is a parsed command-line value. `Item` is the corresponding entry in the spec. */
 export interface ListWords<Wanted, Item> {
-  /** Docker's word for it: `dns` makes `--dns`, `--dns-add` and `--dns-rm`. */
+  /** Docker's flag name. `dns` generates `--dns`, `--dns-add` and `--dns-rm`. */
   readonly name: string;
-  /** In the plural. */
+  /** The plural noun used in help text. */
   readonly noun: string;
-  /** What an item looks like, and what is enough to take one away. */
+  /** Help placeholders for adding and for removing an item. */
   readonly placeholder: string;
   readonly removalPlaceholder: string;
   readonly completes?: ObjectKind;
-  /** For what is to be taken away; without a rule each comma separates. */
+  /** How removal values are split. By default, every comma is a separator. */
   readonly removalCommas?: CommaRule;
   readonly parse: ListFlag<readonly Wanted[]>["parse"];
   readonly find: (context: CommandContext, wanted: readonly Wanted[]) => Promise<readonly Item[]>;
@@ -26,14 +26,14 @@ export interface ListWords<Wanted, Item> {
 
 interface OneFlag {
   readonly summary: string;
-  /** Where it is not the list's own name. */
+  /** Overrides the list's name as the flag name. */
   readonly key?: string;
   readonly short?: string;
-  /** Without a rule each time gives one item, commas included, as with Docker's flags. */
+  /** By default, as in Docker, each use of the flag is one item, even if it contains commas. */
   readonly commas?: CommaRule;
 }
 
-/** Docker's flag of `service create`. */
+/** Docker's flag for `service create`. */
 export function giving<Wanted, Item>(
   words: ListWords<Wanted, Item>,
   { key = words.name, ...flag }: OneFlag,
@@ -41,14 +41,14 @@ export function giving<Wanted, Item>(
   return { key, uses: ["create"], does: "add", flag: toAddingFlag(words, flag) };
 }
 
-/** Docker's flags of `service update`. What is not there is no mistake when it is taken away. */
+/** Docker's flags for `service update`. Removing an item that does not exist is not an error. */
 export function changing<Wanted, Item>(
   words: ListWords<Wanted, Item>,
 ): readonly ListSpelling<Item>[] {
   const { name, noun, removalPlaceholder: placeholder, removalCommas: commas } = words;
-  const summary = `add or change ${noun}`;
+  const summary = `add or update ${noun}`;
   const removing: ListFlag<FindRemoval<Item>> = {
-    ...{ kind: "list", placeholder, summary: `take away ${noun}` },
+    ...{ kind: "list", placeholder, summary: `remove ${noun}` },
     ...(commas !== undefined && { commas }),
     ...(words.completes !== undefined && { completes: words.completes }),
     parse: words.parseRemoval,
@@ -59,10 +59,10 @@ export function changing<Wanted, Item>(
   ];
 }
 
-/** What stands for a whole list is kept apart in the help: the rest of the list would be lost. */
-export const wholeListGroup = "To replace a whole list:";
+/** Flags that replace a whole list have their own help section, because they discard existing items. */
+export const wholeListGroup = "Replacing a whole list:";
 
-/** SwarmKit's flag of `service update`, which stands for all that there shall be. */
+/** Go SwarmKit's flag for `service update`, which replaces the whole list. */
 export function replacing<Wanted, Item>(
   words: ListWords<Wanted, Item>,
   { key = words.name, ...flag }: OneFlag,
@@ -92,7 +92,7 @@ function toAddingFlag<Wanted, Item>(
   };
 }
 
-/** For lists whose items need no looking up. */
+/** For lists whose items need no lookup. */
 export async function asGiven<Item>(
   _: CommandContext,
   wanted: readonly Item[],
@@ -100,7 +100,7 @@ export async function asGiven<Item>(
   return wanted;
 }
 
-/** Takes away what is called as the words say. */
+/** Removes items by name. */
 export function byName<Item>(
   nameOf: (item: Item) => string,
 ): ListWords<never, Item>["parseRemoval"] {
@@ -111,7 +111,7 @@ export function byName<Item>(
   };
 }
 
-/** Takes away what is the same text, however it is spaced and written. */
+/** Removes items by text, after trimming and normalizing with `tidy`. */
 export function byText<Item>(
   textOf: (item: Item) => string,
   tidy: (text: string) => string = (text) => text,

@@ -10,7 +10,10 @@ import { valueSetting } from "./value-setting.ts";
 
 const driver: Setting = valueSetting({
   field: "task.logDriver.name",
-  spellings: spell("logDriver", value("driver", "log driver (default the node's)", parseName)),
+  spellings: spell(
+    "logDriver",
+    value("driver", "log driver (default: the node's driver)", parseName),
+  ),
   shown: {
     place: "task",
     toDetails: ({ spec }, depth) => logDriverDetails("LogDriver", spec.task.logDriver, depth),
@@ -20,13 +23,13 @@ const driver: Setting = valueSetting({
 
 const options: Setting = valueSetting<Driver["options"]>({
   field: "task.logDriver.options",
-  spellings: spell("logOpt", keyValueFlag("options of the driver; a=1,b=2 is two")),
+  spellings: spell("logOpt", keyValueFlag("log driver options: a=1,b=2")),
   write: (spec, all) => {
     const { logDriver } = spec.task;
     if (logDriver !== undefined)
       return changeTask(spec, { logDriver: { ...logDriver, options: all } });
-    const why = "the service has no log driver for it";
-    throw usageError("--log-opt has nothing to set", why, "name one with --log-driver");
+    const why = "the service has no log driver";
+    throw usageError("--log-opt cannot be used", why, "set one with --log-driver");
   },
 });
 

@@ -1,4 +1,4 @@
-// A setting that is a map, as labels are.
+// Map-valued settings, such as labels.
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { accept } from "@swarmkit/spec/words";
 import { beforeKeys } from "../../../args/commas.ts";
@@ -12,15 +12,15 @@ import type { Place, Setting } from "./setting.ts";
 type Entries = Readonly<Record<string, string>>;
 
 interface MapRecord {
-  /** Docker's word for it, as in `--sysctl-add`. */
+  /** Docker's flag name, such as `sysctl` for `--sysctl-add`. */
   readonly name: string;
   readonly noun: string;
   readonly field: string;
   readonly place: Place;
   readonly label: string;
-  /** Docker's flag of `service create`. */
+  /** Docker's flag for `service create`. */
   readonly given: { readonly key?: string; readonly summary: string };
-  /** SwarmKit has a flag of that name too, which may have several with commas between. */
+  /** Go SwarmKit has a flag of the same name that accepts a comma-separated list. */
   readonly hasSwarmkits?: boolean;
   readonly read: (spec: ServiceSpec) => Entries;
   readonly write: (spec: ServiceSpec, entries: Entries) => ServiceSpec;
@@ -48,7 +48,7 @@ export function mapSetting(record: MapRecord): Setting {
   });
 }
 
-/** Lists with commas came first, and scripts have them. */
+/** The older comma-separated form, kept for existing scripts. */
 function swarmkitsSpellings(words: ListWords<Pair, Pair>): readonly ListSpelling<Pair>[] {
   const older: ListWords<Pair, Pair> = {
     ...words,
@@ -60,7 +60,7 @@ function swarmkitsSpellings(words: ListWords<Pair, Pair>): readonly ListSpelling
   const commas = beforeKeys;
   const { name, noun } = words;
   return [
-    { ...giving(older, { summary: `${noun}; a=1,b=2 is two`, commas }), isSwarmkits: true },
-    replacing(older, { summary: `all ${noun}; a=1,b=2 is two`, commas, key: name }),
+    { ...giving(older, { summary: `${noun}, as a list: a=1,b=2`, commas }), isSwarmkits: true },
+    replacing(older, { summary: `replace all ${noun}: a=1,b=2`, commas, key: name }),
   ];
 }

@@ -1,4 +1,4 @@
-// How a service is reached, and what it reaches.
+// Network settings: published ports, networks, hosts entries and DNS.
 import type {
   EndpointSpecResolutionMode,
   NetworkAttachmentConfig,
@@ -39,7 +39,7 @@ const portWords: ListWords<WantedPort, PortConfig> = {
   find: choosePublishModes,
 };
 
-/** SwarmKit's notation, whose order is the other one. */
+/** Go SwarmKit's notation, which puts the target port before the published port. */
 const olderPortWords: ListWords<PortConfig, PortConfig> = {
   ...portWords,
   parse: each(parsePort),
@@ -53,18 +53,18 @@ const ports: Setting = listSetting<PortConfig>({
   spellings: [
     giving(portWords, {
       short: "p",
-      summary: "published port: 8080:80, or published=8080,target=80,mode=host",
+      summary: "publish a port: 8080:80, or published=8080,target=80,mode=host",
     }),
     {
       ...giving(olderPortWords, {
         ...olderPorts,
-        summary: "in SwarmKit's order: web:80:8080",
+        summary: "publish ports as name:target:published, for example web:80:8080",
       }),
       isSwarmkits: true,
     },
     replacing(olderPortWords, {
       ...olderPorts,
-      summary: "all ports, in SwarmKit's order",
+      summary: "replace all published ports, as name:target:published",
     }),
     ...changing(portWords),
   ],
@@ -81,7 +81,7 @@ function parsePorts(items: readonly string[]): Parsed<readonly WantedPort[]> {
   return parsed.ok ? accept(parsed.value.flat()) : parsed;
 }
 
-/** Whether a port is the one that the words name; what they leave open may be anything. */
+/** Whether a port matches the one on the command line. Unspecified fields match any value. */
 function isPort(
   meant: WantedPort,
   { protocol, targetPort, publishedPort, publishMode }: PortConfig,
@@ -91,7 +91,7 @@ function isPort(
   return meant.publishMode === undefined || meant.publishMode === publishMode;
 }
 
-/** Where the manager has given ports already, those; else the ones asked for. */
+/** Shows the allocated ports, or the requested ports if none are allocated yet. */
 function portDetails({ endpoint, spec }: Service, depth: number): readonly Detail[] {
   const allocated = endpoint?.ports ?? [];
   const all = allocated.length > 0 ? allocated : (spec.endpoint?.ports ?? []);
@@ -142,9 +142,9 @@ const networks: Setting = listSetting<NetworkAttachmentConfig>({
   isCommon: true,
   spellings: [
     giving(networkWords, {
-      summary: "network, or name=front,alias=db",
+      summary: "attach to a network, by name or as name=front,alias=db",
     }),
-    replacing(networkWords, { summary: "all networks" }),
+    replacing(networkWords, { summary: "replace all networks" }),
     ...changing(networkWords),
   ],
   shown: {
@@ -153,7 +153,7 @@ const networks: Setting = listSetting<NetworkAttachmentConfig>({
       detail(depth, "Networks", spec.task.networks.map(({ target }) => target).join(" ")),
   },
   replaces: (added, old) => added.target === old.target,
-  // Old clients have them in the service itself, where they count as long as the task has none.
+  // Old clients set networks on the service spec. Those apply only while the task spec has none.
   read: ({ task, networks: older }) => (task.networks.length > 0 ? task.networks : older),
   write: (spec, all) => ({ ...changeTask(spec, { networks: all }), networks: [] }),
 });
@@ -162,7 +162,7 @@ const endpointMode: Setting = valueSetting<EndpointSpecResolutionMode>({
   field: "endpoint.mode",
   spellings: spell(
     "endpointMode",
-    choiceFlag<EndpointSpecResolutionMode>("one address, or each task's", {
+    choiceFlag<EndpointSpecResolutionMode>("service discovery by virtual IP or DNS round robin", {
       vip: "VIP",
       dnsrr: "DNSRR",
     }),
@@ -176,7 +176,7 @@ const endpointMode: Setting = valueSetting<EndpointSpecResolutionMode>({
 });
 
 const hostWords: ListWords<string, string> = {
-  ...{ name: "host", noun: "names of other hosts" },
+  ...{ name: "host", noun: "/etc/hosts entries" },
   ...{ placeholder: "name:address", removalPlaceholder: "name[:address]" },
   parse: each(parseHostEntry),
   find: asGiven,
@@ -192,7 +192,7 @@ const hostWords: ListWords<string, string> = {
 const hosts: Setting = listSetting<string>({
   field: "task.container.hosts",
   spellings: [
-    giving(hostWords, { summary: "another host's name: db:10.0.0.5" }),
+    giving(hostWords, { summary: "add an /etc/hosts entry: db:10.0.0.5" }),
     ...changing(hostWords),
   ],
   shown: {
@@ -240,25 +240,25 @@ const dns: Setting = dnsSetting({
   ...{
     key: "nameservers",
     name: "dns",
-    noun: "name servers",
+    noun: "DNS servers",
     label: "DNS",
     placeholder: "address",
   },
-  summary: "name server",
+  summary: "DNS server",
   parse: parseNameServer,
 });
 
 const dnsSearch: Setting = dnsSetting({
-  ...{ key: "search", name: "dnsSearch", noun: "search domains", label: "DNS Search" },
+  ...{ key: "search", name: "dnsSearch", noun: "DNS search domains", label: "DNS Search" },
   placeholder: "domain",
-  summary: "domain for short names",
+  summary: "DNS search domain",
   parse: parseDomain,
 });
 
 const dnsOption: Setting = dnsSetting({
-  ...{ key: "options", name: "dnsOption", noun: "options of the resolver", label: "DNS Options" },
+  ...{ key: "options", name: "dnsOption", noun: "DNS resolver options", label: "DNS Options" },
   placeholder: "option",
-  summary: "option of the resolver, as ndots:2",
+  summary: "DNS resolver option, for example ndots:2",
   parse: parseName,
 });
 

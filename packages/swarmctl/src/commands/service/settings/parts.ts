@@ -1,4 +1,4 @@
-// The messages within a service's spec, with what a spec that is silent about them stands for.
+// Accessors for the nested messages of a service spec, with the defaults that apply when a message is absent.
 import type {
   ContainerSpec,
   ContainerSpecDNSConfig,
@@ -23,7 +23,7 @@ export const containerPart: Part<ContainerSpec> = {
     const { container } = spec.task;
     if (container === undefined) {
       const why = "the service's tasks are not containers";
-      throw usageError("flags for containers cannot be used", why, "leave them out");
+      throw usageError("container flags cannot be used", why, "omit them");
     }
     return changeTask(spec, { container: { ...container, ...changes } });
   },
@@ -45,7 +45,7 @@ export const healthPart: Part<HealthConfig> = {
   read: ({ task }) => task.container?.healthcheck,
   change: (spec, changes) => {
     const before = spec.task.container?.healthcheck ?? { test: [], retries: 0 };
-    // Who says how to check wants it done.
+    // Setting any health check option re-enables a disabled check.
     const test = before.test[0] === "NONE" ? [] : before.test;
     return containerPart.change(spec, { healthcheck: { ...before, test, ...changes } });
   },
@@ -82,7 +82,7 @@ export const placementPart: Part<Placement> = {
     changeTask(spec, { placement: { ...defaultPlacement, ...spec.task.placement, ...changes } }),
 };
 
-/** Without a delay, which the manager then takes from its own defaults. */
+/** The delay is left unset, so that the manager applies its own default. */
 const restartDefaults: RestartPolicy = { ...defaultRestartPolicy, delay: undefined };
 
 export const restartPart: Part<RestartPolicy> = {

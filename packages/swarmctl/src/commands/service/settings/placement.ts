@@ -1,4 +1,4 @@
-// Which nodes get a service's tasks.
+// Placement settings, which select the nodes for a service's tasks.
 import type { PlacementPreference } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
 import { beforeConstraints } from "../../../args/commas.ts";
@@ -27,10 +27,10 @@ const constraints: Setting = listSetting<string>({
   field: "task.placement.constraints",
   spellings: [
     giving(constraintWords, {
-      summary: "where tasks may run: node.role==worker",
+      summary: "placement constraint, for example node.role==worker",
       commas,
     }),
-    replacing(constraintWords, { summary: "all placement constraints", commas }),
+    replacing(constraintWords, { summary: "replace all placement constraints", commas }),
     ...changing(constraintWords),
   ],
   shown: {
@@ -51,7 +51,7 @@ const maxPerNode: Setting = valueSetting({
   field: "task.placement.maxReplicas",
   spellings: spell(
     "replicasMaxPerNode",
-    value("count", "most tasks on one node (0 = no limit)", parseWholeNumber),
+    value("count", "maximum number of tasks per node (0 = unlimited)", parseWholeNumber),
   ),
   shown: {
     place: "placement",
@@ -81,7 +81,7 @@ const preferences: Setting = listSetting<PlacementPreference>({
   field: "task.placement.preferences",
   spellings: [
     giving(preferenceWords, {
-      summary: "spread over: spread=node.labels.zone",
+      summary: "spread tasks evenly over a label: spread=node.labels.zone",
     }),
     ...changing(preferenceWords),
   ],

@@ -1,4 +1,4 @@
-// What a task needs, which the scheduler counts, and what it may use, which its node sees to.
+// Resource settings: reservations, which the scheduler accounts for, and limits, which the node enforces.
 import type { ContainerSpecUlimit, GenericResource } from "@swarmkit/proto/types";
 import { accept, type Parsed, parseBytes, parseCpus, parseUlimit } from "@swarmkit/spec/words";
 import { everyComma } from "../../../args/commas.ts";
@@ -31,7 +31,7 @@ const limitCpu: Setting = partSetting(limitsPart, "nanoCpus", {
   label: "CPU",
   isCommon: true,
   format: unlessZero(formatCpus),
-  spellings: spell("limitCpu", value("cpus", "most CPUs, for example 0.5", parseCpus), {
+  spellings: spell("limitCpu", value("cpus", "CPU limit, for example 0.5", parseCpus), {
     also: "cpuLimit",
   }),
 });
@@ -40,7 +40,7 @@ const limitMemory: Setting = partSetting(limitsPart, "memoryBytes", {
   label: "Memory",
   isCommon: true,
   format: unlessZero(formatBytes),
-  spellings: spell("limitMemory", value("size", "most memory, for example 512m", parseBytes), {
+  spellings: spell("limitMemory", value("size", "memory limit, for example 512m", parseBytes), {
     also: "memoryLimit",
   }),
 });
@@ -48,7 +48,7 @@ const limitMemory: Setting = partSetting(limitsPart, "memoryBytes", {
 const reserveCpu: Setting = partSetting(reservationsPart, "nanoCpus", {
   label: "CPU",
   format: unlessZero(formatCpus),
-  spellings: spell("reserveCpu", value("cpus", "CPUs set aside, for example 0.5", parseCpus), {
+  spellings: spell("reserveCpu", value("cpus", "CPUs to reserve, for example 0.5", parseCpus), {
     also: "cpuReservation",
   }),
 });
@@ -58,19 +58,22 @@ const reserveMemory: Setting = partSetting(reservationsPart, "memoryBytes", {
   format: unlessZero(formatBytes),
   spellings: spell(
     "reserveMemory",
-    value("size", "memory set aside, for example 512m", parseBytes),
+    value("size", "memory to reserve, for example 512m", parseBytes),
     {
       also: "memoryReservation",
     },
   ),
 });
 
-/** Limits that the protocol keeps with the container. */
+/** Limits that the protocol stores in the container spec. */
 const containerLimits = { ...containerPart, place: "limits" } as const;
 
 const limitPids: Setting = partSetting(containerLimits, "pidsLimit", {
   label: "Processes",
-  spellings: spell("limitPids", value("count", "most processes (0 = no limit)", parseWholeNumber)),
+  spellings: spell(
+    "limitPids",
+    value("count", "maximum number of processes (0 = unlimited)", parseWholeNumber),
+  ),
 });
 
 const oomScoreAdj: Setting = partSetting(containerPart, "oomScoreAdj", {
@@ -79,7 +82,7 @@ const oomScoreAdj: Setting = partSetting(containerPart, "oomScoreAdj", {
     "oomScoreAdj",
     value(
       "number",
-      "who is killed first when memory runs out, from -1000 (never) to 1000",
+      "OOM killer preference, from -1000 (never kill) to 1000",
       parseNumberWithin(-1000, 1000),
     ),
   ),
@@ -90,13 +93,15 @@ const plainSwap: Setting = partSetting(resourcesPart, "swapBytes", {
   format: ({ value: bytes }) => (bytes === -1 ? "unlimited" : formatBytes(bytes)),
   spellings: spell(
     "memorySwap",
-    value("size", "most swap (-1 = no limit)", (text) =>
+    value("size", "swap limit (-1 = unlimited)", (text) =>
       wrap(text === "-1" ? accept(-1) : parseBytes(text)),
     ),
   ),
 });
 
-/** Engines count the two together, and refuse one without the other when the task is about to start. */
+/**
+ * The engine limits memory and swap together. It would reject swap without a memory limit only when the task starts.
+ */
 const swap: Setting = {
   ...plainSwap,
   findChange: async (...given) => {
@@ -105,7 +110,7 @@ const swap: Setting = {
       change &&
       ((spec) => {
         if ((limitsPart.read(spec)?.memoryBytes ?? 0) > 0) return change(spec);
-        const why = "the service has no limit for its memory";
+        const why = "the service has no memory limit";
         throw usageError("--memory-swap cannot be used", why, "add --limit-memory");
       })
     );
@@ -117,19 +122,19 @@ const swappiness: Setting = partSetting(resourcesPart, "memorySwappiness", {
   format: ({ value: share }) => String(share),
   spellings: spell(
     "memorySwappiness",
-    value("number", "how early to swap, from 0 to 100", (text) =>
+    value("number", "memory swappiness, from 0 to 100", (text) =>
       wrap(parseNumberWithin(0, 100)(text)),
     ),
   ),
 });
 
-/** 0 differs from nothing here, and the protocol has such numbers in a message of their own. */
+/** Zero differs from unset here, so the protocol uses a wrapper message. */
 function wrap(parsed: Parsed<number>): Parsed<{ readonly value: number }> {
   return parsed.ok ? accept({ value: parsed.value }) : parsed;
 }
 
 const genericWords: ListWords<GenericResource, GenericResource> = {
-  ...{ name: "genericResource", noun: "resources of the nodes' own kinds" },
+  ...{ name: "genericResource", noun: "generic resources" },
   ...{ placeholder: "kind=count", removalPlaceholder: "kind" },
   parse: (items) => {
     const parsed = each(parseGenericResources)(items);
@@ -139,12 +144,12 @@ const genericWords: ListWords<GenericResource, GenericResource> = {
   parseRemoval: byName(kindOf),
 };
 
-/** SwarmKit has them all in one value. */
+/** Go SwarmKit takes the whole list in one value. */
 const genericList: Omit<ListSpelling<GenericResource> & { readonly does: "replace" }, "uses"> = {
   ...{ key: "genericResources", does: "replace", isSwarmkits: true },
   flag: value<FindItems<GenericResource>>(
     "kind=count",
-    "all of the nodes' kinds: gpu=3,fpga=1",
+    "set all generic resources: gpu=3,fpga=1",
     (text) => {
       const parsed = parseGenericResources(text);
       return parsed.ok ? accept(async () => parsed.value) : parsed;
@@ -155,7 +160,7 @@ const genericList: Omit<ListSpelling<GenericResource> & { readonly does: "replac
 const generic: Setting = listSetting<GenericResource>({
   field: "task.resources.reservations.generic",
   spellings: [
-    giving(genericWords, { summary: "of the nodes' own kinds, as gpu=3" }),
+    giving(genericWords, { summary: "reserve a generic resource, for example gpu=3" }),
     { ...genericList, uses: ["create"] },
     { ...genericList, uses: ["update"], flag: { ...genericList.flag, group: wholeListGroup } },
     ...changing(genericWords),
@@ -177,7 +182,7 @@ function kindOf({ discreteResourceSpec, namedResourceSpec }: GenericResource): s
 }
 
 const ulimitWords: ListWords<ContainerSpecUlimit, ContainerSpecUlimit> = {
-  ...{ name: "ulimit", noun: "limits of processes" },
+  ...{ name: "ulimit", noun: "ulimits" },
   ...{ placeholder: "limit", removalPlaceholder: "name" },
   parse: each(parseUlimit),
   find: asGiven,
@@ -187,8 +192,8 @@ const ulimitWords: ListWords<ContainerSpecUlimit, ContainerSpecUlimit> = {
 const ulimits: Setting = listSetting<ContainerSpecUlimit>({
   field: "task.container.ulimits",
   spellings: [
-    giving(ulimitWords, { summary: "limit of processes, NAME=SOFT[:HARD]", commas: everyComma }),
-    replacing(ulimitWords, { summary: "all limits of processes", commas: everyComma }),
+    giving(ulimitWords, { summary: "ulimit, as NAME=SOFT[:HARD]", commas: everyComma }),
+    replacing(ulimitWords, { summary: "replace all ulimits", commas: everyComma }),
     ...changing(ulimitWords),
   ],
   shown: {

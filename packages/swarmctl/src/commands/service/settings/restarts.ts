@@ -14,8 +14,8 @@ const condition: Setting = partSetting(restartPart, "condition", {
   label: "Condition",
   format: (when) => when.toLowerCase().replace("_", "-"),
   spellings: spell("restartCondition", {
-    ...choiceFlag<RestartPolicyRestartCondition>("when to restart", conditions),
-    // SwarmKit's word for it.
+    ...choiceFlag<RestartPolicyRestartCondition>("when to restart a task", conditions),
+    // Go SwarmKit's name for on-failure.
     parse: parseChoice<RestartPolicyRestartCondition>({ ...conditions, failure: "ON_FAILURE" }),
   }),
 });
@@ -25,7 +25,7 @@ const delay: Setting = partSetting(restartPart, "delay", {
   format: formatDuration,
   spellings: spell(
     "restartDelay",
-    value("duration", "wait before a restart (default 5s)", parseDuration),
+    value("duration", "delay before a restart (default 5s)", parseDuration),
   ),
 });
 
@@ -33,7 +33,7 @@ const maxAttempts: Setting = partSetting(restartPart, "maxAttempts", {
   label: "Max Attempts",
   spellings: spell(
     "restartMaxAttempts",
-    value("count", "most restarts (0 = no limit)", parseWholeNumber),
+    value("count", "maximum number of restarts (0 = unlimited)", parseWholeNumber),
   ),
 });
 
@@ -42,7 +42,7 @@ const window: Setting = partSetting(restartPart, "window", {
   format: formatDuration,
   spellings: spell(
     "restartWindow",
-    value("duration", "time in which restarts count", parseDuration),
+    value("duration", "time window for counting restarts", parseDuration),
   ),
 });
 

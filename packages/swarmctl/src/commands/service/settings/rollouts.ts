@@ -1,4 +1,4 @@
-// How the tasks of a service are replaced when it changes, and when that failed.
+// Settings for rolling updates and rollbacks.
 import type { UpdateConfig, UpdateConfigFailureAction } from "@swarmkit/proto/types";
 import { formatDuration, parseDuration } from "@swarmkit/spec/words";
 import { parseShare } from "../../../args/share.ts";
@@ -12,9 +12,9 @@ import { type Part, partSetting } from "./value-setting.ts";
 
 const orders = { "stop-first": "STOP_FIRST", "start-first": "START_FIRST" } as const;
 
-/** What is said of the two where they differ. */
+/** The parts that differ between the update flags and the rollback flags. */
 interface Words {
-  /** The flags begin with it. */
+  /** Prefix of the flag names. */
   readonly prefix: "update" | "rollback";
   readonly part: Part<UpdateConfig>;
   readonly parallelism: string;
@@ -57,11 +57,11 @@ function rolloutSettings(words: Words): readonly Setting[] {
     }),
     partSetting(part, "maxFailureRatio", {
       label: "Max Failure Ratio",
-      // The protocol has fewer digits than numbers here: 0.1 would be 0.10000000149011612.
+      // The protocol uses a 32-bit float, so 0.1 would print as 0.10000000149011612.
       format: (share) => String(Number(share.toPrecision(6))),
       spellings: spell(
         `${prefix}MaxFailureRatio`,
-        value("share", words.maxFailureRatio, parseShare),
+        value("ratio", words.maxFailureRatio, parseShare),
       ),
     }),
   ];
@@ -72,28 +72,28 @@ export const rolloutTopic: Topic = {
   settings: [
     ...rolloutSettings({
       ...{ prefix: "update", part: updatePart },
-      parallelism: "tasks at a time (default 1, 0 = all)",
-      delay: "wait between updates (default 0s)",
-      failureAction: choiceFlag("when too many fail", {
+      parallelism: "tasks to update at a time (default 1, 0 = all)",
+      delay: "delay between batches of an update (default 0s)",
+      failureAction: choiceFlag("action when an update fails", {
         pause: "PAUSE",
         continue: "CONTINUE",
         rollback: "ROLLBACK",
       }),
-      order: "order of tasks",
-      monitor: "time to watch a new task (default 5s)",
-      maxFailureRatio: "share of tasks that may fail (default 0)",
+      order: "update order",
+      monitor: "time to monitor each updated task for failure (default 5s)",
+      maxFailureRatio: "fraction of tasks that may fail in an update (default 0)",
     }),
     ...rolloutSettings({
       ...{ prefix: "rollback", part: rollbackPart },
-      parallelism: "tasks at a time (default 1, 0 = all)",
-      delay: "wait between rollbacks (default 0s)",
-      failureAction: choiceFlag("when too many fail", {
+      parallelism: "tasks to roll back at a time (default 1, 0 = all)",
+      delay: "delay between batches of a rollback (default 0s)",
+      failureAction: choiceFlag("action when a rollback fails", {
         pause: "PAUSE",
         continue: "CONTINUE",
       }),
-      order: "order of tasks",
-      monitor: "time to watch a new task (default 5s)",
-      maxFailureRatio: "share of tasks that may fail (default 0)",
+      order: "rollback order",
+      monitor: "time to monitor each rolled-back task for failure (default 5s)",
+      maxFailureRatio: "fraction of tasks that may fail in a rollback (default 0)",
     }),
   ],
 };

@@ -1,4 +1,4 @@
-// What a service is called, and how many tasks it has.
+// Settings for a service's name, mode, replica count and labels.
 import type { ServiceMode } from "@swarmkit/spec";
 import { parseChoice } from "../../../args/choice.ts";
 import { parseName } from "../../../args/text.ts";
@@ -10,7 +10,7 @@ import { changeTask } from "./parts.ts";
 import { type Setting, spell, type Topic } from "./setting.ts";
 import { valueSetting } from "./value-setting.ts";
 
-/** As they are called on the command line, by Docker too. */
+/** Mode names on the command line, the same as Docker's. */
 const modes: Readonly<Record<string, ServiceMode>> = {
   replicated: "replicated",
   global: "global",
@@ -21,9 +21,13 @@ const modes: Readonly<Record<string, ServiceMode>> = {
 const name: Setting = valueSetting({
   field: "annotations.name",
   isCommon: true,
-  spellings: spell("name", value("name", "service name (default made up)", parseName), {
-    uses: ["create"],
-  }),
+  spellings: spell(
+    "name",
+    value("name", "service name (default: generated from the image)", parseName),
+    {
+      uses: ["create"],
+    },
+  ),
   write: (spec, text) => ({ ...spec, annotations: { ...spec.annotations, name: text } }),
 });
 
@@ -35,7 +39,7 @@ const mode: Setting = valueSetting<ServiceMode>({
     {
       ...value(
         "mode",
-        "replicated (default), global (a task on each node), replicated-job or global-job",
+        "replicated (default), global (one task per node), replicated-job or global-job",
         parseChoice(modes),
       ),
       choices: Object.keys(modes),
@@ -59,7 +63,7 @@ const replicas: Setting = valueSetting({
     if (replicated !== undefined)
       return { ...spec, replicated: { ...replicated, replicas: count } };
     if (job === undefined) throw onlyReplicated("--replicas");
-    // A job's tasks run all at once unless --max-concurrent says otherwise, as with Docker.
+    // As in Docker, all tasks of a job run at once unless --max-concurrent is set.
     const maxConcurrent = isNew ? count : job.maxConcurrent;
     return { ...spec, replicatedJob: { totalCompletions: count, maxConcurrent } };
   },
@@ -69,20 +73,20 @@ const maxConcurrent: Setting = valueSetting({
   field: "replicatedJob.maxConcurrent",
   spellings: spell(
     "maxConcurrent",
-    value("count", "most tasks of a job at a time", parseWholeNumber),
+    value("count", "maximum number of job tasks to run at once", parseWholeNumber),
   ),
   write: (spec, count) => {
     const { replicatedJob: job } = spec;
     if (job !== undefined) return { ...spec, replicatedJob: { ...job, maxConcurrent: count } };
     const why = "the service is not a replicated job";
-    throw usageError("--max-concurrent cannot be used", why, "leave --max-concurrent out");
+    throw usageError("--max-concurrent cannot be used", why, "omit --max-concurrent");
   },
 });
 
 const force: Setting = valueSetting({
   field: "task.forceUpdate",
   isCommon: true,
-  spellings: spell<boolean>("force", toggle("replace the tasks in any case"), {
+  spellings: spell<boolean>("force", toggle("replace the tasks even if nothing changed"), {
     uses: ["update"],
   }),
   write: (spec, isForced: boolean) =>
@@ -100,11 +104,11 @@ const labels: Setting = mapSetting({
 
 export const serviceTopic: Topic = {
   heading: "Service:",
-  // The mode comes first: it decides what the next two are about.
+  // The mode must be applied first, because the next two settings depend on it.
   settings: [name, mode, replicas, maxConcurrent, labels, force],
 };
 
 export function onlyReplicated(flag: string): Error {
-  const remedy = `leave ${flag} out`;
-  return usageError(`${flag} cannot be used`, "the service is not a replicated one", remedy);
+  const remedy = `omit ${flag}`;
+  return usageError(`${flag} cannot be used`, "the service is not replicated", remedy);
 }

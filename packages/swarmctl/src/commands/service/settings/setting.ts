@@ -1,30 +1,30 @@
-// What a service can be told is a table: one record for each setting. The flags of `service create` and `service
-// update`, their help and completion, what `service inspect` shows, and docs/reference/service-options.md come from it.
+// Service options are defined in a table, one record per setting. The table generates the flags of `service create` and
+// `service update`, their help and completion, the output of `service inspect`, and docs/reference/service-options.md.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import type { CommandContext } from "../../../context.ts";
 import type { AnyFlag, FlagRecord } from "../../../define-command.ts";
 import type { Detail } from "../../../format/details.ts";
 
-/** The command whose flags are meant. */
+/** The command that a flag belongs to. */
 export type Use = "create" | "update";
 
-/** What the command line says, by the flags' keys. */
+/** Parsed flag values, by flag key. */
 export type Values = Readonly<Record<string, unknown>>;
 
-/** Done anew when somebody else has changed the service meanwhile. */
+/** Reapplied to the latest spec after a version conflict. */
 export type ChangeSpec = (spec: ServiceSpec) => ServiceSpec;
 
-/** A flag by which a setting is given. */
+/** One of the flags that set a setting. */
 export interface Spelling {
   /** `limitMemory` is `--limit-memory`, and `e` is `-e`. */
   readonly key: string;
   readonly uses: readonly Use[];
   readonly flag: AnyFlag;
-  /** SwarmKit's, where Docker calls it otherwise or means something else by it. */
+  /** A Go SwarmKit flag that Docker names or interprets differently. */
   readonly isSwarmkits?: boolean;
 }
 
-/** Parts of what `service inspect` shows. */
+/** Sections of the `service inspect` output. */
 export type Place =
   | "service"
   | "container"
@@ -40,20 +40,23 @@ export type Place =
 
 export interface Shown {
   readonly place: Place;
-  /** Nothing for what is not set. `depth` is that of the first line. */
+  /** Returns no lines for an unset value. `depth` is the indentation of the first line. */
   readonly toDetails: (service: Service, depth: number) => readonly Detail[];
 }
 
 export interface Setting {
-  /** Where it stands in a ServiceSpec. */
+  /** Path of the field in a ServiceSpec. */
   readonly field: string;
   readonly spellings: readonly Spelling[];
-  /** Among the first flags of the help. */
+  /** Listed at the top of the help. */
   readonly isCommon?: boolean;
-  /** It asks others than the manager's store, which takes a while: a command line with mistakes never comes so far. */
+  /** Needs a slow external lookup, so it runs last, after the other flags are validated. */
   readonly isSlow?: boolean;
   readonly shown?: Shown;
-  /** Undefined when the values say nothing about it. `before` is the spec of a service that exists. Throws CliError. */
+  /**
+   * Returns undefined if none of the setting's flags is set. `before` is the current spec in an update. Throws
+   * CliError.
+   */
   readonly findChange: (
     context: CommandContext,
     values: Values,
@@ -61,20 +64,20 @@ export interface Setting {
   ) => Promise<ChangeSpec | undefined>;
 }
 
-/** Settings that belong together, under one heading. */
+/** Related settings that share a help heading. */
 export interface Topic {
   readonly heading: string;
   readonly settings: readonly Setting[];
 }
 
-/** A spelling whose flag gives a `T`. */
+/** A spelling whose flag parses to a `T`. */
 export interface SpellingOf<T> extends Spelling {
   readonly flag: FlagRecord<T> & AnyFlag;
 }
 
 const both: readonly Use[] = ["create", "update"];
 
-/** The spellings of a flag that has one meaning: Docker's, and SwarmKit's if that is another. */
+/** Returns Docker's spelling of a flag and, if `also` is set, Go SwarmKit's alias for it. */
 export function spell<T>(
   key: string,
   flag: FlagRecord<T> & AnyFlag,
@@ -83,7 +86,7 @@ export function spell<T>(
   const own = { key, uses, flag };
   if (also === undefined) return [own];
   const { short: _, ...rest } = flag;
-  // The help has one line for both.
+  // Hide the alias, so that the help lists the flag once.
   const hidden = { ...rest, isHidden: true } as typeof flag;
   return [own, { key: also, uses, flag: hidden, isSwarmkits: true }];
 }

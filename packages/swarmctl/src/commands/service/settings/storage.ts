@@ -21,7 +21,7 @@ const words: ListWords<Mount, Mount> = {
   parseRemoval: byText(({ target }) => target, tidyPath),
 };
 
-/** A flag for mounts of one kind, which adds, on a service that exists too. */
+/** A shorthand flag for one mount type. It adds mounts, in both create and update. */
 function shorter(
   key: string,
   flag: ListFlag<readonly Mount[]>,
@@ -42,23 +42,35 @@ const mounts: Setting = listSetting<Mount>({
   field: "task.container.mounts",
   isCommon: true,
   spellings: [
-    shorter("bind", list("source:target", "directory of the node", each(parseBind)), beforePairs),
+    shorter(
+      "bind",
+      list("source:target", "bind mount a host directory", each(parseBind)),
+      beforePairs,
+    ),
     shorter(
       "volume",
       list(
         "[name:]target",
-        "volume of the node; one without a name goes with its task",
+        "mount a node-local volume; an anonymous volume is removed with its task",
         each(parseVolume),
       ),
       beforePlaces,
     ),
     shorter(
       "clusterVolume",
-      list("volume:target", "volume of the cluster, or group:NAME:PATH", each(parseClusterVolume)),
+      list(
+        "volume:target",
+        "mount a cluster volume, or a volume group as group:NAME:PATH",
+        each(parseClusterVolume),
+      ),
     ),
-    shorter("tmpfs", list("target", "memory as a directory", parseTmpfsList)),
-    shorter("npipe", list("source:target", "named pipe of Windows", each(parseNpipe)), beforePairs),
-    giving(words, { summary: "storage: type=volume,source=data,target=/data" }),
+    shorter("tmpfs", list("target", "mount a tmpfs", parseTmpfsList)),
+    shorter(
+      "npipe",
+      list("source:target", "mount a Windows named pipe", each(parseNpipe)),
+      beforePairs,
+    ),
+    giving(words, { summary: "attach a mount: type=volume,source=data,target=/data" }),
     ...changing(words),
   ],
   shown: {
@@ -70,8 +82,8 @@ const mounts: Setting = listSetting<Mount>({
     const targets = added.map(({ target }) => tidyPath(target));
     const twice = targets.find((target, index) => targets.indexOf(target) !== index);
     if (twice === undefined) return;
-    const why = "two mounts cannot have one target";
-    throw usageError(`${twice} is mounted twice`, why, "leave one of them out");
+    const why = "two mounts cannot share a target";
+    throw usageError(`${twice} is mounted twice`, why, "omit one of them");
   },
   replaces: (added, old) => tidyPath(added.target) === tidyPath(old.target),
   read: ({ task }) => task.container?.mounts ?? [],

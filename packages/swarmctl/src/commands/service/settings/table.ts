@@ -1,4 +1,4 @@
-// All settings of a service, in the order in which they are applied, and in which help and docs have them.
+// All service settings, in the order in which they are applied and documented.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import type { CommandContext } from "../../../context.ts";
 import type { AnyFlag } from "../../../define-command.ts";
@@ -23,7 +23,7 @@ export const topics: readonly Topic[] = [
 
 const settings = topics.flatMap((topic) => topic.settings);
 
-/** The flags of a command: those that are used most come first, then each topic under its heading. */
+/** Returns a command's flags: the most common ones first, then each topic under its heading. */
 export function flagsOf(use: Use): Readonly<Record<string, AnyFlag>> {
   const common: [string, AnyFlag][] = [];
   const others: [string, AnyFlag][] = [];
@@ -42,8 +42,8 @@ export function flagsOf(use: Use): Readonly<Record<string, AnyFlag>> {
 }
 
 /**
- * What the flags do together. `before` is the spec of a service that exists. Throws CliError for what cannot be found;
- * the change itself throws it for what does not go with the service.
+ * Combines all flags into one change. `before` is the current spec in an update. Throws CliError if a lookup fails. The
+ * returned function throws CliError if a flag does not apply to the service.
  */
 export async function findChange(
   context: CommandContext,
@@ -59,7 +59,7 @@ export async function findChange(
   return (spec) => changes.reduce((changed, change) => change(changed), spec);
 }
 
-/** The lines of `service inspect` that belong somewhere. */
+/** Returns the lines of one section of `service inspect`. */
 export function detailsAt(place: Place, service: Service, depth: number): readonly Detail[] {
   return settings.flatMap(({ shown }) =>
     shown?.place === place ? shown.toDetails(service, depth) : [],

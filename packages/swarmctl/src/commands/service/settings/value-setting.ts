@@ -1,4 +1,4 @@
-// A setting with one value, which takes the place of the one before.
+// Single-valued settings, where a new value replaces the old one.
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { flagName } from "../../../define-command.ts";
 import { usageError } from "../../../errors.ts";
@@ -7,7 +7,7 @@ import type { Place, Setting, SpellingOf, Values } from "./setting.ts";
 
 interface ValueRecord<T> extends Omit<Setting, "findChange"> {
   readonly spellings: readonly SpellingOf<T>[];
-  /** Keys of flags that say the opposite. */
+  /** Keys of conflicting flags. */
   readonly contradicts?: readonly string[];
   readonly write: (spec: ServiceSpec, value: T, isNew: boolean) => ServiceSpec;
 }
@@ -20,13 +20,15 @@ export function valueSetting<T>(record: ValueRecord<T>): Setting {
       const key = findKey(record.spellings, values);
       if (key === undefined) return undefined;
       const other = contradicts.find((name) => values[name] !== undefined);
-      if (other !== undefined) throw refuseBoth(key, other, "they contradict each other");
+      if (other !== undefined) throw refuseBoth(key, other, "they conflict");
       return (spec) => write(spec, values[key] as T, before === undefined);
     },
   };
 }
 
-/** The flag that was given. Throws CliError when two that mean the same were: none of them is the last. */
+/**
+ * Returns the key of the flag that was used. Throws CliError if two aliases were used, because their order is unknown.
+ */
 function findKey(
   spellings: readonly { readonly key: string }[],
   values: Values,
@@ -34,35 +36,35 @@ function findKey(
   const given = new Set(spellings.map(({ key }) => key).filter((key) => values[key] !== undefined));
   const [first, second] = given;
   if (second !== undefined && first !== undefined) {
-    throw refuseBoth(first, second, "they set the same thing");
+    throw refuseBoth(first, second, "they set the same option");
   }
   return first;
 }
 
 function refuseBoth(first: string, second: string, why: string): Error {
   const what = `${flagName(first)} and ${flagName(second)} cannot be used together`;
-  return usageError(what, why, "leave one of them out");
+  return usageError(what, why, "omit one of them");
 }
 
-/** A message within a spec, such as its container. */
+/** A nested message of a spec, such as its container. */
 export interface Part<T extends object> {
   readonly path: string;
   readonly place: Place;
   readonly read: (spec: ServiceSpec) => T | undefined;
-  /** The spec with changes to it. One that is not there yet begins as if it were silent. */
+  /** Returns the spec with the changes applied. A missing message starts from its defaults. */
   readonly change: (spec: ServiceSpec, changes: Partial<T>) => ServiceSpec;
 }
 
 interface PartRecord<V> {
   readonly label: string;
-  /** Its text for `service inspect`, empty when there is nothing to say. */
+  /** Formats the value for `service inspect`. An empty string omits the line. */
   readonly format?: (value: V) => string;
   readonly spellings: readonly SpellingOf<V>[];
   readonly isCommon?: boolean;
   readonly contradicts?: readonly string[];
 }
 
-/** A setting that is a field of such a message. */
+/** Defines a setting for one field of a nested message. */
 export function partSetting<T extends object, Key extends keyof T & string>(
   part: Part<T>,
   key: Key,
@@ -83,7 +85,7 @@ export function partSetting<T extends object, Key extends keyof T & string>(
   });
 }
 
-/** What is empty, 0 or off is as good as not set. */
+/** Empty, zero and false values are treated as unset. */
 function formatValue(value: unknown): string {
   if (value === true) return "true";
   return typeof value === "string" || (typeof value === "number" && value !== 0)
