@@ -20,7 +20,9 @@ test("of two machines with one state directory one runs the tasks, and managers 
     manager.logOfThisRun().includes("two machines are one node") ? true : undefined,
   );
   const { stdout } = await swarm.ctl("node", "ls");
-  expect(stdout).toMatch(/(worker-1|copy) \(127\.0\.0\.1\) is this node, too, and without tasks/);
+  expect(stdout).toMatch(
+    /(worker-1|copy) \(127\.0\.0\.1\) is a clone of this node and will get no tasks/,
+  );
 
   const name = "node.role==worker";
   const serviceId = await swarm.create("web", 3, "--constraint", name);

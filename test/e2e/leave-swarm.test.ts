@@ -55,7 +55,7 @@ test("a manager stays unless it is forced, and the others go on without it", asy
 
   const refused = await local.ctlOn(leaving, "swarm", "leave");
   expect(refused.status).toBe(1);
-  expect(refused.stderr).toContain("2 of 3 would be left, and changes need 2");
+  expect(refused.stderr).toContain("2 of 3 managers would remain and quorum requires 2");
   expect(refused.stderr).toContain("swarmctl node demote self");
   expect(leaving.isRunning).toBe(true);
 

@@ -75,8 +75,8 @@ test("--manager with the workers' token is refused", async () => {
   expect(await joinWith("worker-as-manager", address, flags)).toEqual(
     swarmdRefusal(
       1,
-      `cannot join the swarm at ${address}: --manager, but the join token is the workers'; ` +
-        "use the managers' token [join-failed]",
+      `cannot join the swarm at ${address}: --manager was given with a worker join token; ` +
+        "use the manager join token [join-failed]",
     ),
   );
 });

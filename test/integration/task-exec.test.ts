@@ -80,7 +80,7 @@ describe.runIf(isPossible)(
     });
 
     test.each([
-      ["node that has the container", "node", /went away meanwhile/],
+      ["node that has the container", "node", /disconnected during the request/],
       ["leader", "leader", /leader/],
     ] as const)("ends with an error when the %s is killed", async (_, who, reason) => {
       const node = must(who === "leader" ? leader : far);

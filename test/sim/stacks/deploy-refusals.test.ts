@@ -60,7 +60,7 @@ describe("a spec that the managers would refuse", () => {
     [
       "a subnet of another network",
       "networks: {default: {ipam: {config: [{subnet: 10.0.0.0/24}]}}}",
-      /networks\.default is invalid: .* overlaps with one of network ingress/,
+      /networks\.default is invalid: .* overlaps with network ingress/,
     ],
     [
       "a config whose template fails",

@@ -1,6 +1,6 @@
-// All that an agent decides: its session with a manager, the tasks of its node, and what the manager is told of
-// them. Each has a machine of its own; here is which of them hears what of the others. The shell gives the agent
-// an executor, a journal and connections, the simulator gives it others.
+// The agent's decision logic. It routes inputs and effects between three state machines: the manager session, the
+// worker that runs the node's tasks, and the status reporter. The shell supplies the executor, the journal and the
+// connections; the simulator supplies simulated ones.
 import type { Node, SessionMessage, Task, UpdateVolumeStatusRequest } from "@swarmkit/proto/types";
 import type { Prng } from "../lib/prng.ts";
 import { earliest, type Millis } from "../lib/time.ts";
@@ -10,22 +10,22 @@ import { Session, type SessionEffect, type SessionInput } from "./session.ts";
 import { type ReporterEffect, type ReporterInput, StatusReporter } from "./status-reporter.ts";
 import { type StoredTask, Worker, type WorkerEffect, type WorkerInput } from "./worker.ts";
 
-/** What the host tells. */
+/** Events that the host delivers to the agent. */
 export type AgentInput =
-  /** Once, before all else, with what the journal held. */
+  /** Sent once, before any other input, with the tasks read from the journal. */
   | { readonly type: "start"; readonly tasks: readonly StoredTask[] }
-  /** Ends the session, and is the last input that counts. Tasks keep running. */
+  /** Closes the session. Later inputs are ignored, and tasks keep running. */
   | { readonly type: "stop" }
-  /** nextDeadline() has come. */
+  /** The time returned by nextDeadline() has been reached. */
   | { readonly type: "tick" }
-  /** Answer to `send-statuses`. */
+  /** The response to `send-statuses`. */
   | Extract<ReporterInput, { readonly type: "statuses-answered" }>
   | Exclude<SessionInput, { readonly type: "start" | "stop" | "tick" }>
   | Exclude<WorkerInput, { readonly type: "restore" | "assignments" | "tick" }>;
 
 /**
- * What goes over the connection to the manager. Whatever of it fails is told as `failed` with the same epoch, but
- * for `send-statuses`, which is answered either way.
+ * Effects that use the connection to the manager. The host reports an error as a `failed` input with the same epoch,
+ * except for `send-statuses`, which always gets a `statuses-answered` input.
  */
 export type ConnectionEffect =
   | Extract<
@@ -39,21 +39,21 @@ export type ConnectionEffect =
       readonly request: UpdateVolumeStatusRequest;
     };
 
-/** What the host has to do, in this order. */
+/** Actions that the host must perform, in order. */
 export type AgentEffect =
   | ConnectionEffect
   | Extract<SessionEffect, { type: "close" }>
   | { readonly type: "describe" }
   | { readonly type: "registered"; readonly sessionId: string }
-  /** The executor has to hear of its node. */
+  /** Passes the updated node object to the executor. */
   | { readonly type: "configure"; readonly node: Node }
-  /** News from the manager. */
+  /** A session message received from the manager. */
   | { readonly type: "observe"; readonly message: SessionMessage }
-  /** The session is over, and its manager or the way there is to blame. */
+  /** The session failed because of the manager or the connection to it. */
   | ({ readonly type: "session-failed" } & ManagerFailure)
-  /** The node itself has ended its session, to begin another. */
+  /** The node closed its session in order to open a new one. */
   | { readonly type: "session-replaced"; readonly message: string }
-  /** The task is new here, or has another status. */
+  /** The task was newly assigned, or its status changed. */
   | { readonly type: "task-changed"; readonly task: Task }
   | Exclude<WorkerEffect, { readonly type: "report" | "resource-released" }>;
 
@@ -80,7 +80,7 @@ export class AgentCore {
     return earliest(machines.map((machine) => machine.nextDeadline()));
   }
 
-  /** Every assigned task with its current status. */
+  /** Returns every assigned task with its current status. */
   tasks(): readonly Task[] {
     return this.#worker.tasks();
   }
@@ -88,7 +88,7 @@ export class AgentCore {
   #handle(input: AgentInput, now: Millis): void {
     switch (input.type) {
       case "start":
-        // Tasks do not depend on a manager: they go on before one is looked for.
+        // Tasks can run without a manager, so restore them before connecting.
         this.#stepWorker({ type: "restore", tasks: input.tasks }, now);
         this.#stepSession({ type: "start" }, now);
         return;
@@ -189,7 +189,10 @@ export class AgentCore {
     else this.#stepSession({ ...effect, type: "failed", epoch }, now);
   }
 
-  /** Without a session, or when this fails, the next session's first assignments ask for the resource again. */
+  /**
+   * Reports a released resource. If the report cannot be sent, the next session's first assignments request the release
+   * again.
+   */
   #reportReleased({ kind, id }: WorkerEffect & { type: "resource-released" }): void {
     const { epoch, sessionId } = this.#session;
     if (sessionId === undefined) return;

@@ -1,25 +1,25 @@
 import type { AssignmentsMessage } from "@swarmkit/proto/types";
 
 /**
- * What to do with a message: `late` came on a stream that was replaced; `gap` follows one that never
- * came, so a new complete set is needed; `no-base` is a stream that does not begin with such a set.
+ * How to handle an assignments message. `late`: it arrived on a stream that has been replaced. `gap`: an earlier
+ * message is missing, so a new complete set is needed. `no-base`: the stream did not start with a complete set.
  */
 export type ChainVerdict = "apply" | "late" | "gap" | "no-base";
 
 /**
- * Sees to it that increments are applied without a gap: each names the state it applies to and the
- * state it results in. SwarmKit's agent applies the message after a gap all the same; ours does not.
+ * Ensures that incremental assignments are applied without gaps. Each message names the state that it applies to and
+ * the state that it produces. Unlike SwarmKit's agent, this one does not apply the message that follows a gap.
  */
 export class AssignmentChain {
   #stream = 0;
   #lastResult: string | undefined;
 
-  /** Number of the stream that counts; 0 before the first. */
+  /** The number of the current stream, or 0 before the first is opened. */
   get stream(): number {
     return this.#stream;
   }
 
-  /** Begins a new stream and returns its number. */
+  /** Starts a new stream and returns its number. */
   reopen(): number {
     this.#lastResult = undefined;
     this.#stream += 1;

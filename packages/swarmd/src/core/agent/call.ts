@@ -1,7 +1,7 @@
-// What the agent's core asks of a controller, and what it is told about it afterwards.
+// The calls that the agent's core makes to a task controller, and their results.
 import type { ContainerStatus, PortStatus } from "@swarmkit/proto/types";
 
-/** The controller's calls, as `shell/worker/executor/port.ts` explains them. */
+/** The controller's methods, documented in `shell/worker/executor/port.ts`. */
 export type ControllerCall =
   | "update"
   | "prepare"
@@ -11,21 +11,21 @@ export type ControllerCall =
   | "terminate"
   | "remove";
 
-/** What the executor could see of the task when a call ended. */
+/** The task state that the executor observed when a call returned. */
 export interface Observation {
   readonly container?: ContainerStatus | undefined;
   readonly ports?: PortStatus | undefined;
 }
 
-/** How a controller call ended. */
+/** The result of a controller call. */
 export type CallOutcome =
   | {
       readonly type: "done";
-      /** Present when the call was `wait`. */
+      /** Set only for `wait`. */
       readonly exit?: {
         readonly exitCode: number;
         readonly cause?: string | undefined;
-        /** A shutdown of the engine or the host has stopped the task. */
+        /** True if the task stopped because the engine or the host shut down. */
         readonly isInterrupted?: boolean;
       };
       readonly observed?: Observation;
@@ -33,9 +33,9 @@ export type CallOutcome =
   | {
       readonly type: "failed";
       readonly message: string;
-      /** True when repeating the call may help. */
+      /** True if a retry may succeed. */
       readonly isRetryable: boolean;
-      /** Only for `wait`: the task has failed its health check, and is still running. */
+      /** Set only for `wait`: the task failed its health check but is still running. */
       readonly isUnhealthy?: boolean;
       readonly observed?: Observation;
     }

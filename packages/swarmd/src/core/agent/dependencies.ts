@@ -2,31 +2,31 @@ import type { Assignment, Config, Secret, Task, VolumeAssignment } from "@swarmk
 import { taskReferences } from "../model/task-references.ts";
 import { lacksCredentials } from "./registry-credentials.ts";
 
-/** Whether what a task refers to is on this node. */
+/** Whether a task's dependencies are available on this node. */
 export type DependencyState =
   | { readonly type: "present" }
   /**
-   * It may still come: no full set of assignments has, or a volume is not mounted yet. `message` says what went
-   * wrong so far, if anything did.
+   * The dependency may still arrive: no complete assignment set has been received, or a volume is not mounted yet.
+   * `message` holds the latest error, if any.
    */
   | { readonly type: "awaited"; readonly message?: string | undefined }
   | { readonly type: "missing"; readonly message: string };
 
-/** What one task refers to, by the ids that it names, and nothing else. */
+/** The dependencies of a single task, keyed by the IDs that the task references. */
 export interface TaskDependencies {
   readonly secrets: ReadonlyMap<string, Secret>;
   readonly configs: ReadonlyMap<string, Config>;
-  /** Where on this host each of its cluster volumes is mounted. */
+  /** The host path at which each of the task's cluster volumes is mounted. */
   readonly volumePaths: ReadonlyMap<string, string>;
 }
 
-/** What the dispatcher has sent beside tasks. It is kept here, in memory, and nowhere else. */
+/** The secrets and configs received from the dispatcher. They are kept only in memory. */
 export class Dependencies {
   readonly #secrets: Map<string, Secret> = new Map();
   readonly #configs: Map<string, Config> = new Map();
   #isComplete = false;
 
-  /** Forgets all and begins with what a complete set brings. */
+  /** Clears all entries before a complete assignment set is applied. */
   reset(): void {
     this.#secrets.clear();
     this.#configs.clear();
@@ -43,7 +43,7 @@ export class Dependencies {
     if (config !== undefined) this.#configs.delete(config.id);
   }
 
-  /** State of all that the task refers to, and its container is pulled with. */
+  /** Checks that the task's secrets, configs and registry credentials are available. */
   check(task: Task): DependencyState {
     if (lacksCredentials(task)) return { type: "awaited" };
     const missing = this.#findMissing(task);
@@ -52,12 +52,12 @@ export class Dependencies {
     return {
       type: "missing",
       message:
-        `${missing} was not sent to this node: check that it still exists; if a driver has its value, ` +
-        "swarmd's log on the leader says why it gave none",
+        `${missing} was not sent to this node: check that it still exists; if it uses a secret driver, ` +
+        "see the swarmd log on the leader for the driver's error",
     };
   }
 
-  /** Data of a volume's secrets, by the plug-in's names for them. */
+  /** Returns the data of a volume's secrets, keyed by the names that the plugin expects. */
   secretsOf({ secrets }: VolumeAssignment): ReadonlyMap<string, Uint8Array> {
     const found = new Map<string, Uint8Array>();
     for (const { key, secret } of secrets) {
@@ -83,7 +83,7 @@ export class Dependencies {
     return config === undefined ? undefined : `config ${config.configName}`;
   }
 
-  /** A secret that must not be shared between tasks comes as a copy of the task's own. */
+  /** A secret that must not be shared between tasks is delivered as a per-task copy. */
   #findSecret(secretId: string, taskId: string): Secret | undefined {
     return this.#secrets.get(`${secretId}.${taskId}`) ?? this.#secrets.get(secretId);
   }

@@ -1,24 +1,26 @@
-// The agent's side of the log broker: which tasks' output each subscription wants, and when all of it has
-// been sent.
+// The agent's side of the log broker. Tracks which tasks' logs each subscription selects, and detects when they have
+// all been sent.
 import type { LogSelector, SubscriptionMessage, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
 
-/** Outputs that are read at a time; a node with more running tasks is asked task by task. */
+/**
+ * Maximum number of task logs read concurrently. On a node with more running tasks, clients must request logs per task.
+ */
 export const outputsMax = 500;
 
 export type LogInput =
-  /** The manager says what is wanted, or that it is not any more. */
+  /** The manager opened or closed a subscription. */
   | {
       readonly type: "subscription";
       readonly message: SubscriptionMessage;
-      /** All tasks of this node. */
+      /** All tasks on this node. */
       readonly tasks: readonly Task[];
     }
-  /** A task is new here, or has another state. */
+  /** A task was newly assigned, or its state changed. */
   | { readonly type: "task"; readonly task: Task }
-  /** A task's output has been sent to its end, or cannot be had. */
+  /** A task's log was sent completely, or could not be read. */
   | { readonly type: "output-ended"; readonly subscriptionId: string; readonly taskId: string }
-  /** Nobody takes the output any more: the subscription's stream or the session has ended. */
+  /** The output has no receiver, because the subscription's stream or the session closed. */
   | { readonly type: "publication-ended"; readonly subscriptionId: string }
   | { readonly type: "session-lost" };
 
@@ -26,23 +28,23 @@ export type LogEffect =
   /** Opens a stream for the subscription's output. */
   | { readonly type: "open"; readonly message: SubscriptionMessage }
   | { readonly type: "send-output"; readonly message: SubscriptionMessage; readonly task: Task }
-  /** Says why a task's output is missing. */
+  /** Reports why a task's log is unavailable. */
   | {
       readonly type: "refuse-output";
       readonly message: SubscriptionMessage;
       readonly task: Task;
       readonly reason: string;
     }
-  /** All is sent: tells the manager. */
+  /** Notifies the manager that all output has been sent. */
   | { readonly type: "finish"; readonly subscriptionId: string }
-  /** Stops reading and sending. */
+  /** Stops reading and sending logs for the subscription. */
   | { readonly type: "cancel"; readonly subscriptionId: string };
 
 interface Subscription {
   readonly message: SubscriptionMessage;
-  /** Tasks whose output was begun. */
+  /** Tasks whose logs have started streaming. */
   readonly begun: Set<string>;
-  /** Those of them that have not ended. */
+  /** The subset of `begun` that is still streaming. */
   readonly open: Set<string>;
 }
 
@@ -81,7 +83,7 @@ export class LogSubscriptions {
   }
 
   #begin(message: SubscriptionMessage, tasks: readonly Task[]): void {
-    // Managers repeat what is wanted whenever they are asked.
+    // Managers resend active subscriptions each time the agent starts listening.
     if (this.#subscriptions.has(message.id)) return;
     const subscription = { message, begun: new Set<string>(), open: new Set<string>() };
     this.#subscriptions.set(message.id, subscription);
@@ -95,7 +97,7 @@ export class LogSubscriptions {
     if (begun.has(task.id) || !isSelected(task, message.selector) || !hasOutput(task)) return;
     begun.add(task.id);
     if (this.#openCount() >= outputsMax) {
-      const reason = `this node sends the output of ${outputsMax} tasks already: ask for fewer`;
+      const reason = `this node is already streaming the logs of ${outputsMax} tasks: select fewer tasks`;
       this.#effects.push({ type: "refuse-output", message, task, reason });
       return;
     }
@@ -110,7 +112,7 @@ export class LogSubscriptions {
   #finishIfDone(id: string): void {
     const subscription = this.#subscriptions.get(id);
     if (subscription === undefined || subscription.open.size > 0) return;
-    // Other tasks may start later.
+    // When following, stay open: more tasks may start later.
     if (subscription.message.options?.follow) return;
     this.#subscriptions.delete(id);
     this.#effects.push({ type: "finish", subscriptionId: id });
@@ -131,7 +133,7 @@ function isSelected(task: Task, selector: LogSelector | undefined): boolean {
   );
 }
 
-/** A task that ended before it had a container has written nothing. */
+/** A task that terminated before its container was created has no logs. */
 function hasOutput({ status }: Task): boolean {
   if (compareTaskStates(status.state, "STARTING") < 0) return false;
   return !isTerminal(status.state) || (status.container?.containerId ?? "") !== "";

@@ -1,16 +1,16 @@
 import type { ApiCode } from "../lib/outcome.ts";
 
-/** What kind of failure it was, as far as anybody decides by it. */
+/** The failure categories that callers handle differently. */
 export type ManagerFailureCode =
   | ApiCode
-  /** The manager has passed the calls on to a leader that is gone; it is there itself. */
+  /** The manager is reachable, but the leader to which it forwarded requests is gone. */
   | "leader-lost"
-  /** The swarm has removed this node. */
+  /** This node has been removed from the swarm. */
   | "node-removed"
-  /** The certificate of whoever answered does not lead to this node's trust root. */
+  /** The peer's certificate does not chain to this node's trust root. */
   | "untrusted-manager";
 
-/** Why a manager did not do what an agent asked of it. */
+/** Why an agent's request to a manager failed. */
 export interface ManagerFailure {
   readonly code: ManagerFailureCode;
   readonly message: string;

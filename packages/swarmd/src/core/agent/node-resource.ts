@@ -1,47 +1,49 @@
-// What a manager gives a node beside tasks, takes back from it, and tasks there need: a volume. The host brings it
-// about by calls that take their time and may fail.
+// Node resources are objects other than tasks that a manager assigns to a node and that tasks depend on. Volumes are
+// currently the only kind. The host sets them up and tears them down through calls that can be slow and can fail.
 import type { Assignment, Task, VolumeAssignment } from "@swarmkit/proto/types";
 import type { Millis } from "../lib/time.ts";
 import type { DependencyState } from "./dependencies.ts";
 
 export type ResourceKind = "volume";
 
-/** One call to the host. It asks for an end state, so that it may come again after a crash. */
+/** A call to the host. Calls are idempotent, so they can be repeated after a crash. */
 export interface ResourceCall {
   readonly kind: ResourceKind;
-  /** Of the resource, among those of its kind. */
+  /** The resource's ID, unique within its kind. */
   readonly id: string;
   readonly call: "publish" | "unpublish";
   readonly volume: VolumeAssignment;
-  /** Data of the volume's secrets by its plug-in's names for them. */
+  /** The data of the volume's secrets, keyed by the names that the plugin expects. */
   readonly secrets: ReadonlyMap<string, Uint8Array>;
 }
 
-/** How a call ended. */
+/** The result of a resource call. */
 export type ResourceOutcome =
-  /** `path`: where the volume is on this host, after `publish`. */
+  /** After `publish`, `path` is the volume's mount point on this host. */
   { readonly ok: true; readonly path?: string } | { readonly ok: false; readonly message: string };
 
-/** Whether a task that has not ended here answers so. */
+/** Returns whether any non-terminal task on this node satisfies the predicate. */
 export type IsAnyTask = (isWanted: (task: Task) => boolean) => boolean;
 
-/** All resources of a kind that a node has, gets or gives back. Assignments of other kinds change nothing. */
+/** Manages all of a node's resources of one kind. Assignments of other kinds are ignored. */
 export interface NodeResource {
   readonly kind: ResourceKind;
-  /** True when nothing is here, and nothing is on its way. */
+  /** True if no resource is held or being set up. */
   readonly isEmpty: boolean;
-  /** It is to be here. */
+  /** Marks the resource as assigned to this node. */
   give(assignment: Assignment): void;
-  /** It is to go, also if this process does not know of it: the one before may have had it. */
+  /** Marks the resource for release, even if it is unknown: an earlier swarmd process may have set it up. */
   withdraw(assignment: Assignment): void;
-  /** All but these are to go. */
+  /** Marks every resource except these for release. */
   keepOnly(assignments: readonly Assignment[]): void;
-  /** Whether the task has what it needs of this kind. */
+  /** Checks whether the resources of this kind that the task needs are ready. */
   check(task: Task): DependencyState;
-  /** Calls whose time has come, at most one at a time for each resource. What a task uses does not go. */
+  /**
+   * Returns the calls that are due, at most one in flight per resource. A resource in use by a task is not released.
+   */
   advance(isAnyTask: IsAnyTask, now: Millis): readonly ResourceCall[];
-  /** A call has ended. True when the node has let go of the resource by it. */
+  /** Records the result of a call. Returns true if the call released the resource. */
   finished(id: string, outcome: ResourceOutcome, now: Millis): boolean;
-  /** When advance() has something to do that it has not now. */
+  /** The next time at which advance() will have new work. */
   nextDeadline(): Millis | undefined;
 }

@@ -1,4 +1,4 @@
-// All resources of a node, of whatever kind. A new kind is added here, and its calls to the hosts.
+// Combines all kinds of node resources. To add a kind, register it here and implement its calls in each host.
 import type { Assignment, Task } from "@swarmkit/proto/types";
 import { earliest, type Millis } from "../lib/time.ts";
 import type { Dependencies, DependencyState, TaskDependencies } from "./dependencies.ts";
@@ -36,7 +36,7 @@ export class NodeResources {
     for (const kind of this.#kinds) kind.keepOnly(assignments);
   }
 
-  /** State of the first that the task lacks, if any. */
+  /** Returns the state of the first resource that the task is missing, if any. */
   check(task: Task): DependencyState {
     for (const kind of this.#kinds) {
       const state = kind.check(task);
@@ -45,7 +45,7 @@ export class NodeResources {
     return { type: "present" };
   }
 
-  /** What a task is given to find its resources by. */
+  /** Returns the locations of the task's resources. */
   of(task: Task): Pick<TaskDependencies, "volumePaths"> {
     return { volumePaths: this.#volumes.pathsOf(task) };
   }

@@ -1,11 +1,11 @@
-// What a task pulls its image with. It is needed once, and is not to lie on this node's disk: a task that is
-// taken up again without it waits for the manager's next word, as it does for its secrets.
+// Keeps a task's registry credentials off the node's disk. They are needed only for the pull. A task restored from the
+// journal without them waits until the manager sends it again, just as it waits for its secrets.
 import type { Task } from "@swarmkit/proto/types";
 
-/** Stands where the credentials were; they are base64, which has no blanks. */
+/** Placeholder for removed credentials. Real credentials are base64, which never contains a space. */
 const leftOut = "left out";
 
-/** The task as it may be written down. */
+/** Returns a copy of the task that is safe to persist. */
 export function withoutCredentials(task: Task): Task {
   const { container } = task.spec;
   if (container === undefined || (container.pullOptions?.registryAuth ?? "") === "") return task;
@@ -13,7 +13,7 @@ export function withoutCredentials(task: Task): Task {
   return { ...task, spec: { ...task.spec, container: { ...container, pullOptions } } };
 }
 
-/** Whether the task had credentials before this node forgot them. */
+/** Whether the task's credentials were removed before it was persisted. */
 export function lacksCredentials({ spec }: Task): boolean {
   return spec.container?.pullOptions?.registryAuth === leftOut;
 }

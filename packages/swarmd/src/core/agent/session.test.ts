@@ -271,7 +271,7 @@ describe("a description that is out of date", () => {
     const change: SessionInput = { type: "described", description: renamed };
     expect(play.session.step(change, play.now)).toContainEqual({
       type: "session-lost",
-      message: "the description of this node changed",
+      message: "the node description changed",
       retryAt: play.now,
       code: undefined,
     });

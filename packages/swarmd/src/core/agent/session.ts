@@ -1,7 +1,7 @@
-// The agent's side of a dispatcher session: find a manager, register, beat, follow the assignments,
-// and begin again when anything of it fails.
+// The agent's side of a dispatcher session: connect to a manager, register, send heartbeats, receive assignments, and
+// reconnect if any step fails.
 //
-// Every connection has an epoch; inputs that belong to an earlier one are late and change nothing.
+// Each connection has an epoch. Inputs from an earlier epoch are stale and are ignored.
 import type {
   AssignmentChange,
   AssignmentsMessage,
@@ -18,38 +18,38 @@ import { AssignmentChain } from "./assignment-chain.ts";
 import type { ManagerFailure, ManagerFailureCode } from "./manager-failure.ts";
 import { crowdPeriodMs, ReconnectBackoff } from "./reconnect-backoff.ts";
 
-/** Longest time until a manager's machine takes a connection, and usually until a heartbeat is answered (SwarmKit: 5 s). */
+/** Timeout for connecting to a manager, and the initial timeout for a heartbeat response (SwarmKit: 5 s). */
 export const rpcTimeoutMs = 5000;
 
 /**
- * Longest time until a session answers, after some that did not; each doubles it. Whose machine has taken the
- * connection is there: a manager that a whole swarm turns to at once answers late, and never would if all gave up
- * each time and began anew. The only manager gets all this time at once, as nobody else can be asked.
+ * Maximum registration timeout. The timeout doubles each time it expires. A manager that accepted the connection is
+ * alive, but responds slowly when the whole swarm registers at once, and would never catch up if every agent kept
+ * giving up and retrying. With only one manager there is no alternative, so the maximum applies from the start.
  */
 export const registerTimeoutMsMax = 60_000;
 
 /**
- * The same after a session that stood, of one of thousands of nodes: the swarm has lost its leader, and all of them ask at
- * the same time. To ask anew only makes it take longer. The heartbeat period tells how many they are, and a new leader
- * waits for four of them at least.
+ * Registration timeout, in heartbeat periods, after a node in a large swarm loses an established session. When the
+ * leader fails, all nodes register at once, and retrying only adds load. The heartbeat period reflects the number of
+ * nodes, and a new leader waits at least four periods for them.
  */
 const registerAgainPeriods = 2.5;
 const registerAgainMsMax: Millis = 30_000;
 
-/** Longest time until a heartbeat is answered, after some that were not; each doubles it. */
+/** Maximum heartbeat timeout. The timeout doubles each time it expires. */
 const heartbeatTimeoutMsMax = 20_000;
 
-/** How often the node is described anew (SwarmKit: 20 s). */
+/** How often the node description is refreshed (SwarmKit: 20 s). */
 export const describeIntervalMs = 20_000;
 
-/** A period of 0 is accepted by SwarmKit's managers; obeying it would be a busy loop. */
+/** SwarmKit managers allow a heartbeat period of 0, which would cause a busy loop. */
 const heartbeatPeriodMsMin = 50;
 
 export type SessionInput =
   | { readonly type: "start" }
   | { readonly type: "stop" }
   | { readonly type: "tick" }
-  /** What the node says of itself is out of date. */
+  /** The node description is out of date. */
   | { readonly type: "outdated" }
   | { readonly type: "described"; readonly description: NodeDescription }
   | { readonly type: "describe-failed"; readonly message: string }
@@ -62,10 +62,10 @@ export type SessionInput =
       readonly stream: number;
       readonly message: AssignmentsMessage;
     }
-  /** The manager has ended the stream of session messages. */
+  /** The manager closed the session stream. */
   | { readonly type: "session-ended"; readonly epoch: number }
   | { readonly type: "assignments-ended"; readonly epoch: number; readonly stream: number }
-  /** Anything of the connection failed. */
+  /** The connection, or a request on it, failed. */
   | ({ readonly type: "failed"; readonly epoch: number } & ManagerFailure);
 
 export type SessionEffect =
@@ -73,7 +73,7 @@ export type SessionEffect =
   | { readonly type: "connect"; readonly epoch: number }
   | { readonly type: "open-session"; readonly epoch: number; readonly request: SessionRequest }
   | { readonly type: "send-heartbeat"; readonly epoch: number; readonly sessionId: string }
-  /** Replaces the stream that was open before, if any. */
+  /** Opens an assignments stream, replacing the previous one if any. */
   | {
       readonly type: "open-assignments";
       readonly epoch: number;
@@ -81,7 +81,7 @@ export type SessionEffect =
       readonly sessionId: string;
     }
   | { readonly type: "registered"; readonly sessionId: string }
-  /** News from the manager; `isNodeChanged` when the executor has to hear of it. */
+  /** A session message from the manager. `isNodeChanged` is true if the executor must be reconfigured. */
   | {
       readonly type: "observe";
       readonly message: SessionMessage;
@@ -92,22 +92,22 @@ export type SessionEffect =
       readonly set: AssignmentsMessageType;
       readonly changes: readonly AssignmentChange[];
     }
-  /** Ends all that belongs to the session; a line that is kept serves for the next one. */
+  /** Closes the session's streams and requests. If `keepsLine` is set, the next session reuses the connection. */
   | { readonly type: "close"; readonly keepsLine: boolean }
-  /** The session is over; the next attempt follows at `retryAt`, or none. */
+  /** The session has ended. The next attempt starts at `retryAt`, if set. */
   | {
       readonly type: "session-lost";
       readonly message: string;
       readonly retryAt: Millis | undefined;
-      /** Of its failure; undefined when the node itself has ended it, to begin another or to stop. */
+      /** The failure code, or undefined if the node closed the session itself in order to reconnect or stop. */
       readonly code: ManagerFailureCode | undefined;
     };
 
 type Phase =
   | { readonly name: "stopped" }
-  /** Between sessions; due at `until`. */
+  /** Between sessions. The next attempt starts at `until`. */
   | { readonly name: "waiting"; readonly until: Millis }
-  /** A description is awaited until `deadline`; from then on an older one will do, if there is one. */
+  /** Waiting for the node description. After `deadline`, an older description is used if there is one. */
   | { readonly name: "describing"; readonly deadline: Millis }
   | { readonly name: "connecting"; readonly deadline: Millis }
   | { readonly name: "registering"; readonly deadline: Millis }
@@ -115,28 +115,28 @@ type Phase =
       readonly name: "active";
       readonly sessionId: string;
       readonly describeAt: Millis;
-      /** Next beat when none is out, else when its answer is overdue. */
+      /** When the next heartbeat is due or, if one is in flight, when it times out. */
       readonly heartbeat: { readonly isOut: boolean; readonly at: Millis };
     };
 
 export class Session {
   readonly #backoff: ReconnectBackoff;
   #registerTimeoutMs: Millis = rpcTimeoutMs;
-  /** As the manager has last asked for. */
+  /** The period that the manager most recently requested. */
   #heartbeatPeriodMs: Millis = 0;
   #heartbeatTimeoutMs: Millis = rpcTimeoutMs;
-  /** As far as the last session has told. */
+  /** Whether the last session message listed exactly one manager. */
   #hasOneManager = false;
   #phase: Phase = { name: "stopped" };
   #epoch = 0;
   #chain: AssignmentChain = new AssignmentChain();
-  /** Of the last session, so that the manager can take it up again. */
+  /** The ID of the last session, sent so that the manager can resume it. */
   #sessionId = "";
   #description: NodeDescription | undefined;
-  /** The description that the manager has. */
+  /** The description last sent to the manager. */
   #toldDescription: NodeDescription | undefined;
   #isDescribing = false;
-  /** What is being described changed meanwhile. */
+  /** True if the node changed while it was being described. */
   #mustDescribeAgain = false;
   #node: Node | undefined;
   #effects: SessionEffect[] = [];
@@ -145,12 +145,12 @@ export class Session {
     this.#backoff = new ReconnectBackoff(options.prng);
   }
 
-  /** Number of the current connection, or of the attempt at one. */
+  /** Identifies the current connection or connection attempt. */
   get epoch(): number {
     return this.#epoch;
   }
 
-  /** Of the session that there is now. */
+  /** The ID of the active session, if any. */
   get sessionId(): string | undefined {
     return this.#phase.name === "active" ? this.#phase.sessionId : undefined;
   }
@@ -167,7 +167,7 @@ export class Session {
       case "waiting":
         return phase.until;
       case "describing":
-        // Without any description there is nothing to register with: only its end can help.
+        // Registration requires a description, so without an older one there is no timeout.
         return this.#description === undefined ? undefined : phase.deadline;
       case "connecting":
       case "registering":
@@ -212,10 +212,11 @@ export class Session {
         this.#onAssignments(input.stream, input.message, now);
         return;
       case "session-ended":
-        this.#fail("the manager ended the session", now);
+        this.#fail("the manager closed the session", now);
         return;
       case "assignments-ended":
-        if (input.stream === this.#chain.stream) this.#fail("the assignments ended", now);
+        if (input.stream === this.#chain.stream)
+          this.#fail("the manager closed the assignments stream", now);
         return;
       case "failed":
         this.#fail(input.message, now, input.code);
@@ -253,7 +254,7 @@ export class Session {
     const isOneOfThousands = this.#heartbeatPeriodMs > crowdPeriodMs;
     const crowdMs = Math.min(registerAgainPeriods * this.#heartbeatPeriodMs, registerAgainMsMax);
     if (hasStood && isOneOfThousands) this.#registerTimeoutMs = crowdMs;
-    // The manager itself is there, and knows the next leader first.
+    // If only the leader was lost, keep the connection: this manager is alive and will be first to know the new leader.
     this.#end({ message, retryAt: until, code }, hasStood && code === "leader-lost");
     this.#phase = { name: "waiting", until };
   }
@@ -273,12 +274,12 @@ export class Session {
         if (this.#description !== undefined && phase.deadline <= now) this.#connect(now);
         return;
       case "connecting":
-        if (phase.deadline <= now) this.#fail("no manager could be reached in time", now);
+        if (phase.deadline <= now) this.#fail("timed out connecting to a manager", now);
         return;
       case "registering":
         if (phase.deadline > now) return;
         this.#registerTimeoutMs = Math.min(2 * this.#registerTimeoutMs, registerTimeoutMsMax);
-        this.#fail("the manager did not answer in time", now);
+        this.#fail("timed out registering with the manager", now);
         return;
       case "active":
         this.#tickActive(phase, now);
@@ -292,7 +293,7 @@ export class Session {
     const { heartbeat, sessionId } = phase;
     if (heartbeat.isOut && heartbeat.at <= now) {
       this.#heartbeatTimeoutMs = Math.min(2 * this.#heartbeatTimeoutMs, heartbeatTimeoutMsMax);
-      this.#fail("a heartbeat was not answered in time", now);
+      this.#fail("timed out waiting for a heartbeat response", now);
       return;
     }
     if (heartbeat.at <= now) {
@@ -305,7 +306,7 @@ export class Session {
     }
   }
 
-  /** Between sessions there is nothing to do: each begins with a description. */
+  /** Does nothing between sessions, because every session starts by describing the node. */
   #onOutdated(): void {
     if (this.#isDescribing) this.#mustDescribeAgain = true;
     else if (this.#phase.name !== "stopped" && this.#phase.name !== "waiting") this.#describe();
@@ -322,20 +323,23 @@ export class Session {
     else if (this.#phase.name === "active") this.#tellDescription(now);
   }
 
-  /** The manager learns of it by a new session; nothing failed, so there is nothing to wait for. */
+  /** Sends a changed description by opening a new session. Nothing failed, so no backoff applies. */
   #tellDescription(now: Millis): void {
     if (isEqual(this.#description, this.#toldDescription)) return;
-    const message = "the description of this node changed";
+    const message = "the node description changed";
     this.#end({ message, retryAt: now, code: undefined });
     this.#connect(now);
   }
 
-  /** A manager that wants to hear of its many nodes less often may also take longer to answer: it waits for three periods. */
+  /**
+   * A manager that sets a long heartbeat period has many nodes and may respond slowly. It tolerates three periods of
+   * silence.
+   */
   get #answerTimeoutMs(): Millis {
     return Math.max(this.#heartbeatTimeoutMs, this.#heartbeatPeriodMs);
   }
 
-  /** A node whose engine is away still has tasks to tell of; it only needs one description ever. */
+  /** A node whose engine is unavailable still has task statuses to report, so any earlier description is enough. */
   #onDescribeFailed(message: string, now: Millis): void {
     this.#isDescribing = false;
     if (this.#phase.name !== "describing") return;
@@ -343,7 +347,7 @@ export class Session {
       this.#connect(now);
       return;
     }
-    this.#fail(`this node cannot be described: ${message}`, now);
+    this.#fail(`cannot collect the node description: ${message}`, now);
   }
 
   #onConnected(now: Millis): void {
@@ -363,13 +367,13 @@ export class Session {
     const isNodeChanged = node !== undefined && !isSameNode(node, this.#node);
     if (node !== undefined) this.#node = node;
     this.#effects.push({ type: "observe", message, isNodeChanged });
-    // After the node is known: the first assignments may need it.
+    // Open the stream only after passing on the node object, which the first assignments may need.
     if (this.#chain.stream === 0) this.#openAssignments(this.#phase.sessionId);
   }
 
   #activate(sessionId: string, now: Millis): void {
     if (sessionId === "") {
-      this.#fail("the manager gave no session id", now);
+      this.#fail("the manager returned no session ID", now);
       return;
     }
     this.#sessionId = sessionId;
@@ -381,7 +385,7 @@ export class Session {
       { type: "registered", sessionId },
       { type: "send-heartbeat", epoch: this.#epoch, sessionId },
     );
-    // It may have changed while the manager was being told.
+    // The description may have changed during registration.
     this.#tellDescription(now);
   }
 
@@ -392,7 +396,8 @@ export class Session {
 
   #onHeartbeatAnswered(periodMs: Millis, now: Millis): void {
     if (this.#phase.name !== "active") return;
-    // Only now the session stands: a busy manager may give sessions that it cannot keep.
+    // Reset the backoff only after a heartbeat succeeds: an overloaded manager may accept sessions that it cannot
+    // sustain.
     this.#backoff.reset(periodMs);
     if (now <= this.#phase.heartbeat.at - this.#answerTimeoutMs + rpcTimeoutMs) {
       this.#heartbeatTimeoutMs = rpcTimeoutMs;
@@ -414,7 +419,7 @@ export class Session {
         this.#openAssignments(this.#phase.sessionId);
         return;
       case "no-base":
-        this.#fail("the assignments did not begin with a complete set", now);
+        this.#fail("the assignments stream did not start with a complete set", now);
         return;
       case "late":
         return;
@@ -422,7 +427,7 @@ export class Session {
   }
 }
 
-/** Meta and status change with every heartbeat's worth of news and concern no executor. */
+/** Ignores meta and status, which change frequently and do not affect the executor. */
 function isSameNode(node: Node, before: Node | undefined): boolean {
   if (before === undefined) return false;
   return isEqual({ ...node, meta: before.meta, status: before.status }, before);

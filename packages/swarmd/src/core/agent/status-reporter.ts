@@ -1,4 +1,4 @@
-// Brings the newest status of each task to the manager, in batches, one call at a time.
+// Sends the latest status of each task to the manager, in batches, with one request in flight at a time.
 import type {
   Task,
   TaskStatus,
@@ -10,32 +10,33 @@ import type { Millis } from "../lib/time.ts";
 import { isStored } from "../model/reported-status.ts";
 import type { ManagerFailure } from "./manager-failure.ts";
 
-/** Statuses that one call carries; SwarmKit's agent sends one, its dispatcher takes any number. */
+/** Maximum number of statuses per request. SwarmKit's agent sends one, but its dispatcher accepts any number. */
 export const statusBatchTasksMax = 100;
 
 /**
- * How long a status waits for company: a call costs the manager more than what it says, and tasks that come together
- * often run together. That a task has come a step nearer to running can wait longer: most take their first steps quickly.
+ * How long a status is held back for batching. The manager's cost is mostly per request, and tasks that are assigned
+ * together often start together. Intermediate states before RUNNING are held longer, because most tasks pass through
+ * them quickly.
  */
 export const newsWaitMs: Millis = 5;
 export const progressWaitMs: Millis = 100;
 
 export type ReporterInput =
-  /** The task has a new status. */
+  /** The task's status changed. */
   | { readonly type: "status"; readonly task: Task }
-  /** A session begins: what no manager has answered yet is sent at once. */
+  /** A session has started. Unacknowledged statuses are sent immediately. */
   | { readonly type: "registered"; readonly sessionId: string }
   /**
-   * All tasks as the manager has them, and as the node has. A manager answers before it has stored a status, so what
-   * the first such set of a session lacks is sent again.
+   * The manager's and the node's views of all tasks. A manager acknowledges a status before storing it, so any status
+   * missing from a session's first complete set is sent again.
    */
   | { readonly type: "complete-set"; readonly told: readonly Task[]; readonly own: readonly Task[] }
   | { readonly type: "session-lost" }
-  /** nextDeadline() has come. */
+  /** The time returned by nextDeadline() has been reached. */
   | { readonly type: "tick" }
-  /** The task is gone, and with it what was to be said about it. */
+  /** The task was removed, so its pending status is dropped. */
   | { readonly type: "forget"; readonly taskId: string }
-  /** Answer to `send-statuses`; without a failure the manager has taken the batch. */
+  /** The response to `send-statuses`. If `failure` is undefined, the manager accepted the batch. */
   | {
       readonly type: "statuses-answered";
       readonly batch: number;
@@ -48,20 +49,20 @@ export type ReporterEffect =
       readonly batch: number;
       readonly request: UpdateTaskStatusRequest;
     }
-  /** The session is of no use any more. */
+  /** The session is no longer usable. */
   | ({ readonly type: "fail-session" } & ManagerFailure);
 
 export class StatusReporter {
   #sessionId: string | undefined;
-  /** Whether this session has shown what the manager has. */
+  /** Whether local statuses have been compared with the manager's during this session. */
   #hasCompared = false;
   readonly #pending: Map<string, TaskStatus> = new Map();
   #inFlight: readonly UpdateTaskStatusRequestTaskStatusUpdate[] = [];
-  /** When what is pending is to go. */
+  /** When to send the pending statuses. */
   #sendAt: Millis = Number.POSITIVE_INFINITY;
-  /** Counts batches, so that an answer that a lost session still brings is told from one that counts. */
+  /** Batch sequence number, used to ignore late responses from a lost session. */
   #batch = 0;
-  /** Tasks of a refused batch: sent one by one to find out which of them the manager refuses. */
+  /** Tasks from a rejected batch. They are resent individually to find out which one the manager rejects. */
   readonly #suspects: Set<string> = new Set();
 
   step(input: ReporterInput, now: Millis): readonly ReporterEffect[] {
@@ -92,7 +93,7 @@ export class StatusReporter {
     }
   }
 
-  /** When to be called with "tick"; undefined when nothing waits for its time. */
+  /** When the next "tick" is due, or undefined if nothing is scheduled. */
   nextDeadline(): Millis | undefined {
     const isWaiting = this.#canSend && this.#pending.size > 0 && this.#sendAt < Infinity;
     return isWaiting ? this.#sendAt : undefined;
@@ -143,7 +144,7 @@ export class StatusReporter {
         continue;
       }
       this.#suspects.delete(taskId);
-      // A newer status may have come while this one was on its way.
+      // A newer status may have arrived while this one was in flight.
       if (this.#pending.get(taskId) === status) this.#pending.delete(taskId);
     }
     return this.#send(now);
@@ -158,7 +159,7 @@ export class StatusReporter {
       updates.push({ taskId, status });
       if (isSuspect || updates.length === statusBatchTasksMax) break;
     }
-    // What did not fit goes next.
+    // Statuses that did not fit are sent in the next batch, without delay.
     this.#sendAt = updates.length < this.#pending.size ? now : Number.POSITIVE_INFINITY;
     if (updates.length === 0) return [];
     this.#inFlight = updates;
@@ -168,12 +169,12 @@ export class StatusReporter {
   }
 }
 
-/** The manager does not want to hear of these tasks; saying it again would not help. */
+/** Whether the manager rejected the statuses permanently, so that a retry would not help. */
 function isRefusal({ code }: ManagerFailure): boolean {
   return code === "not-found" || code === "permission-denied" || code === "node-removed";
 }
 
-/** On its way, and nothing is wrong. */
+/** Whether the status is an intermediate state before RUNNING, with no error. */
 function isProgress({ state, err }: TaskStatus): boolean {
   return err === "" && compareTaskStates(state, "RUNNING") < 0;
 }

@@ -1,7 +1,7 @@
-// One task on its way through the agent's states (ACCEPTED to a terminal one).
+// The state machine that takes one task from ACCEPTED to a terminal state on the agent.
 //
-// Contract: at most one controller call is out at a time; the state never goes back; the shell answers
-// every `call` effect with exactly one `call-finished` input, also when it was cancelled.
+// Contract: at most one controller call is in flight; the task state never moves backward; and the shell responds to
+// every `call` effect with exactly one `call-finished` input, even if the call was canceled.
 import type { Task, TaskState, TaskStatus } from "@swarmkit/proto/types";
 import { compareTaskStates, engineShutdownMessage, isTerminal } from "@swarmkit/spec";
 import { assert } from "../lib/assert.ts";
@@ -13,67 +13,67 @@ import type { CallOutcome, ControllerCall, Observation } from "./call.ts";
 import type { DependencyState } from "./dependencies.ts";
 import { withoutCredentials } from "./registry-credentials.ts";
 
-/** Pause before a call that failed for the moment is made again (SwarmKit: 1 s). */
+/** Delay before retrying a call that failed with a transient error (SwarmKit: 1 s). */
 export const callRetryDelayMs = 1000;
-/** A task that others may connect to is stopped after this time, whether or not all nodes lead new connections elsewhere. */
+/** Maximum time to wait for all nodes to stop routing new connections to a task before stopping it. */
 export const drainMsMax = 10_000;
 /**
- * What has begun just before that may end, for programs that end at the signal at once; and names are remembered for a
- * second.
+ * Extra delay after draining. It lets in-flight requests finish in programs that exit immediately on the stop signal,
+ * and covers DNS responses, which are cached for one second.
  */
 export const lingerMs = 1500;
 
 export type TaskInput =
-  /** Sets the machine going; also sent when its dependencies may have arrived. */
+  /** Starts the machine. Also sent when the task's dependencies may have arrived. */
   | { readonly type: "resume" }
   | { readonly type: "update"; readonly task: Task }
-  /** The task is no longer assigned here: stop it and remove all that belongs to it. */
+  /** The task is no longer assigned to this node: stop it and remove its resources. */
   | { readonly type: "remove" }
   | {
       readonly type: "call-finished";
       readonly call: ControllerCall;
       readonly outcome: CallOutcome;
     }
-  /** Answer to `drain`. */
+  /** The response to `drain`. */
   | { readonly type: "drained" }
-  /** Its container was seen to run, whoever has started it. */
+  /** The task's container was observed running, regardless of what started it. */
   | { readonly type: "seen-running" }
   | { readonly type: "tick" };
 
 export type TaskEffect =
   | { readonly type: "call"; readonly call: ControllerCall; readonly task: Task }
-  /** Abort the signal of the call that is out. */
+  /** Aborts the call that is in flight. */
   | { readonly type: "cancel" }
-  /** The task is to stop: find out when no node leads new connections to it. There may be no answer. */
+  /** The task is about to stop: report when no node routes new connections to it. A response is not guaranteed. */
   | { readonly type: "drain" }
-  /** The task or its status changed: write it down. */
+  /** The task or its status changed and must be persisted. */
   | { readonly type: "store"; readonly task: Task }
   | { readonly type: "report"; readonly status: TaskStatus }
-  /** Nothing of the task is left on the host; the machine is done. */
+  /** The task has been fully removed from the host, and the machine is finished. */
   | { readonly type: "removed" };
 
 /**
- * Whether all is here that a task needs for the call. A host that was off since it was prepared has its container
- * still, and the volumes of that not yet.
+ * Checks whether the dependencies that a call needs are available. After a host reboot, a prepared task still has its
+ * container, but its volumes are not mounted yet.
  */
 export type CheckDependencies = (task: Task, call: "prepare" | "start") => DependencyState;
 
-/** What the machine works for. */
+/** The machine's current goal. */
 type Aim =
   | "desired-state"
-  /** The task has ended and its container runs all the same, as after `docker restart`: it has to stop. */
+  /** The task is terminal but its container is running, for example after `docker restart`, and must be stopped. */
   | "end-stray"
-  /** The task is not assigned here any more. No other aim follows. */
+  /** The task is no longer assigned to this node. This goal is final. */
   | "removal";
 
 type Activity =
   | { readonly name: "idle" }
   | { readonly name: "calling"; readonly call: ControllerCall; readonly isCancelled: boolean }
-  /** A call failed for the moment. */
+  /** Waiting to retry after a transient failure. */
   | { readonly name: "pausing"; readonly until: Millis }
-  /** The task runs on for connections that it has. */
+  /** The task keeps running to serve its existing connections. */
   | { readonly name: "draining"; readonly until: Millis }
-  /** Nothing of the task is left. */
+  /** The task has been fully removed. */
   | { readonly name: "removed" };
 
 const idle: Activity = { name: "idle" };
@@ -82,15 +82,15 @@ export class TaskMachine {
   #task: Task;
   #aim: Aim = "desired-state";
   #activity: Activity = idle;
-  /** The controller has not been told of the newest specification yet. */
+  /** True if the controller has not yet received the latest spec. */
   #hasUpdate = false;
   #hasDrained = false;
-  /** How the container is stopped: by force once the peaceful way has failed for good. */
+  /** The call that stops the container. Switches to `terminate` once a graceful shutdown has failed permanently. */
   #stopCall: "shutdown" | "terminate" = "shutdown";
   #effects: TaskEffect[] = [];
   readonly #checkDependencies: CheckDependencies;
 
-  /** Takes over a task where its status says it is; nothing happens before the first step. */
+  /** Resumes a task from its current status. Nothing happens until the first step. */
   constructor(task: Task, checkDependencies: CheckDependencies) {
     this.#task = task;
     this.#checkDependencies = checkDependencies;
@@ -123,14 +123,14 @@ export class TaskMachine {
     return name === "pausing" || name === "draining" ? this.#activity.until : undefined;
   }
 
-  /** A task that is wanted less far than before, or is no different, changes nothing. */
+  /** Ignores updates that change nothing or that move the desired state backward. */
   #onUpdate(task: Task): void {
-    assert(task.id === this.#task.id, "a task machine is for one task");
+    assert(task.id === this.#task.id, "a task machine must receive updates for its own task only");
     const before = this.#task;
     if (this.isRemoving) return;
     if (compareTaskStates(task.desiredState, before.desiredState) < 0) return;
     const next = { ...task, status: before.status };
-    // Credentials alone are for the next pull, and nothing to disturb a container with.
+    // New credentials only affect the next pull, so they do not trigger a container update.
     const [known, told] = [before, next].map(withoutCredentials);
     this.#task = next;
     const { desiredState, meta } = before;
@@ -162,14 +162,14 @@ export class TaskMachine {
     return isTerminal(this.#task.status.state);
   }
 
-  /** What is wanted has changed: the next call need not wait. */
+  /** Cancels the retry delay, because the goal has changed. */
   #endPause(): void {
     if (this.#activity.name === "pausing") this.#activity = idle;
   }
 
   /**
-   * Cuts short the call that stands in the way of what is wanted now. A wait would never end by
-   * itself; preparing and starting go on unless the task is to end; stopping is never cut short.
+   * Cancels the in-flight call if it blocks the new goal. `wait` is always canceled, since it would not return on its
+   * own. Preparing and starting are canceled only if the task must stop. Calls that stop the task are never canceled.
    */
   #interrupt(): void {
     if (this.#activity.name !== "calling" || this.#activity.isCancelled) return;
@@ -184,7 +184,7 @@ export class TaskMachine {
     return this.isRemoving || compareTaskStates(this.#task.desiredState, "SHUTDOWN") >= 0;
   }
 
-  /** Connections are led only to what runs, and only by networks between hosts. */
+  /** Only running tasks on overlay networks receive load-balanced connections, so only they need draining. */
   #mustDrain(): boolean {
     const { networks, status } = this.#task;
     const mayBeCalled = status.state === "RUNNING" && carriedNetworkIds(networks).length > 0;
@@ -193,12 +193,15 @@ export class TaskMachine {
 
   #onCallFinished(call: ControllerCall, outcome: CallOutcome, now: Millis): void {
     const out = this.#activity.name === "calling" ? this.#activity : undefined;
-    assert(call === out?.call, `call ${call} finished, but ${out?.call ?? "none"} was out`);
+    assert(
+      call === out?.call,
+      `call ${call} finished, but the call in flight was ${out?.call ?? "none"}`,
+    );
     this.#activity = idle;
     if (outcome.type === "done") {
       this.#onDone(call, outcome, now);
     } else if (out.isCancelled) {
-      // Whatever the cancelled call says went wrong, what is wanted now is asked for afresh.
+      // Ignore errors from a canceled call. The next call is chosen from the current goal.
       if (call === "update") this.#hasUpdate = true;
     } else if (outcome.type === "cancelled") {
       this.#pause(now);
@@ -223,9 +226,9 @@ export class TaskMachine {
         else this.#moveTo("SHUTDOWN", { message: "shutdown", observed }, now);
         return;
       case "wait": {
-        assert(exit !== undefined, "a wait that is done carries the exit code");
+        assert(exit !== undefined, "a successful wait must return an exit code");
         if (exit.isInterrupted) {
-          // COMPLETE would keep jobs, and services that restart on failure only, from running again.
+          // COMPLETE would prevent jobs, and services that restart only on failure, from running again.
           this.#moveTo("SHUTDOWN", { message: engineShutdownMessage, observed }, now);
           return;
         }
@@ -248,12 +251,12 @@ export class TaskMachine {
 
   #onFailed(call: ControllerCall, failure: CallOutcome & { type: "failed" }, now: Millis): void {
     if (call === "remove") {
-      // Giving up would leave a container behind that nobody knows of.
+      // Always retry: giving up would leave an untracked container behind.
       this.#pause(now);
     } else if (failure.isRetryable) {
       this.#pause(now);
       if (call === "update") this.#hasUpdate = true;
-      // The reason why a task has ended, or is being stopped, is not overwritten.
+      // Preserve the error that explains why the task terminated or is being stopped.
       const { status } = this.#task;
       if (this.#hasEnded || isUnhealthy(status)) return;
       this.#setStatus({ ...status, err: failure.message }, now);
@@ -273,12 +276,12 @@ export class TaskMachine {
     this.#activity = { name: "pausing", until: now + callRetryDelayMs };
   }
 
-  /** Also when it could not be stopped by force: the next look at the host tells whether it still runs. */
+  /** Also called if the forced stop failed. The next scan of the host shows whether the container is still running. */
   #strayEnded(): void {
     if (this.#aim === "end-stray") this.#aim = "desired-state";
   }
 
-  /** Goes as far as possible without the help of a controller, then asks for the next call. */
+  /** Makes every transition that needs no controller, then issues the next controller call. */
   #advance(now: Millis): void {
     while (this.#activity.name === "idle") {
       const { status, desiredState } = this.#task;
@@ -308,7 +311,7 @@ export class TaskMachine {
     }
   }
 
-  /** One step towards RUNNING or its end; false when nothing more can be done for now. */
+  /** Takes one step toward RUNNING or termination. Returns false if no further progress is possible yet. */
   #takeStep(now: Millis): boolean {
     switch (this.#task.status.state) {
       case "NEW":
@@ -365,7 +368,7 @@ export class TaskMachine {
     const { status } = this.#task;
     assert(
       compareTaskStates(state, status.state) > 0,
-      `task ${this.#task.id} cannot go from ${status.state} to ${state}`,
+      `task ${this.#task.id} cannot transition from ${status.state} to ${state}`,
     );
     const { message, err = "", observed = {} } = change;
     const container = observed.container ?? status.container;

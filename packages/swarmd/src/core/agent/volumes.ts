@@ -1,6 +1,6 @@
-// The cluster's volumes on this node: each is mounted when the manager gives it, and let go of when the manager
-// asks for it and no task here uses it any more. (A bind mount outlives its source: a plug-in would take a disk
-// away from under a container that still writes to it.)
+// Manages cluster volumes on this node. A volume is mounted when the manager assigns it, and released when the manager
+// withdraws it and no local task uses it. The second condition matters because a bind mount outlives its source: the
+// plugin could otherwise detach a disk that a container is still writing to.
 import type { Assignment, Task, VolumeAssignment } from "@swarmkit/proto/types";
 import { earliest, type Millis } from "../lib/time.ts";
 import { volumeRetryDelayMs } from "../model/volume-retry.ts";
@@ -10,7 +10,7 @@ import type { IsAnyTask, NodeResource, ResourceCall, ResourceOutcome } from "./n
 interface HeldVolume {
   volume: VolumeAssignment;
   isWanted: boolean;
-  /** The call that is out. */
+  /** The call in flight, if any. */
   call: ResourceCall["call"] | undefined;
   path: string | undefined;
   failureCount: number;
@@ -84,7 +84,7 @@ export class Volumes implements NodeResource {
     return earliest(resting.map(({ retryAt }) => retryAt));
   }
 
-  /** The manager sends volumes once they have been published to this node. */
+  /** The manager assigns a volume only after it has been published to this node. */
   check({ volumes }: Task): DependencyState {
     const missing = volumes.find(({ id }) => this.#pathOf(id) === undefined);
     if (missing === undefined) return { type: "present" };
@@ -93,7 +93,7 @@ export class Volumes implements NodeResource {
     return { type: "awaited", message: why };
   }
 
-  /** Where the task's volumes are mounted, by their ids. */
+  /** Returns the mount points of the task's volumes, keyed by volume ID. */
   pathsOf({ volumes }: Task): ReadonlyMap<string, string> {
     const paths = volumes.map(({ id }) => [id, this.#pathOf(id)] as const);
     return new Map(paths.flatMap(([id, path]) => (path === undefined ? [] : [[id, path]])));

@@ -1,5 +1,5 @@
-// Keeps one task machine per task that the dispatcher assigns to this node, and sees to it that the
-// host holds no others.
+// Runs one task machine for each task that the dispatcher assigns to this node, and removes orphaned containers from
+// the host.
 import type {
   Assignment,
   AssignmentChange,
@@ -15,32 +15,35 @@ import type { IsAnyTask, ResourceCall, ResourceKind, ResourceOutcome } from "./n
 import { NodeResources } from "./node-resources.ts";
 import { type TaskEffect, type TaskInput, TaskMachine } from "./task-machine.ts";
 
-/** Pause before leftovers on the host are looked for again when that failed. */
+/** Delay before retrying a failed scan for orphaned containers. */
 export const tracesRetryDelayMs = 10_000;
-/** Between a hint that something runs that should not and the look: one look then answers many hints. */
+/** Delay between a hint that a stray container is running and the scan, so that one scan covers many hints. */
 export const strayLookDelayMs = 1000;
 
-/** What the host has of a task. */
+/** A task's container or process as found on the host. */
 export interface Trace {
   readonly taskId: string;
   readonly isRunning: boolean;
 }
 
-/** A task as the journal keeps it: with the newest status that this node gave it. */
+/** A task as stored in the journal, with the latest status that this node set. */
 export interface StoredTask {
   readonly task: Task;
-  /** False when the task was being removed. */
+  /** False if the task was being removed. */
   readonly isAssigned: boolean;
 }
 
 export type WorkerInput =
-  /** Once, before all else: what the journal held. */
+  /** Sent once, before any other input, with the tasks read from the journal. */
   | { readonly type: "restore"; readonly tasks: readonly StoredTask[] }
   | {
       readonly type: "assignments";
       readonly set: AssignmentsMessageType;
       readonly changes: readonly AssignmentChange[];
-      /** Another machine is this node, too, and has its tasks: what is there for the node may be that one's. */
+      /**
+       * True if another machine has the same node ID and runs the node's tasks. Containers labeled for this node may
+       * belong to that machine.
+       */
       readonly isSpare?: boolean;
     }
   | {
@@ -49,24 +52,24 @@ export type WorkerInput =
       readonly call: ControllerCall;
       readonly outcome: CallOutcome;
     }
-  /** Answer to `drain`. */
+  /** The response to `drain`. */
   | { readonly type: "drained"; readonly taskId: string }
-  /** Answer to `resource-call`. */
+  /** The response to `resource-call`. */
   | {
       readonly type: "resource-call-finished";
       readonly kind: ResourceKind;
       readonly id: string;
       readonly outcome: ResourceOutcome;
     }
-  /** Answer to `list-traces`. */
+  /** The response to `list-traces`. */
   | { readonly type: "traces-listed"; readonly traces: readonly Trace[] }
-  /** The host could not be listed. */
+  /** Listing the host's containers failed. */
   | { readonly type: "traces-failed" }
-  /** `remove-orphan` came to nothing. */
+  /** `remove-orphan` failed. */
   | { readonly type: "orphan-remains" }
-  /** Something may run on the host that no call waits for. */
+  /** An untracked container may be running on the host. */
   | { readonly type: "strays-possible" }
-  /** Removes every task; later assignments are ignored. */
+  /** Removes every task. Later assignments are ignored. */
   | { readonly type: "leave" }
   | { readonly type: "tick" };
 
@@ -76,36 +79,38 @@ export type WorkerEffect =
       readonly taskId: string;
       readonly call: ControllerCall;
       readonly task: Task;
-      /** With `prepare`: what the task's files are made from. */
+      /** Set for `prepare`: the secrets, configs and volumes that the task needs. */
       readonly dependencies?: TaskDependencies;
     }
   | { readonly type: "cancel"; readonly taskId: string }
-  /** Find out when no node leads new connections to the task. Without an answer it is stopped after a while. */
+  /**
+   * Report when no node routes new connections to the task. Without a response, the task is stopped after a timeout.
+   */
   | { readonly type: "drain"; readonly taskId: string }
   | { readonly type: "store"; readonly stored: StoredTask }
-  /** The task's status changed: tell the manager. */
+  /** The task's status changed and must be reported to the manager. */
   | { readonly type: "report"; readonly task: Task }
-  /** Nothing of the task is left: drop its journal entry and close its controller. */
+  /** The task has been fully removed: delete its journal entry and close its controller. */
   | { readonly type: "forget"; readonly taskId: string }
-  /** Ask the executor what is on the host. */
+  /** Asks the executor to list the tasks that exist on the host. */
   | { readonly type: "list-traces" }
   | { readonly type: "remove-orphan"; readonly taskId: string }
-  /** Bring about what tasks need beside files, or let go of it. */
+  /** Sets up or releases a node resource. */
   | ({ readonly type: "resource-call" } & ResourceCall)
-  /** The node has let go of it: tell the manager. */
+  /** The node released the resource, which must be reported to the manager. */
   | { readonly type: "resource-released"; readonly kind: ResourceKind; readonly id: string }
-  /** The node has left: no task remains. */
+  /** The node has left the swarm, and all its tasks are removed. */
   | { readonly type: "left" };
 
 export class Worker {
   readonly #machines: Map<string, TaskMachine> = new Map();
-  /** Of the machines that have one. The next is asked for after every step of any of them. */
+  /** The task machines' deadlines. Kept in a queue because the earliest one is read after every step. */
   readonly #deadlines: DeadlineQueue = new DeadlineQueue();
   readonly #dependencies: Dependencies = new Dependencies();
   readonly #resources: NodeResources = new NodeResources(this.#dependencies);
-  /** Tasks that were assigned anew before their removal was done. */
+  /** Tasks that were reassigned to this node while they were still being removed. */
   readonly #reassigned: Map<string, Task> = new Map();
-  /** Before the first complete set nobody knows what is a leftover: the journal may be older than a task. */
+  /** Orphans cannot be identified before the first complete set, because a task may be newer than the journal. */
   #hasCompleteSet = false;
   #isLeaving = false;
   #listAt: Millis | undefined;
@@ -167,7 +172,7 @@ export class Worker {
     return earliest([this.#listAt, this.#resources.nextDeadline(), this.#deadlines.next()]);
   }
 
-  /** Every assigned task with its current status. */
+  /** Returns every assigned task with its current status. */
   tasks(): readonly Task[] {
     const machines = [...this.#machines.values()];
     return machines.filter(({ isRemoving }) => !isRemoving).map(({ task }) => task);
@@ -180,7 +185,7 @@ export class Worker {
     }
   }
 
-  /** What tasks need comes first and goes last, as the order within a message says nothing. */
+  /** Adds dependencies before tasks and removes them after tasks, because the changes in a message are unordered. */
   #assign(
     { changes, isSpare = false, set }: WorkerInput & { readonly type: "assignments" },
     now: Millis,
@@ -237,7 +242,7 @@ export class Worker {
     this.#reassigned.delete(taskId);
     const machine = this.#machines.get(taskId);
     if (machine !== undefined) this.#run(taskId, { type: "remove" }, now);
-    // Known only to the manager; still, a crash may have left something of it on this host.
+    // The task is unknown here, but a crash may have left its container on this host.
     else this.#effects.push({ type: "remove-orphan", taskId });
   }
 
@@ -246,7 +251,10 @@ export class Worker {
     this.#effects.push({ type: "list-traces" });
   }
 
-  /** What is unknown goes. What has ended stays for its logs, but must not run beside its successor. */
+  /**
+   * Removes unknown containers. A terminal task's container is kept for its logs, but stopped so that it cannot run
+   * alongside its replacement.
+   */
   #endStrays(traces: readonly Trace[], now: Millis): void {
     for (const { taskId, isRunning } of traces) {
       if (this.#machines.has(taskId)) {
@@ -264,7 +272,9 @@ export class Worker {
     );
   }
 
-  /** What was prepared has its secrets and configs, or its container does not start. */
+  /**
+   * Secrets and configs are checked only for `prepare`. A prepared container either has them already or fails to start.
+   */
   #checkNeeds(task: Task, call: "prepare" | "start"): DependencyState {
     const state = call === "prepare" ? this.#dependencies.check(task) : undefined;
     return state === undefined || state.type === "present" ? this.#resources.check(task) : state;
@@ -310,7 +320,7 @@ export class Worker {
     const effects = machine.step(input, now);
     this.#arm(taskId, machine.nextDeadline());
     const hasBegunRemoval = machine.isRemoving && !wasRemoving;
-    // Written down before the first call: a crash in between must not bring the task back.
+    // Persist before the first call, so that a crash in between does not bring the task back.
     if (hasBegunRemoval || effects.some(({ type }) => type === "store")) {
       const stored = { task: machine.task, isAssigned: !machine.isRemoving };
       this.#effects.push({ type: "store", stored });

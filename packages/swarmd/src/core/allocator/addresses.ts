@@ -1,4 +1,4 @@
-// Addresses of one network, which may have several subnets.
+// Allocates IP addresses on a network, which may have several subnets.
 import type { IPAMConfig, Network } from "@swarmkit/proto/types";
 import {
   formatIpv4,
@@ -15,13 +15,13 @@ import type { HeldNumbers } from "./held-numbers.ts";
 import { addressKey, numberKey } from "./keys.ts";
 
 interface AddressRequest {
-  /** The first free one of these is taken, if there are any. */
+  /** Requested addresses. If any are given, the first free one is used. */
   readonly wishes?: readonly string[];
-  /** How many addresses must stay free. */
+  /** The number of addresses that must remain free. */
   readonly reserve?: number;
 }
 
-/** Picks an address, in the form `10.0.1.2/24`. */
+/** Picks an address in CIDR notation, such as `10.0.1.2/24`. */
 export function pickAddress(
   held: HeldNumbers,
   owner: string,
@@ -43,7 +43,7 @@ export function pickAddress(
   return waitFor(why, addressKey(network.id));
 }
 
-/** Whether more than `count` addresses of the network are free. */
+/** Whether the network has more than `count` free addresses. */
 export function hasMoreAddresses(held: HeldNumbers, { id, ipam }: Network, count: number): boolean {
   const ranges = (ipam?.configs ?? []).flatMap(({ range, subnet: text }) => {
     const subnet = parseSubnet(text);
@@ -52,7 +52,7 @@ export function hasMoreAddresses(held: HeldNumbers, { id, ipam }: Network, count
   return held.hasMoreFree(addressSpace(id), ranges, count);
 }
 
-/** All that whoever has this address has on the network. */
+/** Returns an endpoint's addresses: the given IPv4 address, plus the derived IPv6 address if the network has IPv6. */
 export function placeAt(address: string, network: Network): readonly string[] {
   const subnet = version6SubnetOf(network);
   return subnet === undefined ? [address] : [address, toVersion6(address, subnet)];
@@ -76,9 +76,11 @@ function pickWished(
   const { name } = network.spec.annotations;
   const wanted = wishes.join(" and ");
   return keys.length === 0
-    ? waitFor(`network ${name} does not have the address ${wanted}: ask for one in its subnets`)
+    ? waitFor(
+        `network ${name} does not contain the address ${wanted}: request an address in one of its subnets`,
+      )
     : waitFor(
-        `address ${wanted} of network ${name} is in use: ask for another, or for none`,
+        `address ${wanted} is already in use on network ${name}: request a different address, or omit it`,
         ...keys,
       );
 }

@@ -18,33 +18,33 @@ import { addressSpace, vxlanSpace } from "./claims.ts";
 import type { HeldNumbers } from "./held-numbers.ts";
 import { networkKey, numberKey, spaceKey, subnetKey } from "./keys.ts";
 
-/** VXLAN ids that managers give out (Docker's). A network may ask for one below. */
+/** The range of automatically assigned VXLAN IDs, as in Docker. A network may request a lower ID explicitly. */
 const vxlanIds = { first: 4096, last: 16_777_215 };
 
-/** Where new subnets come from. */
+/** The address pools from which new subnets are allocated. */
 export interface DefaultPools {
   readonly pools: readonly Subnet[];
   readonly prefixBits: number;
 }
 
-/** The subnets of all networks, by network. */
+/** The subnets of all networks, keyed by network ID. */
 export type SubnetsInUse = ReadonlyMap<string, readonly Subnet[]>;
 
 export interface NetworkFacts {
   readonly held: HeldNumbers;
   readonly subnets: SubnetsInUse;
   readonly defaults: DefaultPools;
-  /** Networks that the nodes' hosts are on or have routes to. */
+  /** Subnets that the nodes' hosts are attached to or have routes to. */
   readonly hostSubnets: readonly Subnet[];
 }
 
 type NetworkState = Required<Pick<Network, "driverState" | "ipam">>;
 
-/** Subnets with gateways and VXLAN ids for an overlay; the driver's name for a node's own network. */
+/** Allocates subnets, gateways and VXLAN IDs for an overlay network. A node-local network gets only its driver name. */
 export function allocateNetwork(network: Network, facts: NetworkFacts): Allocation<NetworkState> {
   const name = driverOf(network.spec);
   if (isLocal(network)) {
-    // Agents of Docker's expect the empty driver.
+    // Docker's agents expect an empty IPAM driver.
     const ipam = { driver: { name: "", options: {} }, configs: [] };
     return allocated({ driverState: { name, options: {} }, ipam });
   }
@@ -84,7 +84,9 @@ function allocateSubnets(
     keepReserved(network, config, held);
     const gateway = parseIpv4(config.gateway) ?? held.pickNext(addressSpace(network.id), range);
     if (gateway === undefined) {
-      return waitFor(`subnet ${config.subnet} has no address for a gateway: use a larger one`);
+      return waitFor(
+        `subnet ${config.subnet} has no room for a gateway address: use a larger subnet`,
+      );
     }
     const text = config.subnet === "" ? formatSubnet(subnet) : config.subnet;
     configs.push({ ...config, subnet: text, gateway: formatIpv4(gateway) });
@@ -92,7 +94,7 @@ function allocateSubnets(
   return allocated(configs);
 }
 
-/** What somebody else has in a subnet is given to nobody, its gateway included. */
+/** Claims the subnet's reserved addresses so that they are never allocated, not even to the gateway. */
 function keepReserved({ id }: Network, { reserved }: IPAMConfig, held: HeldNumbers): void {
   for (const text of Object.values(reserved)) {
     const number = parseIpv4(text);
@@ -112,21 +114,26 @@ function checkSubnet(network: Network, text: string, taken: SubnetsInUse): Alloc
   const { name } = network.spec.annotations;
   const subnet = parseSubnet(text);
   if (subnet === undefined) {
-    return waitFor(`network ${name} has ${text}, which is no IPv4 subnet: make it anew with one`);
+    return waitFor(
+      `${text} is not a valid IPv4 subnet: recreate network ${name} with a valid subnet`,
+    );
   }
   if (subnet.first === subnet.last) {
-    const why = `subnet ${text} of network ${name} has one address, which its gateway takes`;
-    return waitFor(`${why}: make it anew with a larger one`);
+    const why = `subnet ${text} of network ${name} has only one address, which the gateway needs`;
+    return waitFor(`${why}: recreate the network with a larger subnet`);
   }
   for (const [owner, others] of taken) {
     if (!others.some((other) => doSubnetsOverlap(other, subnet))) continue;
-    const why = `subnet ${text} of network ${name} overlaps with another network's`;
-    return waitFor(`${why}: make it anew with another subnet`, networkKey(owner));
+    const why = `subnet ${text} of network ${name} overlaps with another network`;
+    return waitFor(`${why}: recreate the network with a different subnet`, networkKey(owner));
   }
   return allocated(subnet);
 }
 
-/** A subnet that overlaps a host's network is better than none: the doctor reports it. */
+/**
+ * Prefers a subnet that overlaps no host network, but falls back to one that does. `swarmctl doctor` reports the
+ * overlap.
+ */
 function chooseSubnet(
   taken: SubnetsInUse,
   defaults: DefaultPools,
@@ -136,11 +143,12 @@ function chooseSubnet(
   const subnet =
     findFreeSubnet([...used, ...hostSubnets], defaults) ?? findFreeSubnet(used, defaults);
   if (subnet !== undefined) return allocated(subnet);
-  const why = "the default address pools have no free subnet: remove networks, or name a subnet";
+  const why =
+    "the default address pools have no free subnet: remove unused networks, or specify a subnet";
   return waitFor(why, subnetKey);
 }
 
-/** The lowest subnet of the default pools that overlaps none of these. */
+/** Returns the lowest subnet in the default pools that does not overlap `taken`. */
 function findFreeSubnet(taken: readonly Subnet[], defaults: DefaultPools): Subnet | undefined {
   const used = [...taken].sort((left, right) => left.first - right.first);
   for (const pool of defaults.pools) {
@@ -155,7 +163,7 @@ function findFreeSubnet(taken: readonly Subnet[], defaults: DefaultPools): Subne
   return undefined;
 }
 
-/** The ids that the network asks for, then the next free ones: one for each subnet. */
+/** Allocates one VXLAN ID per subnet: first the requested IDs, then the next free ones. */
 function allocateVxlanIds(
   network: Network,
   count: number,
@@ -166,18 +174,18 @@ function allocateVxlanIds(
   const { name } = network.spec.annotations;
   for (const id of ids.slice(0, count)) {
     if (!Number.isInteger(id) || id < 1 || id > vxlanIds.last) {
-      return waitFor(`network ${name} asks for the VXLAN id ${id}, which is none: make it anew`);
+      return waitFor(`network ${name} has the invalid VXLAN ID ${id}: recreate it with a valid ID`);
     }
     const claim = { space: vxlanSpace, number: id };
     if (held.pick(networkKey(network.id), claim)) continue;
-    const why = `VXLAN id ${id} of network ${name} is in use: make it anew with another, or none`;
+    const why = `VXLAN ID ${id} of network ${name} is already in use: recreate the network with a different ID, or omit the ID`;
     return waitFor(why, numberKey(claim));
   }
   const chosen = ids.slice(0, count);
   while (chosen.length < count) {
     const id = held.pickNext(vxlanSpace, vxlanIds);
     if (id === undefined) {
-      return waitFor("all VXLAN ids are in use: remove networks", spaceKey(vxlanSpace));
+      return waitFor("all VXLAN IDs are in use: remove unused networks", spaceKey(vxlanSpace));
     }
     chosen.push(id);
   }

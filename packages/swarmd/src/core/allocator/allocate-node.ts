@@ -8,19 +8,19 @@ import { nodeKey } from "./keys.ts";
 export interface NodeFacts {
   readonly held: HeldNumbers;
   readonly tasks: readonly Task[];
-  /** The ingress network, once it is allocated: every node takes part in the routing mesh. */
+  /** The ingress network, once allocated. Every node takes part in the routing mesh. */
   readonly ingress: Network | undefined;
 }
 
 interface NodeAllocation {
   readonly attachments: readonly NetworkAttachment[];
-  /** Of the networks that had no address left for the node. */
+  /** Wait keys for the networks that had no free address for the node. */
   readonly waitsFor: readonly string[];
 }
 
 /**
- * A node's own address on each network that its tasks use, from which its engine balances load. A node
- * whose engine cannot join such networks gets none.
+ * Allocates the node's load balancer address on each network that its tasks use. A node whose engine does not support
+ * overlay networks gets no addresses.
  */
 export function allocateNode(node: Node, { held, tasks, ingress }: NodeFacts): NodeAllocation {
   const wanted = new Map<string, Network>();
@@ -33,7 +33,7 @@ export function allocateNode(node: Node, { held, tasks, ingress }: NodeFacts): N
   }
   const used = new Set([...wanted.keys()].filter((id) => id !== ingress?.id));
   for (const network of wanted.values()) {
-    // A node that takes no more of such tasks goes on to carry the network for those that it has.
+    // A node that no longer supports the driver keeps the attachment while its existing tasks use the network.
     if (!canJoin(node, network) && !used.has(network.id)) wanted.delete(network.id);
   }
   const kept = node.attachments.filter(

@@ -13,23 +13,23 @@ import { portSpace } from "./claims.ts";
 import type { HeldNumbers } from "./held-numbers.ts";
 import { ingressKey, networkKey, numberKey, serviceKey, spaceKey } from "./keys.ts";
 
-/** Ports that are given to services which ask for any (SwarmKit's). */
+/** The range of dynamically assigned published ports, as in SwarmKit. */
 const dynamicPorts = { first: 30_000, last: 32_767 };
 
 export interface ServiceFacts {
   readonly held: HeldNumbers;
   readonly view: ReadView;
-  /** The ingress network, once it is allocated. */
+  /** The ingress network, once allocated. */
   readonly ingress: Network | undefined;
-  /** How many addresses of a network must stay free for nodes. */
+  /** Returns how many of a network's addresses are reserved for nodes. */
   readonly reserveOf: (networkId: string) => number;
-  /** Why networks and services have nothing yet, by key. */
+  /** The reason why each blocked network or service is unallocated, by wait key. */
   readonly problems: ReadonlyMap<string, string>;
 }
 
 /**
- * The endpoint that a service shall have: its ports, and an address on each of its networks. What it has
- * and still needs, it keeps. One that never had an endpoint does not get an empty one, which saves a write
+ * Computes a service's endpoint: its published ports and a virtual IP on each of its networks. Existing allocations are
+ * kept if they are still needed. A service that never had an endpoint is not given an empty one, which saves a write
  * for most services.
  */
 export function allocateService(
@@ -50,7 +50,7 @@ export function allocateService(
   });
 }
 
-/** Ports that are named go first, so that none of them is given away as any port. */
+/** Allocates explicitly requested ports first, so that dynamic allocation cannot take them. */
 function allocatePorts(
   { id, spec, endpoint }: Service,
   { held, view }: ServiceFacts,
@@ -63,7 +63,7 @@ function allocatePorts(
     if (held.pick(owner, claim)) continue;
     const user = findPublisher(view, port, id);
     const text = `${port.publishedPort}/${port.protocol.toLowerCase()}`;
-    return waitFor(`port ${text} is in use by ${user}: publish another`, numberKey(claim));
+    return waitFor(`port ${text} is in use by ${user}: publish a different port`, numberKey(claim));
   }
   const ports: PortConfig[] = [];
   for (const port of wanted) {
@@ -79,14 +79,17 @@ function allocatePorts(
     const publishedPort = kept?.publishedPort ?? held.pickNext(space, dynamicPorts);
     if (publishedPort === undefined) {
       const { first, last } = dynamicPorts;
-      return waitFor(`ports ${first} to ${last} are all in use: name another`, spaceKey(space));
+      return waitFor(
+        `all ports from ${first} to ${last} are in use: specify a published port outside this range`,
+        spaceKey(space),
+      );
     }
     ports.push({ ...port, publishedPort });
   }
   return allocated(ports);
 }
 
-/** Whether a port that was given before is for the same thing. */
+/** Whether a previously allocated port corresponds to the same entry in the spec. */
 function isSamePort(before: PortConfig, port: PortConfig): boolean {
   return (
     before.publishMode === port.publishMode &&
@@ -133,7 +136,7 @@ function allocateVirtualIps(
   const kept = (endpoint?.virtualIps ?? []).filter(({ networkId }) => wanted.delete(networkId));
   const added: EndpointVirtualIP[] = [];
   for (const network of wanted.values()) {
-    // Of a node's own network only the id is told, as SwarmKit does.
+    // For a node-local network, record only the network ID, as SwarmKit does.
     const addr = isLocal(network)
       ? allocated("")
       : pickAddress(held, serviceKey(service.id), network, {
@@ -150,7 +153,7 @@ export const noIngress: Allocation<never> = waitFor(
   ingressKey,
 );
 
-/** A network by its id, if it can be used already. */
+/** Looks up a network by ID, and succeeds only if it has been allocated. */
 export function findAllocated(
   id: string,
   { view, problems }: Pick<ServiceFacts, "view" | "problems">,
@@ -158,7 +161,7 @@ export function findAllocated(
   const key = networkKey(id);
   const network = view.get("network", id);
   if (network === undefined) {
-    return waitFor(`network ${id} does not exist: update the service without it`, key);
+    return waitFor(`network ${id} does not exist: remove it from the service`, key);
   }
   if (isAllocated(network)) return allocated(network);
   const { name } = network.spec.annotations;

@@ -8,7 +8,7 @@ import { taskKey } from "./keys.ts";
 
 type TaskState = Pick<Task, "networks" | "endpoint">;
 
-/** The task's place on each of its networks, the ingress network first, and its service's endpoint. */
+/** Allocates the task's network attachments, ingress network first, and copies its service's endpoint. */
 export function allocateTask(
   task: Task,
   service: Service | undefined,
@@ -44,8 +44,8 @@ export function allocateTask(
 }
 
 /**
- * The task's copy of the service's endpoint. A task of an older spec keeps its own: with the newer
- * one it would pass for up to date.
+ * Returns the task's copy of the service endpoint. A task created from an older spec keeps its own endpoint spec, or it
+ * would appear to be up to date.
  */
 function endpointOf({ endpoint }: Task, shared: Endpoint | undefined): Endpoint | undefined {
   if (endpoint === undefined || (shared === undefined && endpoint.spec === undefined)) {

@@ -1,11 +1,11 @@
-/** What was allocated; or why it could not be, for `Task.status.err`, and what has to change first. */
+/** The result of an allocation: either the value, or an error for `Task.status.err` and the conditions to wait for. */
 export type Allocation<T> =
   | { readonly ok: true; readonly value: T }
   | {
       readonly ok: false;
-      /** What is missing, and what to do. */
+      /** What is missing and how to fix it. */
       readonly why: string;
-      /** Keys under which the allocator hears that another try is worth it (`keys.ts`). */
+      /** The wait keys that trigger a retry (see `keys.ts`). */
       readonly waitsFor: readonly string[];
     };
 

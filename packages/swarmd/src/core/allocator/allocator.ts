@@ -1,9 +1,9 @@
-// Gives networks their subnets and VXLAN ids, services their ports and virtual addresses, tasks and nodes
-// their places on networks; with these a task goes on from NEW to PENDING. What cannot be had is waited for, and
-// the task says what and why (docs/inside/networks.md).
+// Allocates subnets and VXLAN IDs to networks, ports and virtual IPs to services, and network attachments to tasks and
+// nodes. An allocated task moves from NEW to PENDING. If a resource is unavailable, the task waits and its status gives
+// the reason (docs/inside/networks.md).
 //
-// Reads all of these tables and the cluster's address pools. Writes Network.driverState and ipam,
-// Service.endpoint, Node.attachments, and of tasks networks, endpoint and status (NEW and PENDING only).
+// Reads those four tables and the cluster's address pools. Writes Network.driverState, Network.ipam, Service.endpoint,
+// Node.attachments, and Task.networks, Task.endpoint and Task.status (NEW and PENDING only).
 import type { Cluster, Network, Service, Task } from "@swarmkit/proto/types";
 import {
   defaultAddressPool,
@@ -43,29 +43,35 @@ import { findChangedNodes } from "./node-changes.ts";
 import { NumbersInUse } from "./numbers-in-use.ts";
 import { WaitingList } from "./waiting-list.ts";
 
-/** Message of a task that waits for the scheduler; it is SwarmKit's text. */
+/** SwarmKit's status message for a task that is waiting for the scheduler. */
 const pendingMessage = "pending task scheduling";
 
 export interface AllocatorOptions {
-  /** The networks of the leader's own host: a new swarm gets its ingress network before any node has reported its own. */
+  /**
+   * Returns the subnets of the leader's host. A new swarm allocates its ingress network before any node has reported
+   * its subnets.
+   */
   readonly readHostSubnets?: (() => readonly Subnet[]) | undefined;
 }
 
 export class Allocator implements Component {
   readonly name = "allocator";
   readonly #waiting = new WaitingList();
-  /** Why networks and services have nothing yet, by key: their tasks say so. */
+  /**
+   * The reason why each blocked network or service is unallocated, by wait key. It is copied to the status of their
+   * tasks.
+   */
   readonly #problems = new Map<string, string>();
-  /** Keys of what has come, or become free, since the waiters were asked last. */
+  /** Wait keys that have been signaled since the waiters were last retried. */
   readonly #news = new Set<string>();
   readonly #inUse = new NumbersInUse(this.#news);
-  /** By id: the state in which a service had all that it needs. */
+  /** The version of each service that was fully allocated, keyed by service ID. */
   readonly #served = new Map<string, Service>();
   #defaults = toDefaultPools(undefined);
   #ingressId: string | undefined;
   readonly #options: AllocatorOptions;
 
-  /** For the scheduler. */
+  /** The scheduler's view of node addresses. */
   readonly nodeAddresses: NodeAddresses = {
     isAttached: (nodeId, networkId) => this.#inUse.reserve.isAttached(nodeId, networkId),
     isFull: (network) => this.#inUse.isFull(network),
@@ -85,7 +91,7 @@ export class Allocator implements Component {
     const networks = store.find("network", { by: "all" });
     const services = store.find("service", { by: "all" });
     const nodes = store.find("node", { by: "all" });
-    // All that is in use is known before anything is given out.
+    // Load all existing allocations before making new ones.
     for (const network of networks) this.#learnNetwork(network);
     for (const service of services) this.#inUse.settleService(service, store);
     for (const node of nodes) this.#inUse.settleNode(node.id, node);
@@ -105,7 +111,7 @@ export class Allocator implements Component {
   }
 
   handle(commit: Commit, store: Batch, now: Millis): void {
-    // A task needs its service, and that its networks.
+    // Allocate in dependency order: networks, then services, then tasks.
     for (const { table, object } of commit.events) {
       if (table === "network") this.#allocateNetwork(object.id, store);
     }
@@ -129,8 +135,8 @@ export class Allocator implements Component {
   }
 
   /**
-   * Creates a NEW task. If all that it needs can be had at once it begins as PENDING, which spares it a write and a
-   * round through the log; else it is looked at when it is committed, as any other.
+   * Creates a NEW task. If it can be allocated immediately, it is created as PENDING, which saves a write and a Raft
+   * round trip. Otherwise it is handled like any other task once it is committed.
    */
   addTask(task: Task, store: Batch, now: Millis): void {
     const service = store.get("service", task.serviceId);
@@ -138,14 +144,14 @@ export class Allocator implements Component {
     const state = isServed ? allocateTask(task, service, this.#facts(store)) : undefined;
     const first = state?.ok === true ? { ...toPending(task, now), ...state.value } : task;
     store.update((transaction) => {
-      assert(transaction.create("task", first).ok, `there is a task ${task.id} already`);
+      assert(transaction.create("task", first).ok, `task ${task.id} already exists`);
     });
     this.#inUse.settleTask(task.id, store.get("task", task.id) ?? task);
   }
 
   /**
-   * All that it takes for in use, and who waits, in order. Two that know the same state agree, however they came to
-   * know it.
+   * Returns a sorted list of all allocations and waiters. Two allocators that have seen the same store state return the
+   * same list, regardless of their history.
    */
   describe(): readonly string[] {
     const { held, subnets } = this.#inUse;
@@ -233,7 +239,7 @@ export class Allocator implements Component {
     this.#solve(key);
   }
 
-  /** A task that waits for the addresses of the one that it replaces goes first, or an update on a full network would stall. */
+  /** Gives priority to the task that replaces `ended`. Otherwise a rolling update on a full network would stall. */
   #serveSuccessor(ended: Task, store: Batch, now: Millis): void {
     const { networks, nodeId, serviceId, slot, status } = ended;
     if (
@@ -251,7 +257,7 @@ export class Allocator implements Component {
       this.#allocateTask(successor.id, store, now, { isSuccessor: true });
   }
 
-  /** A task that is past NEW has all that it needs; it may have stopped and let go of it. */
+  /** Allocates a NEW task. A task past NEW is already allocated, but releases its addresses once it stops. */
   #allocateTask(id: string, store: Batch, now: Millis, { isSuccessor = false } = {}): void {
     const key = taskKey(id);
     const task = store.get("task", id);
@@ -275,7 +281,7 @@ export class Allocator implements Component {
       });
     }
     this.#inUse.settleTask(id, store.get("task", id) ?? task);
-    // An update of the service may drop what is missing.
+    // Also wait on the service, since an update may remove the need for the missing resource.
     this.#waiting.set(key, state.ok ? [] : [...state.waitsFor, serviceKey(task.serviceId)]);
   }
 
@@ -301,7 +307,7 @@ export class Allocator implements Component {
       });
     }
     this.#inUse.settleNode(id, store.get("node", id) ?? node);
-    // Every node takes part in the routing mesh, and has to follow when it gets another network.
+    // Every node takes part in the routing mesh, so it must be reallocated when the ingress network changes.
     this.#waiting.set(key, [...waitsFor, ingressKey]);
   }
 
@@ -312,7 +318,7 @@ export class Allocator implements Component {
     return { held: this.#inUse.held, view, ingress, reserveOf, problems: this.#problems };
   }
 
-  /** A network or service has to wait, and so do those who need it. */
+  /** Marks a network or service as blocked, which also blocks the objects that depend on it. */
   #hold(key: string, { why, waitsFor }: ReturnType<typeof waitFor> & { readonly ok: false }): void {
     this.#waiting.set(key, waitsFor);
     if (this.#problems.get(key) === why) return;
@@ -320,24 +326,24 @@ export class Allocator implements Component {
     this.#news.add(key);
   }
 
-  /** A network or service has what it needs, or is gone. */
+  /** Marks a network or service as no longer blocked, because it was allocated or removed. */
   #solve(key: string): void {
     this.#waiting.set(key, []);
     this.#problems.delete(key);
     this.#news.add(key);
   }
 
-  /** Tries again for those whose turn has come. What they let go of is news again. */
+  /** Retries the waiters of every signaled key. Resources that they release signal further keys. */
   #serveWaiting(store: Batch, now: Millis): void {
     for (const key of this.#news) {
       this.#news.delete(key);
-      // Nodes go first: their tasks have addresses already, and cannot start.
+      // Nodes go first, because their tasks already hold addresses and cannot start without the node's.
       const { nodes = [], others = [] } = Object.groupBy(this.#waiting.waitersOf(key), (waiter) =>
         waiter.startsWith(nodeKey("")) ? "nodes" : "others",
       );
       for (const waiter of [...nodes, ...others]) {
         this.#tryAgain(waiter, store, now);
-        // When the first gets nothing, there is nothing.
+        // If one waiter still cannot get the resource, neither can the rest.
         if (!isForAll(key) && this.#waiting.isWaiting(waiter, key)) break;
       }
     }
@@ -352,7 +358,10 @@ export class Allocator implements Component {
   }
 }
 
-/** A task that is past NEW, and on no network, neither waits for anything nor holds anything. */
+/**
+ * Whether a task event affects allocation. A task that is past NEW and has no networks neither needs nor holds
+ * anything.
+ */
 function isNews(event: StoreEvent & { readonly table: "task" }): boolean {
   const isOfInterest = ({ networks, status }: Task): boolean =>
     status.state === "NEW" || networks.length > 0;

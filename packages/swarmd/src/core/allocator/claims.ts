@@ -1,9 +1,9 @@
-// What each object holds of the numbers that must not be given out twice. It is read from the object
-// alone, so that a new leader knows all by reading the store, whoever has allocated it.
+// Derives each object's claims: the addresses, ports and VXLAN IDs that must not be allocated twice. Claims depend only
+// on the object, so a new leader can rebuild them from the store, whichever leader allocated them.
 import type { Network, NetworkAttachment, Node, Service, Task } from "@swarmkit/proto/types";
 import { isTerminal, parseIpv4, vxlanIdsOption } from "@swarmkit/spec";
 
-/** One number of a space: an address of a network, a published port of a protocol, a VXLAN id. */
+/** One number in a number space: an address on a network, a published port for a protocol, or a VXLAN ID. */
 export interface Claim {
   readonly space: string;
   readonly number: number;
@@ -17,7 +17,7 @@ export function addressSpace(networkId: string): string {
   return `${addressPrefix}${networkId}`;
 }
 
-/** The network whose addresses a space is; undefined for ports and VXLAN ids. */
+/** Returns the network ID of an address space, or undefined for port and VXLAN ID spaces. */
 export function networkOfSpace(space: string): string | undefined {
   return space.startsWith(addressPrefix) ? space.slice(addressPrefix.length) : undefined;
 }
@@ -47,7 +47,7 @@ export function claimsOfService({ endpoint }: Service): readonly Claim[] {
   ];
 }
 
-/** A task's addresses are free as soon as it has stopped. */
+/** A task's addresses are released as soon as it stops. */
 export function claimsOfTask({ networks, status }: Task): readonly Claim[] {
   return isTerminal(status.state) ? [] : networks.flatMap(claimsOfAttachment);
 }
@@ -56,7 +56,7 @@ export function claimsOfNode({ attachments }: Node): readonly Claim[] {
   return attachments.flatMap(claimsOfAttachment);
 }
 
-/** A network without a subnet of its own gives out nothing: its attachments carry wishes at most. */
+/** A network without subnets allocates nothing. Any addresses in its attachments are only requests. */
 function claimsOfAttachment({ network, addresses }: NetworkAttachment): readonly Claim[] {
   if (network === undefined || (network.ipam?.configs ?? []).length === 0) return [];
   return toClaims(network.id, addresses);

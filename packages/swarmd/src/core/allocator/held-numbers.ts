@@ -1,26 +1,26 @@
 import type { Claim } from "./claims.ts";
 
-/** Both ends belong to it. */
+/** An inclusive range. */
 export interface Range {
   readonly first: number;
   readonly last: number;
 }
 
 /**
- * Who holds which numbers. It follows the store: `settle` is told what an object has there. Between
- * two calls of it, numbers are picked for the one object that is being allocated.
+ * Tracks which object holds which numbers. The pool mirrors the store: `settle` records an object's stored claims.
+ * Between two calls to `settle`, numbers are picked tentatively for the one object being allocated.
  *
- * Another program's leader may have given a number twice; it is free when both have let go of it.
+ * A leader running another implementation may have allocated a number twice, so claims are reference-counted.
  */
 export class HeldNumbers {
   readonly #claims = new Map<string, readonly Claim[]>();
-  /** By space and number: how many claims there are. */
+  /** Reference counts, keyed by space and then by number. */
   readonly #counts = new Map<string, Map<number, number>>();
-  /** By space: the number that a search found last. */
+  /** The most recently picked number in each space. */
   readonly #latest = new Map<string, number>();
   #picked: readonly Claim[] = [];
 
-  /** Sets what an object holds, and forgets what was picked. Gives the claims that are free now. */
+  /** Replaces an object's claims and discards tentative picks. Returns the claims that became free. */
   settle(owner: string, claims: readonly Claim[]): readonly Claim[] {
     this.#picked = [];
     const before = this.#claims.get(owner) ?? [];
@@ -31,7 +31,7 @@ export class HeldNumbers {
     return before.filter((claim) => this.#count(claim, -1) === 0);
   }
 
-  /** Picks this very number; false when somebody else has it. */
+  /** Picks a specific number. Returns false if another object holds it. */
   pick(owner: string, claim: Claim): boolean {
     const isSame = ({ space, number }: Claim): boolean =>
       space === claim.space && number === claim.number;
@@ -43,8 +43,8 @@ export class HeldNumbers {
   }
 
   /**
-   * Picks a free number, in turn: one that was given back rests as long as there are others, for old
-   * connections and caches may still know it. Undefined when there is none.
+   * Picks the next free number, round-robin, or returns undefined if there is none. A released number is reused as late
+   * as possible, because old connections and caches may still refer to it.
    */
   pickNext(space: string, range: Range): number | undefined {
     const size = range.last - range.first + 1;
@@ -62,19 +62,19 @@ export class HeldNumbers {
     return undefined;
   }
 
-  /** Whether more than `count` numbers of these ranges are free. */
+  /** Whether these ranges contain more than `count` free numbers. */
   hasMoreFree(space: string, ranges: readonly Range[], count: number): boolean {
     const held = this.#counts.get(space) ?? new Map<number, number>();
     let free = ranges.reduce((sum, { first, last }) => sum + Math.max(0, last - first + 1), 0);
     if (free - held.size > count) return true;
-    // Some may lie outside the ranges.
+    // Some held numbers may be outside the ranges.
     for (const number of held.keys()) {
       if (ranges.some(({ first, last }) => first <= number && number <= last)) free -= 1;
     }
     return free > count;
   }
 
-  /** Whether anybody but `owner` has a number of this space. */
+  /** Whether any object other than `owner` holds a number in this space. */
   isUsedByOthers(space: string, owner: string): boolean {
     const own = (this.#claims.get(owner) ?? []).filter((claim) => claim.space === space).length;
     let count = 0;
@@ -85,7 +85,7 @@ export class HeldNumbers {
     return false;
   }
 
-  /** All numbers that somebody holds, each as often as it is held. */
+  /** Returns all held numbers, repeated once per claim. */
   all(): readonly Claim[] {
     return [...this.#counts].flatMap(([space, numbers]) =>
       [...numbers].flatMap(([number, count]) => Array<Claim>(count).fill({ space, number })),
@@ -106,7 +106,7 @@ export class HeldNumbers {
   }
 }
 
-/** A new leader goes on after the highest number that is in use. */
+/** A new leader continues after the highest number in use. */
 function highestIn({ first, last }: Range, numbers: Iterable<number>): number {
   let highest = first - 1;
   for (const number of numbers) if (number <= last && number > highest) highest = number;

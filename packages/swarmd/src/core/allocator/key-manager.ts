@@ -1,4 +1,4 @@
-// Renews the networks' keys. Reads and writes Cluster.networkBootstrapKeys and its clock.
+// Rotates the network encryption keys. Reads and writes Cluster.networkBootstrapKeys and their Lamport clock.
 import type { Cluster } from "@swarmkit/proto/types";
 import type { Millis } from "../lib/time.ts";
 import { fillNetworkKeys, rotateNetworkKeys } from "../model/network-keys.ts";
@@ -6,12 +6,12 @@ import type { Component } from "../store/component.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { Batch } from "../store/types.ts";
 
-/** Time between two rotations (SwarmKit's). */
+/** Interval between key rotations, as in SwarmKit. */
 export const keyRotationMs: Millis = 12 * 3_600_000;
 
 /**
- * Rotates at fixed times of the day. SwarmKit counts from the beginning of each leadership, so that a
- * swarm whose leaders change often keeps its keys.
+ * Rotates keys at fixed times of day. SwarmKit restarts its timer with each new leader, so a swarm whose leader changes
+ * often never rotates its keys.
  */
 export class KeyManager implements Component {
   readonly name = "key-manager";

@@ -1,38 +1,38 @@
-// Names for what somebody may wait for.
+// Wait keys: names for the conditions that a blocked allocation can wait for.
 import { addressSpace, type Claim } from "./claims.ts";
 
-/** Any subnet of the default pools. */
+/** A subnet in the default pools became free. */
 export const subnetKey = "subnet";
 
-/** The ingress network, to come into being or to go. */
+/** The ingress network was allocated or removed. */
 export const ingressKey = "ingress";
 
-/** Any address of a network. */
+/** An address on the network became free. */
 export function addressKey(networkId: string): string {
   return addressSpace(networkId);
 }
 
-/** Any port of the dynamic range, any VXLAN id, any address: as its space is called. */
+/** A number in the space became free: a dynamic port, a VXLAN ID or an address. */
 export function spaceKey(space: string): string {
   return space;
 }
 
-/** One number and no other. */
+/** One specific number became free. */
 export function numberKey({ space, number }: Claim): string {
   return `${space} ${number}`;
 }
 
-/** A network, to be allocated or to go. */
+/** The network was allocated or removed. */
 export function networkKey(networkId: string): string {
   return `network ${networkId}`;
 }
 
-/** A service's endpoint, to be allocated or changed. */
+/** The service's endpoint was allocated or changed. */
 export function serviceKey(serviceId: string): string {
   return `service ${serviceId}`;
 }
 
-/** Tasks and nodes wait under these; nobody waits for them. */
+/** Task and node keys only identify waiters. Nothing waits for them. */
 export function taskKey(taskId: string): string {
   return `task ${taskId}`;
 }
@@ -41,7 +41,7 @@ export function nodeKey(nodeId: string): string {
   return `node ${nodeId}`;
 }
 
-/** Whether what `key` names is there for everybody who waits for it, rather than for the first. */
+/** Whether signaling `key` can unblock all of its waiters, rather than just the first. */
 export function isForAll(key: string): boolean {
   return key === ingressKey || key.startsWith("network ") || key.startsWith("service ");
 }

@@ -118,7 +118,7 @@ describe("a network", () => {
     harness.create("task", taskOf(service));
     expect(statusOf(harness)).toEqual([
       "NEW",
-      "the default address pools have no free subnet: remove networks, or name a subnet",
+      "the default address pools have no free subnet: remove unused networks, or specify a subnet",
     ]);
     harness.remove("network", "a");
     expect(poolOf(harness, "c")[2]).toBe("10.5.0.0/24 10.5.0.1");
@@ -178,7 +178,7 @@ test("a network of a single address gets none: only its gateway could live there
   harness.create("task", taskOf(service));
   expect(statusOf(harness)).toEqual([
     "NEW",
-    "subnet 10.1.1.1/32 of network tiny has one address, which its gateway takes: make it anew with a larger one",
+    "subnet 10.1.1.1/32 of network tiny has only one address, which the gateway needs: recreate the network with a larger subnet",
   ]);
 });
 
@@ -220,7 +220,7 @@ describe("a service on networks", () => {
     harness.create("task", taskOf(service));
     expect(statusOf(harness)).toEqual([
       "NEW",
-      "network nosuch does not exist: update the service without it",
+      "network nosuch does not exist: remove it from the service",
     ]);
     harness.create("network", aNetwork("nosuch"));
     expect(statusOf(harness)).toEqual(["PENDING", ""]);
@@ -284,8 +284,8 @@ describe("an address", () => {
     ]);
     expect(harness.get("task", "task-1").networks[0]?.aliases).toEqual(["db"]);
     expect([statusOf(harness, "task-2")[1], statusOf(harness, "task-4")[1]]).toEqual([
-      "address 10.1.0.77 of network a is in use: ask for another, or for none",
-      "network a does not have the address 10.2.0.1: ask for one in its subnets",
+      "address 10.1.0.77 is already in use on network a: request a different address, or omit it",
+      "network a does not contain the address 10.2.0.1: request an address in one of its subnets",
     ]);
     harness.remove("task", "task-1");
     expect(addressesOf(harness, "task-2")).toEqual([["a", "10.1.0.77/24"]]);
@@ -338,7 +338,7 @@ describe("ports of the routing mesh", () => {
     harness.create("task", taskOf(other));
     expect(statusOf(harness)).toEqual([
       "NEW",
-      "port 80/tcp is in use by service a: publish another",
+      "port 80/tcp is in use by service a: publish a different port",
     ]);
     harness.remove("service", "a");
     expect([statusOf(harness), portsOf(harness, "b")]).toEqual([["PENDING", ""], [80]]);

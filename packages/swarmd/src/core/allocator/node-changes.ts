@@ -2,7 +2,7 @@ import { isTerminal } from "@swarmkit/spec";
 import { isEqual } from "../lib/equal.ts";
 import type { Commit, StoreEvent } from "../store/types.ts";
 
-/** Nodes whose networks may be others after this commit. Most commits change none. */
+/** Returns the nodes whose network attachments this commit may affect. For most commits the set is empty. */
 export function findChangedNodes({ events }: Commit): ReadonlySet<string> {
   const ids = new Set<string>();
   for (const event of events) {
@@ -21,7 +21,7 @@ function isOtherNode(event: StoreEvent & { readonly table: "node" }): boolean {
   return !isSameEngine || !isEqual(old.attachments, object.attachments);
 }
 
-/** Whether a task begins or ceases to use networks on its node. */
+/** Whether a task starts or stops using networks on its node. */
 function isOtherUse(event: StoreEvent & { readonly table: "task" }): boolean {
   const { object } = event;
   if (object.networks.length === 0) return false;

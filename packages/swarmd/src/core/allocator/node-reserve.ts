@@ -1,15 +1,16 @@
-// A task runs only if its node has an address on each of its networks too, and that node is chosen after the task has got its
-// own. So some addresses are kept free for nodes while tasks wait for the scheduler.
+// Reserves addresses for nodes. A task can run only if its node also has an address on each of the task's networks, but
+// the node is chosen after the task is allocated. Some addresses are therefore kept free while tasks wait for the
+// scheduler.
 import type { Node, Task } from "@swarmkit/proto/types";
 import { carriedNetworkIds } from "../model/carried-networks.ts";
 
 export class NodeReserve {
   readonly #pendingTasks = new Members();
-  /** Those of them that the scheduler has not refused yet. */
+  /** The pending tasks that the scheduler has not yet failed to place. */
   readonly #untriedTasks = new Members();
   readonly #nodes = new Members();
 
-  /** Gives the networks whose reserve may have shrunk. */
+  /** Records a task's state. Returns the networks whose reserve may have shrunk. */
   settleTask(id: string, task: Task | undefined): readonly string[] {
     const isPending = task?.status.state === "PENDING";
     const networkIds = isPending ? carriedNetworkIds(task.networks) : [];
@@ -19,7 +20,7 @@ export class NodeReserve {
     ];
   }
 
-  /** Gives the networks whose reserve may have shrunk. */
+  /** Records a node's attachments. Returns the networks whose reserve may have shrunk. */
   settleNode(id: string, node: Node | undefined): readonly string[] {
     const networkIds = carriedNetworkIds(node?.attachments ?? []);
     const joined = networkIds.filter((networkId) => !this.isAttached(id, networkId));
@@ -32,9 +33,10 @@ export class NodeReserve {
   }
 
   /**
-   * How many addresses must stay free when one more task or service gets one: one for each untried task and the new one, but
-   * no more than there are nodes without one. Refused tasks may wait forever, so they share that last one. With no pending
-   * task, the last address may go: the scheduler then keeps that task to the nodes that are attached already.
+   * Returns how many addresses must remain free after allocating one more task or service: one per untried task plus
+   * one for the new task, capped at the number of unattached nodes. Unschedulable tasks may wait forever, so they share
+   * that last address. If no task is pending, the last address may be allocated, and the scheduler then restricts that
+   * task to nodes that are already attached.
    */
   sizeOf(networkId: string, nodeCount: number): number {
     if (this.#pendingTasks.count(networkId) === 0) return 0;
@@ -43,12 +45,12 @@ export class NodeReserve {
   }
 }
 
-/** Which objects are on which networks. */
+/** Tracks which objects are attached to which networks. */
 class Members {
   readonly #networksOf = new Map<string, readonly string[]>();
   readonly #counts = new Map<string, number>();
 
-  /** Gives the networks that the object has left. */
+  /** Replaces an object's networks. Returns the networks that it left. */
   set(id: string, networkIds: readonly string[]): readonly string[] {
     const before = this.#networksOf.get(id) ?? [];
     if (networkIds.length === 0) this.#networksOf.delete(id);

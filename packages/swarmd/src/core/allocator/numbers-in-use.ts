@@ -25,26 +25,26 @@ import {
 import { NodeReserve } from "./node-reserve.ts";
 
 /**
- * The numbers and subnets in use. They are read from the objects: after each write and each commit they are what
- * the newest state says, so nothing is lost or given twice when leaders change.
+ * The numbers and subnets in use. They are derived from the stored objects after every write and commit, so nothing is
+ * leaked or allocated twice when the leader changes.
  */
 export class NumbersInUse {
   readonly held: HeldNumbers = new HeldNumbers();
   readonly subnets: Map<string, readonly Subnet[]> = new Map();
   readonly reserve: NodeReserve = new NodeReserve();
-  /** Networks that the scheduler has found full, and whether one of them has had an address freed since. */
+  /** Networks that the scheduler found full, and whether any of them has had an address released since. */
   readonly #foundFull = new Set<string>();
   #hasFreed = false;
-  /** Networks that are gone from the store while tasks on them have not stopped yet. */
+  /** Networks that were removed from the store but still have tasks that have not stopped. */
   readonly #lingering = new Set<string>();
   readonly #news: Set<string>;
 
-  /** The keys of what becomes free are added to `news`. */
+  /** The wait keys of released resources are added to `news`. */
   constructor(news: Set<string>) {
     this.#news = news;
   }
 
-  /** Takes over what an object holds in the store. */
+  /** Records the claims that an object holds in the store. */
   settle(owner: string, claims: readonly Claim[]): void {
     for (const claim of this.held.settle(owner, claims)) {
       this.#news.add(spaceKey(claim.space)).add(numberKey(claim));
@@ -72,14 +72,14 @@ export class NumbersInUse {
     return true;
   }
 
-  /** True once after an address has become free on a network that `isFull` found full. */
+  /** Returns true, once, after an address is released on a network that `isFull` reported as full. */
   takeFreed(): boolean {
     const hasFreed = this.#hasFreed;
     this.#hasFreed = false;
     return hasFreed;
   }
 
-  /** An address on a network that is gone, which a service has while it waits for others, holds nothing. */
+  /** Ignores virtual IPs on removed networks, which a service can retain while its allocation is blocked. */
   settleService(service: Service, view: ReadView): void {
     const claims = claimsOfService(service).filter(({ space }) => {
       const networkId = networkOfSpace(space);
@@ -95,7 +95,7 @@ export class NumbersInUse {
     this.subnets.set(id, subnets);
   }
 
-  /** For a new leader: of networks that are gone, their tasks have copies. */
+  /** Lets a new leader recover removed networks from the copies embedded in their tasks. */
   findLingering({ networks, status }: Task, view: ReadView): void {
     if (isTerminal(status.state)) return;
     for (const { network } of networks) {
@@ -106,7 +106,7 @@ export class NumbersInUse {
     }
   }
 
-  /** The network is gone from the store. */
+  /** Handles the removal of a network from the store. */
   dropNetwork(id: string, view: ReadView): void {
     this.#lingering.add(id);
     for (const service of view.find("service", { by: "all" })) {
@@ -117,8 +117,8 @@ export class NumbersInUse {
   }
 
   /**
-   * Subnet and VXLAN ids of a removed network are free when its last task has stopped: until then packets
-   * of both networks would meet.
+   * Releases a removed network's subnets and VXLAN IDs once its last task has stopped. Reusing them earlier would mix
+   * the traffic of the old and new networks.
    */
   #forgetNetwork(id: string): void {
     const key = networkKey(id);

@@ -1,9 +1,9 @@
-/** Who waits for what. A waiter may wait for several things, and hears of the first that comes. */
+/** Maps wait keys to waiters. A waiter may wait on several keys, and is retried when any of them is signaled. */
 export class WaitingList {
   readonly #keys = new Map<string, readonly string[]>();
   readonly #waiters = new Map<string, Set<string>>();
 
-  /** Replaces what `waiter` waits for; who waits for the same as before keeps its place. */
+  /** Replaces the keys that `waiter` waits on. If they are unchanged, the waiter keeps its position in the queue. */
   set(waiter: string, keys: readonly string[]): void {
     const before = this.#keys.get(waiter) ?? [];
     if (before.length === keys.length && before.every((key, at) => key === keys[at])) return;
@@ -20,7 +20,7 @@ export class WaitingList {
     }
   }
 
-  /** All who wait for anything. */
+  /** Returns all waiters. */
   waiters(): Iterable<string> {
     return this.#keys.keys();
   }
@@ -33,7 +33,7 @@ export class WaitingList {
     return this.#waiters.get(key)?.has(waiter) ?? false;
   }
 
-  /** Those who wait for `key`, the first to come first. */
+  /** Returns the waiters for `key` in arrival order. */
   waitersOf(key: string): readonly string[] {
     return [...(this.#waiters.get(key) ?? [])];
   }

@@ -62,7 +62,7 @@ describe("a machine without a token", () => {
     expect(store.view().get("node", "id-2")).toMatchObject({
       role: "WORKER",
       spec: { desiredRole: "WORKER", membership: "PENDING" },
-      status: { state: "UNKNOWN", message: "waits to be accepted", addr: "10.0.0.1" },
+      status: { state: "UNKNOWN", message: "awaiting acceptance", addr: "10.0.0.1" },
       certificate: { role: "WORKER", status: { state: "PENDING" } },
     });
   });
@@ -72,7 +72,7 @@ describe("a machine without a token", () => {
     expect(store.view().get("node", "id-2")).toMatchObject({
       role: "WORKER",
       spec: { desiredRole: "WORKER" },
-      status: { message: "waits to be accepted as a manager" },
+      status: { message: "awaiting acceptance as a manager" },
       certificate: { role: "WORKER" },
     });
   });

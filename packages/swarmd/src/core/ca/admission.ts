@@ -1,5 +1,5 @@
-// Machines that ask to become nodes without a join token. An operator decides about each; until then they
-// are node objects that strangers have caused, so their number, age and pace are bounded.
+// Handles machines that request to join without a join token. An operator accepts or rejects each one. Until then they
+// are node objects created by unauthenticated peers, so their number, lifetime and creation rate are limited.
 import type { Cluster, Node } from "@swarmkit/proto/types";
 import { networkOf } from "@swarmkit/spec";
 import { isEqual } from "../lib/equal.ts";
@@ -13,29 +13,31 @@ import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { freshId, pendingCertificate } from "./certificates.ts";
 import { signerStarting } from "./refusals.ts";
 
-/** Nodes that wait to be accepted: in all, and from one address (of IPv6, one /64 network). */
+/** Maximum number of pending nodes, in total and per source IP (per /64 for IPv6). */
 export const pendingNodesMax = 200;
 export const pendingPerAddressMax = 20;
-/** One whose machine has not asked again for this long is forgotten. */
+/** A pending node is removed if its machine has not repeated the request for this long. */
 export const pendingLifetimeMs: Millis = 7 * 24 * 3_600_000;
-/** That a machine still asks is written down no more often than this. */
+/** Minimum interval between the writes that record a repeated request. */
 export const pendingTouchMs: Millis = 3_600_000;
-/** None gives way to a newcomer sooner: strangers cause no more than so many writes in this time. */
+/**
+ * Minimum age before a pending node can be evicted. This limits the write rate that unauthenticated peers can cause.
+ */
 export const pendingStayMs: Millis = 60_000;
 
-/** Workers of one address that are accepted without anybody's word within `acceptedSpanMs`. */
+/** Maximum number of workers accepted automatically from one address within `acceptedSpanMs`. */
 export const acceptedPerAddressMax: number = pendingPerAddressMax;
 export const acceptedSpanMs: Millis = 24 * 3_600_000;
-/** A swarm that has so many nodes accepts no more like that: a leader has no sessions for them. */
+/** Automatic acceptance stops at this swarm size, because the leader cannot hold more sessions. */
 export const nodesUnaskedMax = 20_000;
 
 export interface Application {
-  /** PEM; its signature was checked. */
+  /** The PEM-encoded CSR, whose signature has already been verified. */
   readonly csr: Uint8Array;
-  /** What an earlier answer said; empty before the first. */
+  /** The node ID from an earlier response. Empty in the first request. */
   readonly nodeId: string;
   readonly wantsManager: boolean;
-  /** The host that asks, as the managers see it. */
+  /** The client's address, as seen by the managers. */
   readonly host: string;
 }
 
@@ -44,20 +46,20 @@ export interface ApplicationContext {
   readonly ids: IdSource;
 }
 
-/** What became of an application. */
+/** The result of a join request. */
 export interface Applicant {
   readonly nodeId: string;
   readonly state: "known" | "pending" | "accepted";
 }
 
-/** True when workers need nobody's word to join. Managers always do. */
+/** Whether workers are accepted automatically. Managers always need an operator's approval. */
 export function acceptsWorkers({ spec }: Cluster): boolean {
   return spec.acceptancePolicy.policies.some(({ role, autoaccept }) => {
     return role === "WORKER" && autoaccept;
   });
 }
 
-/** Registers a machine, or finds it: the same request is the same node, however often it comes. */
+/** Registers a machine as a node. Idempotent: repeating the same request returns the same node. */
 export function applyForMembership(
   application: Application,
   tx: WriteTransaction,
@@ -82,7 +84,7 @@ export function applyForMembership(
   if (refusal !== undefined) return refusal;
   const id = freshId(tx, ids);
   const node = createNode({ id, desiredRole: "WORKER", availability: "ACTIVE" });
-  const wish = wantsManager ? "waits to be accepted as a manager" : "waits to be accepted";
+  const wish = wantsManager ? "awaiting acceptance as a manager" : "awaiting acceptance";
   const written = tx.create("node", {
     ...node,
     spec: { ...node.spec, membership: isAccepted ? "ACCEPTED" : "PENDING" },
@@ -94,7 +96,10 @@ export function applyForMembership(
   return succeed({ nodeId: id, state: isAccepted ? "accepted" : "pending" });
 }
 
-/** Whether one more may come in without anybody's word: a machine that asks anew at each start goes on for ever. */
+/**
+ * Whether another node can be accepted automatically. Without a limit, a machine that rejoins on every start would add
+ * nodes forever.
+ */
 function hasRoomUnasked(
   view: ReadView,
   { host, now }: { readonly host: string; readonly now: Millis },
@@ -108,17 +113,20 @@ function hasRoomUnasked(
   return neighbours.length < acceptedPerAddressMax;
 }
 
-/** The nodes that nobody has accepted yet. */
+/** Returns the nodes that have not been accepted yet. */
 export function findPending(view: ReadView): readonly Node[] {
   return view.find("node", { by: "membership", membership: "PENDING" }).filter(isPendingNode);
 }
 
-/** How long ago a pending node's machine was last known to ask. */
+/** Returns the time since a pending node's last recorded request. */
 export function ageOf({ meta }: Node, now: Millis): Millis {
   return meta.updatedAt === undefined ? 0 : now - fromTimestamp(meta.updatedAt);
 }
 
-/** Who comes from a crowded address waits outside; otherwise the oldest of the most crowded one goes. */
+/**
+ * Rejects a request from an address that is at its limit. If the total limit is reached, evicts the oldest node of the
+ * address with the most nodes.
+ */
 function makeRoom(
   pending: readonly Node[],
   tx: WriteTransaction,
@@ -130,7 +138,7 @@ function makeRoom(
     byNetwork.set(network, [...(byNetwork.get(network) ?? []), node]);
   }
   if ((byNetwork.get(networkOf(host))?.length ?? 0) >= pendingPerAddressMax) {
-    const message = `${pendingPerAddressMax} nodes of ${host} wait to be accepted already`;
+    const message = `${pendingPerAddressMax} nodes from ${host} are already awaiting acceptance`;
     return refuse("resource-exhausted", message);
   }
   if (pending.length < pendingNodesMax) return undefined;
@@ -139,7 +147,7 @@ function makeRoom(
   );
   const oldest = crowd.reduce((first, node) => (bornAt(node) < bornAt(first) ? node : first));
   if (now - bornAt(oldest) < pendingStayMs) {
-    return refuse("resource-exhausted", `${pendingNodesMax} nodes wait to be accepted already`);
+    return refuse("resource-exhausted", `${pendingNodesMax} nodes are already awaiting acceptance`);
   }
   tx.remove("node", oldest.id);
   return undefined;

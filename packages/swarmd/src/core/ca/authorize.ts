@@ -1,27 +1,27 @@
-// Who is calling, and may they: one function for every RPC. The rules are the wire table's.
+// Identifies and authorizes the caller of every RPC. The rules come from the generated RPC table.
 import type { Outcome } from "../lib/outcome.ts";
 
-/** The two organizational units a node certificate can carry. */
+/** The two organizational units that a node certificate can have. */
 export type CertificateRole = "swarm-manager" | "swarm-worker";
 
-/** What a verified node certificate says; computed once per connection. */
+/** The identity in a verified node certificate, computed once per connection. */
 export interface CertificateIdentity {
   readonly nodeId: string;
   readonly roles: readonly string[];
   readonly organization: string;
 }
 
-/** The caller at the other end of a connection. */
+/** The client at the other end of a connection. */
 export type Peer =
-  /** The control socket: whoever may open the file is trusted. */
+  /** A client on the control socket. Any process that can open the socket is trusted. */
   | { readonly kind: "local"; readonly address: string }
-  /** No certificate was shown. */
+  /** The client presented no certificate. */
   | { readonly kind: "anonymous"; readonly address: string }
   | { readonly kind: "node"; readonly address: string; readonly certificate: CertificateIdentity };
 
-/** Metadata by which a manager that proxies a call tells whose call it is. */
+/** Metadata with which a manager that forwards a request identifies the original caller. */
 export interface ForwardedMetadata {
-  /** True when `forwarded_cert` is exactly one value "true". */
+  /** True if `forwarded_cert` has the single value "true". */
   readonly isForwarded: boolean;
   readonly nodeId: string;
   readonly organization: string;
@@ -31,40 +31,40 @@ export interface ForwardedMetadata {
 
 export interface AuthorizationRule {
   readonly roles: readonly string[];
-  /** True when the method decides by itself who may call it. */
+  /** True if the method performs its own authorization. */
   readonly insecure: boolean;
 }
 
-/** The facts of the cluster that a decision needs. */
+/** The swarm state needed for an authorization decision. */
 export interface AuthorizationContext {
   readonly organization: string;
-  /** This node, which is who a local caller acts as. */
+  /** The ID of this node. Local callers act as this node. */
   readonly nodeId: string;
   isBlacklisted(nodeId: string): boolean;
   /**
-   * Whether a node is a worker by now, whatever its certificate says: a manager's stays good for TLS after
-   * its demotion. Absent where only the certificate may count, as who asks may know less than the caller.
+   * Whether a node has been demoted to worker. Its manager certificate remains valid for TLS after the demotion.
+   * Omitted where only the certificate should be trusted, because the local state may be older than the caller's.
    */
   readonly isDemoted?: (nodeId: string) => boolean;
 }
 
-/** The identity a handler sees. */
+/** The caller's identity, as passed to a handler. */
 export interface Caller {
-  /** Empty when the caller has no certificate. */
+  /** Empty if the caller has no certificate. */
   readonly nodeId: string;
   readonly role: CertificateRole | undefined;
-  /** Remote address; of the original caller when a manager forwarded the call. */
+  /** The remote address. For a forwarded request, this is the original caller's address. */
   readonly address: string;
   readonly isLocal: boolean;
-  /** The manager that has passed on the call of a node. */
+  /** The ID of the manager that forwarded the request. */
   readonly forwardedBy?: string;
 }
 
 /**
- * Decides whether `peer` may call a method, and as whom.
+ * Decides whether `peer` may call a method, and with which identity.
  *
- * A forwarded identity counts only on a manager's connection, and then it counts alone: an anonymous
- * joiner behind a manager stays anonymous, and never inherits that manager's rights.
+ * A forwarded identity is accepted only from a manager, and it replaces the manager's identity completely. An anonymous
+ * joining node therefore stays anonymous and never inherits the forwarding manager's privileges.
  */
 export function authorize(
   rule: AuthorizationRule,
@@ -92,7 +92,7 @@ export function authorize(
       isLocal: false,
     });
   }
-  // A method that anybody may call treats a certificate that does not count as none.
+  // Methods that allow anonymous callers treat an unacceptable certificate as no certificate.
   return rule.insecure ? allowed(anonymous) : denied(refusal);
 }
 
@@ -106,7 +106,8 @@ function authorizeForwarded(
   const managersOnly = { roles: ["swarm-manager"], insecure: false };
   const forwarder = withCurrentRole(peer.certificate, context);
   const refusal = checkCertificate(managersOnly, forwarder, context);
-  // Also where anybody may call: the one behind him, taken for anonymous, would think that he was removed.
+  // Deny even if the method allows anonymous callers. If treated as anonymous, the original caller would conclude that
+  // it had been removed.
   if (refusal !== undefined) return denied(refusal);
   const { address, nodeId, organization, roles } = forwarded;
   const anonymous = { nodeId: "", role: undefined, address, isLocal: false } as const;
@@ -114,7 +115,7 @@ function authorizeForwarded(
     return rule.insecure ? allowed(anonymous) : denied("missing information in forwarded request");
   }
   const certificate = withCurrentRole({ nodeId, organization, roles }, context);
-  // The blacklist applies to forwarded identities too; SwarmKit leaves that gap open.
+  // Unlike in SwarmKit, the blacklist also applies to forwarded identities.
   const forwardedRefusal = checkCertificate(rule, certificate, context);
   if (forwardedRefusal === undefined) {
     const role = roleOf(certificate);
@@ -123,7 +124,7 @@ function authorizeForwarded(
   return rule.insecure ? allowed(anonymous) : denied(forwardedRefusal);
 }
 
-/** The certificate, as if it had been renewed since the node was demoted. */
+/** Replaces the manager role with the worker role if the node has been demoted. */
 function withCurrentRole(
   certificate: CertificateIdentity,
   { isDemoted }: AuthorizationContext,
@@ -133,7 +134,7 @@ function withCurrentRole(
   return { ...certificate, roles: ["swarm-worker"] };
 }
 
-/** Why a certificate does not give access; undefined when it does. */
+/** Returns the reason why a certificate is denied access, or undefined if it is allowed. */
 function checkCertificate(
   rule: AuthorizationRule,
   certificate: CertificateIdentity,

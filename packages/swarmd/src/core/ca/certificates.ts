@@ -1,4 +1,4 @@
-// Decisions of the certificate authority: who gets a certificate, with which role. The shell signs.
+// CA policy: decides which nodes get a certificate, and with which role. The shell does the signing.
 import type {
   Cluster,
   IssueNodeCertificateRequest,
@@ -17,16 +17,16 @@ import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { Caller, CertificateRole } from "./authorize.ts";
 import { signerStarting } from "./refusals.ts";
 
-/** Tries to find an id that no node has. */
+/** Maximum number of attempts to generate an unused node ID. */
 const idTriesMax = 3;
 
 /**
- * Largest certificate request, in bytes: one for the largest key that is taken has about 3,000. It is kept
- * in the store, and to read a stranger's megabytes would hold up everything else for a second.
+ * Maximum size of a CSR, in bytes. A CSR for the largest supported key is about 3,000 bytes. CSRs are kept in the
+ * store, and parsing megabytes from an unauthenticated peer would block the manager for a second.
  */
 export const csrBytesMax = 8192;
 
-/** Compares secrets without telling by the time it takes where they differ. */
+/** Compares two secrets in constant time. */
 export type SecretComparison = (left: string, right: string) => boolean;
 
 export interface IssueContext {
@@ -35,14 +35,14 @@ export interface IssueContext {
   readonly isEqualSecret: SecretComparison;
 }
 
-/** The organizational unit of a role's certificates. */
+/** Returns the organizational unit used in certificates for a role. */
 export function toCertificateRole(role: NodeRole): CertificateRole {
   return role === "MANAGER" ? "swarm-manager" : "swarm-worker";
 }
 
 /**
- * Registers a request for a certificate: of a known node that renews, or of a new one with a token.
- * The node object is left with an issuance to be signed.
+ * Records a certificate request, either a renewal by a known node or a join with a token. The node object is left with
+ * a pending issuance for the signer.
  */
 export function requestCertificate(
   request: IssueNodeCertificateRequest,
@@ -53,7 +53,7 @@ export function requestCertificate(
     return { ok: false, code: "invalid-argument", message: "the certificate request is empty" };
   }
   if (request.csr.length > csrBytesMax) {
-    const message = `the certificate request has ${request.csr.length} bytes; ${csrBytesMax} are allowed`;
+    const message = `the certificate request is ${request.csr.length} bytes; the limit is ${csrBytesMax}`;
     return { ok: false, code: "invalid-argument", message };
   }
   const { caller } = context;
@@ -62,19 +62,21 @@ export function requestCertificate(
     : renew(caller.nodeId, request.csr, transaction);
 }
 
-/** Nodes whose requested certificate waits for a signature, and not first for an operator. */
+/** Whether the node's certificate is ready to be signed. Nodes that are awaiting acceptance are excluded. */
 export function isAwaitingSignature(node: Node): boolean {
   const { state } = node.certificate.status;
   return (state === "PENDING" || state === "RENEW") && !isPendingNode(node);
 }
 
-/** True when a waiting client must be answered: what it waits for will not change by itself. */
+/**
+ * Whether issuance has reached a state that will not change on its own, so that a waiting client must get its response.
+ */
 export function isIssuanceSettled(node: Node): boolean {
   const { state } = node.certificate.status;
   return state === "ISSUED" || state === "FAILED" || state === "ROTATE";
 }
 
-/** The new certificate's role is the node's as it stands: this is how promotions reach their nodes. */
+/** The renewed certificate has the node's current role. This is how a promotion takes effect on the node. */
 export function renew(
   nodeId: string,
   csr: Uint8Array,
@@ -101,9 +103,9 @@ function admit(
     const message = "A valid join token is necessary to join this cluster";
     return { ok: false, code: "invalid-argument", message };
   }
-  // SwarmKit ignores the request's role. A node of ours sets it when it was told to be a manager.
+  // SwarmKit ignores the role in the request. swarmd sets it when started with --manager.
   if (request.role === "MANAGER" && role !== "MANAGER") {
-    const message = "--manager, but the join token is the workers'; use the managers' token";
+    const message = "--manager was given with a worker join token; use the manager join token";
     return { ok: false, code: "invalid-argument", message };
   }
   const known = findByRequest(request.csr, role, transaction);
@@ -114,8 +116,8 @@ function admit(
 }
 
 /**
- * The node that this very request has made already: whoever did not get the answer asks again, and is to be one
- * node. Only nodes that have never been heard of can be meant, which are few.
+ * Finds the node that an identical earlier request created, so that a retry after a lost response does not create a
+ * second node. Only nodes that have never registered can match, and there are few of those.
  */
 function findByRequest(csr: Uint8Array, role: NodeRole, view: ReadView): Node | undefined {
   return view
@@ -128,7 +130,7 @@ function findByRequest(csr: Uint8Array, role: NodeRole, view: ReadView): Node | 
     );
 }
 
-/** The manager's token is tried first, and each is compared whole. */
+/** Tries the manager token first. Each token is compared in full. */
 function roleOfToken(
   token: string,
   cluster: Cluster,
@@ -140,7 +142,7 @@ function roleOfToken(
   return isEqualSecret(token, worker) ? "WORKER" : undefined;
 }
 
-/** An id that no node has. */
+/** Generates an unused node ID. */
 export function freshId(view: ReadView, ids: IdSource): string {
   let id = ids();
   for (let tries = 1; tries < idTriesMax && view.get("node", id) !== undefined; tries += 1) {
@@ -165,7 +167,7 @@ function newNode(options: {
   };
 }
 
-/** A certificate that was asked for and is not there yet. */
+/** Returns a certificate record that has been requested but not yet issued. */
 export function pendingCertificate(
   nodeId: string,
   role: NodeRole,

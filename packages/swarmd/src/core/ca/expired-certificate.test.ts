@@ -40,7 +40,7 @@ test("a node that was off for long is renewed within the grace, 30 days by defau
   expect(judge({})).toBe("renewed");
   expect(judge({ notAfter: testEpoch - 30 * dayMs })).toBe("renewed");
   expect(judge({ notAfter: testEpoch - 31 * dayMs })).toBe(
-    "failed-precondition: it ended 744h ago, and this swarm renews certificates up to 720h after their end",
+    "failed-precondition: the certificate expired 744h ago, and this swarm renews certificates only up to 720h after expiry",
   );
 });
 
@@ -54,12 +54,14 @@ test("the operator sets the grace; what makes no sense is none", () => {
 
 test("a node that was removed, and one of another swarm, are strangers", () => {
   expect(judge({ nodeId: "gone" })).toBe("not-found: node gone not found");
-  expect(judge({ organization: "other" })).toMatch(/^permission-denied: .* another swarm/);
+  expect(judge({ organization: "other" })).toMatch(/^permission-denied: .* a different swarm/);
 });
 
 test("an old key is of no use once the node has had a newer one", () => {
   const newer = { notBefore: old.notBefore + dayMs, publicKey: Uint8Array.of(2) };
-  expect(judge({}, { last: newer })).toMatch(/^permission-denied: .* newer certificate since/);
+  expect(judge({}, { last: newer })).toMatch(
+    /^permission-denied: .* been issued a newer certificate/,
+  );
   // The same key with an older certificate, or a newer one than a restored backup knows of.
   expect(judge({}, { last: { ...newer, publicKey: old.publicKey } })).toBe("renewed");
   expect(judge(newer)).toBe("renewed");

@@ -1,5 +1,5 @@
-// Which nodes get a new certificate although theirs has expired, because they were off for long. The shell has
-// verified that the certificate is the swarm's and that the caller has its key.
+// Decides whether a node that was offline until its certificate expired may renew it. The shell has already verified
+// that the swarm issued the certificate and that the caller holds its private key.
 import type { IssueNodeCertificateResponse, Node } from "@swarmkit/proto/types";
 import { expiryGraceOf } from "@swarmkit/spec";
 import { isEqual } from "../lib/equal.ts";
@@ -10,24 +10,24 @@ import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { renew } from "./certificates.ts";
 import { signerStarting } from "./refusals.ts";
 
-/** What a certificate says. */
+/** The fields of a certificate that the decision needs. */
 export interface CertificateDetails {
   readonly nodeId: string;
   readonly organization: string;
   readonly notBefore: Millis;
   readonly notAfter: Millis;
-  /** SubjectPublicKeyInfo, DER. */
+  /** DER-encoded SubjectPublicKeyInfo. */
   readonly publicKey: Uint8Array;
 }
 
 export interface ExpiryContext {
-  /** The date: certificates are valid by it. */
+  /** Wall-clock time, against which certificate validity is checked. */
   readonly now: Millis;
-  /** Undefined for what is no certificate. */
+  /** Returns undefined if the input is not a valid certificate. */
   readonly readCertificate: (pem: Uint8Array) => CertificateDetails | undefined;
 }
 
-/** The node whose expired certificate may be replaced. */
+/** Returns the node if its expired certificate may be renewed. */
 export function judgeExpired(
   old: CertificateDetails,
   view: ReadView,
@@ -36,23 +36,23 @@ export function judgeExpired(
   const cluster = findCluster(view);
   if (cluster === undefined) return signerStarting;
   if (old.organization !== cluster.id) {
-    return refuse("permission-denied", "the certificate is another swarm's");
+    return refuse("permission-denied", "the certificate belongs to a different swarm");
   }
   const node = view.get("node", old.nodeId);
   if (node === undefined) return refuse("not-found", `node ${old.nodeId} not found`);
   const last = readCertificate(node.certificate.certificate);
-  // Who has an old key, from a backup or a stolen disk, must not be the node again.
+  // An old key, from a backup or a stolen disk, must not be able to take over the node's identity.
   if (last !== undefined && last.notBefore > old.notBefore && !isSameKey(last, old)) {
-    return refuse("permission-denied", `node ${node.id} has had a newer certificate since`);
+    return refuse("permission-denied", `node ${node.id} has since been issued a newer certificate`);
   }
   const graceMs = expiryGraceOf(cluster.spec);
   const agoMs = now - old.notAfter;
   if (agoMs <= graceMs) return succeed(node);
-  const message = `it ended ${toHours(agoMs)} ago, and this swarm renews certificates up to ${toHours(graceMs)} after their end`;
+  const message = `the certificate expired ${toHours(agoMs)} ago, and this swarm renews certificates only up to ${toHours(graceMs)} after expiry`;
   return refuse("failed-precondition", message);
 }
 
-/** Registers the request for a new certificate, in the role that the node has by now. */
+/** Records the request for a new certificate with the node's current role. */
 export function renewExpired(
   old: CertificateDetails,
   csr: Uint8Array,

@@ -1,34 +1,34 @@
-// Join tokens: `SWMTKN-1-<digest>-<secret>`. The digest pins the root certificate, so a joiner can
-// trust what it downloads over an unverified connection; the secret says which role it gets.
+// Join tokens have the form `SWMTKN-1-<digest>-<secret>`. The digest pins the root CA certificate, so a joining node
+// can verify the certificate that it downloads over an unverified connection. The secret determines the node's role.
 
 import { toBase36 } from "../lib/base36.ts";
 
-/** What a token says before anybody is asked. */
+/** The fields of a parsed join token. */
 export interface JoinToken {
-  /** SHA-256 of the root bundle's exact PEM bytes, as a number in base 36 (50 characters). */
+  /** SHA-256 of the root bundle's exact PEM bytes, in base 36 (50 characters). */
   readonly digest: string;
   readonly secret: string;
-  /** Set by version 2 tokens of clusters whose nodes must run in FIPS mode. */
+  /** Set in version 2 tokens if the swarm requires FIPS mode. */
   readonly isFips: boolean;
 }
 
-/** Random bytes in a join token. */
+/** The number of random bytes in a join token's secret. */
 export const joinSecretBytes = 16;
 const digestLength = 50;
 const secretLength = 25;
 
-/** Token for a cluster whose root bundle has this SHA-256, with 16 random bytes as the secret. */
+/** Formats a token from the root bundle's SHA-256 and a secret of 16 random bytes. */
 export function formatJoinToken(rootDigest: Uint8Array, secret: Uint8Array): string {
   const digest = toBase36(rootDigest, digestLength);
   return `SWMTKN-1-${digest}-${toBase36(secret, secretLength)}`;
 }
 
-/** The form in which a token carries the root bundle's SHA-256. */
+/** Formats the root bundle's SHA-256 as it appears in a token. */
 export function formatRootDigest(rootDigest: Uint8Array): string {
   return toBase36(rootDigest, digestLength);
 }
 
-/** Undefined when the text is not a join token. */
+/** Returns undefined if the text is not a valid join token. */
 export function parseJoinToken(text: string): JoinToken | undefined {
   const match = /^SWMTKN-(?:1|2-([01]))-([0-9a-z]{50})-([0-9a-z]{25})$/.exec(text);
   if (match === null) return undefined;
@@ -37,8 +37,8 @@ export function parseJoinToken(text: string): JoinToken | undefined {
 }
 
 /**
- * A root bundle's SHA-256 as people copy it, in the form of a token: from a token, or `sha256:` and
- * hexadecimal as the cluster object has it. Undefined when it is neither.
+ * Parses a root bundle's SHA-256 and returns it in token form. Accepts the base 36 form from a token, or the `sha256:`
+ * hexadecimal form from the cluster object. Returns undefined for anything else.
  */
 export function parseRootDigest(text: string): string | undefined {
   if (/^[0-9a-z]{50}$/.test(text)) return text;

@@ -1,11 +1,11 @@
-// Forgets machines that asked to become nodes and do not ask any more. Writes: removes Node.
+// Removes pending nodes whose machines have stopped requesting to join. Its only write is removing Node objects.
 import type { Millis } from "../lib/time.ts";
 import { isPendingNode } from "../model/pending-node.ts";
 import type { Component } from "../store/component.ts";
 import type { Batch, Commit } from "../store/types.ts";
 import { ageOf, findPending, pendingLifetimeMs } from "./admission.ts";
 
-/** Between two looks, while there is somebody to look after. */
+/** Interval between scans while any node is pending. */
 export const reapIntervalMs: Millis = 3_600_000;
 
 export class PendingNodeReaper implements Component {

@@ -1,5 +1,5 @@
-// Refusals that several parts of the CA have in common. The text is SwarmKit's.
+// Errors shared by several parts of the CA. The wording is SwarmKit's.
 import { type Refusal, refuse } from "../lib/outcome.ts";
 
-/** There is no cluster object yet, or none any more. */
+/** The cluster object does not exist. */
 export const signerStarting: Refusal = refuse("aborted", "CA signer is still starting");

@@ -1,34 +1,34 @@
-// When a node asks for its next certificate. Pure: the shell asks, and tells what came of it.
+// Decides when a node renews its certificate. The shell sends the request and reports the result.
 import type { NodeRole } from "@swarmkit/proto/types";
 import type { Prng } from "../lib/prng.ts";
 import type { Millis } from "../lib/time.ts";
 
-/** What the schedule needs to know of a certificate. */
+/** The certificate fields that the schedule depends on. */
 export interface CertificateFacts {
   readonly role: NodeRole;
   readonly notBefore: Millis;
   readonly notAfter: Millis;
 }
 
-/** Renewals are spread over this part of the validity, so that a swarm does not renew all at once. */
+/** Renewals are spread over this part of the validity period, so that nodes do not all renew at once. */
 const earliestShare = 0.5;
 const latestShare = 0.8;
-/** SwarmKit plans in whole minutes: for short-lived certificates nothing is drawn. */
+/** SwarmKit schedules in whole minutes, so very short-lived certificates get no jitter. */
 const spreadMsMin: Millis = 60_000;
 
-/** News that come together make one renewal. */
+/** Triggers that arrive within this window are coalesced into one renewal. */
 export const coalesceMs: Millis = 500;
 /**
- * Least time between two renewals by age. Certificates are dated back an hour, so one that is valid for an
- * hour is at its half when it is issued: a node whose clock is ahead would ask again and again.
+ * Minimum interval between age-based renewals. Certificates are backdated by an hour, so one with a one-hour expiry is
+ * halfway through its validity when issued. A node whose clock is ahead would otherwise renew in a loop.
  */
 export const renewalPauseMsMin: Millis = 60_000;
-/** SwarmKit's backoff after a renewal that failed, or brought the role that was there before. */
+/** SwarmKit's backoff after a renewal that failed or did not return the expected role. */
 export const renewalBackoffMsMin: Millis = 5000;
 const renewalBackoffFactor = 5;
 export const renewalBackoffMsMax: Millis = 3_600_000;
 
-/** A uniformly random point between 50 % and 80 % of the validity (swarmkit ca/certificates.go). */
+/** Returns a uniformly random time between 50% and 80% of the validity period (swarmkit ca/certificates.go). */
 export function renewalTime({ notBefore, notAfter }: CertificateFacts, prng: Prng): Millis {
   const validityMs = notAfter - notBefore;
   const earliestMs = validityMs * earliestShare;
@@ -36,12 +36,12 @@ export function renewalTime({ notBefore, notAfter }: CertificateFacts, prng: Prn
   return notBefore + earliestMs + (spreadMs < spreadMsMin ? 0 : prng() * spreadMs);
 }
 
-/** Knows when to renew: by the certificate's age, when told to, and until the wanted role is there. */
+/** Schedules renewals: by certificate age, on demand, and repeatedly until the certificate has the expected role. */
 export class RenewalSchedule {
   readonly #prng: Prng;
   #facts: CertificateFacts;
   #told: { readonly role: NodeRole; readonly isReady: boolean } | undefined;
-  /** A renewal is due whatever the certificate's age. */
+  /** True if a renewal is due regardless of the certificate's age. */
   #isForced = false;
   #backoffMs: Millis | undefined;
   #renewAt: Millis;
@@ -53,8 +53,8 @@ export class RenewalSchedule {
   }
 
   /**
-   * The swarm wants this node in a role. `isReady` says that the next certificate will have it; while it
-   * will not, asking goes at the pace of failures. Only what is new counts, so it may be said often.
+   * Sets the role that the swarm expects this node to have. `isReady` means that the next certificate will have that
+   * role; until then, renewals use the failure backoff. Repeated calls with the same values have no effect.
    */
   expectRole(role: NodeRole, isReady: boolean, now: Millis): void {
     const isKnown = this.#told?.role === role && this.#told.isReady === isReady;
@@ -65,14 +65,14 @@ export class RenewalSchedule {
     else this.#plan(now + renewalBackoffMsMin);
   }
 
-  /** A new certificate is wanted soon. */
+  /** Schedules a renewal as soon as possible. */
   force(now: Millis): void {
     this.#isForced = true;
     this.#backoffMs = undefined;
     this.#plan(now + coalesceMs);
   }
 
-  /** A certificate was issued, by whatever it was asked for. */
+  /** Records a newly issued certificate, whatever triggered the request. */
   issued(facts: CertificateFacts, now: Millis): void {
     const hasNewRole = facts.role !== this.#facts.role;
     this.#facts = facts;
@@ -81,7 +81,7 @@ export class RenewalSchedule {
       this.#settle();
       this.#renewAt = Math.max(this.#renewAt, now + renewalPauseMsMin);
     } else if (hasNewRole) {
-      // The swarm wanted this role when the certificate was asked for, and has changed its mind since.
+      // The expected role changed again while the request was in flight.
       this.#backoffMs = undefined;
       this.#renewAt = now + coalesceMs;
     } else {
@@ -89,7 +89,7 @@ export class RenewalSchedule {
     }
   }
 
-  /** No certificate could be had. */
+  /** Records a failed renewal. */
   failed(now: Millis): void {
     this.#isForced = true;
     this.#backOff(now);
@@ -99,12 +99,14 @@ export class RenewalSchedule {
     return this.#renewAt;
   }
 
-  /** By what is known now: a certificate on its way may bring another role, wanted or not. */
+  /**
+   * Whether the current certificate lacks the expected role. A renewal in flight may still change the role either way.
+   */
   get #lacksRole(): boolean {
     return this.#told !== undefined && this.#told.role !== this.#facts.role;
   }
 
-  /** Back to the certificate's own age, unless something is pending. */
+  /** Returns to age-based renewal, unless a forced renewal or a role change is pending. */
   #settle(): void {
     if (this.#isForced || this.#lacksRole) return;
     this.#backoffMs = undefined;
@@ -118,7 +120,7 @@ export class RenewalSchedule {
     this.#renewAt = now + this.#backoffMs;
   }
 
-  /** Sooner is fine, later is not. */
+  /** Moves the renewal earlier, but never later. */
   #plan(at: Millis): void {
     this.#renewAt = Math.min(this.#renewAt, at);
   }

@@ -1,11 +1,10 @@
-// Brings a rotation of the root certificate to its end (swarmkit ca/reconciler.go). While it lasts, new
-// certificates are issued under the next root, and nodes trust the old one. Nodes that still have a
-// certificate of before are told to renew it, a few at a time; when none is left, the next root takes the
-// old one's place. A node that is down keeps the rotation open until it is back or removed: it could not
-// trust the swarm any more.
+// Completes a root CA rotation (swarmkit ca/reconciler.go). During a rotation, new certificates are issued under the
+// new root while nodes still trust the old one. Nodes with an old certificate are told to renew, in batches. When none
+// remain, the new root replaces the old one. A node that is down blocks the rotation until it returns or is removed,
+// because it would otherwise no longer trust the swarm.
 //
-// Reads Cluster.rootCa, Node.description.tlsInfo and Node.certificate; writes Cluster.rootCa and the external
-// authorities' certificates when a rotation ends, and Node.certificate.status from ISSUED or FAILED to ROTATE.
+// Reads Cluster.rootCa, Node.description.tlsInfo and Node.certificate. Changes Node.certificate.status from ISSUED or
+// FAILED to ROTATE, and writes Cluster.rootCa and the external CAs' certificates when the rotation completes.
 import type { Cluster, Node, RootCA } from "@swarmkit/proto/types";
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
@@ -23,13 +22,13 @@ import type { Batch, Commit, ReadView, WriteTransaction } from "../store/types.t
 import { isAwaitingSignature } from "./certificates.ts";
 import { formatJoinToken, joinSecretBytes } from "./join-token.ts";
 
-/** Nodes that are told to renew at once, and the time between two such groups; SwarmKit's. */
+/** The number of nodes told to renew per batch, and the interval between batches, as in SwarmKit. */
 export const renewalsPerRound = 30;
 export const roundMs: Millis = 3000;
 
 export interface RootRotatorOptions {
   readonly readRoot: ReadRoot;
-  /** So many bytes that nobody can guess, for new join tokens. */
+  /** Returns cryptographically secure random bytes, for new join tokens. */
   readonly randomBytes: (length: number) => Uint8Array;
 }
 
@@ -41,9 +40,9 @@ interface Target {
 export class RootRotator implements Component {
   readonly name = "root-rotator";
   readonly #options: RootRotatorOptions;
-  /** Where the rotation under way leads. */
+  /** The new root of the rotation in progress. */
   #target: Target | undefined;
-  /** Nodes whose certificate is not of the target yet. */
+  /** Nodes whose certificates are not yet issued by the new root. */
   readonly #behind = new Set<string>();
   #nextRoundAt: Millis | undefined;
 
@@ -78,7 +77,7 @@ export class RootRotator implements Component {
     return this.#nextRoundAt;
   }
 
-  /** A rotation begins, ends, or leads elsewhere. */
+  /** Detects that a rotation has started, finished or changed its target. */
   #follow(store: Batch, now: Millis): void {
     const certificate = findCluster(store)?.rootCa.rootRotation?.caCert;
     if (isEqual(certificate, this.#target?.certificate)) return;
@@ -96,8 +95,8 @@ export class RootRotator implements Component {
   }
 
   /**
-   * Those who have asked already, or were told to, are left alone. Managers have a round of their own, the
-   * first: agents' sessions run over their connections, which end with the old root.
+   * Skips nodes that have already requested a renewal or been told to. Managers renew first, in a separate batch,
+   * because agent sessions run over manager connections, which close when the old root is retired.
    */
   #askForRenewals(store: Batch): void {
     const due = [...this.#behind]
@@ -109,7 +108,7 @@ export class RootRotator implements Component {
     for (const { id } of round) store.update((transaction) => tellToRenew(transaction, id));
   }
 
-  /** In one transaction, which looks at every node again: some may have come since. */
+  /** Completes the rotation in one transaction, which rechecks every node in case new ones have joined. */
   #end(store: Batch, { certificate, facts }: Target): void {
     store.update((transaction) => {
       const cluster = findCluster(transaction);
@@ -120,14 +119,14 @@ export class RootRotator implements Component {
         spec: nameRoots(cluster),
         rootCa: this.#toNextRoot(cluster, facts),
       });
-      assert(result.ok, "a cluster that was just read can be written");
+      assert(result.ok, "updating a cluster that was just read must succeed");
     });
   }
 
-  /** The digest in join tokens is the trust root's, so both are new; and nobody keeps an old secret. */
+  /** Regenerates both join tokens, since they contain the root's digest. Their secrets are replaced too. */
   #toNextRoot({ rootCa }: Cluster, { digest }: RootFacts): RootCA {
     const { rootRotation } = rootCa;
-    assert(rootRotation !== undefined, "only a rotation under way can end");
+    assert(rootRotation !== undefined, "only a rotation in progress can be completed");
     const token = (): string => formatJoinToken(digest, this.#options.randomBytes(joinSecretBytes));
     return {
       ...rootCa,
@@ -141,8 +140,8 @@ export class RootRotator implements Component {
 }
 
 /**
- * An external authority without a certificate signs under the current root. It goes on to mean the root that
- * was current when somebody wrote it down: that one's key is what the authority has.
+ * An external CA entry without a certificate implicitly refers to the current root. This pins such entries to the old
+ * root, because that is the root whose key the external CA holds.
  */
 function nameRoots({ rootCa, spec }: Cluster): Cluster["spec"] {
   const externalCas = spec.caConfig.externalCas.map((authority) =>
@@ -151,7 +150,7 @@ function nameRoots({ rootCa, spec }: Cluster): Cluster["spec"] {
   return { ...spec, caConfig: { ...spec.caConfig, externalCas } };
 }
 
-/** A node that nobody has accepted yet has no certificate that could be of the wrong root. */
+/** A pending node has no certificate yet, so it never blocks a rotation. */
 function isBehind(node: Node, root: RootFacts): boolean {
   return !isPendingNode(node) && !isIssuedBy(node, root);
 }
@@ -171,5 +170,5 @@ function tellToRenew(transaction: WriteTransaction, nodeId: string): void {
   const status = { state: "ROTATE", err: "" } as const;
   const certificate = { ...node.certificate, status };
   const result = transaction.update("node", { ...node, certificate });
-  assert(result.ok, "a node that was just read can be written");
+  assert(result.ok, "updating a node that was just read must succeed");
 }

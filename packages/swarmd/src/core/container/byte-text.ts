@@ -1,9 +1,9 @@
-// Files are bytes, and templates work on text. Here a text stands for bytes, one character for each, so
-// that a file which is no UTF-8 comes out as it went in.
+// Converts between bytes and binary strings (one character per byte). Templates operate on strings, and this encoding
+// lets a file that is not valid UTF-8 pass through unchanged.
 
 const chunkLength = 8192;
 
-/** One character for each byte. */
+/** Converts bytes to a binary string. */
 export function fromBytes(bytes: Uint8Array): string {
   let text = "";
   for (let start = 0; start < bytes.length; start += chunkLength) {
@@ -12,7 +12,7 @@ export function fromBytes(bytes: Uint8Array): string {
   return text;
 }
 
-/** The bytes for which the characters stand. */
+/** Converts a binary string to bytes. */
 export function toBytes(text: string): Uint8Array {
   const bytes = new Uint8Array(text.length);
   for (let position = 0; position < text.length; position += 1) {
@@ -21,7 +21,7 @@ export function toBytes(text: string): Uint8Array {
   return bytes;
 }
 
-/** An ordinary text as its UTF-8 bytes, one character for each. */
+/** Encodes text as UTF-8 and returns it as a binary string. */
 export function fromText(text: string): string {
   return encodeURIComponent(text.toWellFormed()).replace(/%(..)/g, (_, digits: string) =>
     String.fromCharCode(Number.parseInt(digits, 16)),

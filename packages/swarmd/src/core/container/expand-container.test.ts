@@ -39,7 +39,7 @@ test("a container without templates is given back as it is", () => {
 });
 
 test.each([
-  [{ hostname: "{{.Nod.ID}}" }, "template in the host name: line 1: can't evaluate field Nod"],
+  [{ hostname: "{{.Nod.ID}}" }, "template in the hostname: line 1: can't evaluate field Nod"],
   [{ env: ["KEY=hush{{x}}"] }, 'template in environment variable KEY: line 1: function "x"'],
   [{ mounts: [{ target: "/a", source: "{{" }] }, 'template in the mount at /a: line 1: "{{" is'],
 ])("a template that cannot be expanded is named: %j", (container, message) => {

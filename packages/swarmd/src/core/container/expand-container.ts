@@ -10,7 +10,7 @@ import {
 } from "@swarmkit/spec/template";
 import { type TemplateNode, taskScope } from "../model/task-scope.ts";
 
-/** Whether anything in the container depends on where and as what it runs. */
+/** Whether the container spec contains any templates. */
 export function hasTemplates({ hostname, env, mounts }: ContainerSpec): boolean {
   return (
     [hostname, ...env].some(isTemplate) ||
@@ -25,7 +25,7 @@ export function hasTemplates({ hostname, env, mounts }: ContainerSpec): boolean 
   );
 }
 
-/** The task's container with its templates expanded: host name, environment, mounts. */
+/** Returns the container spec with the templates in its hostname, environment and mounts expanded. */
 export function expandContainer(
   task: Task,
   container: ContainerSpec,
@@ -33,7 +33,7 @@ export function expandContainer(
 ): Parsed<ContainerSpec> {
   if (!hasTemplates(container)) return parsed(container);
   const scope = taskScope(task, node);
-  const hostname = expandAt("the host name", container.hostname, scope);
+  const hostname = expandAt("the hostname", container.hostname, scope);
   if (!hostname.ok) return hostname;
   const env = parseEach(container.env, (variable) => expandVariable(variable, scope));
   if (!env.ok) return env;
@@ -47,7 +47,7 @@ export function expandContainer(
   });
 }
 
-/** Names stay as they are, also those without a value. */
+/** Expands only the value. Variable names, including those without a value, are left unchanged. */
 function expandVariable(variable: string, scope: TemplateScope): Parsed<string> {
   const separator = variable.indexOf("=");
   if (separator < 0) return parsed(variable);

@@ -1,15 +1,15 @@
-// Whether a task is healthy, from what its checks say, as Docker judges its containers.
+// Derives a task's health from its health check results, using the same rules as Docker.
 import type { Duration, HealthConfig } from "@swarmkit/proto/types";
 import { fromDuration } from "@swarmkit/spec";
 import type { Millis } from "../lib/time.ts";
 
-/** Docker's defaults: between checks, while a task starts, and for a check to end. */
+/** Docker's defaults for the check interval, the interval during the start period, and the check timeout. */
 const [intervalMsDefault, startIntervalMsDefault, timeoutMsDefault] = [30_000, 5000, 30_000];
 const retriesDefault = 3;
 
 export type Health = "starting" | "healthy" | "unhealthy";
 
-/** How a check ended, and what it said. */
+/** The result and output of one health check. */
 export interface HealthReport {
   readonly isHealthy: boolean;
   readonly output: string;
@@ -23,7 +23,7 @@ export class HealthMonitor {
   #lastAt: Millis;
   #output = "";
 
-  /** For a task that has started at `startedAt` and has not been checked before `now`. */
+  /** Creates a monitor for a task that started at `startedAt` and has not been checked before `now`. */
   constructor(config: HealthConfig, { startedAt, now }: { startedAt: Millis; now: Millis }) {
     this.#config = config;
     this.#startedAt = startedAt;
@@ -34,7 +34,7 @@ export class HealthMonitor {
     return this.#health;
   }
 
-  /** What the last check said. */
+  /** The output of the last check. */
   get output(): string {
     return this.#output;
   }
@@ -47,12 +47,12 @@ export class HealthMonitor {
       : this.#lastAt + toMillis(interval, intervalMsDefault);
   }
 
-  /** How long a check may take. */
+  /** The timeout for one check. */
   get timeoutMs(): Millis {
     return toMillis(this.#config.timeout, timeoutMsDefault);
   }
 
-  /** Takes in how a check ended. */
+  /** Records the result of a check. */
   report({ isHealthy, output }: HealthReport, now: Millis): void {
     this.#lastAt = now;
     this.#output = output.trim();
@@ -65,14 +65,14 @@ export class HealthMonitor {
     }
   }
 
-  /** Failures do not count while a task takes its time to start. */
+  /** Whether the task is in its start period, during which failures are not counted. */
   #isStarting(now: Millis): boolean {
     const periodMs = toMillis(this.#config.startPeriod, 0);
     return this.#health === "starting" && now < this.#startedAt + periodMs;
   }
 }
 
-/** Clients leave out what they have no wish for, or send 0. */
+/** Clients select the default by omitting a duration or sending 0. */
 function toMillis(duration: Duration | undefined, byDefault: Millis): Millis {
   const asked = duration === undefined ? 0 : fromDuration(duration);
   return asked > 0 ? asked : byDefault;

@@ -114,17 +114,17 @@ test.each([
   [
     "a reference without a target",
     { configs: [{ configId: "c", configName: "c" }] },
-    "config c is not to be a file, which is not supported",
+    "config c has no file target; only file targets are supported",
   ],
   [
     "an owner by name",
     { configs: [config("c", { name: "c", uid: "www" })] },
-    "config c: its file's uid and gid must be numbers",
+    "config c: uid and gid must be numeric",
   ],
   [
     "two files at one place",
     { secrets: [secret("s")], configs: [config("c", { name: "/run//secrets/s" })] },
-    "two secrets or configs are to be at /run/secrets/s",
+    "two secrets or configs have the same target /run/secrets/s",
   ],
   [
     "another template language",
@@ -135,7 +135,7 @@ test.each([
     "a template that asks for a file which the task has not",
     { configs: [config("asking")] },
     "config asking cannot be expanded as a template: " +
-      "line 2: the task has no such file: name one by its target",
+      "line 2: the task has no such secret or config: refer to it by its target name",
   ],
   [
     "a secret's template, of which nothing is quoted",

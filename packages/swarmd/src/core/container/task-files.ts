@@ -1,4 +1,4 @@
-// The files that a task's secrets and configs come to on its node.
+// Resolves a task's secrets and configs to the files that are created for it on the node.
 import type {
   Config,
   ConfigReference,
@@ -22,12 +22,12 @@ import { type TemplateNode, taskScope } from "../model/task-scope.ts";
 import { fromBytes, fromText, toBytes } from "./byte-text.ts";
 import { parseUserNumber } from "./user-number.ts";
 
-/** Where secrets are that name no place of their own; configs begin at the root. */
+/** Base directory for secrets with a relative target. Relative config targets are resolved from the root directory. */
 const secretsDirectory = "/run/secrets";
 
-/** A file that a task finds where it runs. Its content may be secret. */
+/** A file that is made available to a task. Its content may be secret. */
 export interface TaskFile {
-  /** Absolute and without detours, as the task sees it. */
+  /** The normalized absolute path, as seen by the task. */
   readonly path: string;
   readonly data: Uint8Array;
   /** Permission bits. */
@@ -36,14 +36,14 @@ export interface TaskFile {
   readonly gid: number;
 }
 
-/** Finds what a task refers to; undefined for what is not there. */
+/** Looks up the objects that a task references. Returns undefined for a missing object. */
 export interface FileSources {
   readonly secret: (id: string) => Secret | undefined;
   readonly config: (id: string) => Config | undefined;
 }
 
 interface Source {
-  /** For messages: `secret key`. */
+  /** The label used in error messages, such as `secret key`. */
   readonly name: string;
   readonly file: FileTarget;
   readonly path: string;
@@ -51,7 +51,7 @@ interface Source {
   readonly isSecret: boolean;
 }
 
-/** The files of a task, or why it cannot have them. */
+/** Returns the task's files, or an error if any cannot be resolved. */
 export function resolveFiles(
   task: Task,
   sources: FileSources,
@@ -65,7 +65,7 @@ export function resolveFiles(
   if (!made.ok) return made;
   const paths = new Set<string>();
   for (const { path } of made.value) {
-    if (paths.has(path)) return failed(`two secrets or configs are to be at ${path}`);
+    if (paths.has(path)) return failed(`two secrets or configs have the same target ${path}`);
     paths.add(path);
   }
   return made;
@@ -78,7 +78,8 @@ function findSource(
   const isSecret = "secretId" in reference;
   const name = isSecret ? `secret ${reference.secretName}` : `config ${reference.configName}`;
   const { file } = reference;
-  if (file === undefined) return failed(`${name} is not to be a file, which is not supported`);
+  if (file === undefined)
+    return failed(`${name} has no file target; only file targets are supported`);
   const object = isSecret ? sources.secret(reference.secretId) : sources.config(reference.configId);
   if (object === undefined) {
     return failed(`${name} is not on this node: check that it still exists`);
@@ -95,18 +96,18 @@ interface Surroundings {
 
 function toFile(source: Source, surroundings: Surroundings): Parsed<TaskFile> {
   const { name, file, path } = source;
-  // Clients leave the number out when they mean root.
+  // An empty ID means root.
   const [uid, gid] = [file.uid, file.gid].map((id) => (id === "" ? 0 : parseUserNumber(id)));
   if (uid === undefined || gid === undefined) {
-    return failed(`${name}: its file's uid and gid must be numbers`);
+    return failed(`${name}: uid and gid must be numeric`);
   }
   const data = toData(source, surroundings);
   if (!data.ok) return data;
-  // Go keeps a file's kind in the higher bits.
+  // Go stores the file type in the upper bits of the mode.
   return parsed({ path, data: data.value, mode: file.mode & 0o777, uid, gid });
 }
 
-/** What the file holds: the object's data, or what it comes to as a template. */
+/** Returns the file's content: the object's data, expanded if it is a template. */
 function toData({ name, spec, isSecret }: Source, surroundings: Surroundings): Parsed<Uint8Array> {
   const { templating, data } = spec;
   if (templating === undefined || templating.name === "") return parsed(data);
@@ -123,26 +124,32 @@ function toData({ name, spec, isSecret }: Source, surroundings: Surroundings): P
   };
   const expanded = expandTemplate(fromBytes(data), { ...scope, functions });
   if (expanded.ok) return parsed(toBytes(expanded.value));
-  // A message may quote what stands between the braces.
+  // Truncate the error for secrets, because it may quote part of the template.
   const where = isSecret ? expanded.message.replace(/:.*/s, "") : expanded.message;
   return failed(`${name} cannot be expanded as a template: ${where}`);
 }
 
-/** `secret` and `config`: what another file of the task holds, by its target, as it was created. */
+/**
+ * Implements the `secret` and `config` template functions, which return the unexpanded data of another of the task's
+ * files by target name.
+ */
 function contentOf(sources: readonly Source[]): TemplateFunction {
   const dataOf = new Map(sources.map(({ file, spec }) => [fromText(file.name), spec.data]));
   return ([target]) => {
     const data = typeof target === "string" ? dataOf.get(target) : undefined;
     if (data !== undefined) return parsed(fromBytes(data));
-    return failed("the task has no such file: name one by its target");
+    return failed("the task has no such secret or config: refer to it by its target name");
   };
 }
 
-/** `env`: a variable as the service's spec has it; empty when there is none. */
+/**
+ * Implements the `env` template function, which returns a variable from the service spec, or an empty string if it is
+ * unset.
+ */
 function variableOf(variables: readonly string[]): TemplateFunction {
   const entries = variables.map(fromText).filter((entry) => entry.includes("="));
   const values = new Map(
-    // Of two with one name the first counts, as in SwarmKit.
+    // If a variable is defined twice, the first definition wins, as in SwarmKit.
     entries.reverse().map((entry) => {
       const separator = entry.indexOf("=");
       return [entry.slice(0, separator), entry.slice(separator + 1)];

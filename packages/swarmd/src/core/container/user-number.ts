@@ -1,4 +1,4 @@
-/** The number of a user or group; the highest means nobody to the kernel. */
+/** Parses a numeric user or group ID. Rejects 2^32 - 1, which the kernel reserves as an invalid ID. */
 export function parseUserNumber(text: string): number | undefined {
   return /^\d{1,10}$/.test(text) && Number(text) < 2 ** 32 - 1 ? Number(text) : undefined;
 }

@@ -84,7 +84,7 @@ test("a node cannot fill the store with attachments", () => {
   expect([attach(harness, "open"), attach(harness, "open", ["x".repeat(200)])]).toEqual([
     refuse(
       "resource-exhausted",
-      "this node has 1000 containers on networks already: stop some, or use a service",
+      "this node already has 1000 containers attached to swarm networks: stop some of them, or use a service",
     ),
     invalidArgument,
   ]);

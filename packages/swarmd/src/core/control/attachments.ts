@@ -1,5 +1,5 @@
-// The resource API: an engine asks for places on networks for containers that were started by hand. Such a
-// container stands in the store as a task without a service, on the engine's own node.
+// The resource API, through which an engine attaches standalone containers to swarm networks. Each attachment is stored
+// as a task that has no service and is assigned to the engine's node.
 import type {
   AttachNetworkRequest,
   AttachNetworkResponse,
@@ -14,9 +14,9 @@ import { emptyAnnotations, emptyMeta } from "../model/empty.ts";
 import type { WriteTransaction } from "../store/types.ts";
 import { invalidArgument, toOutcome } from "./refusals.ts";
 
-/** Containers of one node that may be attached at a time. */
+/** Maximum number of attached containers per node. */
 export const attachmentsPerNodeMax = 1000;
-/** Characters of a container's id, and of an address. */
+/** Maximum length of a container ID or an address. */
 const textLengthMax = 128;
 const addressesMax = 16;
 const aliasesMax = 64;
@@ -25,13 +25,14 @@ const aliasLengthMax = 253;
 export interface AttachmentContext {
   readonly now: Millis;
   readonly ids: IdSource;
-  /** Of the node that asks. */
+  /** The ID of the requesting node. */
   readonly nodeId: string;
 }
 
 /**
- * The task's id is the attachment's. Its node hears of its addresses as it does of any task's. A node learns a container's DNS
- * names only after the container has joined, and then repeats the request with them as aliases.
+ * Creates an attachment task and returns its ID. The node receives the addresses through its normal task assignments. A
+ * node learns a container's DNS names only after the container has joined, so it then repeats the request with those
+ * names as aliases.
  */
 export function attachNetwork(
   { config, containerId }: AttachNetworkRequest,
@@ -56,8 +57,8 @@ export function attachNetwork(
   );
   if (known !== undefined && aliases.length > 0) return setAliases(known, aliases, tx);
   if (attached.length >= attachmentsPerNodeMax) {
-    const why = `this node has ${attachmentsPerNodeMax} containers on networks already`;
-    return refuse("resource-exhausted", `${why}: stop some, or use a service`);
+    const why = `this node already has ${attachmentsPerNodeMax} containers attached to swarm networks`;
+    return refuse("resource-exhausted", `${why}: stop some of them, or use a service`);
   }
   const task: Task = {
     id: ids(),
@@ -108,7 +109,7 @@ export function detachNetwork(
 ): Outcome<DetachNetworkResponse> {
   if (attachmentId === "") return invalidArgument;
   const task = tx.get("task", attachmentId);
-  // A node may end its attachments by this, and no task of a service.
+  // A node may remove only attachments this way, never service tasks.
   if (task?.spec.attachment === undefined) {
     return refuse("not-found", `attachment ${attachmentId} not found`);
   }

@@ -2,10 +2,10 @@ import type { Cluster } from "@swarmkit/proto/types";
 import { expiryGraceOf } from "@swarmkit/spec";
 import { fromTimestamp, type Millis } from "../lib/time.ts";
 
-/** How long a removed node stays listed after its certificate has ended and could not be renewed any more. */
+/** How long a removed node stays blacklisted after its certificate has expired and can no longer be renewed. */
 const expiredCertificateGraceMs: Millis = 7 * 24 * 3_600_000;
 
-/** Removed nodes whose certificates may still be shown to somebody, the others left out. */
+/** Returns the blacklist without the entries whose certificates can no longer be used. */
 export function pruneBlacklist(
   certificates: Cluster["blacklistedCertificates"],
   { spec }: Cluster,

@@ -1,4 +1,4 @@
-// A dry run of the Control API: the same rules that would make the changes, on a scratch copy of the store.
+// Dry runs for the Control API. Changes go through the normal handlers, but against a scratch copy of the store.
 import type {
   PlannedChange,
   RefusedChange,
@@ -19,11 +19,11 @@ import { createService, removeService, updateService } from "./services.ts";
 import { createVolume, updateVolume } from "./volumes.ts";
 
 export interface DryRunContext extends ControlContext {
-  /** The size of a service in the log, in bytes. */
+  /** Returns the encoded size of a service in the Raft log, in bytes. */
   readonly measure: (service: Service) => number;
 }
 
-/** Makes the change in `tx`, for later changes to see, or says why it is refused. */
+/** Applies the change to `tx`, so that later changes see it, or returns the reason why it is rejected. */
 export function checkChange(
   change: PlannedChange,
   tx: WriteTransaction,
@@ -75,12 +75,12 @@ function findField(
     const outcome = runChange({ ...change, ...variant }, withoutWrites(view), context);
     return outcome.ok ? undefined : outcome.message;
   };
-  // What only the write itself refuses, such as a name that is taken, belongs to no field.
+  // An error that comes from the write itself, such as a name conflict, is not attributed to a field.
   if (refused === undefined || check(refused) !== message) return "";
   return findRefusedField(refused, message, check);
 }
 
-/** A variant that is accepted must not be seen by later changes. */
+/** Discards writes, so that later changes do not see a trial variant that was accepted. */
 function withoutWrites(view: ReadView): WriteTransaction {
   const ignore = (): WriteResult => ({ ok: true });
   return {
@@ -93,7 +93,10 @@ function withoutWrites(view: ReadView): WriteTransaction {
   };
 }
 
-/** No allocator runs between the changes of a dry run, so this frees the ports that it would free. */
+/**
+ * The allocator does not run between the changes of a dry run, so this function releases the ports that it would
+ * release.
+ */
 function updateAndReleasePorts(
   request: UpdateServiceRequest,
   tx: WriteTransaction,
@@ -111,7 +114,10 @@ function updateAndReleasePorts(
   return outcome;
 }
 
-/** The store checks the size of a transaction only when it keeps it. Other objects have lower limits of their own. */
+/**
+ * Checks the service's size, which the store would check only on commit. Other object types have lower limits of their
+ * own.
+ */
 function checkSize(
   outcome: Outcome<{ readonly service?: Service | undefined }>,
   measure: DryRunContext["measure"],
@@ -119,7 +125,7 @@ function checkSize(
   const service = outcome.ok ? outcome.value.service : undefined;
   const bytes = service === undefined ? 0 : measure(service);
   if (bytes < transactionBytesMax) return outcome;
-  const size = `with its previous spec the service takes ${bytes} bytes`;
+  const size = `the service is ${bytes} bytes including its previous spec`;
   return refuse("invalid-argument", `${size}, and the limit is ${transactionBytesMax}`);
 }
 

@@ -16,7 +16,7 @@ import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 import { planRootChange, type RootPlan } from "./root-change.ts";
 import { nextUnlockKeys } from "./unlock-key.ts";
 
-/** Replaces the cluster's spec; its root certificate, join tokens and unlock key on demand. */
+/** Replaces the cluster spec and, on request, rotates the root CA, the join tokens and the unlock key. */
 export function updateCluster(
   { clusterId, clusterVersion, spec, rotation }: UpdateClusterRequest,
   tx: WriteTransaction,
@@ -50,8 +50,8 @@ export function updateCluster(
 }
 
 /**
- * What has to be done for an update's root certificate before its transaction: keys, signatures and external
- * authorities take time. Undefined when there is nothing to do, or the update will be refused anyway.
+ * Plans the root CA work that must precede the transaction, since generating keys, signing and contacting external CAs
+ * are slow. Returns undefined if there is nothing to do or the update will be rejected anyway.
  */
 export function planUpdate(
   { clusterId, clusterVersion, spec }: UpdateClusterRequest,
@@ -65,7 +65,10 @@ export function planUpdate(
   return plan.ok && !isIdle(plan.value) ? { cluster, plan: plan.value } : undefined;
 }
 
-/** The version of the cluster object stands for what was prepared: any other is refused as out of sequence. */
+/**
+ * The prepared root is valid for only one version of the cluster object. Any other version is rejected as out of
+ * sequence.
+ */
 function decideRoot(cluster: Cluster, spec: ClusterSpec, context: ControlContext): Outcome<RootCA> {
   const plan = planOf(cluster, spec, context);
   if (!plan.ok) return plan;

@@ -13,7 +13,7 @@ import type { ReadView } from "../store/types.ts";
 import { invalidArgument, notFound } from "./refusals.ts";
 import { selectAll, type Traits } from "./select.ts";
 
-/** What networking uses where the cluster names nothing else; shown to users only. */
+/** The VXLAN port used when the cluster does not set one. This constant is for display only. */
 const defaultVxlanUdpPort = 4789;
 
 const traits: Traits<"cluster"> = {
@@ -40,9 +40,9 @@ export function listClusters(
 }
 
 /**
- * The cluster as clients may see it. Every field is named here on purpose: one that is added to the
- * message later stays hidden, unknown ones too. Keys, unlock keys and their clock are left out; join
- * tokens are not, as that is how users get them.
+ * Returns the cluster without its confidential fields. Fields are listed explicitly, so that new or unknown ones stay
+ * hidden. Private keys, network keys, their Lamport clock and unlock keys are omitted. Join tokens are included,
+ * because this is how users retrieve them.
  */
 export function redactCluster(cluster: Cluster): Cluster {
   const hasPool = cluster.defaultAddressPool.length > 0;

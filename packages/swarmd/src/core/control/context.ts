@@ -7,30 +7,30 @@ import type { CheckRoot } from "./root-change.ts";
 
 export type { ClusterMember };
 
-/** A source of secrets: so many bytes that nobody can guess. */
+/** Returns `length` cryptographically secure random bytes. */
 export type RandomBytes = (length: number) => Uint8Array;
 
-/** What the Control API needs beside the store. */
+/** The dependencies of the Control API other than the store. */
 export interface ControlContext {
   readonly now: Millis;
   readonly ids: IdSource;
   readonly randomBytes: RandomBytes;
   readonly members: readonly ClusterMember[];
-  /** When a PEM certificate ends to be valid; undefined when it cannot be read. */
+  /** Returns the expiry time of a PEM certificate, or undefined if it cannot be parsed. */
   readonly findCertificateExpiry: (certificatePem: Uint8Array) => Millis | undefined;
   readonly checkRoot: CheckRoot;
-  /** What came of the plan for this update's root certificate; undefined when there was nothing to do. */
+  /** The result of carrying out this update's root CA plan. Undefined if there was nothing to do. */
   readonly preparedRoot?: Outcome<RootCA> | undefined;
-  /** Why the driver of the secret that is to be created cannot be used; undefined when it can, or there is none. */
+  /** The error from checking a new secret's driver. Undefined if the driver is usable or the secret has none. */
   readonly driverRefusal?: Refusal | undefined;
 }
 
-/** What has to be found out before a call's transaction, as it takes longer than a transaction may. */
+/** Work that must be done before a request's transaction, because it is too slow to run inside one. */
 export type Need =
-  /** Whether the driver of a new secret can be used. */
+  /** Check that the driver of a new secret is usable. */
   | { readonly kind: "driver"; readonly driver: Driver }
-  /** What comes of the plan for the swarm's root certificate. */
+  /** Carry out the plan for the swarm's root CA. */
   | { readonly kind: "root"; readonly request: UpdateClusterRequest };
 
-/** What was found out for a need. */
+/** The result of the work described by a `Need`. */
 export type Prepared = Pick<ControlContext, "preparedRoot" | "driverRefusal">;

@@ -1,4 +1,4 @@
-// Extensions give names to kinds of objects that the swarm keeps for its clients and makes nothing of.
+// Extensions register kinds of resources, which the swarm stores for its clients without interpreting them.
 import type {
   CreateExtensionRequest,
   CreateExtensionResponse,
@@ -16,7 +16,7 @@ import type { ControlContext } from "./context.ts";
 import { getById, mapValue } from "./find-objects.ts";
 import { toOutcome } from "./refusals.ts";
 
-/** Resources that a refusal names; there may be any number. */
+/** Maximum number of resources listed in an error message. */
 const namedMax = 10;
 
 export function getExtension(
@@ -42,7 +42,7 @@ export function createExtension(
   return toOutcome(created, () => ({ extension: tx.get("extension", extension.id) }));
 }
 
-/** Refused while there are resources of the kind. They name it in any case, as the store finds it. */
+/** Fails while resources of this kind exist. Kinds are compared case-insensitively, as in the store. */
 export function removeExtension(
   { extensionId }: RemoveExtensionRequest,
   tx: WriteTransaction,

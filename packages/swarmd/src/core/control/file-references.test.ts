@@ -56,7 +56,7 @@ test.each<[string, DeepPartial<ContainerSpec>]>([
     },
   ],
   [
-    "ContainerSpec: secret key: its file's uid and gid must be numbers",
+    "ContainerSpec: secret key: uid and gid must be numeric",
     { secrets: [{ ...key, file: { name: "key", uid: "www-data" } }] },
   ],
   [
@@ -109,7 +109,7 @@ test("another runtime's secrets and configs are named by id, exist, and stay", (
   };
   expect([messageOf(["id-2", "SECRET"]), messageOf(["x", "VOLUME"])]).toEqual([
     "secret not found: id-2",
-    "resource reference to VOLUME x: refer to secrets and configs only",
+    "resource reference to VOLUME x: only secrets and configs can be referenced",
   ]);
   expect(messageOf(["id-1", "SECRET"], ["id-2", "CONFIG"])).toBe("");
   expect(api.call("RemoveSecret", { secretId: "id-1" })).toMatchObject({
@@ -123,7 +123,7 @@ test("a config's template that cannot be expanded is refused when a service want
     code: "invalid-argument",
     message:
       "ContainerSpec: config page cannot be expanded as a template: " +
-      "line 1: the task has no such file: name one by its target",
+      "line 1: the task has no such secret or config: refer to it by its target name",
   });
   api.resultOf("CreateService", { spec: specOf({ secrets: [key], configs: [page] }) });
 });

@@ -1,5 +1,5 @@
-// Secrets and configs in a service's spec, and the templates that may use them: what is wrong with them
-// shall be said here, and not by a task on some node.
+// Validates the secrets, configs and templates in a service spec, so that errors are returned to the client instead of
+// surfacing later in a failed task.
 import type { ContainerSpec, NodeDescription, Service, TaskSpec } from "@swarmkit/proto/types";
 import { expandContainer } from "../container/expand-container.ts";
 import { resolveFiles } from "../container/task-files.ts";
@@ -7,13 +7,13 @@ import { type Refusal, refuse } from "../lib/outcome.ts";
 import { newTask } from "../model/new-task.ts";
 import type { ReadView } from "../store/types.ts";
 
-/** Stands for the node that a task will be on. */
+/** A placeholder node for trial template expansion. */
 const someNode: Pick<NodeDescription, "hostname" | "platform"> = {
   hostname: "node",
   platform: { architecture: "x86_64", os: "linux" },
 };
 
-/** What the service refers to must exist, and its templates must come to something. */
+/** Checks that the referenced secrets and configs exist and that all templates can be expanded. */
 export function checkContainerFiles(service: Service, view: ReadView): Refusal | undefined {
   const unknown = checkResourceReferences(service.spec.task, view);
   if (unknown !== undefined) return unknown;
@@ -39,7 +39,7 @@ export function checkContainerFiles(service: Service, view: ReadView): Refusal |
   return files.ok ? undefined : refuse("invalid-argument", `ContainerSpec: ${files.message}`);
 }
 
-/** Other runtimes than containers name what they need by its id. Nodes are sent secrets and configs only. */
+/** Runtimes other than containers reference their dependencies by ID. Only secrets and configs can be sent to nodes. */
 function checkResourceReferences(
   { resourceReferences }: TaskSpec,
   view: ReadView,
@@ -47,7 +47,7 @@ function checkResourceReferences(
   for (const { resourceId, resourceType: type } of resourceReferences) {
     const table = type === "SECRET" ? "secret" : type === "CONFIG" ? "config" : undefined;
     if (table === undefined) {
-      const why = "refer to secrets and configs only";
+      const why = "only secrets and configs can be referenced";
       return refuse("invalid-argument", `resource reference to ${type} ${resourceId}: ${why}`);
     }
     if (view.get(table, resourceId) === undefined) return refuseMissing(table, [resourceId]);
@@ -55,7 +55,7 @@ function checkResourceReferences(
   return undefined;
 }
 
-/** Id and name must fit: a name may have gone to another object since the caller looked. */
+/** Both the ID and the name must match, because the name may have been reused since the client looked it up. */
 function checkExistence({ secrets, configs }: ContainerSpec, view: ReadView): Refusal | undefined {
   const missingSecrets = secrets.filter(
     ({ secretId, secretName }) =>

@@ -1,16 +1,17 @@
-// Who needs a secret or config: the services that ask for it, and those that may yet go back to a spec that does. A
-// secret is never shown again, so one that is removed too early may be lost. SwarmKit looks at the present specs only.
+// Finds the services that need a secret or config: those that reference it, and those that may roll back to a spec that
+// does. A secret cannot be read back, so removing it too early may lose it for good. SwarmKit checks only current
+// specs.
 import type { Service, Task, TaskSpec } from "@swarmkit/proto/types";
 import { isTerminal, isUpdatePaused, isUpdateUnderWay, isWanted } from "@swarmkit/spec";
 import type { ReadView } from "../store/types.ts";
 
 export interface FileUser {
   readonly service: Service;
-  /** Why it needs the file although its spec does not name it, and what to do. */
+  /** If the current spec does not reference the file: why it is still needed, and what the user should do. */
   readonly reason?: string;
 }
 
-/** Costs the number of services, and of tasks if no service names the file. */
+/** Runs in time linear in the number of services, plus the number of tasks if no service references the file. */
 export function findFileUsers(
   view: ReadView,
   isNamedIn: (spec: TaskSpec) => boolean,
@@ -27,23 +28,23 @@ export function findFileUsers(
   }
   for (const task of view.find("task", { by: "all" })) {
     if (users.has(task.serviceId) || !mayNeedFiles(task) || !isNamedIn(task.spec)) continue;
-    // Tasks of a service that is gone are about to stop.
+    // The tasks of a removed service are about to stop.
     const service = view.get("service", task.serviceId);
     if (service === undefined) continue;
     const reason =
-      explainUpdate(service) ?? "one of its tasks has it: remove it once the task is replaced";
+      explainUpdate(service) ?? "one of its tasks still uses it: retry after the task is replaced";
     users.set(service.id, { service, reason });
   }
   return [...users.values()];
 }
 
-/** Once an update is completed, its user may clean up, and can no longer roll back to what was there before. */
+/** Once an update has completed, the old file may be removed, even though that prevents a later rollback. */
 function explainUpdate(service: Service): string | undefined {
   if (isUpdatePaused(service)) {
-    return "its update is paused and may be rolled back: finish the update, or roll it back, first";
+    return "its update is paused and may be rolled back: finish or roll back the update first";
   }
   if (!isUpdateUnderWay(service)) return undefined;
-  return "its update is under way and may be rolled back: remove it once the update is completed";
+  return "its update is in progress and may be rolled back: retry after the update completes";
 }
 
 function mayNeedFiles(task: Task): boolean {

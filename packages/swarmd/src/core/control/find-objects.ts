@@ -3,7 +3,7 @@ import type { ReadView, TableName, Tables } from "../store/types.ts";
 import { invalidArgument, notFound } from "./refusals.ts";
 import type { Traits } from "./select.ts";
 
-/** Tables whose objects have their name and labels in a spec. */
+/** Tables whose objects keep their name and labels in a spec. */
 type SpecTable = "network" | "secret" | "config" | "volume";
 
 export function traitsOf<T extends SpecTable>(table: T): Traits<T> {
@@ -24,7 +24,7 @@ export function getById<T extends TableName>(
   return object === undefined ? notFound(table, id) : succeed(object);
 }
 
-/** SwarmKit's texts. */
+/** The messages match SwarmKit's. */
 function refuseNoId(table: TableName): Refusal {
   if (table === "secret" || table === "config" || table === "extension") {
     return refuse("invalid-argument", `${table} ID must be provided`);

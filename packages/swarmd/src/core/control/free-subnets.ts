@@ -4,8 +4,8 @@ import { type Refusal, refuse } from "../lib/outcome.ts";
 import type { ReadView } from "../store/types.ts";
 
 /**
- * Refuses subnets that overlap with another network's, or with each other. SwarmKit takes them, and never allocates the
- * network.
+ * Rejects subnets that overlap each other or those of another network. SwarmKit accepts them and then never allocates
+ * the network.
  */
 export function checkFreeSubnets(spec: NetworkSpec, view: ReadView): Refusal | undefined {
   const taken = view.find("network", { by: "all" }).flatMap((network) =>
@@ -19,8 +19,8 @@ export function checkFreeSubnets(spec: NetworkSpec, view: ReadView): Refusal | u
     if (subnet === undefined) continue;
     const other = taken.find((candidate) => doBlocksOverlap(candidate.subnet, subnet));
     if (other !== undefined) {
-      const why = `subnet ${text} overlaps with one of network ${other.owner}`;
-      return refuse("invalid-argument", `ipam configuration: ${why}: choose another`);
+      const why = `subnet ${text} overlaps with network ${other.owner}`;
+      return refuse("invalid-argument", `ipam configuration: ${why}: choose a different subnet`);
     }
     taken.push({ subnet, owner: spec.annotations.name });
   }

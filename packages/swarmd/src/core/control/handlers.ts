@@ -1,6 +1,6 @@
-// The Control API: every RPC of the service with what answers it. The shell finds the handler by the
-// method's name, runs a read on the committed state and a write in a transaction, which it keeps
-// only when the outcome is a success. What a write needs to know beforehand is found out first.
+// Maps every Control API RPC to its handler. The shell looks up the handler by method name. It runs reads against the
+// committed state, and writes in a transaction that is committed only on success. Any preparation that a write needs is
+// done before the transaction.
 import type { MessageTypes } from "@swarmkit/proto/types";
 import type { Outcome } from "../lib/outcome.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
@@ -41,7 +41,7 @@ import {
 import { getTask, listTasks, removeTask } from "./tasks.ts";
 import { createVolume, getVolume, listVolumes, removeVolume, updateVolume } from "./volumes.ts";
 
-/** Names of the RPCs. A test holds them against the wire's, both ways. */
+/** The RPC names. A test checks that they exactly match the protobuf service definition. */
 export type ControlMethod =
   | "GetNode"
   | "ListNodes"
@@ -90,7 +90,7 @@ export type ControlMethod =
 export type ControlRequest<M extends ControlMethod> = MessageTypes[`${M}Request`];
 export type ControlResponse<M extends ControlMethod> = MessageTypes[`${M}Response`];
 
-/** Answers one RPC. Requests are decoded messages, with every field that the wire can leave out. */
+/** Handles one RPC. Requests are decoded messages, with defaults filled in for omitted fields. */
 export type ControlHandler<M extends ControlMethod> =
   | {
       readonly kind: "read";
@@ -102,7 +102,7 @@ export type ControlHandler<M extends ControlMethod> =
     }
   | {
       readonly kind: "write";
-      /** Absent where the store and the context are enough. */
+      /** Returns the preparation that the request needs. Omitted if the store and the context are sufficient. */
       readonly needs?: (request: ControlRequest<M>) => Need | undefined;
       readonly run: (
         request: ControlRequest<M>,
@@ -111,7 +111,7 @@ export type ControlHandler<M extends ControlMethod> =
       ) => Outcome<ControlResponse<M>>;
     };
 
-/** Every RPC's handler: the type leaves none out. */
+/** The handler for each RPC. The mapped type ensures that none is missing. */
 export const controlHandlers: { readonly [M in ControlMethod]: ControlHandler<M> } = {
   GetNode: { kind: "read", run: getNode },
   ListNodes: { kind: "read", run: listNodes },

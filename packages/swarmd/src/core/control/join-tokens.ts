@@ -5,7 +5,7 @@ import type { RandomBytes } from "./context.ts";
 const secretBytes = 16;
 const secretDigits = 25;
 
-/** The join tokens with new secrets where the rotation asks for them; the root's digest stays. */
+/** Returns the join tokens, with new secrets for those being rotated. The root CA digest is unchanged. */
 export function nextJoinTokens(
   tokens: JoinTokens,
   rotation: KeyRotation,

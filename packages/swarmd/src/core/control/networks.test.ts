@@ -120,10 +120,10 @@ test("a subnet belongs to one network, and to it once", () => {
     api.call("CreateNetwork", subnets("back", "10.2.0.0/24", "10.2.0.0/25")),
   ]).toEqual([
     invalid(
-      "ipam configuration: subnet 10.1.2.0/24 overlaps with one of network front: choose another",
+      "ipam configuration: subnet 10.1.2.0/24 overlaps with network front: choose a different subnet",
     ),
     invalid(
-      "ipam configuration: subnet 10.2.0.0/25 overlaps with one of network back: choose another",
+      "ipam configuration: subnet 10.2.0.0/25 overlaps with network back: choose a different subnet",
     ),
   ]);
 });
@@ -176,6 +176,8 @@ describe("a network is not removed", () => {
   test("when every engine has it by itself", () => {
     const labels = { "com.docker.swarm.predefined": "true" };
     const api = new ControlCaller().add("network", aNetwork({ annotations: { labels } }));
-    expect(remove(api)).toEqual(inUse("network back is a pre-defined one and cannot be removed"));
+    expect(remove(api)).toEqual(
+      inUse("network back is a pre-defined network and cannot be removed"),
+    );
   });
 });

@@ -1,4 +1,4 @@
-// Networks are made and removed, never changed: SwarmKit has no call for it.
+// Control API handlers for networks. Networks cannot be updated, because SwarmKit has no RPC for that.
 import type {
   CreateNetworkRequest,
   CreateNetworkResponse,
@@ -64,7 +64,7 @@ export function createNetwork(
   return toOutcome(created, () => ({ network: tx.get("network", network.id) }));
 }
 
-/** Refused while somebody uses the network, who is named. */
+/** Fails if the network is in use, and names the service or task that uses it. */
 export function removeNetwork(
   { networkId, name }: RemoveNetworkRequest,
   tx: WriteTransaction,
@@ -74,7 +74,7 @@ export function removeNetwork(
   const network = found.value;
   const title = `network ${network.spec.annotations.name}`;
   if (isPredefined(network.spec)) {
-    return refuse("failed-precondition", `${title} is a pre-defined one and cannot be removed`);
+    return refuse("failed-precondition", `${title} is a pre-defined network and cannot be removed`);
   }
   const refusal = isIngress(network) ? checkMeshUnused(tx) : checkUnused(network, tx);
   return refusal ?? toOutcome(tx.remove("network", network.id), () => ({}));
@@ -110,7 +110,7 @@ function checkUnused(network: Network, view: ReadView): Refusal | undefined {
   return refuse("failed-precondition", `network ${name} is in use by task ${task.id}`);
 }
 
-/** A task that is on its way out has its network until its node is done with it. */
+/** A task that is shutting down does not block removal. It keeps the network until its node has stopped it. */
 function uses(task: Task, { id }: Network): boolean {
   return (
     compareTaskStates(task.status.state, "RUNNING") <= 0 &&

@@ -7,7 +7,7 @@ import { toTimestamp } from "../lib/time.ts";
 
 const pending = aNode({
   id: "stranger",
-  status: { state: "UNKNOWN", message: "waits to be accepted" },
+  status: { state: "UNKNOWN", message: "awaiting acceptance" },
   spec: { membership: "PENDING" },
   certificate: { status: { state: "PENDING" } },
 });
@@ -46,7 +46,7 @@ test("a pending node takes labels, and cannot be promoted", () => {
   expect(update("stranger", { desiredRole: "MANAGER" })).toEqual({
     ok: false,
     code: "failed-precondition",
-    message: "node stranger waits to be accepted: it can be promoted when it is a member",
+    message: "node stranger is awaiting acceptance: accept it before promoting it",
   });
 });
 

@@ -3,9 +3,9 @@ import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { isPendingNode } from "../model/pending-node.ts";
 
 /**
- * The node with its new spec. To accept a pending one is to say what it becomes: its first certificate is
- * for the role that the operator wants, whatever the node asked for. A member stays one, as clients that
- * do not know the membership leave it out.
+ * Applies a new spec to a node. Accepting a pending node also sets its role: its first certificate has the role that
+ * the operator chose, whatever the node requested. An accepted node stays accepted, because clients that are unaware of
+ * the membership field omit it.
  */
 export function withSpec(node: Node, spec: NodeSpec): Outcome<Node> {
   if (!isPendingNode(node)) {
@@ -17,6 +17,6 @@ export function withSpec(node: Node, spec: NodeSpec): Outcome<Node> {
     return succeed({ ...node, spec, role, status, certificate: { ...node.certificate, role } });
   }
   if (role === "WORKER") return succeed({ ...node, spec });
-  const message = `node ${node.id} waits to be accepted: it can be promoted when it is a member`;
+  const message = `node ${node.id} is awaiting acceptance: accept it before promoting it`;
   return refuse("failed-precondition", message);
 }

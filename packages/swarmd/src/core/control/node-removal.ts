@@ -15,8 +15,8 @@ import type { ControlContext } from "./context.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 
 /**
- * Removes a node in one transaction: its certificate is listed as void, its tasks that have not
- * ended become ORPHANED (nobody will report on them any more), and the object goes.
+ * Removes a node in one transaction: blacklists its certificate, marks its non-terminal tasks ORPHANED (no agent will
+ * report on them again), and deletes the node object.
  */
 export function removeNode(
   request: RemoveNodeRequest,
@@ -63,8 +63,8 @@ function checkRemovable(
 }
 
 /**
- * Listed for ever when the end of its certificate is not known. A node that was never accepted has none:
- * it is listed for a while, so that it learns that it was rejected.
+ * The entry never expires if the certificate's expiry is unknown. A pending node has no certificate, but is blacklisted
+ * temporarily so that it learns that it was rejected.
  */
 function toBlacklisted(node: Node, context: ControlContext): BlacklistedCertificate {
   const { certificate } = node;
@@ -91,7 +91,7 @@ function orphanTasks(nodeId: string, tx: WriteTransaction, { now }: ControlConte
   return inTurn(writes);
 }
 
-/** Makes writes up to the first that is refused. */
+/** Runs the writes in order, stopping at the first failure. */
 function inTurn(writes: readonly (() => WriteResult)[]): WriteResult {
   for (const write of writes) {
     const result = write();

@@ -55,7 +55,7 @@ export function updateNode(
   if (node === undefined) return notFound("node", nodeId);
   const refusal = checkDemotion(node, spec, tx, members);
   if (refusal !== undefined) return refusal;
-  // What was said of one demotion must not hold for the next.
+  // Clear the force marker, so that it does not carry over to a later demotion.
   const next = withSpec(node, spec.desiredRole === "MANAGER" ? withoutForcedDemotion(spec) : spec);
   if (!next.ok) return next;
   const meta = { ...node.meta, version: nodeVersion };
@@ -79,7 +79,7 @@ function passesAll(node: Node, filters: ListNodesRequestFilters): boolean {
   );
 }
 
-/** What Raft knows of a manager is not in the store; it is added to what is shown. */
+/** Adds the manager's Raft status, which is not kept in the store. */
 function withManagerStatus(node: Node, members: readonly ClusterMember[]): Node {
   const member = members.find(({ nodeId }) => nodeId === node.id);
   if (member === undefined) return node;
@@ -88,8 +88,8 @@ function withManagerStatus(node: Node, members: readonly ClusterMember[]): Node 
 }
 
 /**
- * Only demotions can do harm. Those of nodes that have never joined the Raft group are let through, where
- * SwarmKit says "can't find manager in raft memberlist": a promotion by mistake must not be for ever.
+ * Rejects demotions that would endanger the swarm. A node that never joined the Raft group can be demoted, so that a
+ * mistaken promotion can be undone. SwarmKit rejects that with "can't find manager in raft memberlist".
  */
 function checkDemotion(
   node: Node,
@@ -98,7 +98,7 @@ function checkDemotion(
   members: readonly ClusterMember[],
 ): Refusal | undefined {
   if (node.spec.desiredRole !== "MANAGER" || spec.desiredRole === "MANAGER") return undefined;
-  // Those who are on their way out do not count, or two demotions at once would take the last two.
+  // Exclude managers that are already being demoted, or two concurrent demotions could remove the last two.
   const others = view
     .find("node", { by: "role", role: "MANAGER" })
     .filter(({ id, spec: { desiredRole } }) => id !== node.id && desiredRole === "MANAGER");

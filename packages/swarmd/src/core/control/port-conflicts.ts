@@ -3,7 +3,7 @@ import { type Refusal, refuse } from "../lib/outcome.ts";
 import { findPortConflict } from "../store/find-port-conflict.ts";
 import type { ReadView } from "../store/types.ts";
 
-/** Refuses a port that another service has, in SwarmKit's words. */
+/** Rejects a port that another service already publishes. The message matches SwarmKit's. */
 export function checkPortConflicts(
   endpoint: EndpointSpec | undefined,
   view: ReadView,

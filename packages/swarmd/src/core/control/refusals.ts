@@ -1,7 +1,7 @@
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import type { WriteResult } from "../store/types.ts";
 
-/** SwarmKit's answer to a request without its id, version or spec. */
+/** SwarmKit's error for a request that lacks its ID, version or spec. */
 export const invalidArgument: Refusal = refuse("invalid-argument", "invalid argument");
 
 export function notFound(kind: string, id: string): Refusal {
@@ -9,8 +9,8 @@ export function notFound(kind: string, id: string): Refusal {
 }
 
 /**
- * A write's outcome: its value when it was made. A stale version has the code UNKNOWN, as SwarmKit
- * answers; its clients match the text.
+ * Converts a write result to an outcome. A stale version gets the code UNKNOWN, as in SwarmKit, whose clients match on
+ * the message text.
  */
 export function toOutcome<T>(result: WriteResult, value: () => T): Outcome<T> {
   return result.ok ? succeed(value()) : refuse("unknown", result.message);

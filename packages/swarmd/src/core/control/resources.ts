@@ -1,4 +1,4 @@
-// Objects of the kinds that extensions name. What they hold is their clients' own.
+// Control API handlers for resources, whose kinds are registered by extensions. Their payloads are opaque to the swarm.
 import type {
   CreateResourceRequest,
   CreateResourceResponse,
@@ -62,7 +62,7 @@ export function createResource(
   return toOutcome(created, () => ({ resource: tx.get("resource", resource.id) }));
 }
 
-/** What the request leaves out stays as it is. */
+/** Fields omitted from the request are left unchanged. */
 export function updateResource(
   { resourceId, resourceVersion, annotations, payload }: UpdateResourceRequest,
   tx: WriteTransaction,
@@ -82,7 +82,7 @@ export function updateResource(
     annotations: annotations ?? resource.annotations,
     payload: payload ?? resource.payload,
   });
-  // SwarmKit has a code for a stale version here, and here only.
+  // This is the only RPC for which SwarmKit returns a specific code for a stale version.
   if (!updated.ok) return refuse("invalid-argument", updated.message);
   return succeed({ resource: tx.get("resource", resourceId) });
 }

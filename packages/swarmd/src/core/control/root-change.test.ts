@@ -146,7 +146,7 @@ describe("a desired root", () => {
     [
       external,
       { signingCaCert: pem("new") },
-      "rotating from one external CA to a different external CA is not supported: rotate to a root of the swarm's own first (--rotate-ca)",
+      "rotating from one external CA to a different external CA is not supported: rotate to a swarm-managed root CA first (--rotate-ca)",
     ],
   ])("is refused when it cannot be (%#)", (rootCa, wanted, message) => {
     expect(plan(rootCa, wanted)).toEqual(refuse("invalid-argument", message));
@@ -166,7 +166,7 @@ describe("a desired root", () => {
     const flaw = refuse("invalid-argument", "it is none");
     expect(plan(own, desired, { root: flaw })).toEqual(flaw);
     expect(summary(plan(own, desired, { root: succeed(testEpoch + year - 1) }))).toBe(
-      "CA certificate expires too soon: it must be valid for a year",
+      "CA certificate expires too soon: it must be valid for at least one year",
     );
   });
 });

@@ -1,6 +1,6 @@
-// What an update of the cluster means for its root certificate (swarmkit manager/controlapi/ca_rotation.go).
-// Pure: keys are made, signatures given and external authorities asked by the shell, which carries out the
-// plan before the update's transaction.
+// Plans the root CA changes that a cluster update requires (swarmkit manager/controlapi/ca_rotation.go). The shell
+// carries out the plan before the update's transaction: it generates keys, signs certificates and contacts external
+// CAs.
 import type { CAConfig, ExternalCA, RootCA } from "@swarmkit/proto/types";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
@@ -9,8 +9,8 @@ import { findAuthoritiesOf } from "../model/external-authorities.ts";
 import { normalizePem } from "../model/pem.ts";
 
 /**
- * When a certificate that may be a root ends to be valid; refused with what is wrong with it or its key, which may be
- * empty. With `current` it is to follow that root.
+ * Validates a root CA certificate and its key, which may be empty, and returns the certificate's expiry time. If
+ * `current` is given, also checks that the certificate can succeed that root.
  */
 export type CheckRoot = (
   caCert: Uint8Array,
@@ -18,15 +18,15 @@ export type CheckRoot = (
   current?: Uint8Array,
 ) => Outcome<Millis>;
 
-/** A new root must outlive its rotation by far. */
+/** A new root must remain valid long after the rotation completes. */
 const rootValidityMsMin: Millis = 365 * 24 * 3_600_000;
 
-/** An external authority has to answer for this root, or the change is refused. */
+/** A root for which an external CA must be able to sign, or the update is rejected. */
 export interface AuthorityDemand {
-  /** As refusals call the root. */
+  /** How error messages refer to this root. */
   readonly whose: "current" | "next" | "desired";
   readonly rootPem: Uint8Array;
-  /** Any one of them will do. */
+  /** The candidate external CAs. One working CA is enough. */
   readonly authorities: readonly ExternalCA[];
 }
 
@@ -34,12 +34,15 @@ export interface RootPlan {
   readonly demands: readonly AuthorityDemand[];
   readonly change:
     | { readonly kind: "none" }
-    /** Takes effect as it stands. */
+    /** Applies `rootCa` directly. */
     | { readonly kind: "replace"; readonly rootCa: RootCA }
-    /** The next root is to be signed by the current one: the swarm's key, or these authorities. */
+    /**
+     * Starts a rotation. The current root cross-signs the new one, using the swarm's key or the external CAs in
+     * `signers`.
+     */
     | {
         readonly kind: "rotate";
-        /** Undefined: the swarm makes one. */
+        /** The new root. If undefined, the swarm generates one. */
         readonly next: { readonly caCert: Uint8Array; readonly caKey: Uint8Array } | undefined;
         readonly signers: readonly ExternalCA[];
       };
@@ -54,9 +57,9 @@ export interface RootChangeInput {
 }
 
 /**
- * Clients send back what they were shown, which leaves signing certificate and key out: without them the
- * root stays. SwarmKit asks external authorities at every update of the cluster, and refuses all of them
- * while none answers; here only an update that concerns them does.
+ * Clients send back the redacted spec, which omits the signing certificate and key, so their absence leaves the root
+ * unchanged. External CAs are contacted only for updates that affect them. SwarmKit contacts them on every cluster
+ * update, and rejects all updates while they are unreachable.
  */
 export function planRootChange(input: RootChangeInput): Outcome<RootPlan> {
   const { rootCa, old, wanted } = input;
@@ -76,7 +79,10 @@ export function planRootChange(input: RootChangeInput): Outcome<RootPlan> {
   return succeed(unchanged(demands));
 }
 
-/** A certificate was given: the current one, the next one, or quite another. */
+/**
+ * Handles an update that supplies a certificate: the current root, the target of the rotation in progress, or a new
+ * root.
+ */
 function planDesired(input: RootChangeInput, caCert: Uint8Array): Outcome<RootPlan> {
   const { rootCa, wanted } = input;
   const { signingCaKey: caKey, forceRotate: lastForcedRotation } = wanted;
@@ -102,7 +108,7 @@ function planDesired(input: RootChangeInput, caCert: Uint8Array): Outcome<RootPl
   }
   if (caKey.length === 0 && rootCa.caKey.length === 0) {
     const message =
-      "rotating from one external CA to a different external CA is not supported: rotate to a root of the swarm's own first (--rotate-ca)";
+      "rotating from one external CA to a different external CA is not supported: rotate to a swarm-managed root CA first (--rotate-ca)";
     return refuse("invalid-argument", message);
   }
   const plan = rotate(input, { caCert, caKey });
@@ -113,7 +119,10 @@ function checkDesired(input: RootChangeInput, caCert: Uint8Array): Refusal | und
   const checked = input.checkRoot(caCert, input.wanted.signingCaKey);
   if (!checked.ok) return checked;
   if (checked.value >= input.now + rootValidityMsMin) return undefined;
-  return refuse("invalid-argument", "CA certificate expires too soon: it must be valid for a year");
+  return refuse(
+    "invalid-argument",
+    "CA certificate expires too soon: it must be valid for at least one year",
+  );
 }
 
 function rotate(
@@ -129,7 +138,7 @@ function unchanged(demands: readonly AuthorityDemand[]): RootPlan {
   return { demands, change: { kind: "none" } };
 }
 
-/** A root whose key the swarm does not have is of use only with an authority that has it. */
+/** If the swarm does not hold the current root's key, an external CA must hold it. */
 function demandCurrent(input: RootChangeInput): readonly AuthorityDemand[] {
   const { caCert, caKey } = input.rootCa;
   return caKey.length > 0 ? [] : [demand(input, "current", caCert)];

@@ -208,19 +208,19 @@ describe("what a service has given up for another can be removed", () => {
   test("not while it may be rolled back", () => {
     for (const state of ["UPDATING", "ROLLBACK_STARTED"] as const) {
       expect(removal(aCaller({ ...before, updateStatus: { state } }))).toBe(
-        `${inUse} (its update is under way and may be rolled back: remove it once the update is completed)`,
+        `${inUse} (its update is in progress and may be rolled back: retry after the update completes)`,
       );
     }
     for (const state of ["PAUSED", "ROLLBACK_PAUSED"] as const) {
       expect(removal(aCaller({ ...before, updateStatus: { state } }))).toBe(
-        `${inUse} (its update is paused and may be rolled back: finish the update, or roll it back, first)`,
+        `${inUse} (its update is paused and may be rolled back: finish or roll back the update first)`,
       );
     }
   });
 
   test("not while a task may run with it", () => {
     const running = { status: { state: "RUNNING" } } as const;
-    const replaced = "one of its tasks has it: remove it once the task is replaced";
+    const replaced = "one of its tasks still uses it: retry after the task is replaced";
     expect(removal(aCaller({}, running))).toBe(`${inUse} (${replaced})`);
     expect(removal(aCaller({}, { ...running, desiredState: "SHUTDOWN" }))).toBe("removed");
     expect(removal(aCaller({}, { status: { state: "FAILED" } }))).toBe("removed");

@@ -1,5 +1,5 @@
-// Secrets and configs obey the same rules. Once made, only their labels change: what a running task was
-// given stays what the swarm says it was given.
+// Control API handlers for secrets and configs, which follow the same rules. Only their labels can be updated, so the
+// stored data always matches what running tasks received.
 import type {
   Config,
   ConfigSpec,
@@ -48,7 +48,7 @@ export function getSecret(
   return mapValue(getById(view, "secret", secretId), withoutData);
 }
 
-/** Internal secrets are the managers' own and are not listed. */
+/** Omits internal secrets, which only the managers use. */
 export function listSecrets(
   { filters }: ListSecretsRequest,
   view: ReadView,
@@ -88,7 +88,7 @@ export function removeSecret(
     .find("volume", { by: "all" })
     .find(({ spec }) => spec.secrets.some((used) => used.secret === secretId));
   if (secret !== undefined && volume !== undefined) {
-    // Its plug-in may want it until the volume is deleted; SwarmKit does not ask.
+    // The volume's plugin may need the secret until the volume is deleted. SwarmKit does not check this.
     const user = `volume ${volume.spec.annotations.name}`;
     const { name } = secret.spec.annotations;
     return refuse("invalid-argument", `secret '${name}' is in use by ${user}`);
@@ -140,7 +140,7 @@ export function removeConfig(
   );
 }
 
-/** A secret as clients may see it: its data never leaves by an API. */
+/** Returns the secret without its data, which is never returned to API clients. */
 export function redactSecret(secret: Secret): Secret {
   return { ...secret, spec: { ...secret.spec, data: new Uint8Array() } };
 }
@@ -167,7 +167,7 @@ interface LabelChange {
   readonly spec: SecretSpec | ConfigSpec | undefined;
 }
 
-/** Data that is left out stands for the data that is there: clients cannot read a secret's. */
+/** Empty data means "unchanged", because clients cannot read a secret's data to send it back. */
 function updateLabels<K extends Kind>(
   kind: K,
   { id, version, spec }: LabelChange,

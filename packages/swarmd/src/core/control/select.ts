@@ -1,10 +1,10 @@
-// Lists: values within one filter are alternatives, and every filter given must hold. The store's
-// index narrows the search; it compares names without case, and the filter afterwards compares them
-// exactly, so a name in another case finds nothing (as in SwarmKit).
+// Filtering for list RPCs. Values within one filter are ORed, and different filters are ANDed. A case-insensitive store
+// index narrows the search, but the filter then compares names exactly, so a name in a different case matches nothing
+// (as in SwarmKit).
 import { compareStrings } from "../store/ordered-map.ts";
 import type { Query, ReadView, TableName, Tables } from "../store/types.ts";
 
-/** The filters that every list has. */
+/** The filters that every list RPC supports. */
 export interface CommonFilters {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
@@ -12,17 +12,17 @@ export interface CommonFilters {
   readonly namePrefixes: readonly string[];
 }
 
-/** How a list reads its objects. */
+/** Describes how to read the name and labels of a table's objects. */
 export interface Traits<T extends TableName> {
   readonly table: T;
   readonly name: (object: Tables[T]) => string | undefined;
-  /** The labels that `labels` filters by; undefined when the object cannot have any yet. */
+  /** Returns the labels that the `labels` filter matches, or undefined if the object has none yet. */
   readonly labels: (object: Tables[T]) => Readonly<Record<string, string>> | undefined;
 }
 
 /**
- * Objects that pass all filters, by id. `others` are queries of further filters' values: used to
- * narrow the search, not as filters.
+ * Returns the objects that match all filters, sorted by ID. `others` are queries derived from additional filters. They
+ * only narrow the search, so the caller must still apply those filters.
  */
 export function selectAll<T extends TableName>(
   view: ReadView,
@@ -44,8 +44,8 @@ export function selectAll<T extends TableName>(
 }
 
 /**
- * The other style, of secrets, configs and resources: an object with one of the names, one of the
- * name prefixes or one of the id prefixes is taken (without regard to case), and labels must hold.
+ * Filtering for secrets, configs and resources. An object is selected if it matches any name, name prefix or ID prefix
+ * (case-insensitively) and all label filters.
  */
 export function selectAny<T extends TableName>(
   view: ReadView,
@@ -59,12 +59,12 @@ export function selectAny<T extends TableName>(
   );
 }
 
-/** True when no value is asked for, or one of those asked for fits. */
+/** Whether the filter is empty or any of its values matches. */
 export function passes<V>(wanted: readonly V[], fits: (value: V) => boolean): boolean {
   return wanted.length === 0 || wanted.some(fits);
 }
 
-/** True when every label asked for is there, and has the value asked for, if one is. */
+/** Whether every wanted label is present with the wanted value. An empty wanted value matches any value. */
 export function matchesLabels(
   labels: Readonly<Record<string, string>> | undefined,
   wanted: Readonly<Record<string, string>>,
@@ -104,7 +104,7 @@ function idPrefixQueries({
   return idPrefixes.map((prefix) => ({ by: "id-prefix", prefix }));
 }
 
-/** Objects that one of the queries finds, each once, by id; all objects when there is no query. */
+/** Returns the union of the queries' results, sorted by ID. With no queries, returns all objects. */
 function findAny<T extends TableName>(
   view: ReadView,
   table: T,

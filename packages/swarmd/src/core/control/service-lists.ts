@@ -1,10 +1,10 @@
-// What the Lists service answers: see packages/proto/proto/extension/v1/lists.proto.
+// Service listing for the Lists API (see packages/proto/proto/extension/v1/lists.proto).
 import type { Service } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
 import type { ReadView } from "../store/types.ts";
 import { pageMax } from "./task-lists.ts";
 
-/** Services by name, page by page. */
+/** Yields pages of services, sorted by name. */
 export function* listServicesInOrder(
   view: ReadView,
 ): Generator<readonly Service[], void, undefined> {

@@ -18,7 +18,7 @@ test("a service has the networks that there are, by their ids", () => {
   const api = new ControlCaller().add("network", aNetwork("back", false), aNetwork("mesh", true));
   const create = (spec: DeepPartial<ServiceSpec>) => api.call("CreateService", { spec });
   expect([create(aSpec(["nosuch"])), create(aSpec(["mesh"]))]).toEqual([
-    refuse("not-found", "network nosuch not found: create it, then name it by its id"),
+    refuse("not-found", "network nosuch not found: create it, then refer to it by ID"),
     refuse(
       "invalid-argument",
       'Service cannot be explicitly attached to the ingress network "mesh", ' +

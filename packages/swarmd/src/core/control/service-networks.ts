@@ -5,14 +5,14 @@ import { findIngress } from "../store/find-ingress.ts";
 import type { ReadView } from "../store/types.ts";
 
 /**
- * Refuses networks that a service cannot have. SwarmKit takes a network that does not exist, and its tasks
+ * Rejects networks that a service cannot be attached to. SwarmKit accepts a nonexistent network, and the tasks then
  * never start.
  */
 export function checkServiceNetworks(spec: ServiceSpec, view: ReadView): Refusal | undefined {
   for (const { target } of wantedNetworks(spec.task, spec)) {
     const network = view.get("network", target);
     if (network === undefined) {
-      return refuse("not-found", `network ${target} not found: create it, then name it by its id`);
+      return refuse("not-found", `network ${target} not found: create it, then refer to it by ID`);
     }
     if (!isIngress(network)) continue;
     const { name } = network.spec.annotations;

@@ -9,7 +9,7 @@ import { isGlobal, isOfThisRun } from "@swarmkit/spec";
 import { type Outcome, succeed } from "../lib/outcome.ts";
 import type { ReadView } from "../store/types.ts";
 
-/** Counts the tasks of services; one that is gone has its remaining tasks counted, and wants none. */
+/** Counts the tasks of each service. For a removed service, remaining tasks are counted and the desired count is 0. */
 export function listServiceStatuses(
   { services }: ListServiceStatusesRequest,
   view: ReadView,
@@ -31,7 +31,9 @@ function countTasks(serviceId: string, view: ReadView): ListServiceStatusesRespo
   };
 }
 
-/** Slots, or nodes: a task whose node was given up may complete beside the one in its place. */
+/**
+ * Counts slots or nodes rather than tasks, because a task on a lost node may complete in addition to its replacement.
+ */
 function countCompleted({ spec }: Service, tasks: readonly Task[]): number {
   const completed = tasks.filter(({ status }) => status.state === "COMPLETE");
   const isByNode = isGlobal(spec);
@@ -41,7 +43,7 @@ function countCompleted({ spec }: Service, tasks: readonly Task[]): number {
 function countDesired({ spec }: Service, tasks: readonly Task[]): number {
   if (spec.replicated !== undefined) return spec.replicated.replicas;
   if (spec.replicatedJob !== undefined) return spec.replicatedJob.maxConcurrent;
-  // A global service or job wants the tasks that its orchestrator has made for the nodes.
+  // For a global service or job, the desired count is the number of tasks that the orchestrator created for the nodes.
   return tasks.filter(
     ({ desiredState, status }) =>
       desiredState === "RUNNING" || (desiredState === "COMPLETE" && status.state !== "COMPLETE"),

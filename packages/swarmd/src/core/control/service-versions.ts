@@ -1,6 +1,6 @@
-// What a service has been, so that a rollback leads to something that has run. SwarmKit keeps the spec before the last
-// change, whatever became of it: after two failed updates, or one and a change of the replicas, a rollback there goes
-// from one broken version to the other.
+// Maintains a service's previous spec so that a rollback returns to a version that worked. SwarmKit always keeps the
+// spec from before the last change. After two failed updates, or a failed update followed by scaling, its rollback
+// therefore moves from one broken version to another.
 import type { Service, ServiceSpec, Task, Version } from "@swarmkit/proto/types";
 import {
   defaultUpdateMonitorMs,
@@ -22,21 +22,21 @@ interface Moment {
   readonly now: Millis;
 }
 
-/** The spec's version is the service's version that the caller has seen, not the one it gets. */
+/** The spec version is the service version that the client read, not the version that this write produces. */
 export function replaceSpec(
   service: Service,
   next: { readonly spec: ServiceSpec; readonly specVersion: Version },
   moment: Moment,
 ): Service {
-  // Who changes the number of replicas in an incident does not ask for more tasks of the version that fails.
+  // Scaling during an incident must not resume a paused update and start more tasks of the failing version.
   const staysPaused = isUpdatePaused(service) && isScaled(service.spec, next.spec);
   const updateStatus = staysPaused ? service.updateStatus : undefined;
   return { ...service, ...next, ...versionsToKeep(service, moment), updateStatus };
 }
 
 /**
- * A version that has proved itself changes places with the one before, so that another rollback leads to it. One that
- * has not is forgotten. The updater sees from the status which way it goes.
+ * If the current spec is known to work, it becomes the previous spec, so that a second rollback restores it. Otherwise
+ * it is discarded. The update status tells the updater that this is a rollback.
  */
 export function rollBack(service: Service, moment: Moment): Service {
   return {
@@ -52,7 +52,7 @@ export function rollBack(service: Service, moment: Moment): Service {
   };
 }
 
-/** The version to go back to once the service has another spec than now. */
+/** Returns the rollback target to record when the current spec is replaced. */
 function versionsToKeep(service: Service, moment: Moment): Versions {
   const { spec, specVersion, previousSpec, previousSpecVersion } = service;
   return hasProvedItself(service, moment)
@@ -60,13 +60,13 @@ function versionsToKeep(service: Service, moment: Moment): Versions {
     : { previousSpec, previousSpecVersion };
 }
 
-/** Whether the present spec is one to go back to; it is when there is no other. */
+/** Whether the current spec is a good rollback target. Always true if there is no previous spec. */
 function hasProvedItself(service: Service, { view, now }: Moment): boolean {
   const { id: serviceId, spec, previousSpec, updateStatus } = service;
   if (previousSpec === undefined) return true;
   const state = updateStatus?.state ?? "UNKNOWN";
   if (state !== "UNKNOWN") return state === "COMPLETED" || state === "ROLLBACK_COMPLETED";
-  // Without a status no task had to be replaced, or none has been yet.
+  // No update status means that no task needed replacing, or that none has been replaced yet.
   if (isEqual(spec.task, previousSpec.task) && isEqual(spec.endpoint, previousSpec.endpoint)) {
     return true;
   }
@@ -75,7 +75,7 @@ function hasProvedItself(service: Service, { view, now }: Moment): boolean {
     .some((task) => provesSpec(task, service, { view, now }));
 }
 
-/** True for a task of the present spec that has run for as long as an update watches it, or has done a job's work. */
+/** Whether the task has the current spec and has either run for the update's monitor period or completed a job. */
 function provesSpec(task: Task, service: Service, { view, now }: Moment): boolean {
   const { state } = task.status;
   if (isJob(service.spec)) return state === "COMPLETE" && isOfThisRun(task, service);
@@ -85,7 +85,7 @@ function provesSpec(task: Task, service: Service, { view, now }: Moment): boolea
   return !isTaskDirty(service, task, view.get("node", task.nodeId));
 }
 
-/** True when the two differ in the number of replicas, and in nothing else. */
+/** Whether the two specs differ only in their replica count. */
 function isScaled(old: ServiceSpec, next: ServiceSpec): boolean {
   return (
     !isEqual(old.replicated, next.replicated) &&

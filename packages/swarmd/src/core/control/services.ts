@@ -129,7 +129,7 @@ export function updateService(
   return toOutcome(updated, () => ({ service: tx.get("service", serviceId) }));
 }
 
-/** The service goes at once; the orchestrators stop and remove its tasks. */
+/** Deletes the service immediately. The orchestrator then stops and removes its tasks. */
 export function removeService(
   { serviceId }: RemoveServiceRequest,
   tx: WriteTransaction,
@@ -139,7 +139,7 @@ export function removeService(
   return toOutcome(tx.remove("service", serviceId), () => ({}));
 }
 
-/** What of a service must stay as it is. */
+/** Rejects changes to the parts of a service that are immutable. */
 function checkChange(old: ServiceSpec, spec: ServiceSpec): Refusal | undefined {
   if (!isEqual(spec.networks, old.networks) && isEqual(spec.task.networks, old.task.networks)) {
     return refuse("unimplemented", "networks must be migrated to TaskSpec before being changed");
@@ -153,7 +153,7 @@ function checkChange(old: ServiceSpec, spec: ServiceSpec): Refusal | undefined {
   return undefined;
 }
 
-/** Every change of a job runs it again, and there is nothing to update or to roll back step by step. */
+/** Every update to a job runs it again. Jobs have no rolling updates or rollbacks. */
 function startAnew(service: Service, context: ControlContext): Service {
   return { ...service, jobStatus: startJob(service.jobStatus, context), updateStatus: undefined };
 }

@@ -2,17 +2,17 @@ import type { CountTasksResponse, Service } from "@swarmkit/proto/types";
 import { countOwn, type TaskCounts } from "@swarmkit/spec";
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 
-/** How many tasks the services have. Those of which nothing has changed since somebody asked are not counted again. */
+/** Caches task counts per service. A service is recounted only after a change that affects it. */
 export class TaskCounter {
   readonly #counts = new Map<string, TaskCounts>();
 
-  /** Has to be told of each commit; `view` is the state with it. */
+  /** Must be called for every commit. `view` is the state after the commit. */
   observe({ events }: Commit, view: ReadView): void {
     if (this.#counts.size === 0) return;
     for (const event of events) this.#forget(event, view);
   }
 
-  /** Counts in the newest state. Services without any count are left out. */
+  /** Returns the current counts, omitting services whose counts are all zero. */
   count(view: ReadView): CountTasksResponse {
     const counts: CountTasksResponse["counts"][number][] = [];
     for (const service of view.find("service", { by: "all" })) {
@@ -23,7 +23,7 @@ export class TaskCounter {
     return { counts };
   }
 
-  /** Counts the tasks of one service in the newest state; undefined when it is gone. */
+  /** Returns the current counts for one service, or undefined if it does not exist. */
   find(serviceId: string, view: ReadView): TaskCounts | undefined {
     const service = view.get("service", serviceId);
     return service && this.#countOwn(service, view);

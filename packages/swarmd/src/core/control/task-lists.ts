@@ -1,14 +1,14 @@
-// What the Lists service answers: see packages/proto/proto/extension/v1/lists.proto.
+// Task listing for the Lists API (see packages/proto/proto/extension/v1/lists.proto).
 import type { Task } from "@swarmkit/proto/types";
 import { compareSlots, compareText, isCurrent } from "@swarmkit/spec";
 import type { ReadView } from "../store/types.ts";
 
-/** Objects that are made ready in one go: a few milliseconds. */
+/** Maximum number of objects per page. Preparing a full page takes a few milliseconds. */
 export const pageMax = 500;
 
 /**
- * Tasks in the order in which they are shown, page by page; only current ones unless `isAll`. They are found at once,
- * and sorted as they are asked for.
+ * Returns pages of tasks in display order, with only current tasks unless `isAll` is set. The tasks are selected
+ * immediately, and sorted lazily as pages are consumed.
  */
 export function listTasksInOrder(view: ReadView, isAll: boolean): Iterable<readonly Task[]> {
   const all = view.find("task", { by: "all" });

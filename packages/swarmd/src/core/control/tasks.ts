@@ -44,7 +44,7 @@ export function listTasks(
   return succeed({ tasks });
 }
 
-/** Deletes the object at once, as SwarmKit does: the orchestrator puts another task in its place. */
+/** Deletes the task object immediately, as SwarmKit does. The orchestrator then creates a replacement. */
 export function removeTask(
   { taskId }: RemoveTaskRequest,
   tx: WriteTransaction,
@@ -60,7 +60,7 @@ function narrowingQueries(filters: ListTasksRequestFilters): readonly Query<"tas
   return nodeIds.map((nodeId) => ({ by: "node", nodeId }));
 }
 
-/** A task whose service is gone is not what anybody asks for. */
+/** A task whose service has been removed is never up to date. */
 function isUpToDate(task: Task, view: ReadView): boolean {
   const service = view.get("service", task.serviceId);
   if (service === undefined) return false;

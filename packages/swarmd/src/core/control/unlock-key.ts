@@ -3,8 +3,9 @@ import { managerKeySubsystem, toManagerKey, unlockKeyBytes } from "../model/unlo
 import type { RandomBytes } from "./context.ts";
 
 /**
- * The unlock keys of a cluster whose spec becomes `spec` (swarmkit manager/controlapi/cluster.go): locking
- * makes a key, a rotation replaces it, unlocking removes it. Keys of other subsystems stay.
+ * Returns the cluster's unlock keys after its spec changes to `spec` (swarmkit manager/controlapi/cluster.go). Enabling
+ * autolock generates a key, rotation replaces it, and disabling autolock removes it. Keys of other subsystems are
+ * preserved.
  */
 export function nextUnlockKeys(
   cluster: Cluster,

@@ -65,7 +65,9 @@ test("a volume needs a driver, a name, an access mode and its secrets", () => {
     invalid("Volume AccessMode must specify either Mount or Block access type"),
     invalid("secrets not found: s2, s3"),
     invalid("secret not found: s2"),
-    invalid("secret s4 is of a driver, for tasks only: use one with data of its own"),
+    invalid(
+      "secret s4 uses a secret driver, which only tasks support: use a secret whose data is stored in the swarm",
+    ),
   ]);
   expect(create(aSpec({ secrets: secrets.slice(0, 1) })).ok).toBe(true);
   expect(create(aSpec())).toEqual(refuse("already-exists", "volume data already exists"));

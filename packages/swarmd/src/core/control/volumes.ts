@@ -1,5 +1,5 @@
-// Volumes of the cluster. Once made, only their labels and availability change: what a storage plug-in
-// was asked for stays what it was asked for. (Refusals and their order are SwarmKit's.)
+// Control API handlers for cluster volumes. Only labels and availability can be updated, so the spec always matches
+// what was requested from the storage plugin. The errors and their order match SwarmKit's.
 import type {
   CreateVolumeRequest,
   CreateVolumeResponse,
@@ -24,7 +24,7 @@ import { getById, mapValue, traitsOf } from "./find-objects.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 import { passes, selectAll } from "./select.ts";
 
-/** Parts of a spec that never change, beside the name. */
+/** The immutable fields of a spec, in addition to the name. */
 const fixedParts = [
   ["group", "Group"],
   ["AccessibilityRequirements", "AccessibilityRequirements"],
@@ -53,7 +53,7 @@ export function listVolumes(
   return succeed({ volumes });
 }
 
-/** The volume is stored at once; its plug-in makes it afterwards. */
+/** Stores the volume immediately. Its plugin creates it asynchronously. */
 export function createVolume(
   { spec }: CreateVolumeRequest,
   tx: WriteTransaction,
@@ -97,7 +97,10 @@ export function updateVolume(
   return toOutcome(tx.update("volume", changed), () => ({ volume: tx.get("volume", volumeId) }));
 }
 
-/** Marks the volume, which goes once its plug-in has deleted it. By force it goes at once, and nobody is asked. */
+/**
+ * Marks the volume for deletion. The object is removed once the plugin has deleted the volume. With `force`, the object
+ * is removed immediately and the plugin is not called.
+ */
 export function removeVolume(
   { volumeId, force }: RemoveVolumeRequest,
   tx: WriteTransaction,
@@ -119,11 +122,14 @@ function checkSecrets({ secrets }: VolumeSpec, view: ReadView): Refusal | undefi
     const plural = missing.length === 1 ? "" : "s";
     return refuse("invalid-argument", `secret${plural} not found: ${missing.join(", ")}`);
   }
-  // Drivers give values for tasks. SwarmKit takes such a secret, and the plug-in gets nothing.
+  // Secret drivers supply values only for tasks. SwarmKit accepts such a secret, and the plugin then receives no value.
   const driven = found.find(({ secret }) => secret?.spec.driver !== undefined)?.id;
   if (driven === undefined) return undefined;
-  const remedy = "use one with data of its own";
-  return refuse("invalid-argument", `secret ${driven} is of a driver, for tasks only: ${remedy}`);
+  const remedy = "use a secret whose data is stored in the swarm";
+  return refuse(
+    "invalid-argument",
+    `secret ${driven} uses a secret driver, which only tasks support: ${remedy}`,
+  );
 }
 
 function checkFixedParts(before: VolumeSpec, after: VolumeSpec): Refusal | undefined {

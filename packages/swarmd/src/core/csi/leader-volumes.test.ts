@@ -6,7 +6,7 @@ import { LeaderVolumes, lockDelayMs } from "./leader-volumes.ts";
 
 const failure = { ok: false, message: "disk full" } as const;
 
-/** A manager with one volume that is not made yet. */
+/** A manager with one volume that has not been created yet. */
 class World {
   isLeading = true;
   readonly harness = new ComponentHarness([]);

@@ -1,22 +1,22 @@
-// The volumes of the swarm in the hands of one manager: worked on while it leads, by a VolumeManager for each time.
-// Its host makes the calls that come out.
+// Runs a VolumeManager while this manager is the leader, creating a new one for each leadership term. The host performs
+// the plugin calls that are returned.
 import type { Millis } from "../lib/time.ts";
 import type { Batch, Commit, ReadView } from "../store/types.ts";
 import { type VolumeCall, VolumeManager, type VolumeWorld } from "./volume-manager.ts";
 import type { JobResult } from "./volume-results.ts";
 
-/** The manager's store. */
+/** The subset of the manager's store that volume management needs. */
 export interface VolumeStore {
-  /** The committed state. */
+  /** Returns the committed state. */
   view(): ReadView;
-  /** Runs updates of the leader; false, and nothing is run, when this manager does not lead. */
+  /** Runs a batch of leader writes. Returns false without running it if this manager is not the leader. */
   batch(run: (batch: Batch) => void): boolean;
 }
 
 /**
- * Plug-ins cannot tell a replaced leader's calls from its successor's. One that is cut off steps down within two election
- * timeouts and gives its calls up, so the successor waits that long (the lock-delay of Burrows: The Chubby lock service,
- * §2.4).
+ * How long a new leader waits before calling plugins, which cannot distinguish a deposed leader's calls from its
+ * successor's. A partitioned leader steps down and cancels its calls within two election timeouts. This is the
+ * lock-delay from Burrows, "The Chubby lock service", §2.4.
  */
 export const lockDelayMs: Millis = 2_000;
 
@@ -25,34 +25,37 @@ const nothing: readonly VolumeCall[] = [];
 export class LeaderVolumes {
   readonly #store: VolumeStore;
   #manager: VolumeManager | undefined;
-  /** Whether the store took the last updates. */
+  /** Whether the store accepted the last batch. */
   #isLeading = false;
-  /** Calls whose end is awaited. */
+  /** The calls in flight. */
   readonly #calls = new Set<VolumeCall>();
 
   constructor(store: VolumeStore) {
     this.#store = store;
   }
 
-  /** Undefined also when the lead is lost, and `stop` is about to tell: a tick could do nothing then. */
+  /** Also returns undefined between the loss of leadership and the call to `stop`, when a tick could do nothing. */
   nextDeadline(): Millis | undefined {
     return this.#isLeading ? this.#manager?.nextDeadline() : undefined;
   }
 
-  /** This manager leads from now on. */
+  /** Called when this manager becomes the leader. */
   start(now: Millis): readonly VolumeCall[] {
     this.#manager = new VolumeManager(now + lockDelayMs);
     return this.#run(now, (manager, world) => manager.start(world));
   }
 
-  /** The host gives up all calls: the next leader makes them again, and they must not come after its own. */
+  /**
+   * Called when leadership is lost. The host must cancel all calls, so that none arrives after the next leader has
+   * repeated it.
+   */
   stop(): void {
     this.#manager = undefined;
     this.#calls.clear();
   }
 
   handle(commit: Commit, now: Millis): readonly VolumeCall[] {
-    // Most commits are about tasks, and cost nothing here.
+    // Fast path: most commits affect only tasks.
     if (!commit.events.some(({ table }) => table === "volume" || table === "node")) return nothing;
     return this.#run(now, (manager, world) => manager.handle(commit, world));
   }
@@ -61,7 +64,7 @@ export class LeaderVolumes {
     return this.#run(now, (manager, world) => manager.tick(world));
   }
 
-  /** Undefined for a call that was given up: its end means nothing any more. */
+  /** Records a call's result. Returns undefined if the call was abandoned, in which case the result is ignored. */
   finished(call: VolumeCall, result: JobResult, now: Millis): readonly VolumeCall[] | undefined {
     if (!this.#calls.delete(call)) return undefined;
     return this.#run(now, (manager, world) => manager.finished(call.volume.id, result, world));

@@ -1,26 +1,26 @@
 import type { Volume } from "@swarmkit/proto/types";
 import { isForManyNodes } from "../model/storage-access.ts";
 
-/** One thing that a volume's plug-in is to do. Each asks for an end state, so doing it twice does no harm. */
+/** An operation for a volume's plugin to perform. All operations are idempotent. */
 export interface VolumeJob {
   readonly kind: "create" | "publish" | "unpublish" | "delete";
-  /** With `publish` and `unpublish`: the swarm's id of the node; else empty. */
+  /** The swarm node ID for `publish` and `unpublish`. Empty otherwise. */
   readonly nodeId: string;
 }
 
-/** What is to be done for a volume; all of it may be done in any order. */
+/** Returns the operations that a volume needs. They can run in any order. */
 export function jobsOf({
   volumeInfo,
   publishStatus,
   pendingDelete,
   spec,
 }: Volume): readonly VolumeJob[] {
-  // Also before it is deleted: whoever led before may have had it made, and only its id can undo that.
+  // Create even if deletion is pending: an earlier leader may have created the volume, and deleting it requires its ID.
   if (volumeInfo === undefined || volumeInfo.volumeId === "") {
     return [{ kind: "create", nodeId: "" }];
   }
   if (publishStatus.length === 0) return pendingDelete ? [{ kind: "delete", nodeId: "" }] : [];
-  // A volume for one node leaves the old one before it comes to the next.
+  // A single-node volume must be unpublished from the old node before it is published to the new one.
   const { accessMode } = spec;
   const isShared = accessMode !== undefined && isForManyNodes(accessMode);
   const mayPublish = isShared || publishStatus.length === 1;
@@ -30,7 +30,7 @@ export function jobsOf({
   });
 }
 
-/** Tells a volume's jobs apart. */
+/** Returns a key that identifies a job among those of one volume. */
 export function jobKey({ kind, nodeId }: VolumeJob): string {
   return `${kind} ${nodeId}`;
 }

@@ -1,10 +1,11 @@
-// Has the cluster's volumes made, published to nodes, withdrawn and deleted by their storage plug-ins (swarmkit
-// manager/csi). Pure: the shell makes the calls, and tells how each ended.
+// Drives storage plugins to create, publish, unpublish and delete cluster volumes (swarmkit manager/csi). The shell
+// makes the calls and reports their results.
 //
-// Calls go by what is committed, so that no plug-in holds what the swarm never knew of, and by the newest state,
-// so that nothing is done twice. A next leader makes the calls again that this one did not see the end of.
+// A call is made only if both the committed state and the latest state require it. The first condition ensures that a
+// plugin never holds a volume unknown to the swarm, and the second avoids duplicate calls. A new leader repeats any
+// calls whose results were not recorded.
 //
-// Reads volumes, nodes and secrets; writes Volume.VolumeInfo and Volume.PublishStatus, and removes volumes.
+// Reads volumes, nodes and secrets. Writes Volume.VolumeInfo and Volume.PublishStatus, and removes volumes.
 import type { Node, NodeCSIInfo, Volume } from "@swarmkit/proto/types";
 import { isEqual } from "../lib/equal.ts";
 import { earliest, type Millis } from "../lib/time.ts";
@@ -14,20 +15,20 @@ import type { Batch, Commit, ReadView } from "../store/types.ts";
 import { jobKey, jobsOf, type VolumeJob } from "./volume-jobs.ts";
 import { type JobResult, writeResult } from "./volume-results.ts";
 
-/** Calls at a time, to all plug-ins together. A volume has one at most, as plug-ins expect. */
+/** Maximum number of concurrent calls across all plugins. Each volume has at most one in flight, as plugins expect. */
 export const volumeCallsMax = 16;
 
-/** A call that the shell is to make, and to answer with `finished`. */
+/** A plugin call for the shell to make. The shell reports the result with `finished`. */
 export interface VolumeCall {
   readonly job: VolumeJob;
   readonly volume: Volume;
-  /** The node as the plug-in calls it. Undefined: not known; empty, when unpublishing: all nodes. */
+  /** The plugin's ID for the node, or undefined if unknown. When unpublishing, an empty string means all nodes. */
   readonly pluginNodeId: string | undefined;
-  /** Data of the volume's secrets by the plug-in's names for them. */
+  /** The data of the volume's secrets, keyed by the names that the plugin expects. */
   readonly secrets: ReadonlyMap<string, Uint8Array>;
 }
 
-/** Committed and newest state, and the time. */
+/** The committed state, the latest state and the current time. */
 export interface VolumeWorld {
   readonly committed: ReadView;
   readonly store: Batch;
@@ -39,19 +40,25 @@ interface Failure {
   readonly retryAt: Millis;
 }
 
-/** Part of a leader; made anew at each leadership. */
+/** Runs on the leader. A new instance is created for each leadership term. */
 export class VolumeManager {
-  /** Volumes that may have something to be done. */
+  /** Volumes that may have pending work. */
   readonly #open = new Set<string>();
   readonly #running = new Map<string, VolumeJob>();
-  /** Failures of each open volume's jobs. */
+  /** The failures of each open volume's jobs. */
   readonly #failures = new Map<string, Map<string, Failure>>();
-  /** What each node's plug-ins call it; kept when the node goes, as volumes may have to be taken from it. */
+  /**
+   * Each node's plugin-specific IDs. They are kept after the node is removed, because volumes may still need
+   * unpublishing.
+   */
   readonly #plugins = new Map<string, readonly NodeCSIInfo[]>();
-  /** Undefined once that time has come. */
+  /** Cleared once the lock-delay has passed. */
   #lockedUntil: Millis | undefined;
 
-  /** Before `lockedUntil` volumes are only made: any other call could be undone by a late one of the last leader. */
+  /**
+   * Until `lockedUntil`, only `create` calls are made. Any other call could be undone by a late call from the previous
+   * leader.
+   */
   constructor(lockedUntil?: Millis) {
     this.#lockedUntil = lockedUntil;
   }
@@ -93,9 +100,9 @@ export class VolumeManager {
     return this.#advance(world);
   }
 
-  /** When something that failed is to be tried again, or what was held back may begin. */
+  /** When a failed job is due for a retry, or the lock-delay ends. */
   nextDeadline(): Millis | undefined {
-    // Otherwise the next call waits for one to end.
+    // At the concurrency limit, the next call starts when another one finishes.
     if (this.#running.size >= volumeCallsMax) return undefined;
     const failures = [...this.#failures].filter(([volumeId]) => !this.#running.has(volumeId));
     return earliest([
@@ -104,7 +111,7 @@ export class VolumeManager {
     ]);
   }
 
-  /** A node that has other plug-ins than before may be what failures were about. */
+  /** Records a node's plugins. A change resets all retry backoffs, since it may have fixed the failures. */
   #learnNode({ id, description }: Node): void {
     const plugins = description?.csiInfo ?? [];
     if (isEqual(plugins, this.#plugins.get(id) ?? [])) return;
@@ -112,7 +119,7 @@ export class VolumeManager {
     this.#failures.clear();
   }
 
-  /** Once the node and all of its volumes are gone. */
+  /** Drops a node's plugin IDs once the node is removed and no volume is published to it. */
   #forgetNode(nodeId: string, { store }: VolumeWorld): void {
     if (store.get("node", nodeId) !== undefined) return;
     const isNeeded = store
@@ -168,7 +175,7 @@ export class VolumeManager {
     const plugins = this.#plugins.get(job.nodeId) ?? [];
     const driver = spec.driver?.name ?? "";
     const known = plugins.find(({ pluginName }) => isPluginNamed(pluginName, driver))?.nodeId;
-    // Nobody may remember a node that has left; where it is the last, "from all nodes" says the same.
+    // A removed node's plugin ID may be unknown. If it is the last node, unpublishing from all nodes is equivalent.
     const isLast = job.kind === "unpublish" && publishStatus.length === 1;
     return { job, volume, secrets, pluginNodeId: known ?? (isLast ? "" : undefined) };
   }

@@ -1,5 +1,5 @@
-// What plug-ins have done, written down. Each write changes its own node's part of the newest volume: SwarmKit
-// writes all parts as they were when the call began, and what others wrote meanwhile is lost.
+// Records the results of plugin calls. Each write changes only one node's publish status in the latest version of the
+// volume. SwarmKit writes back all statuses as they were when the call started, which loses concurrent updates.
 import type { Volume, VolumeInfo, VolumePublishStatus } from "@swarmkit/proto/types";
 import type { Batch } from "../store/types.ts";
 import type { VolumeJob } from "./volume-jobs.ts";
@@ -7,12 +7,12 @@ import type { VolumeJob } from "./volume-jobs.ts";
 export type JobResult =
   | {
       readonly ok: true;
-      /** Of `create`. */
+      /** Set for `create`. */
       readonly volumeInfo?: VolumeInfo;
-      /** Of `publish`: what the node needs to know. */
+      /** Set for `publish`: the data that the node needs to mount the volume. */
       readonly publishContext?: VolumePublishStatus["publishContext"];
     }
-  /** It may be tried again. */
+  /** The call failed and can be retried. */
   | { readonly ok: false; readonly message: string };
 
 export function writeResult(
@@ -31,7 +31,9 @@ export function writeResult(
   });
 }
 
-/** The volume as it is now; undefined when it is gone. What has been decided otherwise meanwhile stays. */
+/**
+ * Returns the updated volume, or undefined if it should be removed. State changes made during the call are preserved.
+ */
 function applyResult(volume: Volume, job: VolumeJob, result: JobResult): Volume | undefined {
   switch (job.kind) {
     case "create":
@@ -64,7 +66,7 @@ function withMessage(status: VolumePublishStatus, message: string): VolumePublis
   return status.message === message ? status : { ...status, message };
 }
 
-/** Changes the node's part if it is in the state; the very same volume when nothing is different. */
+/** Changes the node's publish status if it is in the given state. Returns the same volume object if nothing changed. */
 function withStatus(
   volume: Volume,
   nodeId: string,

@@ -14,16 +14,16 @@ import { isForAgent, isWorthSending } from "./task-news.ts";
 import { VolumeAssignments } from "./volume-assignments.ts";
 
 /**
- * What one stream's agent has been told, and what it has yet to be told. Changes are noted by id and
- * looked up when they are sent, so that a task that changes twice is sent once, as it is then.
+ * Tracks what has been sent on one assignments stream and what is still pending. Changes are recorded by ID and looked
+ * up at send time, so a task that changes twice is sent once, in its latest state.
  *
- * In a message what is needed comes before what needs it, and removals come the other way round;
- * like changes are in order of id.
+ * Within a message, dependencies come before the tasks that use them, and removals are in the reverse order. Changes of
+ * the same kind are sorted by ID.
  */
 export class AssignmentSet {
   readonly #nodeId: string;
   readonly #sent = new Map<string, Task>();
-  /** A task waits here until drivers have given its secrets. */
+  /** Holds tasks back until the secret drivers have returned their secrets. */
   readonly drivers: DriverSecrets = new DriverSecrets();
   readonly #dependencies = new Dependencies(this.drivers);
   readonly #noted = new Set<string>();
@@ -35,19 +35,19 @@ export class AssignmentSet {
     this.#volumes = new VolumeAssignments(nodeId, this.#dependencies);
   }
 
-  /** Tasks and volumes that have changed since the last message. */
+  /** The number of tasks and volumes that have changed since the last message. */
   get notedCount(): number {
     return this.#noted.size + this.#volumes.notedCount;
   }
 
   /**
-   * First all that the node has, then what has changed; undefined when that has come to nothing, or has to wait
-   * for a driver.
+   * Returns the next message: first a complete set, then increments. Returns undefined if there are no effective
+   * changes, or if the message must wait for a secret driver.
    */
   toMessage(view: ReadView): AssignmentsMessage | undefined {
     const isFirst = this.#messageCount === 0;
     if (isFirst) this.#noteAll(view);
-    // An agent stops what the first message leaves out, so that one waits for all tasks.
+    // The first message must wait for all tasks, because the agent stops any task that it omits.
     if (!this.#holdBack(view) && isFirst) return undefined;
     const changes = this.#takeChanges(view);
     if (changes.length === 0 && !isFirst) return undefined;
@@ -57,7 +57,7 @@ export class AssignmentSet {
     return { type, appliesTo, resultsIn: String(this.#messageCount), changes };
   }
 
-  /** A task of this node has changed. */
+  /** Records a change to one of this node's tasks. */
   note(task: Task): void {
     if (this.#isNews(task)) this.#noted.add(task.id);
   }
@@ -67,7 +67,7 @@ export class AssignmentSet {
     if (this.#sent.has(taskId)) this.#noted.add(taskId);
   }
 
-  /** A volume that the node has, gets or had has changed. */
+  /** Records a change to a volume that is, will be or was published to the node. */
   noteVolume(volumeId: string): void {
     this.#volumes.note(volumeId);
   }
@@ -77,7 +77,7 @@ export class AssignmentSet {
     for (const { id } of view.find("volume", { by: "all" })) this.noteVolume(id);
   }
 
-  /** Leaves out the new tasks for which a driver is to answer yet. True when there are none. */
+  /** Defers new tasks that are still waiting for a secret driver. Returns true if none was deferred. */
   #holdBack(view: ReadView): boolean {
     let areAllReady = true;
     for (const id of this.#noted) {
@@ -107,7 +107,7 @@ export class AssignmentSet {
     const released: Assignment[] = [];
     const tasks = [...this.#noted].sort().map((id) => ({ id, task: view.get("task", id) }));
     this.#noted.clear();
-    // What is needed is taken before anything is released: what changes hands is not dropped.
+    // Acquire dependencies before releasing any, so that one that moves between tasks is not removed.
     for (const { task } of tasks) {
       if (task === undefined) continue;
       const sent = this.#sent.get(task.id);

@@ -20,16 +20,16 @@ interface AssignmentStream {
   readonly pacer: Pacer;
 }
 
-/** The assignments streams, one per node at most, and when each is to speak. */
+/** Manages the assignments streams, at most one per node, and schedules their messages. */
 export class AssignmentStreams {
   readonly #byNode = new Map<string, AssignmentStream>();
-  /** Nodes for which changes wait, with the time when they go. */
+  /** The nodes that have pending changes, and when to send them. */
   readonly #flushes = new DeadlineQueue();
-  /** When the manager has caught up with the messages so far. */
+  /** When the manager is estimated to finish processing the messages sent so far. */
   #caughtUpAt: Millis = Number.NEGATIVE_INFINITY;
   readonly #rush = new Rush();
 
-  /** Begins a stream with all that the node has. The node has no other stream now. */
+  /** Opens a stream and sends the node's complete set. The node must not have another stream open. */
   open(
     { nodeId, streamId: id, form }: OpenAssignmentsInput,
     view: ReadView,
@@ -42,7 +42,7 @@ export class AssignmentStreams {
     return speak(stream, view, now);
   }
 
-  /** Ends the node's stream, and tells which it was. */
+  /** Closes the node's stream and returns its ID. */
   close(nodeId: string): StreamId | undefined {
     const stream = this.#byNode.get(nodeId);
     this.#byNode.delete(nodeId);
@@ -54,7 +54,7 @@ export class AssignmentStreams {
     return this.#byNode.get(nodeId)?.id;
   }
 
-  /** To be told of each commit before its events are noted. */
+  /** Must be called for each commit, before `note` is called for its events. */
   observe(commit: Commit, view: ReadView, now: Millis): void {
     this.#rush.observe(commit, now);
     for (const { object, table } of commit.events) {
@@ -65,7 +65,7 @@ export class AssignmentStreams {
     }
   }
 
-  /** Notes what an event means for the nodes; it goes with the next `flush` at the right time. */
+  /** Records an event for the affected nodes. A later `flush` sends it when it is due. */
   note(event: StoreEvent): void {
     if (event.table === "task") {
       const { id, nodeId } = event.object;
@@ -77,14 +77,14 @@ export class AssignmentStreams {
       const before = event.kind === "update" ? event.old.publishStatus : [];
       for (const { nodeId } of [...before, ...event.object.publishStatus]) {
         const told = this.#byNode.get(nodeId)?.told;
-        // Agents that know lists of tasks only know nothing of volumes.
+        // Agents that use the legacy Tasks RPC do not support volumes.
         if (told instanceof AssignmentSet) told.noteVolume(event.object.id);
         this.#plan(nodeId);
       }
     }
   }
 
-  /** Sets the time for what is noted for a node. */
+  /** Schedules a flush of the node's pending changes. */
   #plan(nodeId: string): void {
     const stream = this.#byNode.get(nodeId);
     if (stream === undefined || stream.told.notedCount === 0) return;
@@ -92,7 +92,7 @@ export class AssignmentStreams {
     this.#flushes.set(nodeId, isFull ? Number.NEGATIVE_INFINITY : stream.pacer.freeAt);
   }
 
-  /** A driver has answered: the task may go now. */
+  /** Records a secret driver's response, which may unblock the task. */
   answerSecret(nodeId: string, { taskId, secretId, value }: SecretAnswer, view: ReadView): void {
     const stream = this.#byNode.get(nodeId);
     if (stream === undefined || stream.told instanceof TaskList) return;
@@ -102,13 +102,13 @@ export class AssignmentStreams {
     this.#flushes.set(nodeId, stream.pacer.freeAt);
   }
 
-  /** As `flush`, when a deadline has come; `latest` has what is written and not committed, too. */
+  /** Like `flush`, but called when a deadline is reached. `latest` also includes uncommitted writes. */
   tick(view: ReadView, latest: ReadView, now: Millis): readonly DispatcherEffect[] {
     this.#rush.tick(latest.count("task") > view.count("task"), now);
     return this.flush(view, now);
   }
 
-  /** Messages whose time has come, in a deterministic order. */
+  /** Returns the messages that are due, in a deterministic order. */
   flush(view: ReadView, now: Millis): readonly DispatcherEffect[] {
     if (now < this.#rush.endsAt) return [];
     const leadMs = Math.max(this.#caughtUpAt - now, 0);
@@ -123,13 +123,13 @@ export class AssignmentStreams {
 
   nextDeadline(): Millis | undefined {
     const next = this.#flushes.next();
-    // Half of the lead is given back first: a few messages at a time would cost a look at the clock for each.
+    // Wait until half the send budget has recovered, to avoid waking up for every few messages.
     const roomAt = this.#caughtUpAt - assignmentLeadMsMax / 2;
     return next === undefined ? undefined : Math.max(next, this.#rush.mayEndAt, roomAt);
   }
 }
 
-/** The stream's next message, if there is anything to say. */
+/** Returns the effects that send the stream's next message, if there is one. */
 function speak(
   { id: streamId, told, pacer }: AssignmentStream,
   view: ReadView,

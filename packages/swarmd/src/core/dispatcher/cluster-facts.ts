@@ -7,11 +7,11 @@ import { ManagerAbsences } from "./manager-absences.ts";
 import { ManagerShares } from "./manager-shares.ts";
 
 /**
- * What every session message tells besides the node itself: the managers, the network keys, the trust
- * root. Every message carries all of it, as agents take an absent section for an empty one.
+ * The swarm-wide part of every session message: the managers, the network keys and the trust root. Every message
+ * carries all three, because agents treat an omitted section as empty.
  */
 export class ClusterFacts {
-  /** Agents hear of them with their next message: these change with every session. */
+  /** The shares change with every session, so they trigger no message of their own and are sent with the next one. */
   readonly shares: ManagerShares = new ManagerShares();
   readonly absences: ManagerAbsences = new ManagerAbsences();
   #managers: readonly Peer[] = [];
@@ -23,14 +23,14 @@ export class ClusterFacts {
     return this.#heartbeatPeriodMs;
   }
 
-  /** True when agents are to be told. */
+  /** Returns true if agents must be notified. */
   setManagers(managers: readonly Peer[]): boolean {
     if (isEqual(managers, this.#managers)) return false;
     this.#managers = managers;
     return true;
   }
 
-  /** Takes over the cluster object. True when agents are to be told of a part of it. */
+  /** Updates the values from the cluster object. Returns true if agents must be notified. */
   setCluster(cluster: Cluster): boolean {
     this.#heartbeatPeriodMs = heartbeatPeriodOf(cluster);
     const { networkBootstrapKeys, rootCa } = cluster;
@@ -52,7 +52,7 @@ export class ClusterFacts {
   }
 }
 
-/** A period of zero or less would have agents beat without pause: it counts as not given. */
+/** A period of zero or less would make agents send heartbeats in a busy loop, so the default is used instead. */
 function heartbeatPeriodOf(cluster: Cluster): Millis {
   const period = cluster.spec.dispatcher.heartbeatPeriod;
   const periodMs = period === undefined ? 0 : fromDuration(period);

@@ -1,10 +1,11 @@
-// Machines that are copies of each other: their state directories were copied, as with a template of a virtual machine
-// that had joined before. All are one node by their certificate, and each would run all of its tasks. So one of them
-// keeps the node's session, and the others get spare ones, with which they are told to have no tasks.
+// Detects cloned nodes: machines that share a state directory's contents, for example because they were created from a
+// VM template that had already joined. Clones have the same certificate and node ID, so each would run all of the
+// node's tasks. One machine therefore keeps the node's session, and the others get spare sessions with no tasks.
 //
-// A single machine may register anew at any time: after a restart without a session, after a fault with its last one.
-// It never comes back with a session that it has replaced itself. Two that live take the session from each other, and
-// each comes back with its own: that is what is looked for, and twice, as a late call may look like it once.
+// A single machine may register again at any time: with no session ID after a restart, or with its last one after a
+// failure. It never presents a session that it replaced itself. Two live clones, however, keep taking the session from
+// each other, and each returns with its own replaced session ID. That pattern must occur twice, since a delayed request
+// can mimic it once.
 import type { Node, NodeDescription } from "@swarmkit/proto/types";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import type { IdSource } from "../lib/ids.ts";
@@ -20,33 +21,35 @@ import {
 } from "./limits.ts";
 import type { Session } from "./session-table.ts";
 
-/** A machine that is somebody else's node, too. */
+/** The session of a cloned machine that runs no tasks. */
 export interface Spare {
   readonly id: string;
   readonly nodeId: string;
   readonly machine: Machine;
-  /** Of its session and its assignments. */
+  /** The clone's session and assignments streams. */
   readonly streams: Set<StreamId>;
 }
 
 interface Suspicion {
-  /** Sessions that another registration has ended, newest last, and when their machines came first. */
+  /**
+   * Sessions that were replaced by another registration, newest last, with the time their machines first registered.
+   */
   readonly replaced: readonly Pick<Session, "id" | "since">[];
-  /** Times at which their owners came back. */
+  /** The times at which a machine returned with a replaced session. */
   readonly returns: readonly Millis[];
-  /** The session that was there at the last of them. */
+  /** The session that was current at the latest of those times. */
   readonly contested: string;
 }
 
 const none: Suspicion = { replaced: [], returns: [], contested: "" };
 
-/** What to do with a machine that asks for a session while the node has another. */
+/** How to treat a machine that requests a session while the node already has one. */
 export type Claim =
-  /** Its own has to give way: as far as anybody knows, there is one machine. */
+  /** Replace the existing session. There is no evidence of a second machine. */
   | "newer"
-  /** As before, but another machine has taken its session, so it need not wait for its turn to register. */
+  /** Like "newer", but another machine took this one's session, so the registration rate limit does not apply. */
   | "robbed"
-  /** Another machine has the tasks. */
+  /** The machine is a clone, and another machine keeps the tasks. */
   | "copy";
 
 export class Copies {
@@ -59,33 +62,37 @@ export class Copies {
     this.#ids = ids;
   }
 
-  /** What a machine is that asks for another session than `current`. The first of several keeps the tasks: its data is there. */
+  /**
+   * Classifies a machine that requests a session other than `current`. Among clones, the first to register keeps the
+   * tasks, because it has their data.
+   */
   judge(
     { nodeId, sessionId }: Pick<OpenSessionInput, "nodeId" | "sessionId">,
     { node, current, now }: { node: Node; current: Session | undefined; now: Millis },
   ): Claim {
-    // The node's own machine is there, or awaited; if it is lost, any other may take its place.
+    // A spare stays a spare while the original machine is connected or expected. Once the node is DOWN, any clone may
+    // take over.
     if (isSpareSessionId(sessionId)) return node.status.state === "DOWN" ? "newer" : "copy";
     if (current === undefined) return "newer";
-    // One that starts anew has left its stream before.
+    // If the original machine restarted, its previous stream has already closed.
     if (this.of(nodeId).length > 0) return current.stream === undefined ? "newer" : "copy";
     return this.#suspect(nodeId, { sessionId, current, now });
   }
 
-  /** When the machine that brings this session came first. */
+  /** Returns when the machine that presents this session first registered. */
   sinceOf({ nodeId, sessionId }: { nodeId: string; sessionId: string }, now: Millis): Millis {
     const { replaced } = this.#suspicions.get(nodeId) ?? none;
     return replaced.find(({ id }) => id === sessionId)?.since ?? now;
   }
 
-  /** A registration has ended a session of the same node. */
+  /** Records that a new registration replaced one of the node's sessions. */
   replaced({ id, nodeId, since }: Session): void {
     const suspicion = this.#suspicions.get(nodeId) ?? none;
     const replaced = [...suspicion.replaced, { id, since }].slice(-replacedSessionsMax);
     this.#suspicions.set(nodeId, { ...suspicion, replaced });
   }
 
-  /** The spare session that the machine has, or a new one; undefined when there are too many. */
+  /** Returns the machine's spare session, creating it if needed. Returns undefined if the node has too many. */
   open(
     input: { nodeId: string; sessionId: string; address: string },
     description: NodeDescription | undefined,
@@ -119,7 +126,7 @@ export class Copies {
     for (const { streams } of this.#spares.values()) streams.delete(streamId);
   }
 
-  /** The nodes that have fewer copies now. */
+  /** Expires spare sessions that missed their heartbeats. Returns the affected node IDs. */
   takeSilent(now: Millis): readonly string[] {
     const due = this.#deadlines.takeDue(now).flatMap((id) => this.#spares.get(id) ?? []);
     for (const { id } of due) this.#spares.delete(id);
@@ -130,7 +137,10 @@ export class Copies {
     return this.#deadlines.next();
   }
 
-  /** Nobody has the node's session any more: the copies may ask for it. Gives their streams. */
+  /**
+   * Drops the node's spare sessions once its main session has ended, so that a clone can claim it. Returns their
+   * streams.
+   */
   release(nodeId: string): readonly StreamId[] {
     this.#suspicions.delete(nodeId);
     const spares = this.of(nodeId);
@@ -141,19 +151,20 @@ export class Copies {
     return spares.flatMap(({ streams }) => [...streams]);
   }
 
-  /** As `release`, for all nodes. */
+  /** Like `release`, for all nodes. */
   releaseAll(): readonly StreamId[] {
     const nodeIds = new Set([...this.#spares.values()].map(({ nodeId }) => nodeId));
     return [...nodeIds].flatMap((nodeId) => this.release(nodeId));
   }
 
-  /** What the node's status says; empty without copies. */
+  /** Returns the node's status message, which is empty if it has no clones. */
   messageFor(nodeId: string): string {
     const machines = this.of(nodeId).map(({ machine }) => nameMachine(machine));
     if (machines.length === 0) return "";
     const [first, ...others] = machines;
-    const who = others.length === 0 ? `${first} is` : `${first} and ${others.length} more are`;
-    return `${who} this node, too, and without tasks: empty the state directory of a copy, and join it again`;
+    const who =
+      others.length === 0 ? `${first} is a clone` : `${first} and ${others.length} more are clones`;
+    return `${who} of this node and will get no tasks: empty the state directory on each clone and join it again`;
   }
 
   #suspect(
@@ -162,7 +173,7 @@ export class Copies {
   ): Claim {
     const suspicion = this.#suspicions.get(nodeId) ?? none;
     const mine = suspicion.replaced.find(({ id }) => id === sessionId);
-    // A session that nobody has used may be one whose answer was lost.
+    // An unused session is not evidence of a clone, because its response may simply have been lost.
     if (mine === undefined || !current.isUsed || suspicion.contested === current.id) return "newer";
     const recent = suspicion.returns.filter((at) => now - at <= copyWindowMs);
     const returns = [...recent, now];
@@ -175,7 +186,7 @@ function nameMachine({ address, hostname }: Machine): string {
   return hostname === "" ? address : `${hostname} (${address})`;
 }
 
-/** What a machine without tasks is told of its assignments. */
+/** Sends an empty assignment set to a spare session. */
 export function tellNothing(streamId: StreamId, form: "assignments" | "tasks"): DispatcherEffects {
   if (form === "tasks") return [{ kind: "tasks-message", streamId, message: { tasks: [] } }];
   const message = { type: "COMPLETE", appliesTo: "", resultsIn: "1", changes: [] } as const;

@@ -10,12 +10,12 @@ export interface Reference {
 
 interface Dependency {
   readonly reference: Reference;
-  /** False when there was nothing to send. */
+  /** False if the object was missing and could not be sent. */
   isSent: boolean;
   readonly userIds: Set<string>;
 }
 
-/** Secrets and configs that one node has, with the tasks and volumes for which it has them. */
+/** Tracks the secrets and configs sent to one node, and the tasks and volumes that use them. */
 export class Dependencies {
   readonly #byKey = new Map<string, Dependency>();
   readonly #keysOfUser = new Map<string, readonly string[]>();
@@ -25,7 +25,7 @@ export class Dependencies {
     this.#drivers = drivers;
   }
 
-  /** The user needs what it refers to: gives what the node has not got yet. */
+  /** Records the references of a task or volume. Returns the objects that the node does not have yet. */
   take(userId: string, references: readonly Reference[], view: ReadView): readonly Assignment[] {
     const missing: Assignment[] = [];
     const keys: string[] = [];
@@ -37,7 +37,7 @@ export class Dependencies {
       this.#byKey.set(key, dependency);
       dependency.userIds.add(userId);
       keys.push(key);
-      // A driver's newest value takes the place of the one that the node has.
+      // A new value from a secret driver replaces the one that the node has.
       const found = dependency.isSent ? undefined : find(reference, view);
       const assignment = driven === undefined ? found : { secret: driven };
       if (assignment === undefined) continue;
@@ -52,7 +52,7 @@ export class Dependencies {
     return this.#keysOfUser.has(userId);
   }
 
-  /** The user needs nothing any more: gives what the node is to drop. */
+  /** Releases the references of a task or volume. Returns the objects that the node should drop. */
   release(userId: string): readonly Assignment[] {
     const dropped: Assignment[] = [];
     for (const key of this.#keysOfUser.get(userId) ?? []) {
@@ -66,20 +66,20 @@ export class Dependencies {
     return dropped;
   }
 
-  /** The secret with the value that its driver gave for the task. */
+  /** Returns the secret with the value that its driver supplied for the task. */
   #findDriven({ table, id }: Reference, userId: string, view: ReadView): Secret | undefined {
     const secret = table === "secret" ? view.get("secret", id) : undefined;
     return secret && this.#drivers.find(userId, secret);
   }
 }
 
-/** The secrets that the task's spec names, as far as they exist. */
+/** Returns the existing secrets that the task's spec references. */
 export function secretsOf(task: Task, view: ReadView): readonly Secret[] {
   const ids = referencesOf(task).flatMap(({ table, id }) => (table === "secret" ? [id] : []));
   return ids.map((id) => view.get("secret", id)).filter((secret) => secret !== undefined);
 }
 
-/** What the task's spec names, each once. */
+/** Returns the secrets and configs that the task's spec references, without duplicates. */
 export function referencesOf(task: Task): readonly Reference[] {
   const { container, resourceReferences } = task.spec;
   const found: Reference[] = [];
@@ -94,7 +94,10 @@ export function referencesOf(task: Task): readonly Reference[] {
   return [...new Map(found.map((item) => [`${item.table} ${item.id}`, item])).values()];
 }
 
-/** What is missing is not sent, nor is what a driver refuses: the agent says so in the task. */
+/**
+ * Missing objects, and secrets for which the driver returned no value, are not sent. The agent reports them in the
+ * task's status.
+ */
 function find({ table, id }: Reference, view: ReadView): Assignment | undefined {
   if (table === "config") {
     const config = view.get("config", id);

@@ -1,8 +1,8 @@
-// The leader's side of every agent: sessions, heartbeats, task status, assignments. Pure: the shell owns
-// the streams, feeds calls and commits in, and does what the returned effects say, in their order.
+// The leader's side of the agent protocol: sessions, heartbeats, task statuses and assignments. The shell owns the
+// streams, authenticates callers, passes in requests and commits, and performs the returned effects in order.
 //
-// Two views of the state come in. `committed` is what Raft has agreed on: only that is ever told to an
-// agent. `store` is the newest state, for writing. The caller's identity is checked by the shell.
+// Methods receive two views of the state. `committed` is the state agreed by Raft, and is the only one ever sent to
+// agents. `store` is the latest state, and is used for writes.
 import type { Cluster, Node, Peer } from "@swarmkit/proto/types";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import type { IdSource } from "../lib/ids.ts";
@@ -51,15 +51,15 @@ import { TaskStatusQueue } from "./task-status-queue.ts";
 import { markUnpublished } from "./volume-writes.ts";
 
 export interface DispatcherOptions {
-  /** Gives session ids. */
+  /** Generates session IDs. */
   readonly ids: IdSource;
-  /** For the heartbeat's jitter. */
+  /** The source of heartbeat jitter. */
   readonly prng: Prng;
-  /** Node id of this leader: `appliedBy` of the statuses it writes. */
+  /** This leader's node ID, recorded as `appliedBy` in the statuses that it writes. */
   readonly leaderId: string;
 }
 
-/** Made anew at each leadership; sessions of an earlier one are unknown to it. */
+/** A new dispatcher is created for each leadership term. Sessions do not carry over. */
 export class Dispatcher {
   readonly #leaderId: string;
   readonly #facts = new ClusterFacts();
@@ -67,12 +67,12 @@ export class Dispatcher {
   readonly #copies: Copies;
   readonly #assignments = new AssignmentStreams();
   readonly #statuses: TaskStatusQueue;
-  /** When the tasks of DOWN nodes are given up. */
+  /** When the tasks of each DOWN node become ORPHANED. */
   readonly #orphanings = new DeadlineQueue();
-  /** Nodes that this leader has not heard of, and that may not be marked as UNKNOWN yet; and when to go on with it. */
+  /** Nodes that have not contacted this leader and still have to be marked UNKNOWN, and when to mark the next batch. */
   #unmarked: readonly string[] = [];
   #markAt: Millis | undefined;
-  /** Node of each open stream. */
+  /** The node ID of each open stream. */
   readonly #nodeOfStream = new Map<StreamId, string>();
   #isStopped = false;
 
@@ -88,8 +88,8 @@ export class Dispatcher {
   }
 
   /**
-   * A new leader has heard of no node yet: each that was not DOWN is UNKNOWN until it comes, or is late. Of thousands
-   * many are back before it is their turn to be marked.
+   * Starts a leadership term. Every node that is not DOWN becomes UNKNOWN until it registers or times out. Nodes are
+   * marked in batches, so in a large swarm many register before they are marked.
    */
   start(store: Batch, now: Millis): void {
     const cluster = findCluster(store);
@@ -109,8 +109,8 @@ export class Dispatcher {
   }
 
   /**
-   * Dispatcher.Session: resumes the named session, or registers the node. Its first message comes when
-   * the node's new state is committed, here or from `handle`.
+   * Dispatcher.Session: resumes the given session or registers the node. The first message is sent once the node's new
+   * state is committed, either here or from `handle`.
    */
   openSession(
     input: OpenSessionInput,
@@ -154,7 +154,10 @@ export class Dispatcher {
     return [...effects, ...this.#tellNode(session, committed.get("node", nodeId))];
   }
 
-  /** Dispatcher.Assignments and Tasks: all that the node has now, changes from `handle` and `tick`. */
+  /**
+   * Dispatcher.Assignments and Dispatcher.Tasks: sends the node's complete set. Later changes are sent from `handle`
+   * and `tick`.
+   */
   openAssignments(
     input: OpenAssignmentsInput,
     committed: ReadView,
@@ -173,7 +176,7 @@ export class Dispatcher {
     return [...effects, ...this.#assignments.open(input, committed, now)];
   }
 
-  /** A secret's driver has given a value, or will not. */
+  /** Handles a secret driver's response or failure. */
   answerSecret(answer: SecretAnswer, committed: ReadView, now: Millis): DispatcherEffects {
     const nodeId = this.#nodeOfStream.get(answer.streamId);
     if (nodeId === undefined) return [];
@@ -182,8 +185,8 @@ export class Dispatcher {
   }
 
   /**
-   * The agent, or the network, has ended a stream. The session goes on while the node beats; one that has lost its
-   * connection is not given more time than a small swarm's.
+   * Handles a stream closed by the agent or the network. The session survives as long as heartbeats arrive, but a node
+   * that lost its connection gets only the grace period of a small swarm.
    */
   closeStream(streamId: StreamId, now: Millis): void {
     this.#copies.closeStream(streamId);
@@ -198,7 +201,7 @@ export class Dispatcher {
     if (this.#assignments.idOf(nodeId) === streamId) this.#assignments.close(nodeId);
   }
 
-  /** Dispatcher.Heartbeat: gives the time until the next is expected. */
+  /** Dispatcher.Heartbeat: returns the time until the next heartbeat is expected. */
   heartbeat(input: SessionCall, now: Millis): Outcome<{ readonly periodMs: Millis }> {
     const spare = this.#copies.find(input);
     if (spare !== undefined) {
@@ -212,9 +215,9 @@ export class Dispatcher {
     return succeed({ periodMs });
   }
 
-  /** Dispatcher.UpdateTaskStatus: answered before it is committed, as SwarmKit does. */
+  /** Dispatcher.UpdateTaskStatus: responds before the statuses are committed, as SwarmKit does. */
   updateTaskStatus(input: TaskStatusInput, store: Batch, now: Millis): Outcome<void> {
-    // What a copy makes of the node's tasks is not what becomes of them.
+    // Ignore statuses from a clone, since it does not run the node's tasks.
     if (this.#copies.find(input) !== undefined) return succeed(undefined);
     const session = this.#check(input);
     if (!session.ok) return session;
@@ -223,7 +226,7 @@ export class Dispatcher {
     return added;
   }
 
-  /** Dispatcher.UpdateVolumeStatus: answered before it is committed. */
+  /** Dispatcher.UpdateVolumeStatus: responds before the statuses are committed. */
   updateVolumeStatus(input: VolumeStatusInput, store: Batch): Outcome<void> {
     if (this.#copies.find(input) !== undefined) return succeed(undefined);
     const session = this.#check(input);
@@ -234,12 +237,12 @@ export class Dispatcher {
     return succeed(undefined);
   }
 
-  /** The managers that agents may turn to have changed. */
+  /** Updates the list of managers that agents can connect to. */
   setManagers(peers: readonly Peer[]): DispatcherEffects {
     return this.#facts.setManagers(peers) ? this.#tellAll() : [];
   }
 
-  /** Node ids of the managers that this leader does not reach now. */
+  /** Updates the node IDs of the managers that this leader cannot currently reach. */
   setUnreached(nodeIds: readonly string[], now: Millis): DispatcherEffects {
     return this.#facts.absences.setUnreached(nodeIds, now) ? this.#tellAll() : [];
   }
@@ -278,7 +281,7 @@ export class Dispatcher {
     ]);
   }
 
-  /** Leadership ends: agents are sent away to find the next leader. */
+  /** Ends the leadership term and disconnects all agents, so that they look for the next leader. */
   stop(): DispatcherEffects {
     this.#isStopped = true;
     const effects = [...this.#sessions.values()].flatMap((session) =>
@@ -288,7 +291,7 @@ export class Dispatcher {
     return [...effects, ...copies.map((streamId) => closeWith(streamId, mustDisconnect))];
   }
 
-  /** The machine has a session like any other, but nothing to do. */
+  /** Gives a cloned machine a spare session, which works like any other but has no tasks. */
   #openSpare(input: OpenSessionInput, node: Node, store: Batch, now: Millis): DispatcherEffects {
     const { nodeId, streamId } = input;
     const opened = this.#copies.open(input, input.description);
@@ -334,7 +337,7 @@ export class Dispatcher {
     return this.#facts.setCluster(cluster) ? this.#tellAll() : [];
   }
 
-  /** Sends the node when it is what the stream waits for, or newer than what was told. */
+  /** Sends the node object once it has reached the awaited version, and whenever it is newer than the last one sent. */
   #tellNode(session: Session, node: Node | undefined): DispatcherEffects {
     const { stream } = session;
     if (stream === undefined || node === undefined) return [];
@@ -346,7 +349,7 @@ export class Dispatcher {
     return [{ kind: "session-message", streamId: stream.id, message }];
   }
 
-  /** Tells everyone who has had the first message already. */
+  /** Sends a session message on every stream that has already received its first message. */
   #tellAll(): DispatcherEffects {
     return [...this.#sessions.values()].flatMap(({ id, stream }): DispatcherEffects => {
       if (stream?.toldNode === undefined) return [];

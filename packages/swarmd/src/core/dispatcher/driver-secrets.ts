@@ -1,33 +1,33 @@
 import type { Secret, Task } from "@swarmkit/proto/types";
 import { compareTaskStates } from "@swarmkit/spec";
 
-/** A secret's value, which its driver is to give for one task. */
+/** A request to a secret driver for a secret's value for one task. */
 export interface SecretRequest {
   readonly secret: Secret;
   readonly task: Task;
 }
 
-/** What a driver has given. */
+/** A value returned by a secret driver. */
 export interface DriverValue {
   readonly data: Uint8Array;
-  /** Another task must not have it, and gets a value of its own. */
+  /** True if the value must not be shared with other tasks. */
   readonly doNotReuse: boolean;
 }
 
 type Answer = DriverValue | "awaited" | "refused";
 
 /**
- * Values that drivers give for the tasks of one node, asked for anew for each task. They are kept until the task
- * is sent, and nowhere else.
+ * The values that secret drivers return for one node's tasks. Drivers are queried separately for each task. Values are
+ * kept only here, and only until the task is sent.
  */
 export class DriverSecrets {
-  /** By task, then by secret. */
+  /** Keyed by task ID, then by secret ID. */
   readonly #answers = new Map<string, Map<string, Answer>>();
   #requests: SecretRequest[] = [];
 
-  /** False while a driver is to answer for the task; asks those that were not asked yet. */
+  /** Returns false while the task is waiting for a driver. Queues a request for each secret not yet requested. */
   isReady(task: Task, secrets: readonly Secret[]): boolean {
-    // A task that runs has had its secrets; some drivers make new ones each time that they are asked.
+    // A running task already has its secrets, and some drivers generate a new value on every request.
     const isPastNeed = compareTaskStates(task.status.state, "RUNNING") >= 0;
     if (isPastNeed || secrets.length === 0) return true;
     const answers = this.#answers.get(task.id) ?? new Map<string, Answer>();
@@ -40,20 +40,20 @@ export class DriverSecrets {
     return [...answers.values()].every((answer) => answer !== "awaited");
   }
 
-  /** What drivers are to be asked since the last call. */
+  /** Returns the driver requests queued since the last call. */
   takeRequests(): readonly SecretRequest[] {
     const requests = this.#requests;
     this.#requests = [];
     return requests;
   }
 
-  /** A driver's answer; undefined when it gave none. One for a task that is gone is dropped. */
+  /** Records a driver's response, which is undefined on failure. Responses for removed tasks are dropped. */
   answer(taskId: string, secretId: string, value: DriverValue | undefined): void {
     const answers = this.#answers.get(taskId);
     if (answers?.get(secretId) === "awaited") answers.set(secretId, value ?? "refused");
   }
 
-  /** The secret as the task is to have it, with an id of its own if nobody else may have it. */
+  /** Returns the secret with the task's value. A value that must not be shared gets a task-specific secret ID. */
   find(taskId: string, secret: Secret): Secret | undefined {
     const answer = this.#answers.get(taskId)?.get(secret.id);
     if (answer === undefined || typeof answer === "string") return undefined;
@@ -62,7 +62,7 @@ export class DriverSecrets {
     return { ...secret, id: `${secret.id}.${taskId}`, spec, internal: true };
   }
 
-  /** The task has been sent, or is gone. */
+  /** Drops the values of a task that has been sent or removed. */
   forget(taskId: string): void {
     this.#answers.delete(taskId);
   }

@@ -9,16 +9,16 @@ import type {
 import type { ApiCode, Refusal } from "../lib/outcome.ts";
 import type { DriverValue, SecretRequest } from "./driver-secrets.ts";
 
-/** One server stream of an agent, numbered by the shell; a number is never used again. */
+/** Identifies a server stream to an agent. The shell assigns the IDs and never reuses one. */
 export type StreamId = number;
 
-/** Where an agent runs, as far as its manager knows. */
+/** The machine on which an agent runs, as seen by the manager. */
 export interface Machine {
   readonly hostname: string;
   readonly address: string;
 }
 
-/** What the shell is to do, in this order. */
+/** Actions that the shell must perform, in order. */
 export type DispatcherEffect =
   | {
       readonly kind: "session-message";
@@ -35,13 +35,13 @@ export type DispatcherEffect =
       readonly streamId: StreamId;
       readonly message: TasksMessage;
     }
-  /** `Dispatcher.answerSecret` has to be called for it, also when the driver gives nothing. */
+  /** Queries a secret driver. The shell must then call `Dispatcher.answerSecret`, even if the driver fails. */
   | {
       readonly kind: "ask-driver";
       readonly streamId: StreamId;
       readonly request: SecretRequest;
     }
-  /** Two machines are one node, and this one gets no tasks: an operator has to hear of it. */
+  /** Warns the operator that two machines share a node ID and that the clone gets no tasks. */
   | {
       readonly kind: "copy-found";
       readonly streamId: StreamId;
@@ -49,7 +49,7 @@ export type DispatcherEffect =
       readonly keeper: Machine;
       readonly copy: Machine;
     }
-  /** The stream ends with this status; it is forgotten already, `closeStream` need not be called. */
+  /** Closes the stream with this status. The dispatcher has already dropped it, so `closeStream` need not be called. */
   | {
       readonly kind: "close";
       readonly streamId: StreamId;
@@ -61,28 +61,28 @@ export type DispatcherEffects = readonly DispatcherEffect[];
 
 export interface OpenSessionInput {
   readonly streamId: StreamId;
-  /** From the caller's certificate. */
+  /** Taken from the caller's certificate. */
   readonly nodeId: string;
-  /** Host part of the address that the agent was seen at. */
+  /** The agent's source IP address. */
   readonly address: string;
-  /** The manager that has passed the call on; undefined when the agent is with the leader. */
+  /** The manager that forwarded the request, or undefined if the agent is connected directly to the leader. */
   readonly forwardedBy?: string | undefined;
-  /** Undefined: what is known of the node stays. */
+  /** If undefined, the stored description is kept. */
   readonly description: NodeDescription | undefined;
-  /** Session to resume; "" asks for a new one. */
+  /** The session to resume, or "" to request a new one. */
   readonly sessionId: string;
 }
 
-/** A call within a session. */
+/** A request made within a session. */
 export interface SessionCall {
-  /** From the caller's certificate. */
+  /** Taken from the caller's certificate. */
   readonly nodeId: string;
   readonly sessionId: string;
 }
 
 export interface OpenAssignmentsInput extends SessionCall {
   readonly streamId: StreamId;
-  /** Whole lists of tasks are for old agents, which call Dispatcher.Tasks. Without it: assignments. */
+  /** "tasks" sends full task lists, for old agents that call Dispatcher.Tasks. Defaults to "assignments". */
   readonly form?: "assignments" | "tasks";
 }
 
@@ -90,13 +90,13 @@ export interface TaskStatusInput extends SessionCall {
   readonly updates: readonly UpdateTaskStatusRequestTaskStatusUpdate[];
 }
 
-/** What came of a `SecretRequest`. */
+/** The result of a `SecretRequest`. */
 export interface SecretAnswer {
-  /** The stream for which the driver was asked. */
+  /** The stream for which the driver was queried. */
   readonly streamId: StreamId;
   readonly taskId: string;
   readonly secretId: string;
-  /** Undefined when there is none: the task then fails on its node. */
+  /** Undefined if the driver returned no value. The task then fails on its node. */
   readonly value: DriverValue | undefined;
 }
 
@@ -104,7 +104,7 @@ export interface VolumeStatusInput extends SessionCall {
   readonly updates: readonly UpdateVolumeStatusRequestVolumeStatusUpdate[];
 }
 
-/** Ends a stream with a refusal. */
+/** Returns an effect that closes a stream with an error. */
 export function closeWith(streamId: StreamId, refusal: Refusal): DispatcherEffect {
   return { kind: "close", streamId, code: refusal.code, message: refusal.message };
 }

@@ -1,5 +1,5 @@
-// The dispatcher of one manager: there while it leads, and made anew for each time. What agents ask in between is
-// refused. Its host owns the streams, and does what the returned effects say.
+// Runs a Dispatcher while this manager is the leader, creating a new one for each leadership term. Agent requests are
+// rejected at other times. The host owns the streams and performs the returned effects.
 import type { Peer } from "@swarmkit/proto/types";
 import type { Load } from "../lib/load.ts";
 import type { Outcome } from "../lib/outcome.ts";
@@ -19,13 +19,13 @@ import {
 } from "./effects.ts";
 import { dispatcherStopped } from "./refusals.ts";
 
-/** The manager's store. */
+/** The subset of the manager's store that the dispatcher needs. */
 export interface DispatcherStore {
-  /** The committed state. */
+  /** Returns the committed state. */
   view(): ReadView;
-  /** Runs updates of the leader; false, and nothing is run, when this manager does not lead. */
+  /** Runs a batch of leader writes. Returns false without running it if this manager is not the leader. */
   batch(run: (batch: Batch) => void): boolean;
-  /** Answers once a quorum has confirmed the lead, or with the reason why none does. */
+  /** Calls `done` once a quorum has confirmed this manager's leadership, or with an error if it cannot. */
   readFresh(done: (fresh: Outcome<ReadView>) => void): void;
 }
 
@@ -39,10 +39,10 @@ const nothing: DispatcherEffects = [];
 export class LeaderDispatcher {
   readonly #options: LeaderDispatcherOptions;
   #dispatcher: Dispatcher | undefined;
-  /** Whether the store took the last updates. */
+  /** Whether the store accepted the last batch. */
   #isLeading = false;
   #lastStreamId: StreamId = 0;
-  /** Streams that wait for a quorum. */
+  /** Streams that are waiting for a quorum to confirm leadership. */
   readonly #waiting = new Set<StreamId>();
 
   constructor(options: LeaderDispatcherOptions) {
@@ -53,19 +53,19 @@ export class LeaderDispatcher {
     return this.#dispatcher?.loads ?? [];
   }
 
-  /** Undefined also when the lead is lost, and `stop` is about to tell: a tick could do nothing then. */
+  /** Also returns undefined between the loss of leadership and the call to `stop`, when a tick could do nothing. */
   nextDeadline(): Millis | undefined {
     return this.#isLeading ? this.#dispatcher?.nextDeadline() : undefined;
   }
 
-  /** This manager leads from now on; which managers there are is told next. */
+  /** Called when this manager becomes the leader. Call `setManagers` next. */
   start(): void {
     const dispatcher = new Dispatcher(this.#options);
     this.#dispatcher = dispatcher;
     this.#batch((_, batch) => dispatcher.start(batch, this.#now()));
   }
 
-  /** Sends the agents away, to find the next leader. */
+  /** Disconnects all agents, so that they look for the next leader. */
   stop(): DispatcherEffects {
     const dispatcher = this.#dispatcher;
     this.#dispatcher = undefined;
@@ -90,7 +90,7 @@ export class LeaderDispatcher {
     return this.#batch(tick) ?? nothing;
   }
 
-  /** A number for a stream that is about to be opened. */
+  /** Allocates the ID for a new stream. */
   nextStreamId(): StreamId {
     this.#lastStreamId += 1;
     return this.#lastStreamId;
@@ -103,14 +103,14 @@ export class LeaderDispatcher {
   }
 
   /**
-   * The first message is the whole of what shall run: from a manager that does not know yet that it leads no more,
-   * it would have newer tasks removed. So `done` is called once a quorum has confirmed the lead.
+   * Calls `done` only after a quorum has confirmed leadership. The first message is the node's complete set, so one
+   * sent by a deposed leader would make the agent remove newer tasks.
    */
   openAssignments(input: OpenAssignmentsInput, done: (effects: DispatcherEffects) => void): void {
     const { streamId } = input;
     this.#waiting.add(streamId);
     this.#options.store.readFresh((fresh) => {
-      // The agent may have gone meanwhile.
+      // The agent may have disconnected in the meantime.
       if (!this.#waiting.delete(streamId)) return;
       const refusal = fresh.ok ? dispatcherStopped : fresh;
       const dispatcher = fresh.ok ? this.#dispatcher : undefined;
@@ -119,7 +119,7 @@ export class LeaderDispatcher {
     });
   }
 
-  /** The agent, or the network, has ended it. */
+  /** Handles a stream closed by the agent or the network. */
   closeStream(streamId: StreamId): void {
     this.#waiting.delete(streamId);
     this.#dispatcher?.closeStream(streamId, this.#now());
@@ -145,7 +145,7 @@ export class LeaderDispatcher {
     return this.#batch(update) ?? dispatcherStopped;
   }
 
-  /** Undefined when this manager does not lead. */
+  /** Returns undefined if this manager is not the leader. */
   #batch<T>(run: (dispatcher: Dispatcher, batch: Batch) => T): T | undefined {
     const dispatcher = this.#dispatcher;
     if (dispatcher === undefined) return undefined;

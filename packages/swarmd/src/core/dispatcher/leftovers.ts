@@ -1,5 +1,5 @@
-// Which tasks have to end although their own node does not end them: it has another identity by now, or is down, and
-// somebody else can reach what it has left.
+// Decides which orphaned containers another agent should remove because their own node cannot: the node now has a
+// different identity, or it is down and another agent can reach its containers.
 import type {
   JudgeLeftoversRequest,
   JudgeLeftoversResponse,
@@ -11,20 +11,23 @@ import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { ReadView } from "../store/types.ts";
 
-/** Tasks that one question may name. */
+/** Maximum number of tasks per request. */
 export const leftoversMax = 1000;
 
 /**
- * A task that ends by mistake is worse than one that runs on. So it takes an operator's command, which has removed the
- * node, or the swarm's own wish that another task runs, and not this one. What the store does not know proves nothing: it may
- * be restored from a backup that is older than the task, or another swarm's.
+ * Stopping a task by mistake is worse than leaving it running, so this requires positive evidence: either an operator
+ * removed the node, or the swarm has replaced the task. A task's absence from the store proves nothing, because the
+ * store may have been restored from an older backup or belong to a different swarm.
  */
 export function judgeLeftovers(
   { tasks }: JudgeLeftoversRequest,
   view: ReadView,
 ): Outcome<JudgeLeftoversResponse> {
   if (tasks.length > leftoversMax) {
-    return refuse("invalid-argument", `${tasks.length} tasks; ${leftoversMax} are allowed`);
+    return refuse(
+      "invalid-argument",
+      `the request lists ${tasks.length} tasks; the limit is ${leftoversMax}`,
+    );
   }
   const removed = findCluster(view)?.blacklistedCertificates ?? {};
   const isRemoved = (nodeId: string): boolean => Object.hasOwn(removed, nodeId);
@@ -39,8 +42,8 @@ export function judgeLeftovers(
 }
 
 /**
- * A node that is up ends such a task itself, and keeps its output for whoever asks. One that is down may be back, and
- * until another runs in its place its task is better than none.
+ * A node that is up stops its own tasks and keeps their logs. A node that is down may come back, so its task is left
+ * running until a replacement has been scheduled.
  */
 function isGivenUp({ nodeId, taskId }: Leftover, view: ReadView): boolean {
   const task = view.get("task", taskId);
@@ -49,7 +52,7 @@ function isGivenUp({ nodeId, taskId }: Leftover, view: ReadView): boolean {
   return compareTaskStates(task.desiredState, "COMPLETE") > 0 && hasSuccessor(task, view);
 }
 
-/** Tasks of global services follow each other on one node, which is down. */
+/** A global service's task is replaced only on the same node, which here is down. */
 function hasSuccessor({ serviceId, slot }: Task, view: ReadView): boolean {
   if (slot === 0) return false;
   return view

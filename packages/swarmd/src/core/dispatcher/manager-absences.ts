@@ -1,21 +1,22 @@
-// Which managers the leader has not reached for so long that agents had better not try them.
+// Tracks the managers that have been unreachable from the leader for so long that agents should avoid them.
 //
-// All agents have to be told when that changes. So a manager that restarts, or is late now and then, does not count.
+// Every change must be broadcast to all agents, so a restart or an occasional slow response does not count as an
+// absence.
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import type { Millis } from "../lib/time.ts";
 import { managerGoneMs } from "./limits.ts";
 
 export class ManagerAbsences {
-  /** When each of those that are not reached counts as gone. */
+  /** When each unreachable manager will be considered gone. */
   readonly #deadlines = new DeadlineQueue();
   readonly #gone = new Set<string>();
 
-  /** Node ids. */
+  /** The node IDs of the managers that are considered gone. */
   get gone(): ReadonlySet<string> {
     return this.#gone;
   }
 
-  /** These are not reached now, and all others are. True when one that was gone is back. */
+  /** Sets the complete list of unreachable managers. Returns true if a manager that was gone is reachable again. */
   setUnreached(nodeIds: readonly string[], now: Millis): boolean {
     const goneCount = this.#gone.size;
     const known = [...this.#deadlines.keys(), ...this.#gone];
@@ -29,7 +30,7 @@ export class ManagerAbsences {
     return this.#gone.size < goneCount;
   }
 
-  /** True when another one is gone by now. */
+  /** Returns true if another manager is now considered gone. */
   tick(now: Millis): boolean {
     const due = this.#deadlines.takeDue(now);
     for (const nodeId of due) this.#gone.add(nodeId);

@@ -1,7 +1,9 @@
-// How many agents each manager has, and from that where agents had best turn when they need another one.
+// Counts the agents connected to each manager, and derives the weights that agents use to choose a manager when they
+// reconnect.
 //
-// An agent stays with a manager that works: a move would end its tasks' logs and execs. So a manager that is back has no
-// agents, and without weights most would be with one manager after two failures.
+// An agent stays with a working manager, because moving would interrupt its log streams and exec sessions. A manager
+// that recovers therefore has no agents, and without weights most agents would end up on one manager after two
+// failures.
 import type { Peer, WeightedPeer } from "@swarmkit/proto/types";
 import {
   emptyManagerWeight,
@@ -11,9 +13,9 @@ import {
 } from "./limits.ts";
 
 export class ManagerShares {
-  /** By node: the manager through which its session came. */
+  /** The manager through which each node's session is connected. */
   readonly #managerOf = new Map<string, string>();
-  /** By manager: how many those are. */
+  /** The number of sessions per manager. */
   readonly #counts = new Map<string, number>();
 
   set(nodeId: string, managerId: string): void {
@@ -31,7 +33,10 @@ export class ManagerShares {
     else this.#counts.set(managerId, count);
   }
 
-  /** A manager weighs the more, the more it lacks of an equal share. Those that are `gone` have none. */
+  /**
+   * The further a manager is below an equal share of the agents, the higher its weight. Managers in `gone` get no
+   * share.
+   */
   weigh(peers: readonly Peer[], gone: ReadonlySet<string>): readonly WeightedPeer[] {
     const total = this.#managerOf.size;
     const sharing = peers.filter(({ nodeId }) => !gone.has(nodeId)).length;

@@ -1,5 +1,5 @@
-// The dispatcher's writes of nodes, and of tasks whose node is lost. Writes: Node.Status,
-// Node.Description, Task.Status.
+// The dispatcher's writes to nodes, and to the tasks of lost nodes. Writes Node.Status, Node.Description and
+// Task.Status.
 import type { Node, NodeDescription, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
 import { isEqual } from "../lib/equal.ts";
@@ -10,13 +10,13 @@ const unknownMessage = 'Node moved to "unknown" state due to leadership change i
 export const heartbeatFailure = "heartbeat failure";
 export const unknownHeartbeatFailure = 'heartbeat failure for node in "unknown" state';
 
-/** The node is there. Nothing is written when all of it is known already. */
+/** Marks the node READY. Skips the write if nothing has changed. */
 export function markReady(
   nodeId: string,
   report: {
     readonly address: string;
     readonly description: NodeDescription | undefined;
-    /** What an operator has to know although the node is there. */
+    /** A warning for the operator, shown even though the node is READY. */
     readonly message?: string;
   },
   store: Batch,
@@ -28,7 +28,7 @@ export function markReady(
   }));
 }
 
-/** What an operator has to know of a node that is there; empty when it is as it should be. */
+/** Sets the status message of a READY node. An empty message clears the warning. */
 export function noteReady(nodeId: string, message: string, store: Batch): void {
   changeNode(nodeId, store, (node) => {
     if (node.status.state !== "READY") return node;
@@ -36,7 +36,7 @@ export function noteReady(nodeId: string, message: string, store: Batch): void {
   });
 }
 
-/** The node may be there. One that is known to be DOWN stays so. */
+/** Marks the node UNKNOWN, unless it is already DOWN. */
 export function markUnknown(nodeId: string, store: Batch): void {
   changeNode(nodeId, store, (node) => {
     if (node.status.state === "DOWN") return node;
@@ -51,7 +51,7 @@ export function markDown(nodeId: string, message: string, store: Batch): void {
   }));
 }
 
-/** Gives up the tasks that may still run on a node which has been down for long. */
+/** Marks the non-terminal tasks of a node that has been down for a long time as ORPHANED. */
 export function orphanTasks(
   nodeId: string,
   stamp: { readonly leaderId: string; readonly now: Millis },

@@ -1,4 +1,5 @@
-// Refusals of the dispatcher. The texts are SwarmKit's where it has one: agents' logs and tools know them.
+// The dispatcher's errors. Where SwarmKit has the same error, its wording is used, because tools and log readers
+// recognize it.
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import { sessionsMax, sparesMax } from "./limits.ts";
 
@@ -9,7 +10,7 @@ export const dispatcherStopped: Refusal = refuse("aborted", "dispatcher is stopp
 export const mustDisconnect: Refusal = refuse("aborted", "node must disconnect");
 export const streamReplaced: Refusal = refuse(
   "aborted",
-  "a newer stream of this session replaces it",
+  "replaced by a newer stream for the same session",
 );
 export const foreignTask: Refusal = refuse(
   "permission-denied",
@@ -17,12 +18,12 @@ export const foreignTask: Refusal = refuse(
 );
 export const tooManySessions: Refusal = refuse(
   "resource-exhausted",
-  `this manager has ${sessionsMax} sessions already: remove nodes that are gone`,
+  `this manager has reached its limit of ${sessionsMax} sessions: remove unused nodes`,
 );
 
 export const tooManySpares: Refusal = refuse(
   "resource-exhausted",
-  `${sparesMax} machines are copies of this node already: empty their state directories and join again`,
+  `this node already has ${sparesMax} clones: empty their state directories and join them again`,
 );
 
 export function tooManyRegistrations(nodeId: string): Refusal {

@@ -1,4 +1,4 @@
-// What stands for an object in its removal: the id, and nothing else.
+// Placeholder objects for REMOVE assignments. Only the ID is set.
 import type { Config, Secret, Task } from "@swarmkit/proto/types";
 import { emptyAnnotations, emptyMeta } from "../model/empty.ts";
 

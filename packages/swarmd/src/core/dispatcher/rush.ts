@@ -5,31 +5,34 @@ import type { Commit, StoreEvent } from "../store/types.ts";
 import { batchWaitMsMax, batchWaitMsMin, rushMsMax, rushTasksMin } from "./limits.ts";
 
 /**
- * Notices that tasks are made or ended in masses. Until they have their places, or all are told to stop, every node is
- * about to get more than it has: told of all at once, it costs its manager a message and a call or two, and not as many
- * for each task.
+ * Detects bursts in which many tasks are created or stopped. Assignments are held back until all those tasks have been
+ * scheduled or marked for shutdown. Each node then costs the manager one message and one or two requests in total,
+ * rather than per task.
  */
 export class Rush {
-  /** Tasks that wait for a place since it began. */
+  /** The number of tasks created during the burst that are still unscheduled. */
   #placelessCount = 0;
-  /** Whether tasks are ended in it: of that nothing tells whether another step follows. */
+  /** Whether the burst includes stopped tasks, for which there is no way to tell whether more will follow. */
   #hasEnds = false;
   #endsAt: Millis = Number.NEGATIVE_INFINITY;
   #endsAtLast: Millis = Number.NEGATIVE_INFINITY;
-  /** When to look whether it is over early: all have their places, and a service's next step would be written by then. */
+  /**
+   * When to check whether the burst has ended early: all tasks are scheduled, and a service's next step would have been
+   * written by then.
+   */
   #looksAt: Millis = Number.POSITIVE_INFINITY;
 
-  /** When it is over, unless more tasks come; long ago when there is none. */
+  /** When the burst ends unless more tasks arrive. In the past if there is no burst. */
   get endsAt(): Millis {
     return this.#endsAt;
   }
 
-  /** When it may be over, if `tick` is called then. */
+  /** The earliest time at which a call to `tick` may end the burst. */
   get mayEndAt(): Millis {
     return Math.min(this.#endsAt, this.#looksAt);
   }
 
-  /** `isMoreWritten`: tasks have been made whose commit is yet to come. */
+  /** `isMoreWritten` is true if more tasks have been created but not yet committed. */
   tick(isMoreWritten: boolean, now: Millis): void {
     if (now < this.#looksAt) return;
     this.#looksAt = Number.POSITIVE_INFINITY;
@@ -48,14 +51,14 @@ export class Rush {
     if (added === 0 && !isEnding) return;
     this.#placelessCount += added;
     this.#hasEnds ||= isEnding;
-    // A large service gets its tasks in steps: the next may follow.
+    // A large service's tasks are created in steps, so another step may follow.
     const pauseEndsAt = this.#placelessCount > 0 ? Infinity : now + batchWaitMsMax;
     this.#endsAt = Math.min(pauseEndsAt, this.#endsAtLast);
     this.#looksAt = this.#placelessCount > 0 || this.#hasEnds ? Infinity : now + batchWaitMsMin;
   }
 }
 
-/** How many tasks without a place there are more after an event. */
+/** Returns the change in the number of unscheduled tasks that an event causes. */
 function countAdded(event: StoreEvent): number {
   if (event.table !== "task") return 0;
   if (event.kind === "create") return countPlaceless(event.object);
@@ -67,7 +70,7 @@ function countPlaceless({ nodeId, status }: Task): number {
   return nodeId === "" && !isTerminal(status.state) ? 1 : 0;
 }
 
-/** Whether a node is to be told that a task has to stop, or can be forgotten. */
+/** Whether the event tells a node to stop or remove a task. */
 function isEnd(event: StoreEvent): boolean {
   if (event.table !== "task" || event.object.nodeId === "" || event.kind === "create") return false;
   return event.kind === "remove" || (isWanted(event.old) && !isWanted(event.object));

@@ -31,12 +31,12 @@ import {
 } from "./refusals.ts";
 import { Strain } from "./strain.ts";
 
-/** The agent's session stream, with the node as it was last told. */
+/** An agent's session stream, with the node object last sent on it. */
 export interface SessionStream {
   readonly id: StreamId;
-  /** Version of the node that must be committed before the first message. */
+  /** The node version that must be committed before the first message is sent. */
   readonly awaitedVersion: number;
-  /** Undefined before the first message. */
+  /** Undefined until the first message is sent. */
   toldNode: Node | undefined;
 }
 
@@ -44,15 +44,15 @@ export interface Session {
   readonly id: string;
   readonly nodeId: string;
   stream: SessionStream | undefined;
-  /** Whether a call has named it: its agent knows it. */
+  /** Whether a request has used this session ID, which proves that the agent received it. */
   isUsed: boolean;
-  /** When its machine came first, as far as its sessions tell. */
+  /** When the session's machine first registered, as far as its session history shows. */
   readonly since: Millis;
 }
 
 export interface RegisterOptions {
   readonly since: Millis;
-  /** Not bound by how often nodes may register. */
+  /** Exempts the registration from the rate limit. */
   readonly isUrgent: boolean;
 }
 
@@ -61,20 +61,22 @@ interface Registrations {
   readonly lastAt: Millis;
 }
 
-/** Live sessions by node, when each must have given a sign of life, and how often nodes register. */
+/** Tracks live sessions by node, their heartbeat deadlines, and each node's registration rate. */
 export class SessionTable {
   readonly #ids: IdSource;
   readonly #prng: Prng;
   readonly #sessions = new Map<string, Session>();
-  /** Nodes with a session, and nodes that have yet to find this leader. */
+  /** Deadlines for nodes that have a session or have not yet connected to this leader. */
   readonly #deadlines = new DeadlineQueue();
-  /** Nodes that have yet to find this leader, when the last one has, and until when they are waited for at most. */
+  /**
+   * The nodes that have not yet connected to this leader, when one last connected, and the final deadline for the rest.
+   */
   readonly #awaited = new Set<string>();
   #cameBackAt: Millis = Number.NEGATIVE_INFINITY;
   #awaitedUntil: Millis = Number.NEGATIVE_INFINITY;
-  /** Nodes that were given time because this manager was held up, and that have not been heard since. */
+  /** Nodes whose deadline was extended because this manager stalled, and that have not sent a heartbeat since. */
   readonly #spared = new Set<string>();
-  /** Until when they were given time. */
+  /** The extended deadline. */
   #sparedUntil: Millis = Number.NEGATIVE_INFINITY;
   readonly #strain = new Strain();
   readonly #registrations = new Map<string, Registrations>();
@@ -96,7 +98,7 @@ export class SessionTable {
     return this.#sessions.values();
   }
 
-  /** The live session that the call names. */
+  /** Returns the live session that the request refers to. */
   check(call: SessionCall): Outcome<Session> {
     const session = this.#sessions.get(call.nodeId);
     if (session === undefined) return nodeNotRegistered;
@@ -105,7 +107,7 @@ export class SessionTable {
     return succeed(session);
   }
 
-  /** Begins a session in place of the node's earlier one. */
+  /** Starts a session, replacing the node's previous one. */
   register(
     nodeId: string,
     now: Millis,
@@ -120,21 +122,24 @@ export class SessionTable {
     return succeed(session);
   }
 
-  /** A sign of life: gives the time in which the next is expected, and puts off the node's end. */
+  /** Records a heartbeat and extends the node's deadline. Returns the time until the next heartbeat is expected. */
   beat(nodeId: string, periodMs: Millis, now: Millis): Millis {
     this.#spared.delete(nodeId);
-    // The first to find a new leader must not beat as if they were all.
+    // Count the awaited nodes too, so that the first to reach a new leader do not get too short a period.
     const nodesCount = this.#sessions.size + this.#awaited.size;
     const paceMs = (nodesCount * 1000) / heartbeatsPerSecondMax;
     const aboutMs = this.#withJitter(this.#strain.stretch(Math.max(periodMs, paceMs)));
     const stepMs = Math.min(heartbeatStepMsMax, periodMs * heartbeatStepShareMax);
     const chosenMs = Math.floor((now + aboutMs) / stepMs) * stepMs - now;
-    // What is read after a pause was sent during it: its sender may have lost the session since.
+    // A heartbeat read after a stall was sent during it, and its sender may have lost the session since.
     this.#deadlines.set(nodeId, Math.max(now + chosenMs * gracePeriods, this.#sparedUntil));
     return chosenMs;
   }
 
-  /** Of a node that has to connect anew something is expected within the usual periods, or those of a new leader's nodes. */
+  /**
+   * Shortens the deadline of a disconnected node to the normal grace period, or to the longer one that follows a leader
+   * change.
+   */
   connectionLost(nodeId: string, periodMs: Millis, now: Millis): void {
     const periods = this.#awaited.size > 0 ? gracePeriodsUnknown : gracePeriods;
     const latest = Math.max(now + periodMs * periods, this.#sparedUntil);
@@ -142,7 +147,7 @@ export class SessionTable {
     if (deadline !== undefined && deadline > latest) this.#deadlines.set(nodeId, latest);
   }
 
-  /** Nodes that have to find this leader get more time. */
+  /** Sets extended deadlines for the nodes that have to find this new leader. */
   awaitNodes(nodeIds: readonly string[], periodMs: Millis, now: Millis): void {
     this.#awaitedUntil = now + nodeIds.length * comebackMsPerNodeMax;
     for (const nodeId of nodeIds) {
@@ -152,7 +157,7 @@ export class SessionTable {
     }
   }
 
-  /** The session ends; how often its node has registered is remembered. */
+  /** Ends the node's session, but keeps its registration count for rate limiting. */
   end(nodeId: string): Session | undefined {
     const session = this.#sessions.get(nodeId);
     this.#sessions.delete(nodeId);
@@ -162,16 +167,16 @@ export class SessionTable {
     return session;
   }
 
-  /** The node itself is gone. */
+  /** Drops all state for a removed node. */
   forget(nodeId: string): Session | undefined {
     this.#registrations.delete(nodeId);
     return this.end(nodeId);
   }
 
   /**
-   * Nodes that have been silent for too long. A manager that was paused, or had no CPU, was deaf itself, and its
-   * agents have lost their sessions meanwhile: all get the time of a change of leaders to come back, once, or
-   * they would be DOWN with their heartbeats unread.
+   * Returns the nodes whose heartbeat deadline has passed. If this manager was paused or starved of CPU, it missed
+   * heartbeats and its agents have lost their sessions. Every node then gets one extension, as long as after a leader
+   * change, so that it is not marked DOWN while its heartbeats are still unread.
    */
   takeSilent(now: Millis, periodMs: Millis): readonly string[] {
     const wasDeaf = now - (this.#deadlines.next() ?? now) > timerLatenessMsMax;
@@ -184,13 +189,16 @@ export class SessionTable {
     for (const nodeId of all) {
       if (this.#spared.has(nodeId)) continue;
       this.#spared.add(nodeId);
-      // Who was asked to beat less often may have longer already.
+      // A node with a long heartbeat period may already have a later deadline.
       this.#deadlines.set(nodeId, Math.max(this.#deadlines.get(nodeId) ?? 0, this.#sparedUntil));
     }
     return silent;
   }
 
-  /** While nodes keep finding this leader, the others are on their way. Answers those that are not waited for any more. */
+  /**
+   * Extends the deadlines of awaited nodes as long as others keep reconnecting. Returns the nodes that have really
+   * timed out.
+   */
   #waitOn(due: readonly string[], now: Millis): readonly string[] {
     const until = Math.min(this.#cameBackAt + comebackMsMin, this.#awaitedUntil);
     if (now >= until) {
@@ -202,7 +210,10 @@ export class SessionTable {
     return due.filter((nodeId) => !this.#awaited.has(nodeId));
   }
 
-  /** Many nodes are looked at together: most have beaten since their deadline was set, and each look costs as much. */
+  /**
+   * Rounds the deadline up so that many nodes are checked together. Most have sent a heartbeat by then, and each wakeup
+   * has a fixed cost.
+   */
   nextDeadline(): Millis | undefined {
     const next = this.#deadlines.next();
     return next === undefined ? undefined : Math.ceil(next / silenceStepMs) * silenceStepMs;
@@ -212,7 +223,7 @@ export class SessionTable {
     const known = this.#registrations.get(nodeId);
     const isRecent = known !== undefined && now - known.lastAt <= registrationWindowMs;
     const count = isRecent ? known.count + 1 : 1;
-    // Refused attempts do not count, or an eager agent would never get in again.
+    // Rejected attempts are not counted, or an agent that retries quickly would be locked out forever.
     if (count > registrationsMax) return false;
     this.#registrations.set(nodeId, { count, lastAt: now });
     return true;
@@ -224,7 +235,7 @@ export class SessionTable {
   }
 }
 
-/** In which so many nodes that have lost their sessions at once have to be back. */
+/** Returns the time allowed for `nodeCount` nodes to reconnect after they all lose their sessions at once. */
 function toComebackMs(nodeCount: number, periodMs: Millis): Millis {
   return Math.max(periodMs * gracePeriodsUnknown, nodeCount * comebackMsPerNode, comebackMsMin);
 }

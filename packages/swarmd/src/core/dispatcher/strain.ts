@@ -2,14 +2,14 @@ import type { Millis } from "../lib/time.ts";
 import { heartbeatPeriodMsStrained, reliefWindowMs, strainMax, strainWindowMs } from "./limits.ts";
 
 /**
- * How far this manager is behind with its work, by its own timers, and what that makes of the heartbeats' period. A
- * manager that cannot even take the heartbeats would lose its sessions, and have the more to do for it.
+ * Detects overload from the lateness of this manager's own timers, and lengthens the heartbeat period in response. A
+ * manager that cannot keep up with heartbeats would lose sessions, which would increase its load further.
  */
 export class Strain {
   #factor = 1;
   #changedAt: Millis = Number.NEGATIVE_INFINITY;
 
-  /** A timer went off, late or not. */
+  /** Records whether a timer fired late. */
   note(isLate: boolean, now: Millis): void {
     if (now - this.#changedAt < (isLate ? strainWindowMs : reliefWindowMs)) return;
     if (!isLate && this.#factor === 1) return;
@@ -17,7 +17,7 @@ export class Strain {
     this.#changedAt = now;
   }
 
-  /** The period to ask for in place of the usual one. */
+  /** Returns the heartbeat period adjusted for overload. */
   stretch(periodMs: Millis): Millis {
     return Math.max(periodMs, Math.min(periodMs * this.#factor, heartbeatPeriodMsStrained));
   }

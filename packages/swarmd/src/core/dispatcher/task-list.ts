@@ -3,12 +3,12 @@ import type { ReadView } from "../store/types.ts";
 import { isForAgent, isWorthSending } from "./task-news.ts";
 
 /**
- * What an agent from before Assignments is told: all of its tasks each time, without what they need. Such an
- * agent knows neither secrets nor configs.
+ * Builds messages for agents that predate the Assignments RPC. Each message lists all of the node's tasks and no
+ * dependencies, since such agents support neither secrets nor configs.
  */
 export class TaskList {
   readonly #nodeId: string;
-  /** As the agent knows them. */
+  /** The tasks as last sent to the agent. */
   readonly #told = new Map<string, Task>();
   readonly #noted = new Set<string>();
 
@@ -16,12 +16,12 @@ export class TaskList {
     this.#nodeId = nodeId;
   }
 
-  /** Tasks that have changed since the last message. */
+  /** The number of tasks that have changed since the last message. */
   get notedCount(): number {
     return this.#noted.size;
   }
 
-  /** A task of this node has changed. */
+  /** Records a change to one of this node's tasks. */
   note(task: Task): void {
     if (!isForAgent(task)) return;
     const told = this.#told.get(task.id);

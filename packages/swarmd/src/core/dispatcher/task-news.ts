@@ -1,14 +1,17 @@
-// Which changes of a task its agent has to hear of. Most are the agent's own reports, and are no news to it.
+// Decides which task updates must be sent to the agent. Most updates are the agent's own status reports and are not
+// sent back.
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates } from "@swarmkit/spec";
 import { isEqual } from "../lib/equal.ts";
 
-/** Nothing may be sent before the scheduler has spoken. */
+/** A task is not sent until the scheduler has assigned it. */
 export function isForAgent({ status }: Task): boolean {
   return compareTaskStates(status.state, "ASSIGNED") >= 0;
 }
 
-/** An agent is told of all changes until it has taken the task on, then only of what it did not do. */
+/**
+ * Every change is sent until the agent accepts the task. After that, changes that affect only the status are skipped.
+ */
 export function isWorthSending(sent: Task, task: Task): boolean {
   if (sent === task) return false;
   if (task.status.state === "ASSIGNED" || task.desiredState !== sent.desiredState) return true;

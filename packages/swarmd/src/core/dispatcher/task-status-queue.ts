@@ -10,7 +10,7 @@ import { statusUpdatesMax, statusWritesMax } from "./limits.ts";
 import { Pacer } from "./pacer.ts";
 import { foreignTask } from "./refusals.ts";
 
-/** What agents report of their tasks, merged per task until it is written. */
+/** Buffers the task statuses that agents report, keeping the latest per task until it is written. */
 export class TaskStatusQueue {
   readonly #leaderId: string;
   readonly #pacer = new Pacer();
@@ -21,8 +21,8 @@ export class TaskStatusQueue {
   }
 
   /**
-   * Takes in a whole report, or nothing of it when it speaks of another node's task. Tasks that are
-   * gone are passed over: the agent hears of it by its assignments.
+   * Queues a report, or rejects all of it if it includes another node's task. Statuses for removed tasks are ignored,
+   * since the agent learns of the removal through its assignments.
    */
   add(input: TaskStatusInput, view: ReadView): Outcome<void> {
     const accepted: [string, TaskStatus][] = [];
@@ -34,7 +34,7 @@ export class TaskStatusQueue {
     }
     for (const [taskId, status] of accepted) {
       const waiting = this.#waiting.get(taskId);
-      // Calls may overtake each other: the task does not go back.
+      // Requests may arrive out of order, and a task's state must not move backward.
       if (waiting === undefined || !goesBack(waiting, status)) this.#waiting.set(taskId, status);
     }
     return succeed(undefined);
@@ -44,13 +44,13 @@ export class TaskStatusQueue {
     return { name: "task-statuses", used: this.#waiting.size, max: statusUpdatesMax };
   }
 
-  /** When `flush` will write; undefined when nothing waits. */
+  /** When `flush` will next write, or undefined if the queue is empty. */
   get flushAt(): Millis | undefined {
     if (this.#waiting.size === 0) return undefined;
     return this.#waiting.size >= statusUpdatesMax ? Number.NEGATIVE_INFINITY : this.#pacer.freeAt;
   }
 
-  /** Writes what waits, unless it is to wait on. Of very much the oldest part is written, and the rest in a moment. */
+  /** Writes the queued statuses if they are due. A large backlog is written in several batches, oldest first. */
   flush(store: Batch, now: Millis): void {
     const { flushAt } = this;
     if (flushAt === undefined || now < flushAt) return;
@@ -76,7 +76,7 @@ export class TaskStatusQueue {
   }
 }
 
-/** True also for a state that this version does not know: it has no place in the order. */
+/** Also returns true for a state unknown to this version, since it cannot be ordered. */
 function goesBack(from: TaskStatus, to: TaskStatus): boolean {
   return !(compareTaskStates(to.state, from.state) >= 0);
 }

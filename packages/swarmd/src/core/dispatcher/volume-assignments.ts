@@ -7,18 +7,18 @@ import type {
 import type { ReadView } from "../store/types.ts";
 import type { Dependencies } from "./dependencies.ts";
 
-/** What of the cluster's volumes is news for a node. */
+/** The volume changes to send to a node. */
 interface VolumeChanges {
-  /** Volumes to mount, each after the secrets for it. */
+  /** Volumes to mount, each preceded by its secrets. */
   readonly given: readonly Assignment[];
-  /** Volumes to let go of, then secrets that nothing needs any more. */
+  /** Volumes to release, followed by the secrets that are no longer needed. */
   readonly withdrawn: readonly Assignment[];
 }
 
 /**
- * The volumes that one stream's agent has been told to have. It is given a volume once the plug-in has
- * published it to the node, and is told to let go of it even if this stream never gave it: an agent that
- * comes back may still have it mounted, and the volume waits for its word.
+ * Tracks the volumes assigned on one stream. A volume is assigned once the plugin has published it to the node. Its
+ * release is requested even if this stream never assigned it, because a reconnecting agent may still have it mounted,
+ * and unpublishing waits for the agent's confirmation.
  */
 export class VolumeAssignments {
   readonly #nodeId: string;
@@ -49,7 +49,7 @@ export class VolumeAssignments {
     });
     this.#noted.clear();
     const isGiven = ({ state }: (typeof changes)[number]): boolean => state === "PUBLISHED";
-    // First what is given: a secret that changes hands is not dropped.
+    // Assign before withdrawing, so that a secret that moves between volumes is not removed.
     const given = changes.filter(isGiven).flatMap(({ assignment }) => this.#give(assignment, view));
     const withdrawn = changes
       .filter((change) => !isGiven(change))
@@ -69,7 +69,7 @@ export class VolumeAssignments {
     return [...this.#dependencies.take(volume.id, references, view), { volume }];
   }
 
-  /** `asked` is there when the node's word is waited for. */
+  /** `asked` is set if the volume is waiting for the node to confirm its release. */
   #withdraw(id: string, asked: VolumeAssignment | undefined): readonly Assignment[] {
     const volume = this.#held.get(id) ?? (this.#withdrawn.has(id) ? undefined : asked);
     this.#held.delete(id);

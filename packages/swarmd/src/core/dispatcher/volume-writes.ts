@@ -1,7 +1,7 @@
 import type { VolumePublishStatus } from "@swarmkit/proto/types";
 import type { Batch } from "../store/types.ts";
 
-/** The node has let go of the volume, as it was asked to: now the plug-in may take it from the node. */
+/** Records that the node has released the volume as requested, so that the plugin can now unpublish it. */
 export function markUnpublished(volumeId: string, nodeId: string, store: Batch): void {
   const isMeant = (status: VolumePublishStatus): boolean =>
     status.nodeId === nodeId && status.state === "PENDING_NODE_UNPUBLISH";

@@ -1,16 +1,17 @@
-// `swarmctl stack deploy` tells versions of a secret or config apart by a digest of the content, in a label and in the
-// name. Its key is the cluster id, which is public, so a client that sees a digest can check guesses of the content.
+// Hides content digests. `swarmctl stack deploy` distinguishes versions of a secret or config by a keyed digest of the
+// content, stored in a label and in the name. The key is the public cluster ID, so a client that sees a digest could
+// use it to test guesses of the content.
 import type { Annotations } from "@swarmkit/proto/types";
 
 const contentLabel = "swarmkit.ts.content";
 const placeholder = "xxxxxxxxxxxx";
 
-/** `STACK_NAME-DIGEST`, where a long stack name is cut off before its underscore. */
+/** Matches `STACK_NAME-DIGEST`, including names truncated before the underscore because the stack name is long. */
 const versionName = /^(?=.*_|.{64}$)(.+-)[0-9a-f]{12}$/;
 
-/** A name, path or message with a placeholder for the digest in each version's name. */
+/** Replaces the digest of every versioned name in a name, path or message with a placeholder. */
 export function hideDigests(text: string): string {
-  // Without the lookbehind, a client's long run of hyphens would take quadratic time.
+  // Without the lookbehind, a long run of hyphens in client input would take quadratic time.
   return text.replace(/(?<![\w.-])[\w.-]*\w/g, (word) =>
     word.replace(versionName, `$1${placeholder}`),
   );

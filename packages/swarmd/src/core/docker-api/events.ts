@@ -1,4 +1,4 @@
-// What happens to the swarm's objects, as events of Docker's API.
+// Converts changes to swarm objects into Docker API events.
 import type {
   Meta,
   Node,
@@ -18,7 +18,7 @@ export interface ClusterEvent {
   readonly time: Pick<Timestamp, "seconds" | "nanos">;
 }
 
-/** The objects that Docker's API has events of. */
+/** The object types for which the Docker API has events. */
 export const eventKinds = ["node", "service", "network", "secret", "config"] as const;
 
 const actions: ReadonlyMap<string, string> = new Map([
@@ -27,7 +27,10 @@ const actions: ReadonlyMap<string, string> = new Map([
   ["WATCH_ACTION_REMOVE", "remove"],
 ]);
 
-/** Undefined for a change that Docker's API has no event of. `now` is for removals, which no object tells of. */
+/**
+ * Returns undefined if the Docker API has no event for the change. `now` is used for removals, which have no stored
+ * timestamp.
+ */
 export function toClusterEvent(
   { action: code, object, oldObject }: WatchMessageEvent,
   now: Timestamp,
@@ -107,7 +110,7 @@ function describeNode({
   };
 }
 
-/** On one line. */
+/** Serializes an event as one line of JSON. */
 export function writeEvent({ action, attributes, id, scope, time, type }: ClusterEvent): string {
   const fields = {
     ...describeAgain({ action, attributes, id, type }),
@@ -117,12 +120,12 @@ export function writeEvent({ action, attributes, id, scope, time, type }: Cluste
     scope,
     time: time.seconds,
   };
-  // Nanoseconds have more digits than a number holds.
+  // A nanosecond timestamp exceeds the precision of a JavaScript number.
   const nanos = `${time.seconds}${String(time.nanos).padStart(9, "0")}`;
   return `${JSON.stringify(fields).slice(0, -1)},"timeNano":${nanos}}\n`;
 }
 
-/** Where events of containers and images had all of it before there were others; clients still read it there. */
+/** Returns the legacy top-level fields of container and image events, which some clients still read. */
 function describeAgain({
   action: status,
   attributes,
@@ -133,11 +136,11 @@ function describeAgain({
   return type === "image" ? { status, id } : {};
 }
 
-/** Keys that look for the beginning of an id or a name, whatever the event is about. */
+/** Filter keys that match a prefix of the ID or name, regardless of the event type. */
 const prefixKeys = [
   ...["container", "plugin", "volume", "network", "node", "service", "secret", "config", "daemon"],
 ];
-/** Actions that are followed by more, as `exec_create: ls`. */
+/** Actions that can have a suffix, such as `exec_create: ls`. */
 const openActions = ["health_status", "exec_create", "exec_start", "exec_die"];
 
 export function isWanted(event: ClusterEvent, filters: Filters): boolean {

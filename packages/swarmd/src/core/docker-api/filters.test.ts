@@ -25,7 +25,7 @@ test.each([null, "", "{}"])("%j is no filter", (text) => {
 test.each(["nonsense", "[]", "null", "7", '{"name":7}', '{"name":[7]}', '{"name":"web"}'])(
   "%s is refused",
   (text) => {
-    const message = `invalid filter: ${text} is not {"KEY":["VALUE"]}`;
+    const message = `invalid filter: ${text} does not have the form {"KEY":["VALUE"]}`;
     expect(readFilters(text)).toEqual({ ok: false, code: "invalid-argument", message });
   },
 );

@@ -1,14 +1,14 @@
-// What lists are narrowed by: keys with values, of which one must fit; of labels all must.
+// Docker API list filters. Each key has values of which any one must match, except for labels, which must all match.
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 
 export type Filters = ReadonlyMap<string, readonly string[]>;
 
-/** Keys and values in one request. */
+/** Maximum number of filter values in one request. */
 const valuesMax = 10_000;
 
 /**
- * Reads the parameter `filters`. Go's clients send `{"label":{"a=b":true}}`, others `{"label":["a=b"]}`. With `known`, other
- * keys are refused.
+ * Parses the `filters` parameter. Go clients send `{"label":{"a=b":true}}`, and others send `{"label":["a=b"]}`. If
+ * `known` is given, other keys are rejected.
  */
 export function readFilters(text: string | null, known?: readonly string[]): Outcome<Filters> {
   if (text === null || text === "") return succeed(new Map());
@@ -16,7 +16,7 @@ export function readFilters(text: string | null, known?: readonly string[]): Out
   if (entries === undefined) {
     return refuse(
       "invalid-argument",
-      `invalid filter: ${text.slice(0, 100)} is not {"KEY":["VALUE"]}`,
+      `invalid filter: ${text.slice(0, 100)} does not have the form {"KEY":["VALUE"]}`,
     );
   }
   const unknown = entries.find(([key]) => known !== undefined && !known.includes(key));
@@ -55,7 +55,7 @@ function isObject(value: unknown): value is object {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Labels as managers take them: an empty value fits any. */
+/** Converts label filters to the Control API's form, in which an empty value matches any value. */
 export function readLabels(filters: Filters, key = "label"): Readonly<Record<string, string>> {
   return Object.fromEntries((filters.get(key) ?? []).map(splitLabel));
 }
@@ -65,18 +65,18 @@ export function splitLabel(text: string): readonly [key: string, value: string] 
   return at === -1 ? [text, ""] : [text.slice(0, at), text.slice(at + 1)];
 }
 
-/** Whether there is a label as `key` or `key=value` asks for it. */
+/** Whether the labels match a `key` or `key=value` filter. */
 export function hasLabel(labels: Readonly<Record<string, string>>, asked: string): boolean {
   const [key, value] = splitLabel(asked);
   return Object.hasOwn(labels, key) && (value === "" || labels[key] === value);
 }
 
-/** Whether a value is one of those asked for, or none is. */
+/** Whether the filter is absent or contains the value. */
 export function matches(filters: Filters, key: string, value: string): boolean {
   return filters.get(key)?.includes(value) ?? true;
 }
 
-/** Whether a value begins with one of those asked for, or none is. */
+/** Whether the filter is absent or contains a prefix of one of the values. */
 export function matchesPrefix(
   filters: Filters,
   key: string,
@@ -88,8 +88,8 @@ export function matchesPrefix(
 }
 
 /**
- * Whether a value has one of those asked for somewhere in it, or none is. `^` and `$` stand for its ends; the rest of
- * Docker's regular expressions is taken for text, as one of them can keep a manager busy for ever.
+ * Whether the filter is absent or contains a substring of the value. `^` and `$` anchor the match. Other regular
+ * expression syntax, which Docker supports, is treated literally, because a crafted pattern could hang the manager.
  */
 export function matchesPart(filters: Filters, key: string, value: string): boolean {
   const marked = `^${value}$`;

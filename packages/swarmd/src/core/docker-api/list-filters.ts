@@ -1,4 +1,5 @@
-// Docker's filters in the words of the Control API. What that has no filter for is sorted out afterwards.
+// Translates Docker API filters to Control API filters. Filters without an equivalent are applied to the results
+// afterward.
 import type {
   ListNodesRequestFilters,
   ListSecretsRequestFilters,
@@ -17,7 +18,7 @@ export const filterKeys = {
   data: ["name", "names", "id", "label"],
 } as const;
 
-/** Names and ids are looked up by their beginning. */
+/** Names and IDs are matched by prefix. */
 function toCommon(
   filters: Filters,
 ): Pick<ListServicesRequestFilters, "namePrefixes" | "idPrefixes" | "labels"> {
@@ -67,7 +68,7 @@ const taskStates: ReadonlyMap<string, TaskState> = new Map(
   ).map((state) => [state.toLowerCase(), state]),
 );
 
-/** `service` and `node` are ids by now. */
+/** The `service` and `node` filters must already be resolved to IDs. */
 export function toTaskFilters(filters: Filters): Outcome<Partial<ListTasksRequestFilters>> {
   const states = readWords(filters, "desired-state", taskStates);
   if (!states.ok) return states;
@@ -81,7 +82,7 @@ export function toTaskFilters(filters: Filters): Outcome<Partial<ListTasksReques
   });
 }
 
-/** An unknown word is an error of the server's to Docker, and so to those who match it. */
+/** Docker reports an unknown value as a server error, and clients expect the same here. */
 function readWords<Value>(
   filters: Filters,
   key: string,

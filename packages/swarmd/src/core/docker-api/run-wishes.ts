@@ -1,4 +1,5 @@
-// Where a container of `docker run` is to go. Docker's first Swarm took these wishes from its environment, or from labels.
+// Parses the placement constraints and affinities of a `docker run` container. Classic Docker Swarm read them from
+// environment variables or labels.
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 
 export interface Wish {
@@ -6,13 +7,13 @@ export interface Wish {
   readonly key: string;
   readonly isEqual: boolean;
   readonly value: string;
-  /** It is fine if no node is so. */
+  /** True for a preference, which is ignored if no node satisfies it. */
   readonly isSoft: boolean;
 }
 
 export interface ReadWishes {
   readonly wishes: readonly Wish[];
-  /** What is left for the container. */
+  /** The remaining environment and labels, which are passed to the container. */
   readonly env: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
 }
@@ -41,7 +42,10 @@ export function readWishes(
     const wish = readWish(kind, text);
     if (wish === undefined) {
       const form = `${kind}:KEY==VALUE`;
-      return refuse("invalid-argument", `"${kind}:${text}" is no wish: write ${form}, != or ==~`);
+      return refuse(
+        "invalid-argument",
+        `invalid ${kind} "${kind}:${text}": use ${form}, with the operator ==, != or ==~`,
+      );
     }
     wishes.push(wish);
   }

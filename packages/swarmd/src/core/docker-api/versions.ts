@@ -1,24 +1,24 @@
-// Versions of Docker's API. All are 1.N, and N is what they are called here.
+// Docker API versions. Every version has the form 1.N, and is represented here by N.
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 
-/** Later versions change lists and events, and some clients take the newest that there is. */
+/** Later versions change lists and events, and some clients use the newest version offered. */
 export const newestVersion = 51;
-/** Programs that fix a version ask for this one. */
+/** Clients that pin an API version use this one. */
 export const oldestVersion = 24;
 
 export interface VersionedPath {
-  /** As asked for; undefined for the newest. */
+  /** The requested version, or undefined for the newest. */
   readonly version: string | undefined;
   readonly path: string;
 }
 
-/** Takes the version from the front of a path, where it may stand. */
+/** Splits the optional version prefix from a path. */
 export function splitVersion(path: string): VersionedPath {
   const [, version, rest = path] = /^\/v([0-9.]+)(\/.*)$/.exec(path) ?? [];
   return { version, path: rest };
 }
 
-/** Clients match the texts. */
+/** Clients match on these error messages. */
 export function readVersion(text: string | undefined): Outcome<number> {
   if (text === undefined) return succeed(newestVersion);
   const [major, minor = 0] = text.split(".").map(Number);

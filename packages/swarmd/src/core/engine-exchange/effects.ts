@@ -1,20 +1,20 @@
 import type { Refusal } from "../lib/outcome.ts";
 
-/** A node's stream on which it hears of exchanges, numbered by the shell; a number is never used again. */
+/** Identifies the stream on which a node is notified of exchanges. The shell assigns the IDs and never reuses one. */
 export type ListenerId = number;
 
-/** What the shell is to do, in this order. */
+/** Actions that the shell must perform, in order. */
 export type ExchangeEffect =
-  /** Tells a node to open its stream for an exchange, or to give the exchange up. */
+  /** Tells a node to open its stream for an exchange, or to cancel the exchange. */
   | {
       readonly kind: "notify";
       readonly listenerId: ListenerId;
       readonly exchangeId: string;
       readonly isOver: boolean;
     }
-  /** Ends a node's stream; it is forgotten already. */
+  /** Closes a node's notification stream. The broker has already dropped it. */
   | { readonly kind: "close-listener"; readonly listenerId: ListenerId; readonly refusal: Refusal }
-  /** Ends an exchange at both ends; it is forgotten already. */
+  /** Closes both sides of an exchange. The broker has already dropped it. */
   | { readonly kind: "end-exchange"; readonly exchangeId: string; readonly refusal: Refusal };
 
 export type ExchangeEffects = readonly ExchangeEffect[];

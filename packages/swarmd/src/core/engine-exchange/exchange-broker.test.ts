@@ -86,7 +86,7 @@ describe("an exchange", () => {
     harness.advance(openMsMax);
     expect(events.slice(1)).toEqual([
       "1 gives up",
-      "end-exchange: node host-n1 (n1) has not answered for 10 s",
+      "end-exchange: node host-n1 (n1) did not respond within 10 s",
     ]);
   });
 
@@ -94,8 +94,8 @@ describe("an exchange", () => {
     open();
     harness.advance(connectMsMax);
     expect(events).toEqual([
-      "end-exchange: node host-n1 (n1) is not connected to the leader for this: " +
-        "try again, and if it stays so, update swarmd there and on all managers",
+      "end-exchange: node host-n1 (n1) is not connected to the leader for engine requests: " +
+        "try again, and if the error persists, upgrade swarmd on that node and on all managers",
     ]);
   });
 });
@@ -111,15 +111,15 @@ describe("an exchange that its node takes part in", () => {
     broker.closeListener({ listenerId: 1, nodeId: "n1" });
     listen(2);
     listen(3);
-    expect(events).toEqual(["close-listener: a newer stream of this node replaces it"]);
+    expect(events).toEqual(["close-listener: replaced by a newer stream from the same node"]);
     expect(broker.load.used).toBe(1);
   });
 
   test("ends when the node counts as down, or is removed", () => {
     harness.patch("node", "n1", { status: { ...aNode().status, state: "DOWN" } });
     expect(events).toEqual([
-      "close-listener: this node counts as down: register again",
-      "end-exchange: node host-n1 (n1) went away meanwhile",
+      "close-listener: this node is marked as down: register again",
+      "end-exchange: node host-n1 (n1) disconnected during the request",
     ]);
   });
 });
@@ -139,7 +139,7 @@ describe("there is no exchange", () => {
     [
       "n3",
       aSwarmdNode("n3", "process"),
-      "failed-precondition: node host-n3 (n3) has no Docker engine: it runs tasks as plain processes",
+      "failed-precondition: node host-n3 (n3) has no Docker Engine: it runs tasks as plain processes",
     ],
     [
       "n3",
@@ -153,7 +153,7 @@ describe("there is no exchange", () => {
         status: { state: "READY" },
         description: { engine: { plugins: [{ type: "Network", name: "overlay" }] } },
       }),
-      "failed-precondition: node n3 (n3) runs Docker's own agent, which lets only its own machine reach its engine",
+      "failed-precondition: node n3 (n3) runs Docker's own agent, which does not allow remote access to its engine",
     ],
   ])("with %s: %#", (nodeId, node, reason) => {
     if (node !== undefined) harness.create("node", node);
@@ -163,12 +163,14 @@ describe("there is no exchange", () => {
   test("beyond the limits of a node and of the swarm", () => {
     for (let count = 0; count < exchangesPerNodeMax; count += 1) open();
     expect(() => open()).toThrow(
-      /^resource-exhausted: 100 exchanges with the engine of node host-n1/,
+      /^resource-exhausted: node host-n1 .* limit of 100 concurrent engine requests/,
     );
     for (let node = 3; broker.load.used < exchangesMax; node += 1) {
       harness.create("node", aSwarmdNode(`n${node}`));
       for (let count = 0; count < exchangesPerNodeMax; count += 1) open(`n${node}`);
     }
-    expect(() => open("n2")).toThrow(/^resource-exhausted: 500 exchanges with engines/);
+    expect(() => open("n2")).toThrow(
+      /^resource-exhausted: the swarm has reached its limit of 500 /,
+    );
   });
 });

@@ -1,7 +1,8 @@
-// The leader's side of exchanges with engines: which of them may begin, which node is told, and which end because a node
-// went away. Their bytes pass by in the shell.
+// The leader's side of exchanges, which are Docker API requests proxied to a node's engine. The broker admits requests,
+// notifies the target node, and fails requests whose node disconnects. The shell relays the data.
 //
-//   waiting ──► told ──► open        A node that is up has a while to listen, and then a while to open its stream.
+// An exchange goes through the states waiting, told and open. A node that is up has a limited time to start listening,
+// and then a limited time to open its stream.
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import type { IdSource } from "../lib/ids.ts";
 import type { Load } from "../lib/load.ts";
@@ -25,22 +26,22 @@ import {
   wentAway,
 } from "./refusals.ts";
 
-/** A node's stream on which it hears of exchanges. */
+/** The stream on which a node is notified of exchanges. */
 export interface Listener {
   readonly listenerId: ListenerId;
-  /** From the caller's certificate. */
+  /** Taken from the caller's certificate. */
   readonly nodeId: string;
 }
 
 export interface OpenedExchange {
   readonly id: string;
-  /** What to say when the node's stream breaks off. */
+  /** The error to return if the node's stream is interrupted. */
   readonly nodeLost: Refusal;
 }
 
 interface Exchange {
   readonly nodeId: string;
-  /** For messages. */
+  /** Used in error messages. */
   readonly nodeName: string;
   state: "waiting" | "told" | "open";
 }
@@ -48,9 +49,9 @@ interface Exchange {
 export class ExchangeBroker {
   readonly #ids: IdSource;
   readonly #exchanges = new Map<string, Exchange>();
-  /** The stream of each node that listens. */
+  /** The notification stream of each listening node. */
   readonly #listeners = new Map<string, ListenerId>();
-  /** By exchange: when its node has to have done the next step. */
+  /** The deadline for the node's next step, by exchange ID. */
   readonly #deadlines = new DeadlineQueue();
   #effects: ExchangeEffect[] = [];
 
@@ -62,7 +63,7 @@ export class ExchangeBroker {
     return { name: "engine-exchanges", used: this.#exchanges.size, max: exchangesMax };
   }
 
-  /** Somebody wants an exchange with a node's engine. */
+  /** Admits a client's request for an exchange with a node's engine. */
   open(nodeId: string, view: ReadView): Outcome<OpenedExchange> {
     const node = view.get("node", nodeId);
     if (node === undefined) return nodeUnknown(nodeId);
@@ -76,7 +77,7 @@ export class ExchangeBroker {
     return succeed({ id, nodeLost: wentAway(nodeName) });
   }
 
-  /** Whoever asked is ready to hear of the exchange, which may end at once. */
+  /** Starts the exchange once the client is ready to receive its effects. The exchange may fail immediately. */
   begin(exchangeId: string, now: Millis): ExchangeEffects {
     const exchange = this.#exchanges.get(exchangeId);
     if (exchange === undefined) return this.#take();
@@ -85,7 +86,7 @@ export class ExchangeBroker {
     return this.#take();
   }
 
-  /** The node has opened its stream for an exchange. */
+  /** Called when the node opens its stream for an exchange. */
   join(exchangeId: string, nodeId: string): Outcome<void> {
     const exchange = this.#exchanges.get(exchangeId);
     if (exchange?.nodeId !== nodeId || exchange.state !== "told") return exchangeUnknown;
@@ -94,13 +95,15 @@ export class ExchangeBroker {
     return succeed(undefined);
   }
 
-  /** The exchange is over for whoever asked. Its node is told, unless its answer was whole. */
+  /**
+   * Called when the client is done with the exchange. The node is told to cancel it, unless the response was complete.
+   */
   close(exchangeId: string, { isWhole }: { readonly isWhole: boolean }): ExchangeEffects {
     this.#forget(exchangeId, { isWhole });
     return this.#take();
   }
 
-  /** A node asks what it is wanted for. */
+  /** Called when a node starts listening for exchanges. */
   openListener({ listenerId, nodeId }: Listener, now: Millis): ExchangeEffects {
     this.#hangUp(nodeId, listenerReplaced);
     this.#listeners.set(nodeId, listenerId);
@@ -108,12 +111,12 @@ export class ExchangeBroker {
     return this.#take();
   }
 
-  /** The node has hung up: it registers anew, or is gone. Exchanges that it takes part in have streams of their own. */
+  /** Called when a node stops listening, to reconnect or for good. Its open exchanges continue on their own streams. */
   closeListener({ listenerId, nodeId }: Listener): void {
     if (this.#listeners.get(nodeId) === listenerId) this.#forgetListener(nodeId);
   }
 
-  /** Nodes that count as down, or are removed, take their exchanges along. */
+  /** Fails the exchanges of nodes that are marked DOWN or removed. */
   handle(commit: Commit): ExchangeEffects {
     for (const event of commit.events) {
       if (event.table !== "node") continue;
@@ -149,7 +152,7 @@ export class ExchangeBroker {
     return [...this.#exchanges].filter(([, exchange]) => exchange.nodeId === nodeId);
   }
 
-  /** Does nothing as long as the node does not listen. */
+  /** Notifies the node of the exchange. Does nothing if the node is not listening. */
   #tell(exchangeId: string, exchange: Exchange, now: Millis): void {
     const listenerId = this.#listeners.get(exchange.nodeId);
     if (listenerId === undefined || exchange.state !== "waiting") return;
@@ -165,7 +168,7 @@ export class ExchangeBroker {
     this.#forgetListener(nodeId);
   }
 
-  /** What the node was told and has not answered may be lost: it hears of it again on its next stream. */
+  /** Unanswered notifications may have been lost, so they are repeated on the node's next stream. */
   #forgetListener(nodeId: string): void {
     this.#listeners.delete(nodeId);
     for (const [, exchange] of this.#exchangesOf(nodeId)) {

@@ -1,10 +1,10 @@
 import type { Millis } from "../lib/time.ts";
 
-/** HTTP exchanges with engines at a time, of the whole swarm; each may keep about 2 MiB waiting for a slow reader. */
+/** Maximum number of concurrent proxied engine requests in the swarm. Each may buffer about 2 MiB for a slow reader. */
 export const exchangesMax = 500;
 
-/** Time for a node that is up to listen, in milliseconds: after a change of leaders all agents come back. */
+/** How long to wait for a node that is up to start listening. All agents have to reconnect after a leader change. */
 export const connectMsMax: Millis = 5000;
 
-/** Time for a node to open its stream for an exchange that it was told of, in milliseconds. */
+/** How long to wait for a notified node to open its stream for an exchange. */
 export const openMsMax: Millis = 10_000;

@@ -1,31 +1,34 @@
-// Why there is no exchange with a node's engine, in words for whoever asked.
+// The errors returned to clients when a request cannot be proxied to a node's engine.
 import type { EngineRefusal, Node } from "@swarmkit/proto/types";
 import { carriesByGossip, swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { type ApiCode, type Refusal, refuse } from "../lib/outcome.ts";
 import { exchangesPerNodeMax } from "../model/engine-limits.ts";
 import { exchangesMax, openMsMax } from "./limits.ts";
 
-export const exchangeUnknown: Refusal = refuse("not-found", "the exchange is over");
-/** The next leader may be asked instead, by the manager that passes the call on or by the caller. */
-export const notLeading: Refusal = refuse("not-leader", "this manager does not lead");
+export const exchangeUnknown: Refusal = refuse(
+  "not-found",
+  "the proxied request is no longer active",
+);
+/** The forwarding manager or the client may retry the request on the next leader. */
+export const notLeading: Refusal = refuse("not-leader", "this manager is not the leader");
 export const leaderLost: Refusal = refuse(
   "unavailable",
-  "the swarm's leader changed meanwhile, and the connection to the engine ended with it: try again",
+  "the connection to the engine was closed because the swarm leader changed: try again",
 );
 export const listenerReplaced: Refusal = refuse(
   "aborted",
-  "a newer stream of this node replaces it",
+  "replaced by a newer stream from the same node",
 );
-export const nodeLost: Refusal = refuse("aborted", "this node counts as down: register again");
+export const nodeLost: Refusal = refuse("aborted", "this node is marked as down: register again");
 
 export const tooManyExchanges: Refusal = refuse(
   "resource-exhausted",
-  `${exchangesMax} exchanges with engines are under way in this swarm: try again when some have ended`,
+  `the swarm has reached its limit of ${exchangesMax} concurrent engine requests: try again when some have finished`,
 );
 
 export function tooManyOfNode(node: string): Refusal {
-  const message = `${exchangesPerNodeMax} exchanges with the engine of ${node} are under way`;
-  return refuse("resource-exhausted", `${message}: try again when some have ended`);
+  const message = `${node} has reached its limit of ${exchangesPerNodeMax} concurrent engine requests`;
+  return refuse("resource-exhausted", `${message}: try again when some have finished`);
 }
 
 export function nodeUnknown(nodeId: string): Refusal {
@@ -33,41 +36,48 @@ export function nodeUnknown(nodeId: string): Refusal {
 }
 
 export function wentAway(node: string): Refusal {
-  return refuse("unavailable", `${node} went away meanwhile`);
+  return refuse("unavailable", `${node} disconnected during the request`);
 }
 
 export function didNotOpen(node: string): Refusal {
-  return refuse("unavailable", `${node} has not answered for ${openMsMax / 1000} s`);
+  return refuse("unavailable", `${node} did not respond within ${openMsMax / 1000} s`);
 }
 
-/** What a node's description and state tell at once; undefined when the node can be asked. */
+/**
+ * Returns the reason why the node's engine is unavailable, based on its description and state, or undefined if it is
+ * available.
+ */
 export function findHindrance(node: Node): Refusal | undefined {
   const name = nameOf(node);
   const { engineVersion = "" } = node.description?.engine ?? {};
   if (["process", "fake"].includes(engineVersion)) {
-    const message = `${name} has no Docker engine: it runs tasks as plain processes`;
+    const message = `${name} has no Docker Engine: it runs tasks as plain processes`;
     return refuse("failed-precondition", message);
   }
   if (node.status.state === "DOWN") return refuse("unavailable", `${name} is down`);
   if (carriesByGossip(node)) {
-    const message = `${name} runs Docker's own agent, which lets only its own machine reach its engine`;
+    const message = `${name} runs Docker's own agent, which does not allow remote access to its engine`;
     return refuse("failed-precondition", message);
   }
   return undefined;
 }
 
-/** Why a node that is up does not listen for exchanges. */
+/** Returns the error for a node that is up but not listening for exchanges. */
 export function doesNotListen(node: Node): Refusal {
   const name = nameOf(node);
   if (swarmdVersionOf(node) === "") {
-    const message = `${name} runs an agent that lets only its own machine reach its engine`;
-    return refuse("failed-precondition", `${message}: a newer swarmd is needed there`);
+    const message = `${name} runs an agent that does not allow remote access to its engine`;
+    return refuse("failed-precondition", `${message}: upgrade swarmd on that node`);
   }
-  const remedy = "try again, and if it stays so, update swarmd there and on all managers";
-  return refuse("unavailable", `${name} is not connected to the leader for this: ${remedy}`);
+  const remedy =
+    "try again, and if the error persists, upgrade swarmd on that node and on all managers";
+  return refuse(
+    "unavailable",
+    `${name} is not connected to the leader for engine requests: ${remedy}`,
+  );
 }
 
-/** As users know it, and as it can be looked up. */
+/** Formats a node for error messages, with both its hostname and its ID. */
 export function nameOf({ id, description }: Node): string {
   const hostname = description?.hostname ?? "";
   return hostname === "" ? `node ${id}` : `node ${hostname} (${id})`;
@@ -78,7 +88,7 @@ const codeOfReason: Readonly<Record<string, ApiCode>> = {
   NODE_BUSY: "resource-exhausted",
 };
 
-/** What a node says in the place of an answer. */
+/** Converts the error that a node sent instead of a response. */
 export function saidByNode({ reason, message }: EngineRefusal): Refusal {
   return refuse(codeOfReason[reason] ?? "unavailable", message);
 }

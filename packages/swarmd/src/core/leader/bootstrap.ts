@@ -7,10 +7,10 @@ import { createNode } from "../model/new-node.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { WriteTransaction } from "../store/types.ts";
 
-/** Whether the state is that of a swarm. */
+/** Whether the store contains an initialized swarm. */
 export type BootstrapResult =
   | { readonly ok: true; readonly cluster: Cluster }
-  /** There is no cluster object, and nothing to make one of: the founding was cut short. */
+  /** Initialization was interrupted: there is no cluster object and no data from which to create one. */
   | { readonly ok: false };
 
 export interface BootstrapOptions {
@@ -21,9 +21,9 @@ export interface BootstrapOptions {
 }
 
 /**
- * What every new leader does first: the cluster object is there, and so is the manager's own node
- * (swarmkit manager/manager.go, becomeLeader). Its role is set at once; SwarmKit leaves that to the
- * role manager, a moment later.
+ * The first write of every new leader. Ensures that the cluster object and the manager's own node object exist
+ * (swarmkit manager/manager.go, becomeLeader). The node's role is set immediately, whereas SwarmKit leaves that to the
+ * role manager.
  */
 export function bootstrap(
   transaction: WriteTransaction,
@@ -37,7 +37,7 @@ export function bootstrap(
     transaction.create("cluster", { ...cluster, ...fillNetworkKeys(cluster, randomBytes) });
     transaction.create("network", newIngressNetwork(ids()));
   }
-  // A name that is taken is left to its network, as in SwarmKit.
+  // If a network with the same name exists, the create fails and is ignored, as in SwarmKit.
   for (const network of newPredefinedNetworks(ids)) transaction.create("network", network);
   if (transaction.get("node", nodeId) === undefined) {
     const node = createNode({ id: nodeId, desiredRole: "MANAGER", availability: "ACTIVE" });

@@ -16,9 +16,9 @@ export interface ComponentOptions extends AllocatorOptions, RootRotatorOptions {
 }
 
 /**
- * What a leader consists of, in the order in which each commit is shown to them: a service gets what it
- * needs of the network, then tasks, which get the same as they are made, and then a node. What has nothing to do with
- * tasks is last.
+ * Creates the leader's components, in the order in which they see each commit. A service first gets its network
+ * resources, then its tasks, which are allocated as they are created and then scheduled. Components unrelated to tasks
+ * come last.
  */
 export function createComponents(options: ComponentOptions): readonly Component[] {
   const allocator = new Allocator(options);

@@ -1,31 +1,36 @@
-// Runs the leader's components: gives them each commit and the time, and proposes what they write.
+// Runs the leader's components: passes them each commit and timer tick, and proposes their writes.
 //
-// They begin one after the other with pauses in between, for each goes through all tasks. Were it one go, a new leader of
-// 100,000 tasks would be silent for so long that the others elect another. What is written before a component has begun,
-// by users too, it finds in the state that it begins with.
+// Components start one at a time with pauses in between, because each one scans all tasks. If they started together, a
+// new leader with 100,000 tasks would be unresponsive long enough to trigger another election. A component sees all
+// earlier writes, including those of users, in its initial state.
 import { earliest, type Millis } from "../lib/time.ts";
 import type { Component } from "../store/component.ts";
 import type { Batch, Commit } from "../store/types.ts";
 
-/** Runs updates on the newest state; false, and nothing is run, when this manager does not lead. */
+/** Runs a batch of writes on the latest state. Returns false without running it if this manager is not the leader. */
 export type RunBatch = (now: Millis, run: (batch: Batch) => void) => boolean;
 
-/** After a component has begun the next waits as long as that took, up to this: thousands of nodes want to be heard, too. */
+/**
+ * The pause after starting a component is as long as the start took, up to this limit. It leaves time to serve agents.
+ */
 const breathMsMax: Millis = 1000;
 
-/** Before the first of them begins, what users have wanted to write while there was no leader is written. */
+/** The pause before the first component starts, so that user writes queued during the election go first. */
 export const firstBreathMs: Millis = 100;
-/** And so much later for each task, about as long as the first will take: managers of a large swarm are slower then. */
+/**
+ * Added to the first pause for each task, to roughly match the first component's start time, during which a large
+ * swarm's managers are slower.
+ */
 const firstBreathMsPerTask: Millis = 0.01;
 
 export class LeaderLoop {
   readonly #batch: RunBatch;
-  /** Those that have yet to begin, the next first. */
+  /** The components that have not started yet, in start order. */
   readonly #waiting: Component[];
   readonly #begun: Component[] = [];
-  /** When the next of them begins. */
+  /** When the next component starts. */
   #beginAt: Millis;
-  /** When the last one began, until it is known how long that took: the time of the next tick tells. */
+  /** When the last component started. Kept until the next tick, which shows how long the start took. */
   #begunAt: Millis | undefined;
   #isStopped = false;
 
@@ -41,24 +46,24 @@ export class LeaderLoop {
     this.#beginAt = options.now + firstBreathMs + forTasksMs;
   }
 
-  /** Those that have seen the whole state. */
+  /** The components that have started. */
   get components(): readonly Component[] {
     return this.#begun;
   }
 
-  /** Whether all have. */
+  /** Whether all components have started. */
   get hasBegun(): boolean {
     return this.#waiting.length === 0;
   }
 
-  /** Shows a commit to every component that has begun. */
+  /** Passes a commit to every started component. */
   handle(commit: Commit, now: Millis): void {
     for (const component of this.#begun) {
       this.#run(now, (batch) => component.handle(commit, batch, now));
     }
   }
 
-  /** Has the next component begin if it is time, or gives the time to those that want to be called by now. */
+  /** Starts the next component if it is due or, once all have started, ticks those whose deadline has passed. */
   tick(now: Millis): void {
     if (!this.hasBegun) {
       this.#breathe(now);
@@ -71,7 +76,7 @@ export class LeaderLoop {
     }
   }
 
-  /** When tick() wants to be called; undefined means: not before another commit. */
+  /** When tick() must next be called. Undefined if nothing is due before the next commit. */
   nextDeadline(): Millis | undefined {
     if (this.#isStopped) return undefined;
     if (!this.hasBegun) return this.#beginAt;
@@ -96,7 +101,7 @@ export class LeaderLoop {
     this.#begunAt = now;
   }
 
-  /** A batch may find out that the lead is lost, before anybody has told. */
+  /** A batch can detect the loss of leadership before the loop is notified of it. */
   #run(now: Millis, run: (batch: Batch) => void): void {
     if (!this.#isStopped && !this.#batch(now, run)) this.stop();
   }

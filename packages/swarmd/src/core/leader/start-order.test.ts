@@ -130,7 +130,7 @@ describe("a first start", () => {
     shop.ail("db");
     shop.create("db", "");
     shop.create("web", "db=healthy", mode);
-    const why = "PENDING waits for db to be healthy: 0 of 1 tasks run";
+    const why = "PENDING waits for db to be healthy: 0 of 1 tasks are running";
     expect(shop.tasks("web")).toEqual([why, why, why]);
     shop.world.advance(minute);
     shop.world.changeLeader();
@@ -150,7 +150,7 @@ describe("a first start", () => {
     shop.create("api", "migrate=completed db=started");
     shop.create("web", "api=started");
     expect(shop.tasks("api")).toEqual([
-      "PENDING waits for migrate to complete: not all of its 2 tasks have",
+      "PENDING waits for migrate to complete: not all of its 2 tasks have completed",
     ]);
     shop.ail();
     expect(shop.started).toEqual(["db", "migrate", "migrate", "api", "web"]);
@@ -165,10 +165,10 @@ describe("what never comes holds nobody", () => {
     shop.create("cache", "");
     shop.create("web", "db=healthy cache=healthy queue=healthy");
     expect(shop.tasks("web")).toEqual([
-      "PENDING waits for db to be healthy: 0 of 1 tasks run; waits for cache to be healthy: 0 of 1 tasks run",
+      "PENDING waits for db to be healthy: 0 of 1 tasks are running; waits for cache to be healthy: 0 of 1 tasks are running",
     ]);
     shop.remove("cache");
-    expect(shop.tasks("web")).toEqual(["PENDING waits for db to be healthy: 0 of 1 tasks run"]);
+    expect(shop.tasks("web")).toEqual(["PENDING waits for db to be healthy: 0 of 1 tasks are running"]);
     shop.update("db", () => ({ replicated: { replicas: 0 } }));
     expect(shop.tasks("web")).toEqual(["RUNNING"]);
   });

@@ -1,9 +1,9 @@
-/** Thrown when the program contradicts itself; the process ends with its state, as nothing is sure any more. */
+/** Thrown when an invariant is violated. The process exits, because its state can no longer be trusted. */
 class AssertionError extends Error {
   override readonly name = "AssertionError";
 }
 
-/** Ends the program when `condition` does not hold: for invariants, never for input from outside. */
+/** Throws a fatal error if `condition` is false. Use it for invariants, never to validate external input. */
 export function assert(condition: boolean, message: string): asserts condition {
   if (!condition) throw new AssertionError(message);
 }

@@ -6,18 +6,18 @@ interface Entry {
   readonly at: Millis;
 }
 
-/** Stale entries that are not worth a clean-up. */
+/** The number of stale heap entries tolerated before a rebuild is considered. */
 const staleEntriesMin = 64;
 
 interface Deadline {
   at: Millis;
-  /** Time of the one heap entry that stands for this key. Invariant: queuedAt <= at. */
+  /** The time of this key's live heap entry. Invariant: queuedAt <= at. */
   queuedAt: Millis;
 }
 
 /**
- * Deadlines by key, made for deadlines that are mostly put off: to move one later costs a map look-up,
- * and its place in the heap is set right only when the old time comes.
+ * A priority queue of deadlines by key, optimized for deadlines that are usually postponed. Postponing costs one map
+ * lookup, and the heap entry is corrected only when its old time is reached.
  */
 export class DeadlineQueue {
   readonly #deadlines = new Map<string, Deadline>();
@@ -27,19 +27,19 @@ export class DeadlineQueue {
     return this.#deadlines.size;
   }
 
-  /** All that have a deadline. */
+  /** Returns all keys that have a deadline. */
   keys(): Iterable<string> {
     return this.#deadlines.keys();
   }
 
-  /** Sets or moves the deadline of `key`. */
+  /** Sets or changes the deadline of `key`. */
   set(key: string, at: Millis): void {
     const known = this.#deadlines.get(key);
     if (known !== undefined && known.queuedAt <= at) {
       known.at = at;
       return;
     }
-    // An entry that a later deadline of this key has left in the heap is stale, and is skipped there.
+    // Any existing heap entry for this key becomes stale and will be skipped.
     this.#deadlines.set(key, { at, queuedAt: at });
     this.#heap.push({ key, at });
     if (this.#heap.size > 2 * this.#deadlines.size + staleEntriesMin) this.#rebuild();
@@ -53,13 +53,13 @@ export class DeadlineQueue {
     this.#deadlines.delete(key);
   }
 
-  /** A time at which `takeDue` may find something; it may be too early, never too late. */
+  /** The earliest time at which `takeDue` may return a key. It can be too early, but never too late. */
   next(): Millis | undefined {
     this.#dropStale();
     return this.#heap.peek()?.at;
   }
 
-  /** Removes and gives the keys whose deadline is at `now` or before, earliest first, and `countMax` at most. */
+  /** Removes and returns up to `countMax` keys whose deadline is at or before `now`, earliest first. */
   takeDue(now: Millis, countMax: number = Number.POSITIVE_INFINITY): readonly string[] {
     const due: string[] = [];
     while (due.length < countMax) {
@@ -80,7 +80,7 @@ export class DeadlineQueue {
     return due;
   }
 
-  /** Leaves the stale entries behind, so that there are never many more entries than deadlines. */
+  /** Rebuilds the heap without stale entries, so that its size stays proportional to the number of deadlines. */
   #rebuild(): void {
     const entries = [...this.#deadlines].map(([key, deadline]) => {
       deadline.queuedAt = deadline.at;

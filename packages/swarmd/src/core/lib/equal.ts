@@ -1,6 +1,6 @@
 /**
- * Deep equality of plain values. A field that is absent equals one that is undefined, because a
- * decoded message carries all its fields and a hand-made one need not.
+ * Deep equality for plain values. A missing field equals an undefined one, because a decoded message has all its fields
+ * while a hand-written one may omit some.
  */
 export function isEqual(left: unknown, right: unknown): boolean {
   if (Object.is(left, right)) return true;

@@ -1,9 +1,9 @@
-/** Binary min-heap. Equal items come out in no promised order: give a comparator that has no ties. */
+/** A binary min-heap. The order of equal items is unspecified, so use a comparator without ties. */
 export class Heap<T> {
   readonly #items: T[];
   readonly #compare: (left: T, right: T) => number;
 
-  /** Takes over `items` (in any order) and arranges them in linear time. */
+  /** Takes ownership of `items`, which may be in any order, and heapifies them in linear time. */
   constructor(compare: (left: T, right: T) => number, items: T[] = []) {
     this.#compare = compare;
     this.#items = items;
@@ -14,7 +14,7 @@ export class Heap<T> {
     return this.#items.length;
   }
 
-  /** The smallest item, left where it is. */
+  /** Returns the smallest item without removing it. */
   peek(): T | undefined {
     return this.#items[0];
   }
@@ -33,7 +33,7 @@ export class Heap<T> {
     return top;
   }
 
-  /** To be called after the smallest item's key has grown. */
+  /** Restores the heap order after the smallest item's key has increased. */
   reorderTop(): void {
     this.#sink(0);
   }

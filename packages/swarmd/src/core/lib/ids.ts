@@ -1,21 +1,21 @@
 import { assert } from "./assert.ts";
 import type { Prng } from "./prng.ts";
 
-/** Gives object, session and cluster ids: 25 characters of `[0-9a-z]`, as SwarmKit's `identity` does. */
+/** Generates object, session and cluster IDs: 25 characters from `[0-9a-z]`, like SwarmKit's `identity` package. */
 export type IdSource = () => string;
 
-/** Random bytes that one id takes. */
+/** The number of random bytes per ID. */
 export const idEntropyBytes = 17;
 
 const idLength = 25;
 const alphabet = "0123456789abcdefghijklmnopqrstuvwxyz";
 const radix = alphabet.length;
-/** Digits of one division; an id has a whole number of such groups. */
+/** The number of digits produced per division. Must divide the ID length evenly. */
 const digitsAtOnce = 5;
 
-/** Id made of 17 random bytes: the top bit is forced, and characters 1..25 of the base-36 form are kept. */
+/** Formats 17 random bytes as an ID: sets the top bit, converts to base 36, and keeps characters 1 to 25. */
 export function formatId(entropy: Uint8Array): string {
-  assert(entropy.length === idEntropyBytes, "an id takes 17 random bytes");
+  assert(entropy.length === idEntropyBytes, "an ID requires 17 random bytes");
   const number = new Uint8Array(entropy);
   number[0] = (entropy[0] ?? 0) | 0x80;
   divide(number, radix);
@@ -27,11 +27,11 @@ export function formatId(entropy: Uint8Array): string {
       digits = Math.floor(digits / radix);
     }
   }
-  // Not a slice of a longer text, which V8 compares several times as slowly: ids are the keys of all indexes.
+  // Build a flat string. V8 compares sliced strings several times more slowly, and IDs are the keys of every index.
   return String.fromCharCode(...codes);
 }
 
-/** Divides a big-endian number in place, and answers the remainder. */
+/** Divides a big-endian integer in place and returns the remainder. */
 function divide(number: Uint8Array, divisor: number): number {
   let rest = 0;
   for (let place = 0; place < number.length; place += 1) {
@@ -43,7 +43,7 @@ function divide(number: Uint8Array, divisor: number): number {
   return rest;
 }
 
-/** Ids drawn from a PRNG, for tests and the simulator. */
+/** Returns an ID source backed by a PRNG, for tests and the simulator. */
 export function createIdSource(prng: Prng): IdSource {
   return () =>
     formatId(Uint8Array.from({ length: idEntropyBytes }, () => Math.floor(prng() * 256)));

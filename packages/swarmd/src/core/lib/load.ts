@@ -1,6 +1,6 @@
-/** How full something is that has a bound: a queue, a table, a buffer. */
+/** The utilization of a bounded queue, table or buffer. */
 export interface Load {
-  /** A few words in kebab case. */
+  /** A short kebab-case name. */
   readonly name: string;
   readonly used: number;
   readonly max: number;

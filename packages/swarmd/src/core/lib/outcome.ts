@@ -1,4 +1,4 @@
-/** Stable names of what may go wrong in an API call; the shell maps each to one gRPC status. */
+/** Stable API error codes. The shell maps each one to a gRPC status. */
 export type ApiCode =
   | "invalid-argument"
   | "not-found"
@@ -10,18 +10,18 @@ export type ApiCode =
   | "resource-exhausted"
   | "internal"
   | "unavailable"
-  /** Nothing was done, because another manager leads: the call may be made there. */
+  /** The request was not processed because this manager is not the leader. It can be retried on the leader. */
   | "not-leader"
   | "aborted";
 
-/** Why a call was refused. Clients match some of the texts, so they are SwarmKit's where it has one. */
+/** An API error. Clients match on some messages, so SwarmKit's wording is used where it has an equivalent. */
 export interface Refusal {
   readonly ok: false;
   readonly code: ApiCode;
   readonly message: string;
 }
 
-/** A call's result as a value: expected refusals are not exceptions. */
+/** The result of a request. Expected errors are returned as values rather than thrown. */
 export type Outcome<T> = { readonly ok: true; readonly value: T } | Refusal;
 
 export function succeed<T>(value: T): Outcome<T> {

@@ -1,7 +1,9 @@
-/** A source of numbers in [0, 1). Seeded in tests and the simulator, from the system in production. */
+/**
+ * Returns random numbers in [0, 1). Seeded in tests and the simulator, and backed by system randomness in production.
+ */
 export type Prng = () => number;
 
-/** A small deterministic generator (sfc32): equal seeds give equal sequences. */
+/** Creates a small deterministic generator (sfc32). The same seed always produces the same sequence. */
 export function createPrng(seed: number): Prng {
   let a = 0x9e3779b9;
   let b = 0x243f6a88;
@@ -15,7 +17,7 @@ export function createPrng(seed: number): Prng {
     c = (((c << 21) | (c >>> 11)) + sum) >>> 0;
     return sum / 2 ** 32;
   };
-  // The first outputs still show the seed's bits.
+  // Discard the first outputs, which are still correlated with the seed.
   for (let round = 0; round < 12; round += 1) next();
   return next;
 }

@@ -1,9 +1,9 @@
 import type { Timestamp } from "@swarmkit/proto/types";
 
-/** Milliseconds since the Unix epoch, or a span of them; whole or fractional. */
+/** Milliseconds since the Unix epoch, or a duration in milliseconds. May be fractional. */
 export type Millis = number;
 
-/** The first of several instants; those that are not set do not count. */
+/** Returns the earliest of several times, ignoring undefined values. */
 export function earliest(instants: Iterable<Millis | undefined>): Millis | undefined {
   let first: Millis | undefined;
   for (const instant of instants) {
@@ -12,19 +12,19 @@ export function earliest(instants: Iterable<Millis | undefined>): Millis | undef
   return first;
 }
 
-/** Wire form of an instant. */
+/** Converts a time to a protobuf timestamp. */
 export function toTimestamp(now: Millis): Timestamp {
   const seconds = Math.floor(now / 1000);
-  // Rounding down, so that a billionth never makes it a whole second.
+  // Round down, so that `nanos` never reaches a full second.
   return { seconds, nanos: Math.floor((now - seconds * 1000) * 1e6) };
 }
 
-/** Instant of a wire timestamp, to the precision of a double (about a microsecond today). */
+/** Converts a protobuf timestamp to a time, with double precision (currently about a microsecond). */
 export function fromTimestamp(timestamp: Timestamp): Millis {
   return timestamp.seconds * 1000 + timestamp.nanos / 1e6;
 }
 
-/** Negative when `left` is earlier than `right`, zero when they are the same nanosecond. */
+/** Returns a negative number if `left` is earlier than `right`, and zero if they are equal to the nanosecond. */
 export function compareTimestamps(left: Timestamp, right: Timestamp): number {
   return left.seconds - right.seconds || left.nanos - right.nanos;
 }

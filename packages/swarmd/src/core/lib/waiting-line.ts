@@ -5,23 +5,23 @@ interface Entry<Item> {
   readonly since: Millis;
 }
 
-/** As long as nobody has waited for longer than this, it is first come, first served. */
+/** The queue is FIFO as long as no item has waited longer than this. */
 const fairMs: Millis = 5000;
 
-/** Taken entries at the front that are not worth a clean-up. */
+/** The number of consumed entries tolerated at the front before the array is compacted. */
 const takenMin = 1024;
 
 /**
- * Who waits for more than can be done at once, and may go away unnoticed. When all wait for long, those at the front
- * have mostly given up: to serve them in turn would be work for nobody, while the next ones give up as well. So the
- * newest come first then, and whoever has waited for longer than anybody does is let go.
+ * An adaptive LIFO queue for clients that may give up without notice. When waits are long, most clients at the front
+ * have already timed out, and serving them in order would waste work while the rest time out too. The queue then serves
+ * the newest first, and drops items that have waited longer than any client would.
  */
 export class WaitingLine<Item> {
   readonly #patienceMs: Millis;
   #entries: Entry<Item>[] = [];
   #first = 0;
 
-  /** `patienceMs`: nobody waits for longer. */
+  /** `patienceMs` is the longest that any client waits. */
   constructor(patienceMs: Millis) {
     this.#patienceMs = patienceMs;
   }
@@ -34,14 +34,14 @@ export class WaitingLine<Item> {
     this.#entries.push({ item, since: now });
   }
 
-  /** Removes and gives the one whose turn it is. */
+  /** Removes and returns the next item to serve. */
   take(now: Millis): Item | undefined {
     const first = this.#entries[this.#first];
     if (first === undefined) return undefined;
     return now - first.since > fairMs ? this.#entries.pop()?.item : this.#shift();
   }
 
-  /** Removes and gives one that has waited for too long, if there is any. */
+  /** Removes and returns an item that has waited too long, if any. */
   takeStale(now: Millis): Item | undefined {
     const first = this.#entries[this.#first];
     return first !== undefined && now - first.since > this.#patienceMs ? this.#shift() : undefined;

@@ -1,29 +1,29 @@
 import type { LogMessage, PublishLogsMessage, SubscriptionMessage } from "@swarmkit/proto/types";
 import type { ApiCode } from "../lib/outcome.ts";
 
-/** One stream of a caller, numbered by the shell; a number is never used again. */
+/** Identifies a client's or node's stream. The shell assigns the IDs and never reuses one. */
 export type LogStreamId = number;
 
-/** What the shell is to do, in this order. */
+/** Actions that the shell must perform, in order. */
 export type LogBrokerEffect =
-  /** Tells a node on its stream of subscriptions. */
+  /** Sends a message on a node's subscription stream. */
   | {
       readonly kind: "subscription";
       readonly streamId: LogStreamId;
       readonly message: SubscriptionMessage;
     }
-  /** Ends a node's stream of subscriptions; it is forgotten already. */
+  /** Closes a node's subscription stream. The broker has already dropped it. */
   | {
       readonly kind: "close-listener";
       readonly streamId: LogStreamId;
       readonly code: ApiCode;
       readonly message: string;
     }
-  /** Answers a node's stream of output: nobody wants more of it. */
+  /** Completes a node's publish stream, because no more of its output is needed. */
   | { readonly kind: "end-publication"; readonly streamId: LogStreamId }
   /**
-   * Ends a subscriber's stream once all output before it is sent: well, or with the warning. It is
-   * forgotten already.
+   * Closes a subscriber's stream after all earlier output has been sent, with the warning if there is one. The broker
+   * has already dropped the stream.
    */
   | {
       readonly kind: "end-subscriber";
@@ -33,15 +33,15 @@ export type LogBrokerEffect =
 
 export type LogBrokerEffects = readonly LogBrokerEffect[];
 
-/** A message on a node's stream of output. */
+/** A message received on a node's publish stream. */
 export interface PublishInput {
   readonly streamId: LogStreamId;
-  /** From the caller's certificate. */
+  /** Taken from the caller's certificate. */
   readonly nodeId: string;
   readonly message: PublishLogsMessage;
 }
 
-/** Output that a subscriber is to get. */
+/** Log messages to deliver to a subscriber. */
 export interface Delivery {
   readonly subscriberId: LogStreamId;
   readonly messages: readonly LogMessage[];

@@ -1,37 +1,37 @@
 import type { Millis } from "../lib/time.ts";
 
-/** Subscriptions at a time; each costs a look at every task that changes while it follows. */
+/** Maximum number of concurrent subscriptions. Each one that follows logs is checked against every task change. */
 export const subscriptionsMax = 1000;
 
 /**
- * Time for a node that is up to ask for its subscriptions, in milliseconds: after a change of leaders
- * all agents come back, and none of them is missing only because it has not yet.
+ * How long to wait for a node that is up to start listening. All agents reconnect after a leader change, and a node
+ * should not be reported missing just because it has not reconnected yet.
  */
 export const connectMsMax: Millis = 5000;
 
 /**
- * Silence after which a node's output is given up, unless it is followed, in milliseconds. What waits for
- * a slow reader is no silence.
+ * Inactivity timeout for a node's output when logs are not followed. Time spent waiting for a slow reader is not
+ * counted.
  */
 export const silenceMsMax: Millis = 30_000;
 
-/** Times that a node is asked which hangs up before it has sent anything, unless it is followed. */
+/** Maximum number of attempts for a node that disconnects before sending anything. Unlimited when logs are followed. */
 export const attemptsMax = 3;
 
-/** Pause before a node is asked again whose output broke off while it was followed, in milliseconds. */
+/** Delay before resubscribing to a node whose followed log stream was interrupted. */
 export const askAgainDelayMs: Millis = 1000;
 
-/** Tasks of one node that a subscription remembers; the oldest are looked up in the store instead. */
+/** Maximum number of tasks that a subscription caches per node. Older ones are looked up in the store. */
 export const tasksPerNodeMax = 1000;
 
 /**
- * Length of the reasons that the warning at the end names, in characters; the rest are counted. It travels in
- * HTTP/2 headers, which many clients take up to 64 KiB, and some characters take nine bytes there.
+ * Maximum total length of the reasons listed in the final warning, in characters. Further reasons are only counted. The
+ * warning is sent in HTTP/2 headers, which many clients limit to 64 KiB, and one character can take nine bytes there.
  */
 export const reasonCharactersMax = 5000;
 
-/** Tasks that one reason names; the rest are counted. */
+/** Maximum number of tasks listed in one reason. Further tasks are only counted. */
 export const namedTasksMax = 10;
 
-/** Length of what a node says about a task's output, in characters. */
+/** Maximum length of a node's error message about a task's log, in characters. */
 export const noteCharactersMax = 300;

@@ -76,7 +76,7 @@ describe("a subscription", () => {
 
   test("is limited in number", () => {
     for (let count = 0; count < subscriptionsMax; count += 1) world.subscribe({ taskIds: ["a"] });
-    expect(refuse({ taskIds: ["a"] })).toThrow(/callers read logs already/);
+    expect(refuse({ taskIds: ["a"] })).toThrow(/concurrent log subscriptions/);
   });
 });
 
@@ -154,7 +154,7 @@ describe("what is missing of a node that should be there is said", () => {
     expect(world.ended.has(subscriber)).toBe(false);
     world.delivered(streamId);
     world.harness.advance(silenceMsMax);
-    expect(world.ended.get(subscriber)).toMatch(/node n1 has not answered for 30 s/);
+    expect(world.ended.get(subscriber)).toMatch(/node n1 has not responded for 30 s/);
     expect(world.closed.has(streamId)).toBe(true);
   });
 
@@ -202,8 +202,8 @@ describe("a node publishes", () => {
     ].map(({ outcome }) => (outcome.ok ? "taken" : `${outcome.code}: ${outcome.message}`));
     expect(refusals).toEqual([
       "permission-denied: invalid NodeID: expected=n1;received=n2",
-      "permission-denied: invalid TaskID: task b is not of this subscription and this node",
-      "permission-denied: invalid TaskID: task c is not of this subscription and this node",
+      "permission-denied: invalid TaskID: task b does not belong to this subscription and node",
+      "permission-denied: invalid TaskID: task c does not belong to this subscription and node",
     ]);
   });
 

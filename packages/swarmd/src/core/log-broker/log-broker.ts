@@ -1,5 +1,5 @@
-// The leader's side of tasks' output: which nodes a subscription reaches, what each of them is told, what
-// is taken from them, and when a subscription is complete. More: docs/inside/logs.md.
+// The leader's side of log streaming. Decides which nodes a subscription involves, what to request from each, which
+// messages to accept, and when the subscription is complete. See docs/inside/logs.md.
 import type { SubscribeLogsRequest } from "@swarmkit/proto/types";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import type { IdSource } from "../lib/ids.ts";
@@ -34,23 +34,23 @@ import { selectTasks } from "./select-tasks.ts";
 import { Share, Subscription } from "./subscription.ts";
 import { takeOutput } from "./take-output.ts";
 
-/** A node's stream on which it is told what is wanted. */
+/** The stream on which a node receives subscriptions. */
 export interface Listener {
   readonly streamId: LogStreamId;
-  /** From the caller's certificate. */
+  /** Taken from the caller's certificate. */
   readonly nodeId: string;
 }
 
 export class LogBroker {
   readonly #ids: IdSource;
-  /** By the subscriber's stream. */
+  /** Keyed by the subscriber's stream ID. */
   readonly #subscriptions = new Map<LogStreamId, Subscription>();
-  /** Shares that are not done, by the id that their node knows. */
+  /** Unfinished shares, keyed by the subscription ID sent to their node. */
   readonly #shares = new Map<string, Share>();
-  /** The stream of each node that listens. */
+  /** The subscription stream of each listening node. */
   readonly #listeners = new Map<string, LogStreamId>();
   readonly #publications = new Map<LogStreamId, Share>();
-  /** By a share's id: when it is given up, or its node asked again. */
+  /** When each share times out or is retried, by share ID. */
   readonly #deadlines = new DeadlineQueue();
   #effects: LogBrokerEffect[] = [];
 
@@ -62,7 +62,7 @@ export class LogBroker {
     return { name: "log-subscriptions", used: this.#subscriptions.size, max: subscriptionsMax };
   }
 
-  /** Somebody wants output. */
+  /** Called when a client subscribes to logs. */
   openSubscriber(
     input: { readonly streamId: LogStreamId; readonly request: SubscribeLogsRequest },
     view: ReadView,
@@ -82,7 +82,7 @@ export class LogBroker {
     return succeed(this.#take());
   }
 
-  /** The subscriber has gone. */
+  /** Called when a subscriber disconnects. */
   closeSubscriber(streamId: LogStreamId): LogBrokerEffects {
     const subscription = this.#subscriptions.get(streamId);
     this.#subscriptions.delete(streamId);
@@ -90,9 +90,9 @@ export class LogBroker {
     return this.#take();
   }
 
-  /** A node asks what is wanted of it. */
+  /** Called when a node starts listening for subscriptions. */
   openListener({ streamId, nodeId }: Listener, now: Millis): LogBrokerEffects {
-    // An earlier stream that has not ended is on a dead connection, and so is the output.
+    // If an earlier stream is still open, its connection is dead, and so are the node's publish streams.
     if (this.#listeners.has(nodeId)) {
       this.#hangUp(nodeId, listenerReplaced);
       for (const share of this.#sharesOf(nodeId)) this.#breakOff(share, now);
@@ -102,7 +102,10 @@ export class LogBroker {
     return this.#take();
   }
 
-  /** The node has hung up. Output that is under way may still come; what was only asked for may not. */
+  /**
+   * Called when a node stops listening. Publish streams that are already open may continue, but unanswered requests are
+   * lost.
+   */
   closeListener({ streamId, nodeId }: Listener, now: Millis): LogBrokerEffects {
     if (this.#listeners.get(nodeId) !== streamId) return this.#take();
     this.#listeners.delete(nodeId);
@@ -112,7 +115,7 @@ export class LogBroker {
     return this.#take();
   }
 
-  /** A node sends output. It counts as heard, and not as silent, until `delivered` is called. */
+  /** Handles log messages from a node. The node's inactivity timeout is suspended until `delivered` is called. */
   publish({ streamId, nodeId, message }: PublishInput, view: ReadView): Outcome<Delivery> {
     const { subscriptionId, messages } = message;
     if (subscriptionId === "") return subscriptionIdMissing;
@@ -127,20 +130,20 @@ export class LogBroker {
     return succeed({ subscriberId: share.subscription.subscriberId, messages: taken.value });
   }
 
-  /** What came last on this stream has been passed on: the node has its time for more. */
+  /** Restarts the node's inactivity timeout once the stream's last messages have been delivered. */
   delivered(streamId: LogStreamId, now: Millis): void {
     const share = this.#publications.get(streamId);
     if (share !== undefined) this.#expectAnswer(share, now);
   }
 
-  /** A node's output ended: it has no more (`isWhole`), or the stream broke off. */
+  /** Called when a node's publish stream closes, either complete (`isWhole`) or interrupted. */
   closePublication(
     { streamId, isWhole }: { readonly streamId: LogStreamId; readonly isWhole: boolean },
     now: Millis,
   ): LogBrokerEffects {
     const share = this.#publications.get(streamId);
     this.#publications.delete(streamId);
-    // One that was replaced, or given up, is forgotten already.
+    // A stream that was replaced or timed out has already been dropped.
     if (share === undefined) return this.#take();
     if (isWhole && !share.isFollowed) {
       share.publication = undefined;
@@ -174,7 +177,7 @@ export class LogBroker {
       if (share === undefined) continue;
       if (share.isFollowed) this.#ask(share, now);
       else if (!share.isAsked) this.#giveUp(share, "is not available");
-      else this.#giveUp(share, `has not answered for ${silenceMsMax / 1000} s`);
+      else this.#giveUp(share, `has not responded for ${silenceMsMax / 1000} s`);
     }
     return this.#take();
   }
@@ -183,7 +186,7 @@ export class LogBroker {
     return this.#deadlines.next();
   }
 
-  /** The node's share of a subscription, made if need be. */
+  /** Returns the node's share of a subscription, creating it if needed. */
   #shareOf(subscription: Subscription, nodeId: string): Share {
     const existing = subscription.shares.get(nodeId);
     if (existing !== undefined) return existing;
@@ -194,7 +197,7 @@ export class LogBroker {
     return share;
   }
 
-  /** Shares of one node that are not done. */
+  /** Returns a node's unfinished shares. */
   #sharesOf(nodeId: string): readonly Share[] {
     return [...this.#subscriptions.values()].flatMap(({ shares }) => {
       const share = shares.get(nodeId);
@@ -212,7 +215,7 @@ export class LogBroker {
   }
 
   #ask(share: Share, now: Millis): void {
-    // Its output is under way, on another connection than the one that it listens on.
+    // The node is already publishing, on a different connection from the one it listens on.
     if (share.publication !== undefined) return;
     const isAsked = this.#tell(share, { close: false });
     if (isAsked) this.#expectAnswer(share, now);
@@ -224,7 +227,7 @@ export class LogBroker {
     if (!share.isFollowed) this.#deadlines.set(share.id, now + silenceMsMax);
   }
 
-  /** False when the node does not listen. */
+  /** Sends the share's subscription to its node. Returns false if the node is not listening. */
   #tell(share: Share, { close }: { readonly close: boolean }): boolean {
     const streamId = this.#listeners.get(share.nodeId);
     if (streamId === undefined) return false;
@@ -263,7 +266,7 @@ export class LogBroker {
     }
   }
 
-  /** What the node has sent is all that comes of this attempt. */
+  /** Ends the current attempt after an interruption, and either retries or gives up. */
   #breakOff(share: Share, now: Millis): void {
     const hasBegun = share.publication !== undefined;
     this.#endPublication(share);
@@ -277,8 +280,8 @@ export class LogBroker {
   }
 
   /**
-   * The node is to begin anew, after what it has sent. It gets another id for that: SwarmKit's agents
-   * pass over one that they know, even if its output has broken off.
+   * Prepares the share to resume after the output already received. It gets a new ID, because SwarmKit's agents ignore
+   * a subscription ID that they have seen before, even if its stream was interrupted.
    */
   #renew(share: Share): void {
     if (share.isAsked && !this.#tell(share, { close: true })) share.staleId = share.id;
@@ -301,7 +304,7 @@ export class LogBroker {
     this.#finishIfComplete(share.subscription);
   }
 
-  /** Nothing more is wanted of the node, which forgets the subscription only when it is told so. */
+  /** Closes a share and notifies its node, which otherwise keeps the subscription. */
   #close(share: Share): void {
     if (!this.#shares.delete(share.id)) return;
     share.subscription.openCount -= 1;
@@ -310,7 +313,7 @@ export class LogBroker {
     this.#endPublication(share);
   }
 
-  /** Who follows never gets to the end. */
+  /** A subscription that follows logs never completes. */
   #finishIfComplete(subscription: Subscription): void {
     const { subscriberId, options, openCount, warning } = subscription;
     if (options.follow || openCount > 0) return;
@@ -325,7 +328,10 @@ export class LogBroker {
   }
 }
 
-/** A node that is down may be about to come back: what else changes about it says nothing. */
+/**
+ * Only removal or the transition to DOWN counts. Other updates to a DOWN node are ignored, since it may be
+ * reconnecting.
+ */
 function isLost(event: StoreEvent & { readonly table: "node" }): boolean {
   if (event.kind === "remove") return true;
   const wasDown = event.kind === "update" && event.old.status.state === "DOWN";

@@ -1,4 +1,4 @@
-// What the log broker refuses. The texts are SwarmKit's where it has one: clients show them.
+// The log broker's errors. Where SwarmKit has the same error, its wording is used, because clients display it.
 import type {
   LogSelector,
   LogSubscriptionOptions,
@@ -13,24 +13,24 @@ export const subscriptionChanged: Refusal = refuse(
   "invalid-argument",
   "different subscription IDs in the same session",
 );
-/** The next leader may be asked instead, by the manager that passes the call on or by the caller. */
+/** The forwarding manager or the client may retry the request on the next leader. */
 export const brokerStopped: Refusal = refuse("not-leader", "broker is not running");
 export const listenerReplaced: Refusal = refuse(
   "aborted",
-  "a newer stream of this node replaces it",
+  "replaced by a newer stream from the same node",
 );
-export const nodeLost: Refusal = refuse("aborted", "this node counts as down: register again");
+export const nodeLost: Refusal = refuse("aborted", "this node is marked as down: register again");
 
 export function foreignNode(expected: string, received: string): Refusal {
   return refuse("permission-denied", `invalid NodeID: expected=${expected};received=${received}`);
 }
 
 export function foreignTask(taskId: string): Refusal {
-  const message = `invalid TaskID: task ${taskId} is not of this subscription and this node`;
+  const message = `invalid TaskID: task ${taskId} does not belong to this subscription and node`;
   return refuse("permission-denied", message);
 }
 
-/** What a subscriber has asked for, with defaults for what it has left out. */
+/** Validates a subscription request and fills in default options. */
 export function checkRequest({ selector, options }: SubscribeLogsRequest): Outcome<{
   readonly selector: LogSelector;
   readonly options: LogSubscriptionOptions;
@@ -43,14 +43,14 @@ export function checkRequest({ selector, options }: SubscribeLogsRequest): Outco
     return refuse("invalid-argument", "log selector must not be empty");
   }
   if ((options?.tail ?? 0) > 0) {
-    const message = "tail relative to start of logs not supported: give -1-n for the last n lines";
+    const message = "tail relative to start of logs not supported: use -1-n for the last n lines";
     return refuse("invalid-argument", message);
   }
-  // SwarmKit's agents crash without options.
+  // SwarmKit's agents crash if the options are missing.
   return succeed({ selector, options: options ?? { streams: [], follow: false, tail: 0 } });
 }
 
 export const tooManySubscriptions: Refusal = refuse(
   "resource-exhausted",
-  `${subscriptionsMax} callers read logs already: try again when some have ended`,
+  `the limit of ${subscriptionsMax} concurrent log subscriptions has been reached: try again when some have finished`,
 );

@@ -4,8 +4,8 @@ import type { ReadView } from "../store/types.ts";
 import type { Subscription } from "./subscription.ts";
 
 /**
- * The tasks whose output a new subscription asks for, as far as they have a node. Of what is asked for by
- * its id and cannot be had, the subscription notes why; who follows waits for it instead.
+ * Returns the scheduled tasks that a new subscription selects. If a task requested by ID is unavailable, the
+ * subscription records the reason. When following, an unscheduled task is waited for instead.
  */
 export function selectTasks(subscription: Subscription, view: ReadView): readonly Task[] {
   const { selector, options } = subscription;

@@ -1,4 +1,4 @@
-// What a subscriber wants, and how far each node has come with its share of it.
+// The state of a log subscription, and each node's progress on its share of it.
 import type {
   LogMessage,
   LogSelector,
@@ -17,29 +17,29 @@ import {
   tasksPerNodeMax,
 } from "./limits.ts";
 
-/** A task whose output a node has, or had. */
+/** A task whose log a node has or had. */
 interface SharedTask {
   readonly name: string;
   readonly serviceId: string;
-  /** Time of the newest piece that came. */
+  /** The timestamp of the latest message received. */
   newest?: Timestamp | undefined;
-  /** What is not newer came before the node was asked again. */
+  /** Messages up to this timestamp were received before the last retry. */
   known?: Timestamp | undefined;
 }
 
-/** The part of a subscription that one node has to answer. */
+/** The part of a subscription that one node must serve. */
 export class Share {
   readonly nodeId: string;
   readonly subscription: Subscription;
-  /** What the node knows the subscription by; another one each time that it begins anew. */
+  /** The subscription ID sent to the node. It changes with every attempt. */
   id: string;
-  /** The node has been told this id. */
+  /** Whether the current ID has been sent to the node. */
   isAsked = false;
-  /** How often it was begun. */
+  /** The number of attempts so far. */
   attempts = 1;
-  /** An earlier id that the node still takes for wanted: nobody could tell it otherwise. */
+  /** An earlier ID that the node still considers active, because it could not be notified of the close. */
   staleId: string | undefined;
-  /** The stream on which its output comes. */
+  /** The stream on which the node publishes its output. */
   publication: LogStreamId | undefined;
   readonly #tasks = new Map<string, SharedTask>();
 
@@ -49,7 +49,7 @@ export class Share {
     this.id = id;
   }
 
-  /** Whether output goes on until the subscriber has gone. */
+  /** Whether logs are streamed until the subscriber disconnects. */
   get isFollowed(): boolean {
     return this.subscription.options.follow;
   }
@@ -68,7 +68,7 @@ export class Share {
     return this.#tasks.get(taskId);
   }
 
-  /** A piece of output as it is passed on; undefined when it came already, before a break. */
+  /** Returns the message to forward, or undefined if it was already received before an interruption. */
   take(task: SharedTask, message: LogMessage): LogMessage | undefined {
     const { timestamp } = message;
     if (timestamp !== undefined) {
@@ -77,18 +77,18 @@ export class Share {
       if (task.newest === undefined || compareTimestamps(timestamp, task.newest) > 0)
         task.newest = timestamp;
     }
-    // Whose output it is says the store, not the node.
+    // Take the service ID from the store rather than trusting the node.
     return { ...message, context: { ...message.context, serviceId: task.serviceId } };
   }
 
-  /** From now on, what came so far counts as known. */
+  /** Starts a new attempt. Messages received so far will be filtered out as duplicates. */
   beginAnew(id: string): void {
     this.id = id;
     this.attempts += 1;
     for (const task of this.#tasks.values()) task.known = task.newest;
   }
 
-  /** What the node is to be told. One that is asked again goes on where its output broke off. */
+  /** Returns the subscription messages for the node. On a retry, the node resumes where its output was interrupted. */
   toMessages(close: boolean): readonly SubscriptionMessage[] {
     const { selector, options } = this.subscription;
     const since = this.#oldestKnown();
@@ -99,7 +99,7 @@ export class Share {
     return staleId === undefined ? [message] : [{ ...message, id: staleId, close: true }, message];
   }
 
-  /** Names of the tasks, for people. */
+  /** Lists the task names for a warning message. */
   describeTasks(): string {
     const names = [...this.#tasks.values()].map(({ name }) => name);
     const hidden = names.length - namedTasksMax;
@@ -117,20 +117,20 @@ export class Share {
   }
 }
 
-/** Whose output, and which part of it. */
+/** The tasks and log options that a subscriber requested. */
 export interface Wanted {
   readonly selector: LogSelector;
   readonly options: LogSubscriptionOptions;
 }
 
-/** All that one subscriber wants. */
+/** One subscriber's log request. */
 export class Subscription {
   readonly subscriberId: LogStreamId;
   readonly selector: LogSelector;
   readonly options: LogSubscriptionOptions;
-  /** By node, those that are done included. */
+  /** All shares, including finished ones, keyed by node ID. */
   readonly shares: Map<string, Share> = new Map();
-  /** Shares that are not done. */
+  /** The number of unfinished shares. */
   openCount = 0;
   readonly #reasons = new Set<string>();
   #reasonCharacters = 0;
@@ -147,7 +147,7 @@ export class Subscription {
     return taskIds.includes(id) || serviceIds.includes(serviceId) || nodeIds.includes(nodeId);
   }
 
-  /** Notes why some output is missing. */
+  /** Records a reason why some logs are missing. */
   miss(reason: string): void {
     if (this.#reasons.has(reason)) return;
     if (this.#reasonCharacters + reason.length > reasonCharactersMax) {
@@ -158,12 +158,12 @@ export class Subscription {
     this.#reasons.add(reason);
   }
 
-  /** Notes what a node says about output that it cannot give. */
+  /** Records a node's error for a task whose log it cannot read. */
   missTask(name: string, note: string): void {
     this.miss(`task ${name}: ${note.slice(0, noteCharactersMax)}`);
   }
 
-  /** What to end with; undefined when nothing is missing. The beginning is SwarmKit's. */
+  /** The warning that closes the stream, or undefined if no logs are missing. The prefix matches SwarmKit's. */
   get warning(): string | undefined {
     const hidden = this.#hiddenReasons;
     if (this.#reasons.size + hidden === 0) return undefined;

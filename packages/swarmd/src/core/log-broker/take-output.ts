@@ -6,8 +6,9 @@ import { foreignNode, foreignTask } from "./refusals.ts";
 import type { Share } from "./subscription.ts";
 
 /**
- * What of a node's messages goes to the subscriber. A node speaks for itself and for its own tasks only;
- * SwarmKit checks the first alone, so that one node can write into the logs of any service.
+ * Validates a node's messages and returns those to forward to the subscriber. A node may publish only under its own
+ * node ID and only for its own tasks. SwarmKit checks just the node ID, which lets any node write to any service's
+ * logs.
  */
 export function takeOutput(
   share: Share,
@@ -24,10 +25,10 @@ export function takeOutput(
       return foreignTask(context.taskId);
     }
     const task = stored === undefined ? share.findTask(context.taskId) : share.addTask(stored);
-    // Removed a moment ago, and nobody can tell any more whose it was.
+    // The task was just removed, so its owner can no longer be verified.
     if (task === undefined) continue;
     const missing = findMissingOutput(message);
-    // A reader that follows hears no warning at the end, so it is told now.
+    // A subscriber that follows logs never gets the final warning, so the error is forwarded immediately.
     if (missing !== undefined && !share.isFollowed) {
       subscription.missTask(task.name, missing);
       continue;

@@ -1,26 +1,26 @@
-// Machines that are copies of one manager: the state directory of one was copied, as with a template of a virtual
-// machine. Both are one member of the Raft group. With both in it, one vote would count for two leaders of one term,
-// and what one of them has acknowledged would be missing from the other's log.
+// Detects cloned managers: machines that share a state directory's contents, for example because they were created from
+// a VM template. Clones are the same Raft member. If both took part, that member could vote for two leaders in one
+// term, and entries acknowledged by one clone would be missing from the other's log.
 //
-// The log says where each member is, and all managers have the same log. So the member is the process that answers at
-// that address, and another one that speaks as the same member is a copy. While nobody answers there, the member may
-// have moved, and whoever speaks as it is taken for it. What cannot be noticed: copies of a swarm's only manager, as
-// nobody else is there to see both, and copies that were never up at the same time.
+// The Raft log, which all managers share, records each member's address. The process that responds at that address is
+// the member, and any other process that uses its ID is a clone. If nothing responds there, the member may have moved,
+// so the sender is accepted. Two cases cannot be detected: clones of a swarm's only manager, since no other manager
+// sees both, and clones that never run at the same time.
 
-/** Who answers at a member's address. */
+/** The process that responds at a member's address. */
 export interface Answerer {
   readonly processId: string;
-  /** It has answered after the sender had come: a machine that lost its power leaves a connection behind. */
+  /** Whether the process has responded since the sender connected. A host that loses power leaves a stale connection. */
   readonly isAnswering: boolean;
 }
 
 export type SenderVerdict =
   | "member"
-  /** To be judged again once the answerer was asked for a sign of life. */
+  /** Decide again after probing the process at the member's address. */
   | "unclear"
   | "copy";
 
-/** Whether a sender of messages is the member that it says it is. */
+/** Decides whether the sender of Raft messages is the member that it claims to be. */
 export function judgeSender(processId: string, answerer: Answerer | undefined): SenderVerdict {
   if (answerer === undefined || answerer.processId === processId) return "member";
   return answerer.isAnswering ? "copy" : "unclear";

@@ -1,6 +1,6 @@
-// All that a manager decides: its replica of the store, and, while it leads, the components that turn
-// services into running tasks. The shell gives it files, connections and timers; the simulator gives it
-// others. What it is about to do to the outside goes to the observer.
+// The manager's decision logic: its replica of the store and, while it is the leader, the components that turn services
+// into running tasks. The shell supplies files, connections and timers; the simulator supplies simulated ones.
+// Externally visible events are reported to the observer.
 import type { RaftMember } from "@swarmkit/proto/types";
 import type { ConfChangeType, RaftId } from "@swarmkit/raft";
 import { bootstrap } from "../leader/bootstrap.ts";
@@ -26,33 +26,33 @@ import type { DroppedUpdate } from "../store/batch-writer.ts";
 import type { Component } from "../store/component.ts";
 import type { Commit } from "../store/types.ts";
 
-/** What the surroundings of a manager are told. */
+/** Receives a manager's lifecycle events. */
 export interface ManagerObserver {
-  /** This manager leads from now on: the swarm's objects are there, and may be changed. */
+  /** This manager became the leader. The swarm's objects exist and can be modified. */
   leadTaken(): void;
-  /** All components of this leadership have seen the whole state. */
+  /** All components of this leadership term have started. */
   componentsStarted(components: readonly Component[]): void;
   leadLost(): void;
-  /** There is no cluster object, and nothing to make one of: the founding was cut short. */
+  /** Initialization was interrupted: there is no cluster object and no data from which to create one. */
   neverFounded(): void;
-  /** A commit, after the components have seen it. */
+  /** Called for each commit, after the components have handled it. */
   committed(commit: Commit): void;
   leaderChanged(): void;
   membersChanged(): void;
-  /** This manager is no member any more. */
+  /** This manager was removed from the Raft group. */
   removed(): void;
-  /** An update that no entry can hold was left out. */
+  /** An update was dropped because it is too large for a Raft entry. */
   updateDropped(update: DroppedUpdate): void;
 }
 
 export interface ManagerCoreOptions extends ComponentOptions {
   readonly nodeId: string;
   readonly codec: EntryCodec & MembershipCodec;
-  /** The time of the event that is being handled. */
+  /** Returns the time of the event being handled. */
   readonly now: () => Millis;
-  /** What a new swarm is made of; undefined when this manager has been in one before. */
+  /** The data for initializing a new swarm. Undefined if this manager already belongs to one. */
   readonly founding: ClusterFounding | undefined;
-  /** Whether the last message to a member arrived. */
+  /** Whether the last message to a member was delivered. */
   readonly isReachable: (raftId: RaftId) => boolean;
   readonly observer: ManagerObserver;
 }
@@ -76,35 +76,35 @@ export class ManagerCore implements ReplicaHost {
     this.store.onCommit((commit) => this.#handleCommit(commit));
   }
 
-  /** The replica whose host this is; to be called before it starts. */
+  /** Attaches the replica that this manager hosts. Must be called before the replica starts. */
   attach(replica: Replica): void {
     this.#replica = replica;
     this.store.attach(replica);
   }
 
   get replica(): Replica {
-    assert(this.#replica !== undefined, "the replica is attached first");
+    assert(this.#replica !== undefined, "the replica must be attached first");
     return this.#replica;
   }
 
-  /** Whether this manager leads and takes changes; its components may still be about to begin. */
+  /** Whether this manager is the leader and accepts writes. Its components may not have started yet. */
   get isLeading(): boolean {
     return this.#loop !== undefined;
   }
 
-  /** How many times as long as usual managers may be silent. */
+  /** The factor by which the election timeout is extended for the size of the swarm. */
   get patience(): number {
     const view = this.store.view();
     return findLeaderPatience({ nodes: view.count("node"), tasks: view.count("task") });
   }
 
-  /** A raft tick has passed. */
+  /** Advances the Raft clock by one tick. */
   tickRaft(): void {
     this.replica.tick();
     this.store.tick();
   }
 
-  /** To be called when nextDeadline() has come. */
+  /** Must be called when the time returned by nextDeadline() is reached. */
   tick(): void {
     const now = this.#options.now();
     this.#tickLoop(now);
@@ -112,20 +112,20 @@ export class ManagerCore implements ReplicaHost {
     if (isRolesDue) this.#runRoles((roles, world) => roles.tick(world));
   }
 
-  /** May be earlier again after a commit. */
+  /** A commit may move the deadline earlier. */
   nextDeadline(): Millis | undefined {
     const loopAt = this.store.isBehind ? undefined : this.#loop?.nextDeadline();
     return earliest([loopAt, this.#roles?.nextDeadline()]);
   }
 
-  /** Begins or ceases to reach a member. */
+  /** Called when a member becomes reachable or unreachable. */
   reachabilityChanged(): void {
     this.#runRoles((roles, world) => roles.membersChanged(world));
   }
 
   /**
-   * Hands leadership over to the member that is most up to date; false when there is none that answers.
-   * leaderChanged() tells when it came about.
+   * Starts a leadership transfer to the most up-to-date reachable member. Returns false if there is none.
+   * leaderChanged() is called when the transfer completes.
    */
   handOver(): boolean {
     const { raftId, leader } = this.replica;
@@ -142,8 +142,9 @@ export class ManagerCore implements ReplicaHost {
   }
 
   /**
-   * Adds, updates or removes a member of the raft group. Answered when it is in force, and a removal when the others
-   * can go on without the member after any crash: whoever asked for its own may stop then.
+   * Adds, updates or removes a Raft member, and calls `done` once the change is applied. For a removal, `done` waits
+   * until the remaining members could recover from any crash without the removed one, so a manager that removes itself
+   * can then stop.
    */
   changeMembership(
     change: {
@@ -164,7 +165,7 @@ export class ManagerCore implements ReplicaHost {
     });
   }
 
-  /** The members of the raft group as this one sees them. */
+  /** Returns the members of the Raft group, as seen by this manager. */
   members(): readonly ClusterMember[] {
     const { leader, raftId: ownId } = this.replica;
     return this.replica.membership.members().map(({ raftId, nodeId, addr }: RaftMember) => {
@@ -212,7 +213,7 @@ export class ManagerCore implements ReplicaHost {
     this.store.readReady(context);
   }
 
-  /** The components begin only when the cluster and this node have their objects. */
+  /** Starts the components once the cluster object and this manager's node object exist. */
   #leadOnceFounded(): void {
     const { nodeId, founding, ids, randomBytes, now, observer } = this.#options;
     this.store.write(
@@ -243,8 +244,8 @@ export class ManagerCore implements ReplicaHost {
   }
 
   /**
-   * Whoever was removed hears of it with the next membership change: one that changes nothing will do. Should this
-   * lead be lost first, the next leader makes it.
+   * Proposes a no-op membership change, because a removed member is notified of its removal only at the next change. If
+   * leadership is lost first, the next leader proposes it.
    */
   #letLeaversGo(done: (outcome: Outcome<void>) => void): void {
     this.changeMembership({ type: "update-node", raftId: this.replica.raftId }, done);
@@ -255,12 +256,12 @@ export class ManagerCore implements ReplicaHost {
     if (loop === undefined || this.store.isBehind) return;
     const hadBegun = loop.hasBegun;
     loop.tick(now);
-    // What the last of them has written may have shown that the lead is lost.
+    // The last component's writes may have revealed that leadership was lost.
     const hasBegun = !hadBegun && loop.hasBegun && this.#loop === loop;
     if (hasBegun) this.#options.observer.componentsStarted(loop.components);
   }
 
-  /** What the components know is of no use any more: the next leadership has new ones. */
+  /** Discards the components and their state. The next leadership term creates new ones. */
   #loseLead(): void {
     const wasLeading = this.isLeading;
     this.#loop?.stop();
@@ -272,14 +273,14 @@ export class ManagerCore implements ReplicaHost {
 
   #handleCommit(commit: Commit): void {
     this.#loop?.handle(commit, this.#options.now());
-    // Most commits are about tasks, and cost nothing here.
+    // Fast path: most commits affect only tasks.
     if (commit.events.some(({ table }) => table === "node")) {
       this.#runRoles((roles, world) => roles.handle(commit, world));
     }
     this.#options.observer.committed(commit);
   }
 
-  /** Runs the role manager, if this manager leads, and does what it asks for. */
+  /** Runs the role manager, if this manager is the leader, and performs its effects. */
   #runRoles(run: (roles: RoleManager, world: RoleWorld) => RoleEffects): void {
     const roles = this.#roles;
     if (roles === undefined) return;

@@ -1,4 +1,4 @@
-// What nodes are told of an object of the store, for the overlay networks that it has to do with.
+// Converts store objects to the overlay network records that are sent to nodes.
 import type {
   CarriedEndpoint,
   CarriedNetwork,
@@ -28,15 +28,15 @@ import { dnsNamesOf } from "./task-dns-names.ts";
 import type { TemplateNode } from "./task-scope.ts";
 import { isUnhealthy } from "./unhealthy.ts";
 
-/** What a task's places say of its node. */
+/** The node properties that are copied into a task's endpoints. */
 export interface NodeFacts {
-  /** Where other nodes send the packets of overlay networks. */
+  /** The address to which other nodes send overlay traffic. */
   readonly address: string;
-  /** It does not answer its manager: no connection may begin there. */
+  /** True if the node is DOWN, so that no new connections should be routed to it. */
   readonly isDown: boolean;
-  /** Docker's engine tells how its places are reached. */
+  /** True if the node's endpoints are announced by Docker Engine through gossip. */
   readonly byGossip: boolean;
-  /** For templates in the hostnames of its tasks. */
+  /** Used to expand templates in the hostnames of the node's tasks. */
   readonly description: TemplateNode;
 }
 
@@ -47,7 +47,7 @@ export function factsOf(node: Node): NodeFacts {
   return { address: dataPathAddressOf(node), isDown, byGossip: carriesByGossip(node), description };
 }
 
-/** Undefined until managers have given the network its numbers. */
+/** Returns undefined for a node-local network, or one that has not been allocated yet. */
 export function toCarriedNetwork(network: Network): CarriedNetwork | undefined {
   const { driverState, id, ipam, spec } = network;
   if (isLocal(network) || driverState === undefined) return undefined;
@@ -71,7 +71,7 @@ export function toCarriedNetwork(network: Network): CarriedNetwork | undefined {
   };
 }
 
-/** A task's places, from when it has a node until it has ended. */
+/** Returns a task's endpoints. They exist from when the task is scheduled until it terminates. */
 export function placesOfTask(task: Task, node: NodeFacts): readonly CarriedEndpoint[] {
   const { id: taskId, nodeId, serviceId, status } = task;
   if (nodeId === "" || isTerminal(status.state) || task.networks.length === 0) return [];
@@ -90,7 +90,7 @@ export function placesOfTask(task: Task, node: NodeFacts): readonly CarriedEndpo
   );
 }
 
-/** A node's own places. */
+/** Returns a node's own endpoints. */
 export function placesOfNode(node: Node): readonly CarriedEndpoint[] {
   const { address: nodeAddress, byGossip, isDown } = factsOf(node);
   const state: EndpointState = isDown ? "DRAINING" : "REACHABLE";
@@ -107,7 +107,7 @@ export function placesOfNode(node: Node): readonly CarriedEndpoint[] {
   );
 }
 
-/** What the place of a task or node in a network is called. */
+/** Returns the ID of a task's or node's endpoint on a network. */
 function placeId(owner: string, networkId: string): string {
   return `${owner}.${networkId}`;
 }
@@ -138,7 +138,7 @@ function stateOf({ desiredState, status }: Task, { isDown }: NodeFacts): Endpoin
   return status.state === "RUNNING" ? "ACTIVE" : "REACHABLE";
 }
 
-/** How a service is found in each of its overlay networks, and by which ports on every node. */
+/** Returns a service's virtual IP and aliases on each of its overlay networks, and its published ports. */
 export function toCarriedService({ endpoint, id, spec }: Service): CarriedService {
   const addresses = new Map(
     endpoint?.virtualIps.map(({ networkId, addr }) => [networkId, addr]) ?? [],

@@ -1,8 +1,8 @@
 import type { RaftMemberStatusReachability } from "@swarmkit/proto/types";
 
-/** One member of the Raft group, as a manager sees it. */
+/** A member of the Raft group, as seen by a manager. */
 export interface ClusterMember {
-  /** Decimal, as Raft ids fill 63 bits. */
+  /** A decimal string, because Raft IDs have 63 bits. */
   readonly raftId: string;
   readonly nodeId: string;
   readonly addr: string;

@@ -1,24 +1,25 @@
-// Engines and drivers repeat a volume's or log driver's options in their errors, passwords included.
+// Redacts driver options from task errors. Engines and drivers quote volume and log driver options in their errors,
+// including passwords.
 import type { TaskSpec } from "@swarmkit/proto/types";
 
 const hidden = "(hidden)";
 
-/** Shorter values occur in ordinary words, which would become unreadable. */
+/** Shorter values are not redacted, because they would also match parts of ordinary words. */
 const valueLengthMin = 4;
 const sensitiveKey = /pass|pwd|secret|token|key|cred|auth/i;
 
 /**
- * The local driver's errors are recognized by their form: it rewrites the options before it mounts, and a volume that
- * already exists on the node has options that no spec knows.
+ * The local volume driver's errors are matched by pattern. The driver rewrites its options before mounting, and a
+ * volume that already exists on the node may have options that are not in any spec.
  */
 const forms: readonly (readonly [RegExp, string])[] = [
-  // `mount DEVICE:TARGET, flags: 0x1000, data: OPTIONS: CAUSE`; a message that was cut off has no cause.
+  // Matches `mount DEVICE:TARGET, flags: 0x1000, data: OPTIONS: CAUSE`. A truncated message has no cause.
   [/(failed to mount local volume): mount .*?(: [a-z][a-zA-Z /-]*)?$/s, "$1$2"],
   [/(error parsing mount device url|failed to unescape device URL): .*/s, "$1"],
   [/(\/\/)[^\s/@:]*:[^\s/]*@/g, `$1${hidden}@`],
 ];
 
-/** An error of a task without the driver options that may hold credentials. */
+/** Returns a task's error message with any driver options that may contain credentials redacted. */
 export function hideDriverOptions(message: string, spec: TaskSpec): string {
   if (message === "") return message;
   const text = forms.reduce((rest, [form, kept]) => rest.replace(form, kept), message);
@@ -39,7 +40,7 @@ function findSensitiveValues({ container, logDriver }: TaskSpec): string[] {
     .flatMap((value) => [value, JSON.stringify(value).slice(1, -1)]);
 }
 
-/** Values in a list such as `user=anna,pass=WORD`, or in the query of a URL. */
+/** Finds sensitive values in a list such as `user=anna,pass=WORD`, or in a URL's query string. */
 function findSensitiveItems(list: string): readonly string[] {
   return list.split(/[,;&?]/).flatMap((item) => {
     const equals = item.indexOf("=");

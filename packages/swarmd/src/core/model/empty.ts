@@ -1,11 +1,11 @@
 import type { Annotations, Meta } from "@swarmkit/proto/types";
 
-/** What a new object carries until the store stamps it. */
+/** The metadata of a new object, before the store sets its version and timestamps. */
 export const emptyMeta: Meta = {
   version: { index: 0 },
   createdAt: undefined,
   updatedAt: undefined,
 };
 
-/** No name, no labels. */
+/** Annotations with no name and no labels. */
 export const emptyAnnotations: Annotations = { name: "", labels: {}, indices: [] };

@@ -1,10 +1,10 @@
-// Bounds of exchanges with engines, which managers and nodes have in common.
+// Limits on proxied engine requests, shared by managers and nodes.
 
-/** HTTP exchanges at a time with the engine of one node. */
+/** Maximum number of concurrent proxied requests to one node's engine. */
 export const exchangesPerNodeMax = 100;
 
-/** The largest piece of a body that travels as one message, in bytes. */
+/** Maximum size of a body chunk sent as one message, in bytes. */
 export const pieceBytesMax: number = 32 * 1024;
 
-/** Length of the path and headers of a request, in characters. */
+/** Maximum combined length of a request's path and headers, in characters. */
 export const headCharactersMax: number = 64 * 1024;

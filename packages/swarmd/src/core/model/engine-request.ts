@@ -1,22 +1,22 @@
-// What may be asked of a node's Docker engine from elsewhere in the swarm. Nodes let nothing else through; managers read
-// here what to write down of a request.
+// The allowlist of Docker API requests that can be proxied to a node's engine. Nodes reject all other requests, and
+// managers use the same table to decide what to log about a request.
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 
-/** A request that nodes let through. */
+/** An allowed request. */
 export interface EngineAction {
-  /** The way to say it to the engine: what was checked is what is sent. */
+  /** The normalized path to send to the engine, so that the path sent is exactly the one that was checked. */
   readonly path: string;
-  /** As in Docker's manual of the API, without names: "POST containers/stop". */
+  /** The operation as named in the Docker API reference, without object names, such as "POST containers/stop". */
   readonly name: string;
-  /** Container, exec, image, volume or network; empty where none is named. */
+  /** The container, exec instance, image, volume or network that the request refers to. Empty if there is none. */
   readonly target: string;
-  /** Something is another afterwards, or a command runs: whoever keeps the swarm wants to know who did it. */
+  /** True if the request changes state or runs a command, and should therefore be logged for auditing. */
   readonly isChange: boolean;
 }
 
 type Method = "GET" | "HEAD" | "POST" | "PUT" | "DELETE";
 
-/** `*` is a name, `**` one that may have slashes, as images have. */
+/** In `paths`, `*` matches a name, and `**` matches a name that may contain slashes, such as an image name. */
 interface Rule {
   readonly methods: readonly Method[];
   readonly paths: readonly string[];
@@ -58,7 +58,7 @@ const rules: readonly Rule[] = [
   { methods: ["DELETE"], paths: ["containers/*", "images/**", "volumes/*"], isChange: true },
 ];
 
-/** A rule's path, ready to be compared. */
+/** A rule's path, compiled for matching. */
 interface Route {
   readonly method: string;
   readonly pattern: RegExp;
@@ -77,21 +77,21 @@ const routes: readonly Route[] = rules.flatMap(({ methods, paths, isChange }) =>
   ),
 );
 
-/** The version of the API, which engines take as the first part of a path. */
+/** Matches the API version, which engines accept as the first path segment. */
 const versionForm = /^v\d+(\.\d+)*$/;
 
-/** Finds out what a request asks; refuses what nodes do not let through. The path may have a query. */
+/** Identifies a request, and rejects it if it is not on the allowlist. The path may include a query string. */
 export function readEngineRequest(method: string, pathAndQuery: string): Outcome<EngineAction> {
   const [path = "", ...queries] = pathAndQuery.split("?");
   const parts = toParts(path);
   if (parts === undefined || /[^\x21-\x7e]/.test(pathAndQuery)) {
-    return refuse("invalid-argument", `${JSON.stringify(path)} is no path of the Docker API`);
+    return refuse("invalid-argument", `${JSON.stringify(path)} is not a valid Docker API path`);
   }
   const version = versionForm.test(parts[0] ?? "") ? parts.slice(0, 1) : [];
   const plain = parts.slice(version.length).join("/");
   const route = routes.find((each) => each.method === method && each.pattern.test(plain));
   if (route === undefined) {
-    const message = `nodes do not let ${method} /${plain} through to their engines`;
+    const message = `${method} /${plain} cannot be proxied to a node's engine`;
     return refuse("permission-denied", message);
   }
   const query = queries.join("?");
@@ -104,7 +104,7 @@ export function readEngineRequest(method: string, pathAndQuery: string): Outcome
   });
 }
 
-/** The parts of a path in clear; undefined when an engine might read another path out of it. */
+/** Returns the decoded path segments, or undefined if an engine might interpret the path differently. */
 function toParts(path: string): readonly string[] | undefined {
   let clear: string;
   try {
@@ -117,7 +117,7 @@ function toParts(path: string): readonly string[] | undefined {
   return parts.some((part) => ["", ".", ".."].includes(part)) ? undefined : parts;
 }
 
-/** An image that is pulled stands in the query. */
+/** For an image pull, the image name is in the query string. */
 function pulledImage(name: string, query: string): string {
   if (name !== "POST images/create") return "";
   const image = /(?:^|&)fromImage=([^&]*)/.exec(query)?.[1] ?? "";

@@ -1,12 +1,12 @@
-// External certificate authorities, which sign in place of the managers.
+// External CAs, which sign node certificates instead of the managers.
 import type { Cluster, ExternalCA } from "@swarmkit/proto/types";
 import { isEqual } from "../lib/equal.ts";
 import { normalizePem } from "./pem.ts";
 import { signingRootOf } from "./root-certificate.ts";
 
 /**
- * Those that sign under the root `wanted`. One without a certificate of its own is the current root's: older
- * clients never name one.
+ * Returns the external CAs that sign under the root `wanted`. An entry without a certificate belongs to the current
+ * root, since older clients never set one.
  */
 export function findAuthoritiesOf(
   wanted: Uint8Array,
@@ -20,7 +20,7 @@ export function findAuthoritiesOf(
   });
 }
 
-/** Where certificates are to be signed now, in order; empty when the managers sign themselves. */
+/** Returns the signing URLs to try, in order. Empty if the managers sign certificates themselves. */
 export function signingUrlsOf({ rootCa, spec }: Cluster): readonly string[] {
   const { externalCas } = spec.caConfig;
   if (externalCas.length === 0) return [];

@@ -1,7 +1,7 @@
 import type { PortConfig, Task } from "@swarmkit/proto/types";
 import { publishedPortKey } from "@swarmkit/spec";
 
-/** The host ports that a task takes, as keys of protocol and number; a port chosen at run time is none. */
+/** Returns the host ports that a task occupies, as protocol and port keys. Dynamically assigned ports are excluded. */
 export function hostPorts(task: Task): readonly string[] {
   return (task.endpoint?.ports ?? []).filter(isFixedHostPort).map(publishedPortKey);
 }

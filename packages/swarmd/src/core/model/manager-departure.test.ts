@@ -15,10 +15,10 @@ function groupOf(answering: string): readonly ClusterMember[] {
 
 test.each([
   ["R", "the swarm's only manager"],
-  ["RR", "1 of 2 would be left, and changes need 2, so nothing"],
-  ["RRR", "2 of 3 would be left, and changes need 2, so none"],
-  ["RR-", "1 of 3 would be left, and changes need 2, so nothing"],
-  ["RRRRR", "4 of 5 would be left, and changes need 3, and it would go on"],
+  ["RR", "1 of 2 managers would remain and quorum requires 2, so the swarm would lose quorum"],
+  ["RRR", "2 of 3 managers would remain and quorum requires 2, so the swarm could not tolerate"],
+  ["RR-", "1 of 3 managers would remain and quorum requires 2, so the swarm would lose quorum"],
+  ["RRRRR", "4 of 5 managers would remain and quorum requires 3, and this node would still count"],
 ])("a manager of %s is told what its swarm would lose", (answering, said) => {
   expect(whyManagerStays(groupOf(answering), "node0")).toContain(said);
 });

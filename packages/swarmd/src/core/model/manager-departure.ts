@@ -1,36 +1,36 @@
 import type { ClusterMember } from "./cluster-member.ts";
 
-const remedy = "run 'swarmctl node demote self' first, and leave as a worker";
+const remedy = "run 'swarmctl node demote self' first, then leave as a worker";
 
 /**
- * What the swarm loses when a manager leaves as it is, and what to do before. `members` are undefined while the manager
- * does not know them.
+ * Explains the consequences of a manager leaving without being demoted, and what to do first. `members` is undefined if
+ * the manager does not know the membership yet.
  */
 export function whyManagerStays(
   members: readonly ClusterMember[] | undefined,
   nodeId: string,
 ): string {
   if (members === undefined) {
-    return `this node is a manager that does not take commands yet, and the others would miss it; ${remedy}`;
+    return `this node is a manager that is not accepting requests yet, and the other managers would still count it toward quorum; ${remedy}`;
   }
   const others = members.filter((member) => member.nodeId !== nodeId);
   if (others.length === 0) {
     return (
-      "this node is the swarm's only manager, and all services, secrets and configs would be gone with it; " +
-      "save them first with 'swarmctl cluster snapshot save FILE'"
+      "this node is the swarm's only manager, so leaving would delete all services, secrets and configs; " +
+      "back them up first with 'swarmctl cluster snapshot save FILE'"
     );
   }
   const left = others.filter(({ reachability }) => reachability === "REACHABLE").length;
-  // It stays a member of the group, as nobody takes it out.
+  // The manager still counts toward quorum, because nothing removes it from the Raft group.
   const needed = Math.floor(members.length / 2) + 1;
   const loss =
     left < needed
-      ? "so nothing in the swarm could be changed any more"
+      ? "so the swarm would lose quorum"
       : left === needed
-        ? "so none of them might fail"
-        : "and it would go on to count as one that has failed";
+        ? "so the swarm could not tolerate another manager failure"
+        : "and this node would still count as a failed manager";
   return (
-    `this node is a manager: ${left} of ${members.length} would be left, and changes need ${needed}, ` +
+    `this node is a manager: ${left} of ${members.length} managers would remain and quorum requires ${needed}, ` +
     `${loss}; ${remedy}`
   );
 }

@@ -1,18 +1,18 @@
 import type { LogMessage } from "@swarmkit/proto/types";
 
 /**
- * Why a task's output cannot be had. The protocol has no place for it, so an agent sends it as a message on
- * no stream, with the reason in this attribute as well as in the data. Managers of ours put it into the
- * warning at the end; others pass the message on, and Docker's client shows nothing of it.
+ * The attribute that reports why a task's log is unavailable. The protocol has no field for this, so the agent sends a
+ * log message with an unknown stream type, and puts the reason in both this attribute and the data. swarmd managers add
+ * it to the final warning. Other managers forward the message, and Docker's client ignores it.
  */
 const reasonKey = "swarmkit.ts.missing-output";
 
-/** The attribute that says it. */
+/** Returns the attributes that carry the reason. */
 export function missingOutput(reason: string): LogMessage["attrs"] {
   return [{ key: reasonKey, value: reason }];
 }
 
-/** The reason, of a message that has one. */
+/** Returns the reason if the message reports an unavailable log. */
 export function findMissingOutput(message: LogMessage): string | undefined {
   if (message.stream !== "LOG_STREAM_UNKNOWN") return undefined;
   return message.attrs.find(({ key }) => key === reasonKey)?.value;

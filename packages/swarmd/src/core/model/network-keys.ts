@@ -1,18 +1,18 @@
-// The keys with which engines talk to each other about networks, and encrypt overlays that ask for it. They
-// stand in the cluster object, and every session message carries them.
+// The keys that engines use to encrypt gossip traffic and encrypted overlay networks. They are stored in the cluster
+// object and included in every session message.
 import type { Cluster, EncryptionKey } from "@swarmkit/proto/types";
 
-/** Who uses the keys: the names are SwarmKit's. */
+/** The subsystems that use the keys, named as in SwarmKit. */
 const subsystems = ["networking:gossip", "networking:ipsec"] as const;
 const keyBytes = 16;
 
-/** The last one, the one in use and the next one: engines take the middle one, and need all three. */
+/** The previous, current and next key. Engines encrypt with the middle one and require all three. */
 const keysPerSubsystem = 3;
 
 type NetworkKeys = Pick<Cluster, "networkBootstrapKeys" | "encryptionKeyLamportClock">;
 type RandomBytes = (length: number) => Uint8Array;
 
-/** The cluster's keys with those that are missing; undefined when none is. */
+/** Returns the cluster's keys with any missing ones added, or undefined if none is missing. */
 export function fillNetworkKeys(
   cluster: NetworkKeys,
   randomBytes: RandomBytes,
@@ -22,7 +22,7 @@ export function fillNetworkKeys(
   return replaceKeys(cluster, 0, randomBytes);
 }
 
-/** Each subsystem's oldest key goes, and a new one comes. */
+/** Drops each subsystem's oldest key and adds a new one. */
 export function rotateNetworkKeys(cluster: NetworkKeys, randomBytes: RandomBytes): NetworkKeys {
   return replaceKeys(cluster, 1, randomBytes);
 }
@@ -34,7 +34,7 @@ function replaceKeys(
 ): NetworkKeys {
   let clock = BigInt(cluster.encryptionKeyLamportClock);
   if (clock === 0n) {
-    // It begins anywhere within 16 bits, as in SwarmKit.
+    // The clock starts at a random 16-bit value, as in SwarmKit.
     const [high = 0, low = 0] = randomBytes(2);
     clock = BigInt(high * 256 + low);
   }
@@ -50,7 +50,7 @@ function replaceKeys(
   return { networkBootstrapKeys, encryptionKeyLamportClock: String(clock) };
 }
 
-/** The newest keys of a subsystem, oldest first. */
+/** Returns a subsystem's most recent keys, oldest first. */
 function keysOf({ networkBootstrapKeys }: NetworkKeys, subsystem: string): EncryptionKey[] {
   return networkBootstrapKeys
     .filter((key) => key.subsystem === subsystem)

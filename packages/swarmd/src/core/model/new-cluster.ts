@@ -3,33 +3,33 @@ import { toDuration } from "@swarmkit/spec";
 import { emptyAnnotations, emptyMeta } from "./empty.ts";
 import { toManagerKey } from "./unlock-key.ts";
 
-/** Certificates live 90 days unless the cluster says otherwise. */
+/** Node certificates are valid for 90 days by default. */
 const nodeCertificateExpiryMs = 90 * 24 * 3_600_000;
 const heartbeatPeriodMs = 5000;
 const taskHistoryRetentionLimit = 5;
 const snapshotInterval = 10_000;
 const logEntriesForSlowFollowers = 500;
 
-/** What a bootstrapping manager knows of the swarm it founds. */
+/** The data from which a manager initializes a new swarm. */
 export interface ClusterFounding {
-  /** The organization of all its certificates. */
+  /** The cluster ID, which is also the organization in all of the swarm's certificates. */
   readonly id: string;
   readonly rootCertificatePem: Uint8Array;
   readonly rootKeyPem: Uint8Array;
-  /** `sha256:HEX` of the root certificate's PEM bytes. */
+  /** The digest of the root certificate's PEM bytes, as `sha256:HEX`. */
   readonly rootDigest: string;
   readonly joinTokens: JoinTokens;
   readonly heartbeatTicks: number;
   readonly electionTicks: number;
-  /** Who signs certificates in place of the managers. */
+  /** External CAs that sign certificates instead of the managers. */
   readonly externalCas?: readonly ExternalCA[] | undefined;
-  /** Locks the swarm's managers from the start. */
+  /** If set, autolock is enabled from the start. */
   readonly unlockKey?: Uint8Array | undefined;
-  /** Workers need neither a token nor anybody's word to join. */
+  /** If true, workers can join without a token or an operator's approval. */
   readonly autoAcceptsWorkers?: boolean;
 }
 
-/** The cluster object with SwarmKit's defaults (swarmkit manager/manager.go). */
+/** Creates the cluster object with SwarmKit's defaults (swarmkit manager/manager.go). */
 export function createCluster(founding: ClusterFounding): Cluster {
   return {
     id: founding.id,

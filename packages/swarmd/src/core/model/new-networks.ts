@@ -1,18 +1,18 @@
-// The networks that a swarm has from its beginning.
+// The networks that are created with every swarm.
 import type { Network, NetworkSpec } from "@swarmkit/proto/types";
 import { ingressName, predefinedLabel } from "@swarmkit/spec";
 import { emptyAnnotations, emptyMeta } from "./empty.ts";
 
-/** Engines have these by themselves; a network of the same name lets services use them. */
+/** Every engine has these built-in networks. A swarm network with the same name lets services use them. */
 const predefinedNames = ["bridge", "host"] as const;
 
-/** The network of the routing mesh, as every new swarm has it. */
+/** Creates the default ingress network for the routing mesh. */
 export function newIngressNetwork(id: string): Network {
   const spec = { ...newSpec(ingressName), ingress: true, driverConfig: noDriver, ipam: noIpam };
   return { id, meta: emptyMeta, spec, pendingDelete: false };
 }
 
-/** The networks of every engine that a swarm has to know. */
+/** Creates the swarm objects for the engines' built-in networks. */
 export function newPredefinedNetworks(newId: () => string): readonly Network[] {
   return predefinedNames.map((name) => {
     const annotations = { ...emptyAnnotations, name, labels: { [predefinedLabel]: "true" } };

@@ -1,7 +1,7 @@
 import type { Node, NodeRole, NodeSpecAvailability } from "@swarmkit/proto/types";
 import { emptyAnnotations, emptyMeta } from "./empty.ts";
 
-/** A node that the swarm has just heard of: accepted, with nothing known about it yet. */
+/** Creates the object for a newly joined node, which is accepted but has no description yet. */
 export function createNode(options: {
   readonly id: string;
   readonly desiredRole: NodeRole;

@@ -3,20 +3,20 @@ import { isJob } from "@swarmkit/spec";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { emptyAnnotations, emptyMeta } from "./empty.ts";
 
-/** What a task is made from. */
+/** The inputs for creating a task. */
 export interface NewTaskOptions {
   readonly id: string;
   readonly service: Service;
-  /** Gives the default log driver; a swarm without a cluster object has none. */
+  /** Supplies the default log driver. Without a cluster object there is no default. */
   readonly cluster: Cluster | undefined;
-  /** From 1 for replicated services, from 0 for replicated jobs, 0 for global modes. */
+  /** Numbered from 1 for replicated services and from 0 for replicated jobs. Always 0 in global modes. */
   readonly slot: number;
-  /** Set for global modes only: others get their node from the scheduler. */
+  /** Set only in global modes. Other tasks get their node from the scheduler. */
   readonly nodeId: string;
   readonly now: Millis;
 }
 
-/** A task as its orchestrator makes it: NEW, wanted RUNNING (a job's: wanted COMPLETE). */
+/** Creates a task in state NEW, with desired state RUNNING, or COMPLETE for a job. */
 export function newTask(options: NewTaskOptions): Task {
   const { id, service, cluster, slot, nodeId, now } = options;
   const isOfJob = isJob(service.spec);
@@ -41,7 +41,7 @@ export function newTask(options: NewTaskOptions): Task {
     },
     desiredState: isOfJob ? "COMPLETE" : "RUNNING",
     networks: [],
-    // Ports and virtual addresses are the allocator's to fill in.
+    // The allocator fills in the ports and virtual IPs.
     endpoint: { spec: service.spec.endpoint, ports: [], virtualIps: [] },
     logDriver: service.spec.task.logDriver ?? cluster?.spec.taskDefaults.logDriver,
     specVersion: service.specVersion,

@@ -1,8 +1,8 @@
 const lineLength = 64;
 
 /**
- * The blocks of a PEM text in one form, so that texts can be compared: without what stands between them,
- * without headers, and with one length of lines. Empty when there is no block.
+ * Normalizes PEM data for comparison: removes headers and text between blocks, and rewraps lines to a fixed length.
+ * Returns an empty array if there are no blocks.
  */
 export function normalizePem(pem: Uint8Array): Uint8Array {
   let text = "";

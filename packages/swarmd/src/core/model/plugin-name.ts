@@ -1,4 +1,4 @@
-/** Whether a plug-in is the one that is wanted: the engine's managed ones are `NAME:latest` when nobody said more. */
+/** Whether a plugin name matches `wanted`. The engine names a managed plugin `NAME:latest` if no tag was given. */
 export function isPluginNamed(name: string, wanted: string): boolean {
   return name === wanted || name === `${wanted}:latest`;
 }

@@ -1,8 +1,9 @@
 import type { ClusterMember } from "./cluster-member.ts";
 
 /**
- * Whether the group can go on without a member: of those that are left, more than half must answer now
- * (swarmkit manager/state/raft/raft.go, CanRemoveMember). False for the only member, and for a stranger.
+ * Whether the Raft group keeps its quorum without a member, that is, whether a majority of the remaining members is
+ * reachable (swarmkit manager/state/raft/raft.go, CanRemoveMember). Returns false for the last member and for an
+ * unknown ID.
  */
 export function canRemoveMember(members: readonly ClusterMember[], raftId: string): boolean {
   const rest = members.filter((member) => member.raftId !== raftId);

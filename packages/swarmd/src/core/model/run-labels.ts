@@ -1,12 +1,12 @@
-// What `docker run` has made: a service of one task, which is shown as the container that it stands for.
+// Labels for services created by `docker run`. Such a service has one task and is presented to clients as a container.
 import type { ServiceSpec } from "@swarmkit/proto/types";
 
-/** On service and container; the value is the name of the container. */
+/** Set on both the service and its container. The value is the container name. */
 export const runLabel = "swarmkit.ts.run";
-/** On the service of `docker run --rm`, which goes with its container. */
+/** Set on a service created by `docker run --rm`, which is removed when its container exits. */
 export const autoRemoveLabel = "swarmkit.ts.run-once";
 
-/** Undefined for what is no container of `docker run`. */
+/** Returns the container name, or undefined if the object was not created by `docker run`. */
 export function runNameOf(labels: Readonly<Record<string, string>>): string | undefined {
   return Object.hasOwn(labels, runLabel) ? labels[runLabel] : undefined;
 }
@@ -15,7 +15,7 @@ export function isRun({ annotations }: ServiceSpec): boolean {
   return runNameOf(annotations.labels) !== undefined;
 }
 
-/** Whether a service is to be removed as soon as its task has run. */
+/** Whether the service should be removed once its task has finished. */
 export function goesWithItsTask({ annotations, task }: ServiceSpec): boolean {
   const isOnce = Object.hasOwn(annotations.labels, autoRemoveLabel);
   return isOnce && task.restart?.condition === "NONE";

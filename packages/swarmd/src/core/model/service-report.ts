@@ -1,23 +1,23 @@
-// What a node tells the service manager of its host, and when.
+// Decides which readiness, status and watchdog notifications a node sends to systemd, and when.
 import type { Millis } from "../lib/time.ts";
 
-/** How the node is. */
+/** The node's current condition. */
 export interface NodeCondition {
-  /** It does its part, or waits for somebody who has to act. */
+  /** True if the node is operating, or is waiting for an operator to act. */
   readonly isReady: boolean;
-  /** For people: a few words. */
+  /** A short human-readable status. */
   readonly text: string;
-  /** Grows while the node's Raft log goes on; undefined where there is none. */
+  /** A counter that increases while the node's Raft log makes progress. Undefined if the node has no log. */
   readonly raftProgress: number | undefined;
 }
 
-/** Of the time after which the service manager takes a silent node for hung: three signs of life may be lost. */
+/** The keep-alive interval as a fraction of the watchdog timeout, so that three keep-alives can be lost. */
 const beatShare = 1 / 4;
 
 export interface ServiceNews {
-  /** `NAME=VALUE`, as systemd understands them; none when there is nothing to tell. */
+  /** The `NAME=VALUE` assignments to send to systemd. Empty if there is nothing to report. */
   readonly assignments: readonly string[];
-  /** A sign of life is due, but the log does not go on. */
+  /** True if a keep-alive is due but the Raft log has made no progress. */
   readonly isStuck: boolean;
 }
 
@@ -28,14 +28,14 @@ export class ServiceReport {
   #beatAt: Millis = 0;
   #raftProgress: number | undefined;
 
-  /** `watchdogMs`: silence for so long is a failure; undefined if nobody watches. */
+  /** `watchdogMs` is the watchdog timeout, or undefined if the watchdog is disabled. */
   constructor(watchdogMs: Millis | undefined) {
     this.#watchdogMs = watchdogMs;
   }
 
   step(now: Millis, { isReady, raftProgress, text }: NodeCondition): ServiceNews {
     const assignments: string[] = [];
-    // Silence counts from the moment when the node is ready.
+    // The watchdog starts when the node reports that it is ready.
     const isBeatDue = this.#isReady && this.#isBeatDue(now);
     const isStuck = isBeatDue && raftProgress !== undefined && raftProgress === this.#raftProgress;
     if (isReady && !this.#isReady) {

@@ -1,31 +1,31 @@
-// How a node starts: whether its tasks or its manager come first, and when it must not start at all.
+// Decides whether a node starts its agent or its manager first, and when it must refuse to start.
 
-/** What is known of a node when it has entered its swarm. */
+/** The facts about a node after it has joined its swarm. */
 export interface StartFacts {
-  /** By its certificate. */
+  /** Whether the node's certificate has the manager role. */
   readonly isManager: boolean;
-  /** The user wants no worker here (`--manager`). */
+  /** The user requires this node to be a manager (`--manager`). */
   readonly mustBeManager: boolean;
-  /** The node has run its agent before: there may be tasks that go on. */
+  /** The node has run its agent before, so some of its tasks may still be running. */
   readonly hasServed: boolean;
   readonly hasLog: boolean;
-  /** The node was made a manager, and has had no log since. */
+  /** The node was given the manager role and has not created a Raft log yet. */
   readonly isJoining: boolean;
-  /** The user names a manager to join (`--join-addr`). */
+  /** The user specified a manager to join (`--join-addr`). */
   readonly hasJoinAddress: boolean;
-  /** The manager goes on without the others (`--force-new-cluster`). */
+  /** The manager starts a new Raft group without the other managers (`--force-new-cluster`). */
   readonly forcesNewCluster: boolean;
 }
 
 export type StartPlan =
   | { readonly kind: "refuse"; readonly why: "not-a-manager" | "lost-log" }
-  /** Tasks do not wait for a manager that may have a long log. */
+  /** Start the agent first, so that tasks do not wait while the manager replays a long log. */
   | {
       readonly kind: "agent-first";
-      /** False when the manager's first start may fail and be tried again while tasks run. */
+      /** False if the manager's first start may fail and be retried while tasks keep running. */
       readonly awaitsManager: boolean;
     }
-  /** The agent finds the manager of this process, and no other. */
+  /** Start the manager first, so that the agent connects only to the manager in this process. */
   | { readonly kind: "manager-first" };
 
 export function planStart(facts: StartFacts): StartPlan {
@@ -34,10 +34,10 @@ export function planStart(facts: StartFacts): StartPlan {
     if (facts.mustBeManager) return { kind: "refuse", why: "not-a-manager" };
     return { kind: "agent-first", awaitsManager: false };
   }
-  // To found a swarm in its place would hide the loss.
+  // Initializing a new swarm here would hide the loss of the log.
   const isLogLost = hasServed && !hasLog && !hasJoinAddress && !isJoining;
   if (isLogLost) return { kind: "refuse", why: "lost-log" };
-  // A manager that begins anew must not have its agent register with the managers of before.
+  // When a manager starts a new Raft group, its agent must not register with the former managers.
   if (!hasServed || forcesNewCluster) return { kind: "manager-first" };
   return { kind: "agent-first", awaitsManager: hasJoinAddress || !isJoining };
 }

@@ -1,8 +1,8 @@
 import type { CsiVolumeCapabilityAccessModeMode, VolumeAccessMode } from "@swarmkit/proto/types";
 
 /**
- * A volume's access mode in the words of storage plug-ins. SwarmKit has none for a volume of many nodes that one
- * task may use at a time: that is one node at a time.
+ * Converts a volume's access mode to a CSI access mode. SwarmKit has no mapping for a multi-node volume that only one
+ * task may use at a time, so it is treated as single-node.
  */
 export function toStorageAccess({
   scope,
@@ -21,7 +21,7 @@ export function toStorageAccess({
   }
 }
 
-/** Whether several nodes may have the volume at once. */
+/** Whether the volume can be published to several nodes at once. */
 export function isForManyNodes(mode: VolumeAccessMode): boolean {
   return toStorageAccess(mode).startsWith("MULTI_NODE");
 }

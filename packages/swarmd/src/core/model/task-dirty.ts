@@ -3,8 +3,8 @@ import { compareTaskStates, meetsConstraints } from "@swarmkit/spec";
 import { isEqual } from "../lib/equal.ts";
 
 /**
- * True when the service's spec asks for a task other than this one, so that a rolling update has to
- * replace it (swarmkit manager/orchestrator/task.go). `node` is the task's node, if it has one.
+ * Whether the task differs from the service's spec, so that a rolling update must replace it (swarmkit
+ * manager/orchestrator/task.go). `node` is the task's node, if it has one.
  */
 export function isTaskDirty(service: Service, task: Task, node: Node | undefined): boolean {
   const { specVersion } = service;
@@ -14,12 +14,12 @@ export function isTaskDirty(service: Service, task: Task, node: Node | undefined
   }
   let wanted: TaskSpec = service.spec.task;
   let actual: TaskSpec = task.spec;
-  // Where a task is already, a placement that its node meets asks for nothing new.
+  // Ignore placement changes if the task's current node still satisfies the constraints.
   if (node !== undefined && meetsConstraints(service.spec.task, node)) {
     wanted = { ...wanted, placement: undefined };
     actual = { ...actual, placement: undefined };
   }
-  // The image is there once a task is READY: other credentials to pull it change nothing.
+  // A READY task already has its image, so changed registry credentials do not affect it.
   if (hasImage(task)) {
     wanted = withoutPullOptions(wanted);
     actual = withoutPullOptions(actual);

@@ -2,10 +2,13 @@ import type { Task } from "@swarmkit/proto/types";
 import { expandTemplate, isTemplate } from "@swarmkit/spec/template";
 import { type TemplateNode, taskScope } from "./task-scope.ts";
 
-/** Of a container's short id, which is also its default hostname. */
+/** The length of a container's short ID, which is also its default hostname. */
 export const shortIdLength = 12;
 
-/** The DNS names of a task's container, its main name first. Empty for a standalone container that is not named yet. */
+/**
+ * Returns the DNS names of a task's container, primary name first. Empty for a standalone container whose names are not
+ * known yet.
+ */
 export function dnsNamesOf(task: Task, node: TemplateNode): readonly string[] {
   const { nodeId, serviceAnnotations, slot, spec, status } = task;
   if (spec.attachment !== undefined) return spec.networks[0]?.aliases ?? [];
@@ -17,7 +20,7 @@ export function dnsNamesOf(task: Task, node: TemplateNode): readonly string[] {
   return names.filter((name) => name !== "");
 }
 
-/** Empty for an invalid template: the node rejects such a task. */
+/** Returns an empty string for an invalid template. The node rejects such a task. */
 function hostnameOf(task: Task, node: TemplateNode): string {
   const hostname = task.spec.container?.hostname ?? "";
   if (!isTemplate(hostname)) return hostname;

@@ -1,14 +1,14 @@
 import type { ConfigReference, SecretReference, Task } from "@swarmkit/proto/types";
 
-/** What a task gets as files. */
+/** The secrets and configs that a task receives as files. */
 export interface TaskReferences {
   readonly secrets: readonly SecretReference[];
   readonly configs: readonly ConfigReference[];
 }
 
 /**
- * The secrets and configs that a task's container names. A generic runtime names them by their ids alone, so that is
- * how their files are called.
+ * Returns the secrets and configs that a task references. A generic runtime references them only by ID, so the IDs are
+ * used as file names.
  */
 export function taskReferences({ spec }: Pick<Task, "spec">): TaskReferences {
   const { container, generic, resourceReferences } = spec;

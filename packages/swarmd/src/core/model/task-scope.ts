@@ -2,10 +2,10 @@ import type { NodeDescription, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import type { TemplateFields, TemplateScope } from "@swarmkit/spec/template";
 
-/** What templates can say of the node that a task is on. */
+/** The node fields that are available to templates. */
 export type TemplateNode = Pick<NodeDescription, "hostname" | "platform">;
 
-/** SwarmKit's fields; `write` makes each text what the template's own text is. */
+/** Returns SwarmKit's template fields for a task. `write` converts each value to the template's own encoding. */
 export function taskScope(
   task: Task,
   node: TemplateNode,
@@ -34,7 +34,7 @@ export function taskScope(
         },
       },
       Task: {
-        // A task without a slot is the only one of its service on the node.
+        // A global task has no slot, and is identified by its node instead.
         fields: texts({
           ID: task.id,
           Name: taskName(task),

@@ -1,46 +1,46 @@
-// The key that managers encrypt their keys at rest with. It stands in the cluster object; people keep it
-// as `SWMKEY-1-...` and give it to managers that start.
+// The unlock key, with which managers encrypt their keys at rest. It is stored in the cluster object. Operators keep it
+// in the form `SWMKEY-1-...` and supply it when a manager starts.
 import type { Cluster, EncryptionKey } from "@swarmkit/proto/types";
 import { isEqual } from "../lib/equal.ts";
 
-/** Whose key it is among `Cluster.unlockKeys`: the managers' certificate role. */
+/** The subsystem that identifies this key in `Cluster.unlockKeys`. It is the managers' certificate role. */
 export const managerKeySubsystem = "swarm-manager";
 
-/** Length of an unlock key. */
+/** The length of an unlock key, in bytes. */
 export const unlockKeyBytes = 32;
 
-/** What a manager's keys are encrypted with at one time. */
+/** One version of the key that encrypts a manager's keys. */
 export interface UnlockKey {
-  /** 32 bytes; undefined when managers are not locked. */
+  /** 32 bytes, or undefined if autolock is disabled. */
   readonly key: Uint8Array | undefined;
-  /** Of the cluster object that said so; 0 before there was one. */
+  /** The version of the cluster object that the key came from, or 0 if there was none yet. */
   readonly version: number;
 }
 
-/** What a manager should do about the key that its files are encrypted with. */
+/** How a manager should update the key that encrypts its files. */
 export type KeyUpdate =
   | { readonly kind: "keep" }
-  /** `isLocking`: what was on disk in clear until now has to be replaced as well. */
+  /** If `isLocking` is set, data that was stored unencrypted must be rewritten too. */
   | { readonly kind: "rotate"; readonly next: UnlockKey; readonly isLocking: boolean }
-  /** One version cannot have two keys: the files are of another swarm, or damaged. */
+  /** The same version has two different keys, so the files are corrupt or belong to another swarm. */
   | { readonly kind: "conflict"; readonly version: number };
 
 const prefix = "SWMKEY-1-";
 const digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
-/** The unlock key that the cluster object asks for. */
+/** Returns the unlock key stored in the cluster object. */
 export function unlockKeyOf(cluster: Cluster): UnlockKey {
   const entry = cluster.unlockKeys.find(({ subsystem }) => subsystem === managerKeySubsystem);
   const key = entry === undefined || entry.key.length === 0 ? undefined : entry.key;
   return { key, version: cluster.meta.version.index };
 }
 
-/** The entry of `Cluster.unlockKeys` for the managers' key. */
+/** Returns the `Cluster.unlockKeys` entry for the managers' key. */
 export function toManagerKey(key: Uint8Array): EncryptionKey {
   return { subsystem: managerKeySubsystem, algorithm: "AES_128_GCM", key, lamportTime: "0" };
 }
 
-/** Compares what the files are encrypted with and what a cluster object asks for, as SwarmKit does. */
+/** Compares the key that encrypts the files with the key in the cluster object, using the same rules as SwarmKit. */
 export function decideKeyUpdate(current: UnlockKey, cluster: Cluster): KeyUpdate {
   const next = unlockKeyOf(cluster);
   if (isEqual(current.key, next.key)) return { kind: "keep" };
@@ -49,7 +49,7 @@ export function decideKeyUpdate(current: UnlockKey, cluster: Cluster): KeyUpdate
   return { kind: "rotate", next, isLocking: current.key === undefined };
 }
 
-/** `SWMKEY-1-` and the key in base 64 without padding; the bare prefix for no key. */
+/** Formats a key as `SWMKEY-1-` followed by unpadded base64. Returns only the prefix if there is no key. */
 export function formatUnlockKey(key: Uint8Array | undefined): string {
   if (key === undefined || key.length === 0) return prefix;
   const length = Math.ceil((key.length * 8) / 6);
@@ -63,7 +63,7 @@ export function formatUnlockKey(key: Uint8Array | undefined): string {
   return prefix + text;
 }
 
-/** Undefined when the text is no unlock key. */
+/** Returns undefined if the text is not a valid unlock key. */
 export function parseUnlockKey(text: string): Uint8Array | undefined {
   const match = /^SWMKEY-1-([A-Za-z0-9+/]{43})$/.exec(text);
   if (match === null) return undefined;

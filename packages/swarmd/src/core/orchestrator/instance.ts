@@ -1,5 +1,5 @@
-// What a service keeps one live task for: a slot, or a node if the service is global. Its tasks,
-// one live and the rest history, follow each other there.
+// An instance is the unit for which a service keeps one live task: a slot or, for a global service, a node. Successive
+// tasks replace each other within an instance, and the earlier ones form its history.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
 import type { ReadView } from "../store/types.ts";
@@ -8,7 +8,7 @@ export interface Instance {
   readonly serviceId: string;
   /** 0 in global modes. */
   readonly slot: number;
-  /** Empty unless the service is of a global mode. */
+  /** Empty except in global modes. */
   readonly nodeId: string;
 }
 
@@ -18,12 +18,12 @@ export function instanceOf(task: Task, service: Service): Instance {
     : { serviceId: task.serviceId, slot: task.slot, nodeId: "" };
 }
 
-/** Unique among all instances of all services. */
+/** Returns a key that is unique across all instances of all services. */
 export function instanceKey(instance: Instance): string {
   return `${instance.serviceId}/${instance.slot}/${instance.nodeId}`;
 }
 
-/** Tasks by what `key` says of them, each list in the order of `tasks`. */
+/** Groups tasks by `key`, preserving their order within each group. */
 export function groupTasks<Key>(
   tasks: readonly Task[],
   key: (task: Task) => Key,
@@ -39,7 +39,8 @@ export function groupTasks<Key>(
 }
 
 /**
- * All tasks of the instance, whatever their state. Costs their number, or that of the node's tasks.
+ * Returns all of the instance's tasks, in any state. Runs in time linear in the number of tasks in the slot or on the
+ * node.
  */
 export function findInstanceTasks(view: ReadView, instance: Instance): readonly Task[] {
   const { serviceId, slot, nodeId } = instance;

@@ -1,14 +1,13 @@
-// The component for services of every mode. What differs between the modes is which tasks there
-// should be, and for that each has its plan; restarts and updates are the same for a slot and for a
-// node. Works in this order: observe, restart tasks, reconcile services, go on with updates, start
-// tasks.
+// The orchestrator for services of every mode. Each mode has its own planner, which decides which tasks should exist.
+// Restarts and updates work the same way for slots and nodes. Each pass observes events, restarts tasks, reconciles
+// services, advances updates and starts delayed tasks, in that order.
 //
-// Commits only say where to look. What is done follows from the newest state, so that a commit that
-// is heard of late, or twice, does no harm. No commit costs more than the tasks of the services,
-// slots and nodes that it names, and a look at each global service for a node.
+// The orchestrator is level-triggered: commits only indicate what to check, and decisions are based on the latest
+// state, so a late or repeated commit is harmless. The cost of a commit is bounded by the tasks of the services, slots
+// and nodes that it affects, plus one check per global service for each node.
 //
-// Reads services, tasks, nodes and the cluster. Writes tasks (whole new ones, desired states,
-// removals) and of services the update status, and on rollback the specs.
+// Reads services, tasks, nodes and the cluster. Creates and removes tasks, and writes their desired states, the
+// services' update statuses and, on rollback, their specs.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isOfThisRun, isTerminal, isWanted } from "@swarmkit/spec";
 import type { IdSource } from "../lib/ids.ts";
@@ -39,12 +38,12 @@ type TaskEvent = Extract<StoreEvent, { table: "task" }>;
 type ServiceEvent = Extract<StoreEvent, { table: "service" }>;
 type NodeEvent = Extract<StoreEvent, { table: "node" }>;
 
-/** Tasks that are looked at in one go; services that are left then have their turn in the next. */
+/** Maximum number of tasks examined per pass. Remaining services are reconciled in the next pass. */
 const lookedAtMax = 20_000;
 
 export interface OrchestratorOptions {
   readonly newTaskId: IdSource;
-  /** For the tasks that plans add, of which there may be very many. Without it they are written as they are. */
+  /** Creates the tasks that plans add, which can be very numerous. By default they are written unchanged. */
   readonly addTask?: AddTask;
 }
 
@@ -54,14 +53,14 @@ export class Orchestrator implements Component {
   readonly #restarts: RestartSupervisor;
   readonly #updates: UpdateSupervisor;
   readonly #findStanding: FindStanding;
-  /** Ids of the global services and jobs: a node that changes concerns each of them. */
+  /** The IDs of global services and jobs, all of which are affected by a node change. */
   readonly #globalIds = new Set<string>();
   readonly #plans: StepwisePlans;
-  /** Ids of the tasks, nodes and services to look at when the commit has been read. */
+  /** The IDs of the tasks, nodes and services to process once the whole commit has been read. */
   readonly #toRestart = new Set<string>();
   readonly #toFill = new Set<string>();
   readonly #toReconcile = new Set<string>();
-  /** Since when some of them are left for the next go. */
+  /** Set when services were deferred to the next pass. */
   #leftAt: Millis | undefined;
 
   constructor({ newTaskId, addTask = addTaskAsItIs }: OrchestratorOptions) {
@@ -93,7 +92,7 @@ export class Orchestrator implements Component {
   }
 
   tick(store: Batch, now: Millis): void {
-    // Not at commits: many of them are shown in one go, and each would set off the next large plan.
+    // Advance plans on ticks only. Commits arrive in batches, and each one would otherwise trigger another large step.
     for (const serviceId of this.#plans.tick(store, now)) this.#toReconcile.add(serviceId);
     this.#act(store, now);
   }
@@ -125,7 +124,7 @@ export class Orchestrator implements Component {
     this.#plans.observe(object, now);
     const service = store.get("service", object.serviceId);
     if (service === undefined) return;
-    // A task that someone has deleted while it was wanted leaves a place empty.
+    // Deleting a task that was meant to run leaves its instance empty.
     if (event.kind === "remove" && isWanted(object)) this.#toReconcile.add(service.id);
     if (isJob(service.spec) && isTerminal(object.status.state))
       this.#planNext(service, object, now);
@@ -138,7 +137,7 @@ export class Orchestrator implements Component {
     this.#updates.observe(store, { task: object, before }, now);
   }
 
-  /** A job's task that has ended makes room for the next, or has a successor that is not needed. */
+  /** When a job's task finishes, the next one can start, or its own replacement may no longer be needed. */
   #planNext(service: Service, { nodeId }: Task, now: Millis): void {
     const delayMs = replanDelay(service);
     if (isGlobal(service.spec)) this.#toFill.add(nodeId);
@@ -160,8 +159,8 @@ export class Orchestrator implements Component {
   }
 
   /**
-   * Tasks first, so that services are reconciled over slots whose ended tasks have successors. `lookedAt` tasks were
-   * looked at in this go already.
+   * Restarts tasks first, so that terminated tasks already have replacements when services are reconciled. `lookedAt`
+   * is the number of tasks already examined in this pass.
    */
   #act(store: Batch, now: Millis, lookedAt = 0): void {
     for (const taskId of this.#toRestart) this.#restart(taskId, store, now);
@@ -177,26 +176,26 @@ export class Orchestrator implements Component {
     store.update((transaction) => {
       const task = transaction.get("task", taskId);
       const service = task && transaction.get("service", task.serviceId);
-      // Tasks of a job's earlier run are no longer wanted, and about to be told.
+      // Tasks from a job's earlier run are about to be removed, so they are not restarted.
       if (task === undefined || service === undefined || !isOfThisRun(task, service)) return;
       this.#restarts.restart(transaction, task, service, now);
     });
   }
 
-  /** Brings the global services to what they want on one node. */
+  /** Reconciles all global services on one node. */
   #fillNode(nodeId: string, store: Batch, now: Millis): void {
     for (const serviceId of this.#globalIds) {
       const service = store.get("service", serviceId);
       if (service === undefined || this.#toReconcile.has(serviceId)) continue;
       if (this.#plans.isOpen(serviceId)) {
-        // That plan may not know of the node as it is now: another follows it.
+        // The plan in progress may be based on an older version of the node, so plan again afterward.
         this.#plans.replan(serviceId, now);
         continue;
       }
       const place = findPlace(store, service, nodeId);
       const plan = planGlobal(store, service, [place], this.#findStanding);
       carryOut(store, service, plan, { ...this.#means, now });
-      // A node that was paused during an update has missed it.
+      // A node that was paused during an update has missed that update.
       const dirty = plan.kept.filter((tasks) => isSlotDirty(store, service, tasks));
       if (dirty.length > 0) this.#updates.update(store, service, dirty, now);
     }
@@ -212,14 +211,14 @@ export class Orchestrator implements Component {
     this.#leftAt = this.#toReconcile.size > 0 ? now : undefined;
   }
 
-  /** Gives how many instances are to stay or to be changed, about as many as there were tasks to look at. */
+  /** Returns the number of instances kept or changed, as an estimate of the number of tasks examined. */
   #reconcile(serviceId: string, store: Batch, now: Millis): number {
     const service = store.get("service", serviceId);
     const plan =
       service === undefined
         ? planRemoval(store, serviceId)
         : planService(store, service, this.#findStanding, now);
-    // Jobs have no updates: a new spec starts them anew.
+    // Jobs have no rolling updates. A new spec starts a new run.
     if (service !== undefined && !isJob(service.spec)) {
       this.#updates.update(store, service, plan.kept, now);
     }

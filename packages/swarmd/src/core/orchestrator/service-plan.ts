@@ -1,5 +1,5 @@
-// What a service lacks of its tasks, or has too many of. Each mode has a function that finds it in
-// the newest state and writes nothing; `carryOut` does the writing, for all of them.
+// A plan lists the tasks that a service needs added or removed. Each mode has a read-only planner that computes it from
+// the latest state, and `carryOut` performs the writes for all modes.
 import type { Service, Task } from "@swarmkit/proto/types";
 import type { IdSource } from "../lib/ids.ts";
 import type { Millis } from "../lib/time.ts";
@@ -12,22 +12,19 @@ import { mayRun } from "./task-health.ts";
 import { discardTask, setDesiredState } from "./writes.ts";
 
 export interface ServicePlan {
-  /**
-   * Instances that stay, by the tasks that stand for them, in the order in which an update takes them
-   * up.
-   */
+  /** The current tasks of each instance that is kept, in the order in which an update processes them. */
   readonly kept: readonly (readonly Task[])[];
-  /** Instances that are to have a task. */
+  /** Instances that need a new task. */
   readonly added: readonly Addition[];
-  /** Tasks that are to go; those of one group at once. */
+  /** Tasks to stop or remove. Each group is written in one transaction. */
   readonly ended: readonly Ending[];
-  /** Tasks that nothing stands for any more. */
+  /** Tasks that no longer belong to any live instance. */
   readonly discarded: readonly Task[];
 }
 
 export interface Addition {
   readonly instance: Instance;
-  /** Whether an earlier task of the instance has to stop first. */
+  /** Whether an earlier task of the instance must stop first. */
   readonly waitsForStop: boolean;
 }
 
@@ -36,20 +33,20 @@ export interface Ending {
   readonly desired: "SHUTDOWN" | "REMOVE";
 }
 
-/** Tells which of an instance's tasks stand for it (`RestartSupervisor.findStanding`). */
+/** Returns an instance's current tasks (see `RestartSupervisor.findStanding`). */
 export type FindStanding = RestartSupervisor["findStanding"];
 
-/** Writes a task that is NEW. */
+/** Writes a NEW task to the store. */
 export type AddTask = (task: Task, store: Batch, now: Millis) => void;
 
-/** What it takes to carry out a plan. */
+/** The dependencies needed to carry out a plan. */
 export interface PlanMeans {
   readonly restarts: RestartSupervisor;
   readonly newTaskId: IdSource;
   readonly addTask: AddTask;
 }
 
-/** `tasks` are all that the instance has had: none of them stands for it, but one may still run. */
+/** `tasks` are the instance's earlier tasks. None is current, but one may still be running. */
 export function planAddition(
   view: ReadView,
   instance: Instance,
@@ -58,7 +55,7 @@ export function planAddition(
   return { instance, waitsForStop: tasks.some((task) => mayRun(view, task)) };
 }
 
-/** Of a plan that is too long for one go, the part to begin with, and what is left of it. */
+/** Splits a plan that is too large for one step into a first step and the remainder. */
 export function splitPlan(
   plan: ServicePlan,
   partsMax: number,
@@ -79,7 +76,7 @@ export function splitPlan(
   ];
 }
 
-/** What becomes of the tasks of a service that is gone: all are to be removed. */
+/** Plans the removal of all tasks of a removed service. */
 export function planRemoval(view: ReadView, serviceId: string): ServicePlan {
   const tasks = view.find("task", { by: "service", serviceId });
   const wanted = tasks.filter(({ desiredState }) => desiredState !== "REMOVE");
@@ -88,9 +85,9 @@ export function planRemoval(view: ReadView, serviceId: string): ServicePlan {
 }
 
 /**
- * Writes all of the plan but `kept`, which is for the updater. A plan may be older than the state:
- * what is gone or further on already stays as it is. A service that is gone gets no tasks. Gives the id of the last
- * task that was written; undefined when there was nothing to write.
+ * Writes everything in the plan except `kept`, which the updater handles. The plan may be stale, so tasks that are gone
+ * or already past the target state are left unchanged, and a removed service gets no new tasks. Returns the ID of the
+ * last task written, or undefined if there were no writes.
  */
 export function carryOut(
   store: Batch,

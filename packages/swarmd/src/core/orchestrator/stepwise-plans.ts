@@ -1,36 +1,36 @@
-// Carries out the plans of services, the long ones a step at a time. To make, or end, 100,000 tasks at once would keep a
-// manager from everything else for seconds, and lose it the lead.
+// Carries out service plans, splitting large ones into steps. Creating or stopping 100,000 tasks at once would block
+// the manager for seconds and cost it the leadership.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import type { Millis } from "../lib/time.ts";
 import type { Batch } from "../store/types.ts";
 import { carryOut, type PlanMeans, type ServicePlan, splitPlan } from "./service-plan.ts";
 
-/** Instances of a service that are dealt with in one step. */
+/** Maximum number of a service's instances processed in one step. */
 export const stepInstancesMax = 2000;
 
-/** The next step waits for the commit of the last one, for so long at most: another write may have made it void. */
+/** Maximum time to wait for the previous step's commit, which another write may have superseded. */
 export const stepWaitMsMax: Millis = 1000;
 
-/** What is to be done for a service, and the service as it was planned for; undefined when it is gone. */
+/** A plan and the version of the service that it was made for. `service` is undefined if the service was removed. */
 export interface PlannedService {
   readonly service: Service | undefined;
   readonly plan: ServicePlan;
 }
 
-/** A plan of which something is left to do. */
+/** A plan that has steps remaining. */
 interface OpenPlan extends PlannedService {
-  /** The last task that was written, if any was. */
+  /** The ID of the last task written, if any. */
   readonly lastTaskId?: string | undefined;
-  /** Something has happened that it does not know of: the service is planned again after it. */
+  /** True if the state has changed since planning, so the service must be planned again afterward. */
   readonly isOutdated: boolean;
 }
 
 export class StepwisePlans {
   readonly #means: PlanMeans;
-  /** By the ids of the services. */
+  /** Keyed by service ID. */
   readonly #open = new Map<string, OpenPlan>();
-  /** When a service has its next step, or is planned again. */
+  /** When each service takes its next step or is planned again. */
   readonly #deadlines = new DeadlineQueue();
 
   constructor(means: PlanMeans) {
@@ -41,24 +41,24 @@ export class StepwisePlans {
     return this.#open.has(serviceId);
   }
 
-  /** Carries out the plan, or the first step of a long one. It takes the place of the service's earlier plan. */
+  /** Carries out a plan, or the first step of a large one, replacing the service's previous plan. */
   begin(serviceId: string, planned: PlannedService, store: Batch, now: Millis): void {
     this.#takeStep(serviceId, { ...planned, isOutdated: false }, store, now);
   }
 
-  /** Has the service planned again at a time, or after its open plan if it has one. */
+  /** Schedules the service to be planned again at the given time, or after its current plan if it has one. */
   replan(serviceId: string, at: Millis): void {
     const open = this.#open.get(serviceId);
     if (open !== undefined) this.#open.set(serviceId, { ...open, isOutdated: true });
     else if (this.#deadlines.get(serviceId) === undefined) this.#deadlines.set(serviceId, at);
   }
 
-  /** The commit of a step's last task lets the next one follow. */
+  /** Makes the next step due once the previous step's last task is committed. */
   observe({ id, serviceId }: Task, now: Millis): void {
     if (this.#open.get(serviceId)?.lastTaskId === id) this.#deadlines.set(serviceId, now);
   }
 
-  /** Takes the steps that are due. Gives the services that are to be planned again. */
+  /** Takes the steps that are due. Returns the IDs of the services that must be planned again. */
   tick(store: Batch, now: Millis): readonly string[] {
     const toReplan: string[] = [];
     for (const serviceId of this.#deadlines.takeDue(now)) {
@@ -77,7 +77,7 @@ export class StepwisePlans {
     return this.#deadlines.next();
   }
 
-  /** For a service that is planned again at once: that plan takes the place of an open one. */
+  /** Cancels the next step of a service that is about to get a new plan. */
   unschedule(serviceId: string): void {
     this.#deadlines.delete(serviceId);
   }

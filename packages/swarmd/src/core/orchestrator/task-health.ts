@@ -1,49 +1,47 @@
-// What orchestrators ask of a task and its node before they act.
+// Predicates on tasks and their nodes, shared by the orchestrator's parts.
 import type { Node, Task, TaskState } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import type { ReadView } from "../store/types.ts";
 
-/** True for the task of a job that has done its work. */
+/** Whether the task is a job task that has completed. */
 export function isDone(task: Task): boolean {
   return task.jobIteration !== undefined && task.status.state === "COMPLETE";
 }
 
 /**
- * True for nodes whose tasks have to move: gone, DOWN or drained. UNKNOWN and DISCONNECTED nodes
- * may be back in a moment and keep their tasks.
+ * Whether the node's tasks must be moved, because it is removed, DOWN or drained. UNKNOWN and DISCONNECTED nodes may
+ * return soon, so they keep their tasks.
  */
 export function isNodeInvalid(node: Node | undefined): boolean {
   return node === undefined || isNodeLost(node) || node.spec.availability === "DRAIN";
 }
 
-/** True when nothing that runs on the node can be heard of any more. */
+/** Whether the node is removed or DOWN, so that no more status reports are expected from it. */
 export function isNodeLost(node: Node | undefined): boolean {
   return node === undefined || node.status.state === "DOWN";
 }
 
-/**
- * True when the task, although it is wanted, does not run and will not, or should not where it is.
- */
+/** Whether a task that is meant to run has terminated, or is on a node that can no longer run it. */
 export function needsRestart(view: ReadView, task: Task): boolean {
   if (!isWanted(task) || isDone(task)) return false;
   if (isTerminal(task.status.state)) return true;
   return task.nodeId !== "" && isNodeInvalid(view.get("node", task.nodeId));
 }
 
-/** True when the task is told to stop, and its node may still be running it. */
+/** Whether the task has been told to stop but may still be running. */
 export function isStopping(view: ReadView, task: Task): boolean {
   return !isWanted(task) && mayRun(view, task);
 }
 
-/** True when the task's node has heard of it, may still be running it, and can be heard of. */
+/** Whether the task may still be running on a node that is not lost. */
 export function mayRun(view: ReadView, task: Task): boolean {
   if (isTerminal(task.status.state)) return false;
-  // No node has heard of it, though a global service's task has had one from its beginning.
+  // The task has not been sent to a node yet, even though a global task has a node ID from the start.
   if (compareTaskStates(task.status.state, "ASSIGNED") < 0) return false;
   return !isNodeLost(view.get("node", task.nodeId));
 }
 
-/** True when `desired` is further on than what the task is told now: desires never go back. */
+/** Whether `desired` is later than the task's current desired state. Desired states never move backward. */
 export function isForward(task: Task, desired: TaskState): boolean {
   return compareTaskStates(desired, task.desiredState) > 0;
 }

@@ -1,5 +1,5 @@
-// Writes that hold whatever the transaction finds: each reads the newest object first and changes
-// it only where the change still applies.
+// Writes that are safe against stale state. Each reads the latest object and changes it only if the change still
+// applies.
 import type { Service, Task, TaskState } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { assert } from "../lib/assert.ts";
@@ -7,8 +7,8 @@ import type { Batch, WriteResult, WriteTransaction } from "../store/types.ts";
 import { isForward, isNodeLost } from "./task-health.ts";
 
 /**
- * Moves the desired state on; a task that is gone or further on already stays as it is. True when something was
- * written.
+ * Advances a task's desired state, unless the task is gone or already at or past that state. Returns true if it wrote
+ * anything.
  */
 export function setDesiredState(
   transaction: WriteTransaction,
@@ -22,9 +22,9 @@ export function setDesiredState(
 }
 
 /**
- * Takes a task out of the store that nothing stands for any more. One that may still be running is
- * told to be removed instead, and the task reaper takes it out once it has stopped: SwarmKit
- * deletes it at once, and its node's resources are given away while they are in use. True when something was written.
+ * Deletes a task that no longer belongs to a live instance. A task that may still be running is marked for removal
+ * instead, and the task reaper deletes it once it has stopped. SwarmKit deletes it immediately, which reassigns the
+ * node's resources while they are still in use. Returns true if it wrote anything.
  */
 export function discardTask(transaction: WriteTransaction, taskId: string): boolean {
   const task = transaction.get("task", taskId);
@@ -42,12 +42,12 @@ export function createTask(transaction: WriteTransaction, task: Task): void {
   mustWrite(transaction.create("task", task));
 }
 
-/** The same as an update of its own. */
+/** Creates a task, unchanged, in its own update. */
 export function addTaskAsItIs(task: Task, store: Batch): void {
   store.update((transaction) => createTask(transaction, task));
 }
 
-/** Replaces parts of a service that the transaction has just read. */
+/** Updates fields of a service that was read in the same transaction. */
 export function updateService(
   transaction: WriteTransaction,
   service: Service,
@@ -56,7 +56,7 @@ export function updateService(
   mustWrite(transaction.update("service", { ...service, ...parts }));
 }
 
-/** What was read in the same transaction cannot be refused: neither out of sequence nor missing. */
+/** Asserts that a write succeeded. An object read in the same transaction can be neither stale nor missing. */
 export function mustWrite(result: WriteResult): void {
-  assert(result.ok, result.ok ? "" : `a write of the orchestrator was refused: ${result.message}`);
+  assert(result.ok, result.ok ? "" : `an orchestrator write failed: ${result.message}`);
 }

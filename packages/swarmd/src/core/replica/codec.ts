@@ -7,25 +7,25 @@ import type {
 } from "@swarmkit/proto/types";
 import type { ConfChange, ConfChangeV2, Entry } from "@swarmkit/raft";
 
-/** What stands in entries and snapshots besides the store's own part. Codecs are the shell's. */
+/** Encodes and decodes the membership data in entries and snapshots. The shell provides the implementation. */
 export interface MembershipCodec {
   encodeConfChange(change: ConfChange): Uint8Array;
-  /** The membership change in an entry; throws for one that this version does not know. */
+  /** Decodes the membership change in an entry. Throws if this version does not support it. */
   decodeConfChange(entry: Entry): ConfChange | ConfChangeV2;
   encodeMember(member: RaftMember): Uint8Array;
   decodeMember(bytes: Uint8Array): RaftMember;
   encodeMembership(membership: ClusterSnapshot): Uint8Array;
-  /** Takes a snapshot's data apart; `what` names it for the error that is thrown. */
+  /** Splits a snapshot's data into membership and store. `what` describes the snapshot in error messages. */
   splitSnapshot(
     data: Uint8Array,
     what: string,
   ): { readonly membership: ClusterSnapshot; readonly store: Uint8Array };
 }
 
-/** What stands in an entry of the store. */
+/** Encodes and decodes the store's entries and snapshots. */
 export interface EntryCodec {
   encodeAction(action: StoreAction): Uint8Array;
-  /** An entry from actions that are encoded already: each is encoded once. */
+  /** Builds an entry from actions that are already encoded, so that each is encoded only once. */
   encodeEntry(requestId: bigint, encodedActions: readonly Uint8Array[]): Uint8Array;
   decodeEntry(data: Uint8Array): InternalRaftRequest;
   decodeStore(store: Uint8Array): StoreSnapshot;

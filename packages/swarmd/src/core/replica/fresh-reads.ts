@@ -1,14 +1,14 @@
-// Reads that wait for a quorum's word that this member still leads. One question is out at a time; who
-// comes meanwhile waits for the next one, so that a thousand readers cost one round.
+// Linearizable reads, which wait for a quorum to confirm that this member is still the leader. One ReadIndex request is
+// in flight at a time. Readers that arrive meanwhile share the next one, so a thousand readers cost one round trip.
 
-/** Ticks without an answer after which the question is put again: it may be lost with a message. */
+/** The number of ticks after which an unanswered request is retried, since its messages may have been lost. */
 const askAgainTicks = 5;
 const contextBytes = 8;
 
 type Reader = (isFresh: boolean) => void;
 
 export class FreshReads {
-  /** Puts a question to raft; false when it cannot be put now. */
+  /** Sends a ReadIndex request to Raft. Returns false if it cannot be sent now. */
   readonly #ask: (context: Uint8Array) => boolean;
   #waiting: Reader[] = [];
   #asked:
@@ -44,7 +44,7 @@ export class FreshReads {
     this.#askNext();
   }
 
-  /** Leadership is lost: nobody is answered any more. */
+  /** Fails all pending reads after leadership is lost. */
   abandon(): void {
     const readers = [...(this.#asked?.readers ?? []), ...this.#waiting];
     this.#asked = undefined;
@@ -59,7 +59,7 @@ export class FreshReads {
     this.#waiting = [];
     this.#asked = { number: this.#lastNumber, readers, ticks: 0 };
     if (this.#ask(toContext(this.#lastNumber))) return;
-    // Put again at the next tick.
+    // Retry on the next tick.
     this.#asked = undefined;
     this.#waiting = readers;
   }

@@ -42,5 +42,5 @@ test("without a rotation no snapshot is needed, and two at once are a defect", (
   const rotation = new KeyRotation();
   expect([rotation.isSnapshotNeeded(9, 0), rotation.isEndedBy(9, true)]).toEqual([false, false]);
   rotation.begin({ lastIndex: 1, snapshotIndex: 0 });
-  expect(() => rotation.begin({ lastIndex: 1, snapshotIndex: 0 })).toThrow("under way");
+  expect(() => rotation.begin({ lastIndex: 1, snapshotIndex: 0 })).toThrow("in progress");
 });

@@ -1,35 +1,35 @@
 /**
- * When a replaced data encryption key is no longer needed: once a snapshot under the new key covers all
- * that the log holds under the old one. Only decides; files and keys are its callers'.
+ * Decides when a replaced data encryption key can be discarded: once a snapshot under the new key covers every log
+ * entry written under the old one. Callers handle the files and keys.
  */
 import { assert } from "../lib/assert.ts";
 
-/** How far log and snapshots went when a rotation began. */
+/** The positions of the log and the latest snapshot when a rotation started. */
 export interface RotationStart {
-  /** Highest index of an entry that was ever written under the old key. */
+  /** The highest index ever written under the old key. */
   readonly lastIndex: number;
-  /** Of the newest snapshot, which is under the old key; 0 for none. */
+  /** The index of the latest snapshot, which is under the old key, or 0 if there is none. */
   readonly snapshotIndex: number;
 }
 
-/** One member's rotation, if there is one. */
+/** Tracks one member's key rotation. */
 export class KeyRotation {
-  /** Index that a snapshot must have to end the rotation; undefined when there is none. */
+  /** The snapshot index needed to complete the rotation. Undefined if no rotation is in progress. */
   #neededIndex: number | undefined;
 
   get isUnderWay(): boolean {
     return this.#neededIndex !== undefined;
   }
 
-  /** All that is written from now on is under the new key. */
+  /** Starts a rotation. All later writes use the new key. */
   begin({ lastIndex, snapshotIndex }: RotationStart): void {
-    assert(this.#neededIndex === undefined, "a key rotation is under way");
+    assert(this.#neededIndex === undefined, "a key rotation is already in progress");
     this.#neededIndex = Math.max(lastIndex, snapshotIndex + 1);
   }
 
   /**
-   * Whether a snapshot should be taken of the state at `appliedIndex`. `snapshotIndex` is that of the
-   * newest, also of one that failed: then the next regular one ends the rotation.
+   * Whether to take a snapshot at `appliedIndex`. `snapshotIndex` is the index of the latest snapshot, even if it
+   * failed. After a failure, the next regular snapshot completes the rotation.
    */
   isSnapshotNeeded(appliedIndex: number, snapshotIndex: number): boolean {
     const neededIndex = this.#neededIndex;
@@ -37,16 +37,16 @@ export class KeyRotation {
     return appliedIndex >= neededIndex && snapshotIndex < neededIndex;
   }
 
-  /** Whether the snapshot that was just saved makes the old key superfluous. */
+  /** Whether the snapshot that was just saved makes the old key unnecessary. */
   isEndedBy(index: number, isUnderNewKey: boolean): boolean {
     if (this.#neededIndex === undefined) return false;
     if (isUnderNewKey) return index >= this.#neededIndex;
-    // It was under way when the rotation began, so one more is needed.
+    // The snapshot was in progress when the rotation started, so another one is needed.
     this.#neededIndex = Math.max(this.#neededIndex, index + 1);
     return false;
   }
 
-  /** The old key is gone. */
+  /** Called when the old key has been discarded. */
   end(): void {
     this.#neededIndex = undefined;
   }

@@ -1,4 +1,4 @@
-/** With so many nodes, or so many tasks, the longest silence of a busy leader is about half of what it is usually allowed. */
+/** At this number of nodes or tasks, a busy leader's longest pause is about half the normal election timeout. */
 const nodesPerFactor = 1500;
 const tasksPerFactor = 30_000;
 const factorMax = 4;
@@ -9,8 +9,9 @@ export interface SwarmSize {
 }
 
 /**
- * How many times as long as usual a leader may be silent. When all nodes speak at once it takes a manager longer to come to its
- * timers, and with every task a collection of its heap takes longer. One that has really ended is noticed by its connections.
+ * Returns the factor by which to extend the election timeout. With many nodes, a manager's timers are delayed when all
+ * agents send at once, and with many tasks, garbage collection takes longer. A leader that has actually exited is still
+ * detected promptly, through its closed connections.
  */
 export function findLeaderPatience({ nodes, tasks }: SwarmSize): number {
   return Math.min(factorMax, Math.max(1, nodes / nodesPerFactor + tasks / tasksPerFactor));

@@ -1,15 +1,15 @@
-// The order in which a manager saves, sends and applies what its replica gives out.
+// Sequences how a manager saves, sends and applies the Work that its replica produces.
 //
-//   send early ─► save ─► apply, while the disk writes ─► once it has: send the rest, and take the next Work
+//   send early ─► save ─► apply during the disk write ─► after the write: send the rest, and take the next Work
 //
-// - What is proposed during a save travels in the next Work. That is group commit: one write for all that gathered.
-// - Committed entries were saved before, so applying them need not wait for this write.
-// - The rest of the messages promises that the save was done.
-// - Heartbeats and their answers promise nothing: during a save they leave at each tick.
-// - A leader's snapshot replaces the log, so it is on disk before anything else of its Work is saved or applied.
+// - Proposals made during a save go into the next Work. This is group commit: one write covers all of them.
+// - Committed entries were saved earlier, so applying them need not wait for this write.
+// - The remaining messages acknowledge the save, so they must wait for it.
+// - Heartbeats and their responses acknowledge nothing, so they are sent on every tick during a save.
+// - A leader's snapshot replaces the log, so it is written before the rest of its Work is saved or applied.
 //
-// The host performs the effects in their order, and answers as they say. The manager's driver does it with files, the
-// simulator with events.
+// The host performs the effects in order and responds with the documented inputs. The manager's driver uses files, and
+// the simulator uses events.
 import type { Entry, HardState, Message, Snapshot } from "@swarmkit/raft";
 import { assert } from "../lib/assert.ts";
 import type { Replica, Work } from "./replica.ts";
@@ -21,37 +21,37 @@ import {
 } from "./snapshot-machine.ts";
 
 export type LogInput =
-  /** The replica may have work, and all that shall share a write has arrived. */
+  /** The replica may have work, and all proposals that should share a write have arrived. */
   | { readonly type: "wake" }
-  /** Raft's time has moved. */
+  /** The Raft clock advanced. */
   | { readonly type: "tick" }
-  /** All that was to be saved is on its way to the disk. */
+  /** All data to be saved has been submitted for writing. */
   | { readonly type: "save-begun" }
-  /** It is durable, if it had to be. */
+  /** The save has finished, and is durable if `mustSync` was set. */
   | { readonly type: "save-finished" }
-  /** Everything is written under another data key from now on; see SnapshotMachineOptions. */
+  /** All later writes use a new data key. See SnapshotMachineOptions. */
   | { readonly type: "key-replaced"; readonly oldKeyIndex: number }
   | SnapshotInput
-  /** The last effect for a snapshot could not be performed. */
+  /** The last snapshot effect failed. */
   | { readonly type: "snapshot-failed"; readonly error: Error };
 
 export type LogEffect =
   | { readonly type: "send"; readonly messages: readonly Message[] }
-  /** Answered by `save-begun`, then by `save-finished`. */
+  /** The host responds with `save-begun` and then `save-finished`. */
   | {
       readonly type: "save";
-      /** Replace whatever the log holds from the first one's index on. */
+      /** These entries replace any existing log entries from the first one's index onward. */
       readonly entries: readonly Entry[];
       readonly hardState: HardState | undefined;
-      /** Else it is enough to have it in memory. */
+      /** If false, buffering in memory is sufficient. */
       readonly mustSync: boolean;
     }
-  /** Hand to the kernel what is in memory only. */
+  /** Writes buffered data to the kernel. */
   | { readonly type: "flush" }
   | SnapshotEffect
-  /** An own snapshot is done, or could not be saved: then the log is kept instead. */
+  /** A local snapshot has finished or failed. If it failed, the log is retained. */
   | { readonly type: "snapshot-over"; readonly index: number; readonly error: Error | undefined }
-  /** The log can no longer be kept. */
+  /** The log can no longer be written. */
   | { readonly type: "fail"; readonly error: Error };
 
 type WorkingReplica = Pick<Replica, "takeWork" | "takeBeats" | "apply" | "saved">;
@@ -62,9 +62,9 @@ export interface LogMachineOptions extends SnapshotMachineOptions {
 
 type Phase =
   | { readonly name: "idle" }
-  /** A leader's snapshot waits until the own one is done. */
+  /** A leader's snapshot is waiting for a local snapshot to finish. */
   | { readonly name: "waiting"; readonly work: Work; readonly snapshot: Snapshot }
-  /** A leader's snapshot is on its way to the disk. */
+  /** A leader's snapshot is being written to disk. */
   | { readonly name: "installing"; readonly work: Work }
   | { readonly name: "saving"; readonly work: Work };
 
@@ -81,7 +81,7 @@ export class LogMachine {
     this.#snapshots = new SnapshotMachine(options);
   }
 
-  /** Whether no Work is under way: only then `wake` takes the next one. */
+  /** Whether no Work is in progress. `wake` takes the next Work only when idle. */
   get isIdle(): boolean {
     return this.#phase.name === "idle";
   }
@@ -129,12 +129,12 @@ export class LogMachine {
   }
 
   #saving(): Work {
-    assert(this.#phase.name === "saving", "nothing is being saved");
+    assert(this.#phase.name === "saving", "no save is in progress");
     return this.#phase.work;
   }
 
   #finish(work: Work): readonly LogEffect[] {
-    // Before the replica says that there may be more.
+    // Become idle first, because `saved` may signal more work.
     this.#phase = idle;
     this.#replica.saved(work);
     return [{ type: "send", messages: work.messages }, ...this.#snapshots.takeIfDue()];
@@ -148,7 +148,7 @@ export class LogMachine {
   }
 
   #giveUpSnapshot(error: Error): readonly LogEffect[] {
-    // Raft counts on the leader's snapshot, while the log can do without an own one.
+    // Raft depends on a leader's snapshot, but a failed local snapshot is harmless because the log is retained.
     if (this.#phase.name === "installing") return [{ type: "fail", error }];
     this.#snapshots.giveUp();
     return this.#endOwnSnapshot(error);

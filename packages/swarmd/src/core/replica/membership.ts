@@ -2,24 +2,24 @@ import type { ClusterSnapshot, RaftMember } from "@swarmkit/proto/types";
 import { type ConfChange, type ConfChangeV2, isConfChangeV2, type RaftId } from "@swarmkit/raft";
 
 /**
- * Who the members of the raft group are, with their addresses. Raft itself knows only ids; the rest comes
- * with the membership changes in the log, and with snapshots.
+ * The members of the Raft group and their addresses. Raft itself knows only IDs. The other details come from membership
+ * changes in the log and from snapshots.
  */
 export class Membership {
   readonly #byId = new Map<RaftId, RaftMember>();
   /**
-   * Ids are never used again: a removed member that comes back must not count. Only a recovery makes one a
-   * member again, which goes on alone.
+   * Removed IDs are never reused, so a removed member that returns is rejected. The exception is disaster recovery, in
+   * which one member continues alone.
    */
   readonly #removed = new Set<RaftId>();
   /**
-   * Of the removed: those whom the others do not tell yet, as they may still need them after a crash. A leader makes
-   * a membership change only with the one before in force, so the next one shows that a majority has all that it
-   * takes to go on without them.
+   * Removed members that must not be notified yet, because the others may still need them after a crash. A leader
+   * proposes a membership change only after the previous one is applied, so the next change proves that a majority can
+   * continue without them.
    */
   readonly #leaving = new Set<RaftId>();
 
-  /** All members, in the order in which they joined. */
+  /** Returns all members in the order in which they joined. */
   members(): readonly RaftMember[] {
     return [...this.#byId.values()];
   }
@@ -28,26 +28,26 @@ export class Membership {
     return this.#byId.get(raftId);
   }
 
-  /** Whether this id was a member's once, who may know that it is none any more. */
+  /** Whether this ID belongs to a removed member that may be told of its removal. */
   isRemoved(raftId: RaftId): boolean {
     return this.#removed.has(raftId) && !this.#leaving.has(raftId) && !this.#byId.has(raftId);
   }
 
-  /** Whether this id is no member's any more, who must not hear of it from others yet. */
+  /** Whether this ID belongs to a removed member that must not be told of its removal yet. */
   isLeaving(raftId: RaftId): boolean {
     return this.#leaving.has(raftId);
   }
 
-  /** Whether somebody waits for the next membership change to be let go. */
+  /** Whether any removed member is waiting for the next membership change before it can be notified. */
   get hasLeaving(): boolean {
     return this.#leaving.size > 0;
   }
 
-  /** Takes a committed change into account. */
+  /** Applies a committed membership change. */
   apply(change: ConfChange | ConfChangeV2, decodeMember: (bytes: Uint8Array) => RaftMember): void {
     this.#leaving.clear();
     if (isConfChangeV2(change)) {
-      // No SwarmKit member writes these; one that removes must be obeyed all the same.
+      // SwarmKit never writes V2 changes, but any removals in one must still be honored.
       for (const { type, nodeId } of change.changes)
         if (type === "remove-node") this.#remove(nodeId);
       return;
@@ -57,7 +57,7 @@ export class Membership {
       return;
     }
     const member = decodeMember(change.context);
-    // As in SwarmKit, a change without a description concerns raft alone.
+    // As in SwarmKit, a change without member details affects only Raft.
     if (member.raftId !== "0" && member.raftId !== "") this.#byId.set(member.raftId, member);
   }
 
@@ -65,7 +65,10 @@ export class Membership {
     return { members: this.members(), removed: [...this.#removed] };
   }
 
-  /** A snapshot does not say who is still leaving; this member at least has their removal on its disk then. */
+  /**
+   * Snapshots do not record which members are still leaving. That is safe, because this member then has their removal
+   * on disk.
+   */
   restore({ members, removed }: ClusterSnapshot): void {
     this.#byId.clear();
     this.#removed.clear();

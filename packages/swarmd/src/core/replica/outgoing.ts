@@ -1,9 +1,10 @@
-// What a manager's messages to the others wait for, and what is changed in them first.
+// Prepares a manager's outgoing Raft messages, and decides which must wait for the save.
 import type { ConfState, Message } from "@swarmkit/raft";
 
 /**
- * Those that may go out before the save, and those that promise that it was done. A leader's appends and heartbeats are
- * early when it has saved its term: a crash could make it deny one that others have heard of.
+ * Splits messages into those that may be sent before the save and those that acknowledge it. A leader's appends and
+ * heartbeats may be sent early only once its term is saved. Otherwise a crash could make it forget a term that others
+ * have seen.
  */
 export function splitMessages(
   messages: readonly Message[],
@@ -15,9 +16,10 @@ export function splitMessages(
 }
 
 /**
- * Raft names a member that joined after the snapshot as a learner in it. The etcd of SwarmKit's managers refuses
- * that, for good if no newer snapshot comes. They go by the membership of now, as they send it
- * themselves: the changes since come again with the log, and, one at a time as they are here, change nothing.
+ * Replaces a snapshot's configuration with the current one if the recipient joined after the snapshot was taken. Raft
+ * would list that member as a learner, which the etcd version in SwarmKit's managers rejects until a newer snapshot
+ * arrives. SwarmKit also sends the current membership. The intervening changes are replayed from the log, and have no
+ * effect because each is a single-member change.
  */
 export function withVoter(message: Message, newest: ConfState): Message {
   if (message.type !== "snapshot") return message;

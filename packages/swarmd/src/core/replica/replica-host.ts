@@ -1,4 +1,4 @@
-/** A committed entry with data in it: an encoded InternalRaftRequest. */
+/** A committed entry whose data is an encoded InternalRaftRequest. */
 export interface AppliedEntry {
   readonly index: number;
   readonly term: number;
@@ -6,30 +6,29 @@ export interface AppliedEntry {
 }
 
 /**
- * What a replica brings its decisions to: the store and the manager around it. Called from within the
- * replica's apply(), one at a time; proposing from there is allowed. Throwing means that the store
- * cannot go on.
+ * The replica's callbacks into the store and the manager. They are called one at a time from the replica's apply(), and
+ * may make proposals. An exception means that the store cannot continue.
  */
 export interface ReplicaHost {
-  /** A committed entry, in the order of the log, each once. */
+  /** Called once for each committed entry, in log order. */
   applyEntry(entry: AppliedEntry): void;
-  /** The membership change at `index` is committed and in force. */
+  /** The membership change at `index` has been committed and applied. */
   confChangeApplied(index: number): void;
-  /** Throws when an encoded StoreSnapshot cannot be read. Changes nothing. */
+  /** Throws if an encoded StoreSnapshot cannot be decoded. Has no side effects. */
   checkSnapshot(store: Uint8Array): void;
-  /** Replace the store by an encoded StoreSnapshot, which stands for all entries up to `index`. */
+  /** Replaces the store with an encoded StoreSnapshot that covers all entries up to `index`. */
   restoreSnapshot(store: Uint8Array, index: number): void;
   /**
-   * Leadership as the manager shall act on it: begins when all earlier entries are applied. When it ends,
-   * proposals in flight are lost to this member, even if they are committed after all.
+   * Reports when the manager should start or stop acting as leader. It starts once all earlier entries are applied.
+   * When it stops, this member treats in-flight proposals as lost, even though they may still be committed.
    */
   leadershipChanged(isLeader: boolean): void;
-  /** Another member leads, or none is known; also told of this member's own leadership. */
+  /** The known leader changed, including to this member or to none. */
   leaderChanged(): void;
-  /** The members, or their addresses, are others. */
+  /** The members or their addresses changed. */
   membersChanged(): void;
-  /** This member was removed from the group: it must stop. */
+  /** This member was removed from the group and must stop. */
   removed(): void;
-  /** The read that was asked for with this context may be served now. */
+  /** The read requested with this context can now be served. */
   readReady(context: Uint8Array): void;
 }

@@ -1,7 +1,7 @@
-// One manager's copy of the replicated log: raft, who its members are, and the leadership as the manager
-// is to act on it. What is to be saved and sent is given out as Work; log-machine.ts knows in which order.
+// One manager's copy of the replicated log: the Raft node, the group's membership, and the leadership state that the
+// manager acts on. Data to save and send is returned as Work, which log-machine.ts sequences.
 //
-// While a save is under way everything else may be called; what it causes is in the next Work.
+// All other methods may be called while a save is in progress. Their results go into the next Work.
 import type { RaftMember } from "@swarmkit/proto/types";
 import {
   type ConfChange,
@@ -31,59 +31,59 @@ import { splitMessages, withVoter } from "./outgoing.ts";
 import type { ReplicaHost } from "./replica-host.ts";
 import { findSnapshotFlaw } from "./snapshot-flaw.ts";
 
-/** Limit of the entries that are proposed and not applied yet, in bytes of data and overhead. */
+/** Maximum size of the entries that are proposed but not yet applied, in bytes including overhead. */
 export const uncommittedBytesMax: number = 32 * 1024 * 1024;
 
-/** Limit of the entries in one message to a follower, in bytes. SwarmKit's value. */
+/** Maximum size of the entries in one message to a follower, in bytes, as in SwarmKit. */
 const appendBytesMax = 65_535;
 
-/** Limit of the unanswered appends to one follower. SwarmKit's value. */
+/** Maximum number of unacknowledged appends per follower, as in SwarmKit. */
 const inflightAppendsMax = 256;
 
 export interface ReplicaOptions {
   readonly raftId: RaftId;
-  /** The saved part of the log, as it was found at start. */
+  /** The persisted log, as read at startup. */
   readonly storage: MemoryStorage;
-  /** The newest snapshot with its data, if there is one: the host starts from it. */
+  /** The latest snapshot with its data, if any. The host is restored from it. */
   readonly snapshot: Snapshot | undefined;
   readonly host: ReplicaHost;
   readonly codec: MembershipCodec;
   readonly prng: Prng;
-  /** Ticks without a leader before an election. */
+  /** The election timeout, in ticks. */
   readonly electionTicks: number;
-  /** Ticks between heartbeats. */
+  /** The heartbeat interval, in ticks. */
   readonly heartbeatTicks: number;
-  /** Told whenever there may be work to take. */
+  /** Called whenever there may be new work to take. */
   wake(): void;
 }
 
-/** What is to be saved and sent; see log-machine.ts for the order. */
+/** Data to save and messages to send. See log-machine.ts for the order. */
 export interface Work {
   /**
-   * To be sent at once: a leader's appends and heartbeats. Its followers may save while it does; it counts
-   * itself only once it has (the thesis, §10.2.1).
+   * A leader's appends and heartbeats, which can be sent immediately. Followers may save in parallel with the leader,
+   * which counts itself toward the quorum only after its own save (Raft thesis, §10.2.1).
    */
   readonly early: readonly Message[];
-  /** A leader's snapshot, which replaces the log. */
+  /** A snapshot from the leader, which replaces the log. */
   readonly snapshot: Snapshot | undefined;
-  /** Replace whatever the log holds from the first one's index on. */
+  /** These entries replace any existing log entries from the first one's index onward. */
   readonly entries: readonly Entry[];
   readonly hardState: HardState | undefined;
-  /** Whether it must be durable before saved() is called. */
+  /** Whether the data must be durable before saved() is called. */
   readonly mustSync: boolean;
-  /** To be sent after the save: they promise that it was done. */
+  /** Messages that acknowledge the save, and so must be sent after it. */
   readonly messages: readonly Message[];
 }
 
-/** What became of a proposal: where it will be in the log if it is committed, or why it was refused. */
+/** The result of a proposal: the log index that it will have if committed, or the reason why it was rejected. */
 export type ReplicaProposal =
   | { readonly ok: true; readonly index: number }
   | { readonly ok: false; readonly reason: RefusalReason | "stopped" };
 
-/** A leadership of this member. */
+/** A term in which this member is the leader. */
 interface Leadership {
   readonly term: number;
-  /** Of its first entry. */
+  /** The index of the term's first entry. */
   readonly firstIndex: number;
 }
 
@@ -101,7 +101,7 @@ export class Replica {
   #isStopped = false;
   #isRemoved = false;
   #savedTerm: number;
-  /** Of the last entry that was applied. */
+  /** The term of the last applied entry. */
   #appliedTerm = 0;
   #reads: ReadState[] = [];
   #taken: { readonly work: Work; readonly ready: Ready } | undefined;
@@ -133,12 +133,12 @@ export class Replica {
     this.#endIndex = storage.lastIndex();
   }
 
-  /** Restores the host from the snapshot; to be called once, before anything else. */
+  /** Restores the host from the snapshot. Must be called once, before any other method. */
   start(): void {
     const { snapshot } = this.#options;
     if (snapshot !== undefined) {
       this.#restore(snapshot);
-      // Nothing in the log behind it may ever tell.
+      // Notify the host now, because the log after the snapshot may contain no membership change.
       this.#options.host.membersChanged();
       this.#tellRemoval();
     }
@@ -146,66 +146,66 @@ export class Replica {
     this.#options.wake();
   }
 
-  /** Ends this member's leadership as the host sees it; nothing is taken any more. */
+  /** Stops accepting input, and tells the host that any leadership has ended. */
   stop(): void {
     if (this.#isStopped) return;
     this.#isStopped = true;
     this.#endLeadership();
   }
 
-  /** This member's id in the group. */
+  /** This member's Raft ID. */
   get raftId(): RaftId {
     return this.#options.raftId;
   }
 
-  /** Whether this member leads and has applied all that came before its leadership. */
+  /** Whether this member is the leader and has applied all entries from earlier terms. */
   get isLeader(): boolean {
     return this.#isVisible;
   }
 
-  /** Who leads, as far as this member knows. */
+  /** The current leader, if known. */
   get leader(): RaftId | undefined {
     return this.#softState.leader;
   }
 
-  /** Whether the leader is known to have committed something: before that it takes no changes. */
+  /** Whether the leader is known to have committed an entry in its term. It accepts no changes before that. */
   get hasLeaderCommitted(): boolean {
     return this.leader !== undefined && this.#appliedTerm === this.#node.status().term;
   }
 
-  /** Index of the last entry that was applied. */
+  /** The index of the last applied entry. */
   get appliedIndex(): number {
     return this.#appliedIndex;
   }
 
-  /** Data of all entries that were applied since the start. */
+  /** The total size of the entry data applied since startup. */
   get appliedBytes(): number {
     return this.#appliedBytes;
   }
 
-  /** The membership at appliedIndex. */
+  /** The Raft configuration as of appliedIndex. */
   get confState(): ConfState {
     return this.#confState;
   }
 
-  /** Who belongs to the group, and who did. */
+  /** The group's current and former members. */
   get membership(): Omit<Membership, "apply" | "restore"> {
     return this.#membership;
   }
 
-  /** The description of the member that leads, when it is known. */
+  /** Returns the leader's member record, if known. */
   leaderMember(): RaftMember | undefined {
     return this.leader === undefined ? undefined : this.#membership.find(this.leader);
   }
 
-  /** Index of the last entry in the log, committed or not. */
+  /** Returns the index of the last log entry, whether committed or not. */
   lastIndex(): number {
     return this.#endIndex;
   }
 
   /**
-   * What was applied after entry `after`, as far as `bytesMax` allows, but at least one entry if there is one.
-   * "compacted" when the log does not reach back so far, "ahead" when this member has not come so far.
+   * Returns the applied entries after index `after`, up to `bytesMax` but at least one if there are any. Returns
+   * "compacted" if the log no longer reaches back that far, and "ahead" if this member has not reached that index.
    */
   readApplied(after: number, bytesMax: number): readonly Entry[] | "compacted" | "ahead" {
     if (after > this.#appliedIndex) return "ahead";
@@ -214,23 +214,24 @@ export class Replica {
     return storage.entries(after + 1, this.#appliedIndex + 1, bytesMax);
   }
 
-  /** Raft's own view. */
+  /** Returns the Raft node's status. */
   status(): Status {
     return this.#node.status();
   }
 
   /**
-   * Appends an entry to the log, at lastIndex() + 1. It is committed when the host is given it to apply,
-   * and lost when leadership ends before that.
+   * Appends an entry to the log at lastIndex() + 1. The entry is committed when it is passed to the host to apply, and
+   * is considered lost if leadership ends before then.
    */
   propose(data: Uint8Array): ReplicaProposal {
-    assert(data.length > 0, "an entry without data is raft's own");
+    assert(data.length > 0, "empty entries are reserved for Raft");
     return this.#append(() => this.#node.propose(data));
   }
 
   /**
-   * While earlier entries wait for their save, a proposal loses no time by waiting for the next Work. Then `propose` is
-   * called just before that is taken, in place of what was deferred before. False, and it is not called, when none wait.
+   * Defers a proposal while earlier entries are waiting to be saved, which adds no latency. `propose` is called just
+   * before the next Work is taken, and replaces any earlier deferred callback. Returns false without calling it if no
+   * entries are waiting.
    */
   defer(propose: () => void): boolean {
     const isSaved = this.#endIndex === this.#options.storage.lastIndex();
@@ -241,18 +242,18 @@ export class Replica {
     return true;
   }
 
-  /** How often something was deferred since the start. */
+  /** The number of deferrals since startup. */
   get deferredCount(): number {
     return this.#deferredCount;
   }
 
-  /** Appends a membership change, as propose() does. */
+  /** Appends a membership change, like propose(). */
   proposeConfChange(change: ConfChange): ReplicaProposal {
     const encoded = this.#options.codec.encodeConfChange(change);
     return this.#append(() => this.#node.proposeConfChange(change, encoded));
   }
 
-  /** Hands leadership over, or asks the leader to; leaderChanged() tells whether it came about. */
+  /** Transfers leadership, or asks the leader to do so. leaderChanged() is called if the transfer succeeds. */
   transferLeadership(to: RaftId): TransferResult {
     if (this.#isStopped) return { ok: false, reason: "no-leader" };
     const result = this.#node.transferLeadership(to);
@@ -260,7 +261,7 @@ export class Replica {
     return result;
   }
 
-  /** Asks for a moment at which a read is linearizable: readReady() with the same context tells it. */
+  /** Requests a linearizable read. readReady() is called with the same context when the read can be served. */
   readIndex(context: Uint8Array): ReadIndexResult {
     if (this.#isStopped) return { ok: false, reason: "no-leader" };
     const result = this.#node.readIndex(context);
@@ -268,7 +269,7 @@ export class Replica {
     return result;
   }
 
-  /** Moves raft's time. */
+  /** Advances the Raft clock. */
   tick(): void {
     if (this.#isStopped) return;
     this.#node.tick();
@@ -276,8 +277,8 @@ export class Replica {
   }
 
   /**
-   * Takes a message of another member. A snapshot that cannot be read is dropped, and the answer says why: raft would
-   * replace the log by it, and then neither this start nor any later one could go on.
+   * Handles a message from another member. An unreadable snapshot is dropped, and the reason is returned. Raft would
+   * otherwise replace the log with it, and the manager could then neither continue nor restart.
    */
   step(message: Message): string | undefined {
     if (this.#isStopped) return undefined;
@@ -290,26 +291,29 @@ export class Replica {
     return undefined;
   }
 
-  /** A message was lost; `hasEnded` when nothing listens where the member was, so that its process is gone. */
+  /**
+   * Reports a lost message. `hasEnded` means that nothing is listening at the member's address, so its process has
+   * exited.
+   */
   reportUnreachable(raftId: RaftId, hasEnded: boolean): void {
     if (this.#isStopped) return;
     this.#node.reportUnreachable(raftId);
     if (hasEnded) this.#node.reportEnded(raftId);
   }
 
-  /** How many times as long as usual a leader may be silent. */
+  /** Sets the factor by which the election timeout is extended. */
   setPatience(factor: number): void {
     this.#node.setPatience(factor);
   }
 
-  /** How sending a snapshot ended; must be told for each. */
+  /** Reports the result of sending a snapshot. Must be called for every snapshot sent. */
   reportSnapshot(raftId: RaftId, isDone: boolean): void {
     if (this.#isStopped) return;
     this.#node.reportSnapshot(raftId, isDone);
     this.#options.wake();
   }
 
-  /** All there is to save and send; undefined when there is nothing, or when earlier work is not saved. */
+  /** Returns the pending Work, or undefined if there is none or the previous Work has not been saved yet. */
   takeWork(): Work | undefined {
     const propose = this.#deferred;
     this.#deferred = undefined;
@@ -327,16 +331,16 @@ export class Replica {
     return work;
   }
 
-  /** The signs of life that need not wait for the work that is being saved. */
+  /** Returns the heartbeat messages that can be sent while a save is in progress. */
   takeBeats(): readonly Message[] {
     return this.#isStopped ? [] : this.#node.takeBeats();
   }
 
-  /** Brings what is committed to the host. */
+  /** Applies the committed entries to the host. */
   apply(work: Work): void {
     const ready = this.#readyOf(work);
     const { snapshot } = ready;
-    // First of all: a state with something in flight cannot be replaced.
+    // Handle loss of leadership first, because the state cannot be replaced while proposals are in flight.
     this.#noteRole(ready);
     if (snapshot !== undefined) {
       this.#options.storage.applySnapshot({ ...snapshot, data: new Uint8Array() });
@@ -353,7 +357,7 @@ export class Replica {
     this.#tellRemoval();
   }
 
-  /** All of `work` is durable. */
+  /** Called when all of `work` is durable. */
   saved(work: Work): void {
     const ready = this.#readyOf(work);
     const { storage } = this.#options;
@@ -368,20 +372,23 @@ export class Replica {
     this.#options.wake();
   }
 
-  /** Takes note of an own snapshot that is on disk, and forgets entries but the last `keepEntries`. */
+  /** Records that a local snapshot is on disk, and compacts the log to the last `keepEntries` entries before it. */
   snapshotSaved(
     at: { readonly index: number; readonly confState: ConfState },
     keepEntries: number,
   ): void {
     const { storage } = this.#options;
-    // A leader's snapshot may have come while this one was being written.
+    // A snapshot from the leader may have arrived while this one was being written.
     if (at.index <= storage.snapshot().metadata.index) return;
     storage.createSnapshot(at.index, at.confState, new Uint8Array());
     if (at.index > keepEntries) storage.compact(at.index - keepEntries);
   }
 
   #readyOf(work: Work): Ready {
-    assert(this.#taken?.work === work, "work was applied or saved that is not under way");
+    assert(
+      this.#taken?.work === work,
+      "the work that was applied or saved is not the work in progress",
+    );
     return this.#taken.ready;
   }
 
@@ -393,7 +400,10 @@ export class Replica {
     }
     const result = propose();
     if (!result.ok) return result;
-    assert(result.index === this.#endIndex + 1, "a proposal was not appended at the log's end");
+    assert(
+      result.index === this.#endIndex + 1,
+      "a proposal was not appended at the end of the log",
+    );
     this.#endIndex = result.index;
     this.#options.wake();
     return { ok: true, index: result.index };
@@ -410,11 +420,11 @@ export class Replica {
     this.#appliedTerm = snapshot.metadata.term;
   }
 
-  /** Comes before the entries of the same Ready are applied. */
+  /** Must be called before the entries of the same Ready are applied. */
   #noteRole({ softState, hardState, entries }: Ready): void {
     if (softState !== undefined) this.#softState = softState;
     const isLeading = this.#softState.role === "leader";
-    // Leadership may end and begin again between two Readys; the term tells.
+    // Compare terms, because leadership can be lost and regained between two Readys.
     const isSameTerm = hardState === undefined || hardState.term === this.#leadership?.term;
     if (this.#leadership !== undefined && (!isLeading || !isSameTerm)) this.#endLeadership();
     const last = entries.at(-1);
@@ -443,7 +453,9 @@ export class Replica {
     host.membersChanged();
   }
 
-  /** Several changes at once are no SwarmKit member's, and need nobody to be let go with care. */
+  /**
+   * Returns the member that an entry removes. V2 changes get no special handling, because SwarmKit never writes them.
+   */
   #removedBy(entry: Entry): RaftId | undefined {
     const change = this.#options.codec.decodeConfChange(entry);
     if (isConfChangeV2(change) || change.type !== "remove-node") return undefined;
@@ -451,8 +463,9 @@ export class Replica {
   }
 
   /**
-   * A leader tells of a removal only when the others can go on alone, so that who finds it in its log may go. What
-   * else is committed may make a removed member one again, after a recovery.
+   * Tells the host if this member was removed. A leader reveals a removal only once the others can continue alone, so
+   * the member can stop as soon as it sees it. All committed entries are applied first, because a recovery may add the
+   * member back.
    */
   #tellRemoval(): void {
     const { raftId } = this;
@@ -463,7 +476,7 @@ export class Replica {
     this.#options.host.removed();
   }
 
-  /** Makes leadership visible once all before it is applied. */
+  /** Reports leadership to the host once all earlier entries are applied. */
   #showLeadership(): void {
     if (this.#isVisible || this.#leadership === undefined) return;
     if (this.#appliedIndex < this.#leadership.firstIndex) return;
@@ -486,7 +499,10 @@ export class Replica {
     for (const { context } of due) this.#options.host.readReady(context);
   }
 
-  /** A single member need not wait for an election timeout: nobody else could win. */
+  /**
+   * A sole member campaigns immediately. There is no need to wait for the election timeout, since no other member could
+   * win.
+   */
   #campaignAlone(): void {
     const { voters } = this.#confState;
     if (this.leader === undefined && voters.length === 1 && voters[0] === this.raftId) {

@@ -1,6 +1,6 @@
-// The store behind the replicated log: writes go to the speculative root and into the log, and count when
-// their entry is committed. One fsync carries all that gathered meanwhile, and writes that wait for it share
-// an entry. Answers come by callback, at once or later, each exactly once.
+// The store on top of the replicated log. Writes go to the speculative root and into the log, and take effect when
+// their entry is committed. Writes that arrive during an fsync share one entry and the next fsync. Each result is
+// delivered exactly once through a callback, either immediately or later.
 import type { ConfChange } from "@swarmkit/raft";
 import { assert } from "../lib/assert.ts";
 import type { Load } from "../lib/load.ts";
@@ -20,39 +20,40 @@ import type { EntryCodec } from "./codec.ts";
 import { FreshReads } from "./fresh-reads.ts";
 import type { Replica, ReplicaProposal } from "./replica.ts";
 
-/** The part of the replica that the store needs. */
+/** The subset of the replica that the store needs. */
 export type ReplicaLog = Pick<
   Replica,
   "defer" | "isLeader" | "lastIndex" | "propose" | "proposeConfChange" | "readIndex"
 >;
 
-/** Proposals that wait for room in the log when outside callers are asked to come back later. */
+/** The number of proposals waiting for room in the log above which client writes are rejected. */
 const waitingProposalsMax = 64;
 
 /**
- * Changes in flight, in bytes, above which the leader's components had better wait. Each state in flight shares most of
- * its memory with the one before, but thousands of tasks for thousands of nodes are spread all over it.
+ * The size of in-flight changes, in bytes, above which the leader's components pause. Each in-flight state normally
+ * shares most of its memory with the previous one, but writes to thousands of tasks on thousands of nodes touch much of
+ * it.
  */
 const inFlightBytesMax = 2 * 1024 * 1024;
 
-/** Membership changes that wait for their turn; there is one member more or less each time. */
+/** Maximum number of queued membership changes. They are applied one at a time. */
 const waitingChangesMax = 64;
 
-/** What became of something that was to go into the log. */
+/** The outcome of a proposal. */
 type Settlement =
   | "committed"
-  /** It is in a log and may still be committed, or not. */
+  /** The proposal reached the log, and may or may not be committed later. */
   | "lost"
-  /** It never got into the log, and never will. */
+  /** The proposal never reached the log, and never will. */
   | "not-proposed";
 
 type Settle = (settlement: Settlement) => void;
 
 interface InFlight {
   readonly index: number;
-  /** Absent for a membership change. */
+  /** Undefined for a membership change. */
   proposal: Proposal | undefined;
-  /** Whoever waits for it, in the order of their coming. */
+  /** The callbacks waiting for this entry, in arrival order. */
   readonly waiting: Settle[];
 }
 
@@ -63,21 +64,21 @@ interface WaitingChange {
 
 export interface ReplicatedStoreOptions {
   readonly codec: EntryCodec;
-  /** Must only be unlike those of other leaders whose entries are still in flight. */
+  /** Only needs to differ from the request IDs of other leaders whose entries are still in flight. */
   readonly firstRequestId: bigint;
-  /** Told of updates that no entry can hold, which were left out. */
+  /** Called for each update that is dropped because it is too large for an entry. */
   updateDropped?(update: DroppedUpdate): void;
 }
 
 export class ReplicatedStore {
   readonly #options: ReplicatedStoreOptions;
   readonly #memory: MemoryStore;
-  /** Everything proposed and not committed: first what is in the log, then what waits for room. */
+  /** All uncommitted proposals: first those in the log, then those waiting for room in it. */
   readonly #inFlight: InFlight[] = [];
-  /** How many of `#inFlight` are in the log. */
+  /** The number of `#inFlight` entries that are in the log. */
   #loggedCount = 0;
   #inFlightBytes = 0;
-  /** The last of `#inFlight` while further writes may join it: until the log would take it anyhow. */
+  /** The last `#inFlight` entry, while later writes can still be merged into it without delaying it. */
   #open: InFlight | undefined;
   #waitingChanges: WaitingChange[] = [];
   readonly #listeners = new Set<(commit: Commit) => void>();
@@ -96,18 +97,21 @@ export class ReplicatedStore {
     this.#log = log;
   }
 
-  /** Proposals that wait for room in the log. The leader's own are never refused, so there may be more. */
+  /**
+   * The number of proposals waiting for room in the log. It can exceed the limit, since the leader's own are never
+   * rejected.
+   */
   get load(): Load {
     const used = this.#inFlight.length - this.#loggedCount;
     return { name: "proposals", used, max: waitingProposalsMax };
   }
 
-  /** Whether so much is in flight that nobody should add to it without need. The next commit may change that. */
+  /** Whether so much data is in flight that optional writes should wait. The next commit may clear this. */
   get isBehind(): boolean {
     return this.#inFlightBytes > inFlightBytesMax;
   }
 
-  /** The committed state, as far as this member knows it. */
+  /** Returns the committed state as known to this member. */
   view(): ReadView {
     return this.#memory.view();
   }
@@ -116,16 +120,16 @@ export class ReplicatedStore {
     return this.#memory.scratch(now);
   }
 
-  /** Calls `listener` for each commit, in order, until the returned function is called. */
+  /** Calls `listener` for each commit, in order. Returns a function that unsubscribes it. */
   onCommit(listener: (commit: Commit) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
   }
 
   /**
-   * Runs a transaction and answers when it is committed; a refused one leaves nothing behind. What a
-   * transaction saw may be in flight itself, so even a refusal is told only when that is committed.
-   * `change` may be run twice, and then the second run counts: it must do nothing but to its transaction.
+   * Runs a transaction and calls `done` when it is committed. A rejected transaction has no effect. The state that it
+   * read may itself be in flight, so even a rejection is reported only once that state is committed. `change` may run
+   * twice, in which case the second run is used, so it must have no side effects outside its transaction.
    */
   write<T>(
     now: Millis,
@@ -155,8 +159,8 @@ export class ReplicatedStore {
   }
 
   /**
-   * Runs the leader's own updates; they are never refused for being many. False, and nothing is run,
-   * when this member does not lead. `done` tells whether all of it was committed.
+   * Runs the leader's own updates, which are exempt from backpressure. Returns false without running them if this
+   * member is not the leader. `done` reports whether all of them were committed.
    */
   batch(now: Millis, run: (batch: Batch) => void, done?: (isCommitted: boolean) => void): boolean {
     const log = this.#leadingLog();
@@ -170,12 +174,12 @@ export class ReplicatedStore {
     return true;
   }
 
-  /** Changes the raft group's membership; answered when the change is in force. */
+  /** Changes the Raft group's membership, and calls `done` when the change is applied. */
   changeMembership(change: ConfChange, done: (outcome: Outcome<void>) => void): void {
     if (this.#leadingLog() === undefined) {
       done(notLeader);
     } else if (this.#waitingChanges.length >= waitingChangesMax) {
-      done(refuse("resource-exhausted", "too many membership changes wait; try again"));
+      done(refuse("resource-exhausted", "too many membership changes are pending; try again"));
     } else {
       this.#waitingChanges.push({ change, done });
       this.#fillLog();
@@ -183,8 +187,8 @@ export class ReplicatedStore {
   }
 
   /**
-   * Gives a view that holds everything that was acknowledged to anybody before this call: a quorum
-   * confirms that this member still leads.
+   * Performs a linearizable read. A quorum confirms that this member is still the leader, so the view includes every
+   * write acknowledged before this call.
    */
   readFresh(done: (outcome: Outcome<ReadView>) => void): void {
     if (this.#leadingLog() === undefined) {
@@ -194,19 +198,19 @@ export class ReplicatedStore {
     this.#reads.add((isFresh) => done(isFresh ? succeed(this.view()) : notLeader));
   }
 
-  /** The replica says that the read with this context may be served. */
+  /** Called by the replica when the read with this context can be served. */
   readReady(context: Uint8Array): void {
     this.#reads.ready(context);
   }
 
-  /** A raft tick has passed. */
+  /** Called on every Raft tick. */
   tick(): void {
     this.#reads.tick();
-    // Proposals that were held back by a transfer of leadership, which came to nothing.
+    // Retry proposals that were blocked by a leadership transfer that did not complete.
     this.#fillLog();
   }
 
-  /** A committed entry, from the replica. */
+  /** Applies a committed entry from the replica. */
   applyEntry(entry: { readonly index: number; readonly data: Uint8Array }): void {
     const first = this.#inFlight[0];
     if (first?.proposal !== undefined && first.index === entry.index) {
@@ -220,7 +224,7 @@ export class ReplicatedStore {
     this.#publish(this.#memory.apply({ index: entry.index, actions: action }));
   }
 
-  /** The membership change at `index` is in force. */
+  /** Called when the membership change at `index` has been applied. */
   confChangeApplied(index: number): void {
     const first = this.#inFlight[0];
     if (first?.index === index) {
@@ -230,7 +234,7 @@ export class ReplicatedStore {
     this.#fillLog();
   }
 
-  /** Leadership is lost: nothing in flight will be answered as done. */
+  /** Fails everything in flight after leadership is lost. */
   abandon(): void {
     this.#memory.abandon();
     const loggedCount = this.#loggedCount;
@@ -246,7 +250,7 @@ export class ReplicatedStore {
     this.#reads.abandon();
   }
 
-  /** The state for a snapshot, unchanging however long its encoding takes. */
+  /** Returns an immutable copy of the state for a snapshot, which can be encoded at any later time. */
   save(): ReturnType<MemoryStore["save"]> {
     return this.#memory.save();
   }
@@ -279,7 +283,10 @@ export class ReplicatedStore {
     this.#fillLog();
   };
 
-  /** What was seen is true once all that was in flight is committed, or a quorum confirms the lead. */
+  /**
+   * Completes a transaction that wrote nothing, once the in-flight state that it read is committed or a quorum confirms
+   * leadership.
+   */
   #answerUnchanged<T>(value: Outcome<T>, done: (outcome: Outcome<T>) => void): void {
     const last = this.#inFlight.at(-1);
     if (last === undefined) {
@@ -289,15 +296,18 @@ export class ReplicatedStore {
     last.waiting.push((settlement) => done(settlement === "committed" ? value : notLeader));
   }
 
-  /** Before anybody is told of it: what they write then may find the lead lost, and end all in flight. */
+  /**
+   * Must run before any callback, because a callback's write may detect lost leadership and abandon everything in
+   * flight.
+   */
   #takeFirst(): void {
     this.#inFlightBytes -= countBytes(this.#inFlight.shift()?.proposal);
     this.#loggedCount -= 1;
   }
 
   /**
-   * Puts proposals in line, all of them before the first goes into the log: a log that takes nothing any
-   * more has all given up at once. `done` is told of the last, and so of all.
+   * Queues all the proposals before submitting the first, so that they are abandoned together if the log rejects it.
+   * `done` gets the outcome of the last proposal, which implies that of the others.
    */
   #propose(proposals: readonly Proposal[], done: Settle): void {
     for (const proposal of proposals) this.#enqueue(proposal);
@@ -305,7 +315,7 @@ export class ReplicatedStore {
     this.#closeEntry();
   }
 
-  /** Behind all others, or in place of the one that it has extended. */
+  /** Appends a proposal to the queue, or replaces the open one that it extends. */
   #enqueue(proposal: Proposal): InFlight {
     this.#inFlightBytes += countBytes(proposal);
     const open = this.#open;
@@ -319,7 +329,7 @@ export class ReplicatedStore {
     return entry;
   }
 
-  /** Hands proposals to the log, in order, while it has room; then membership changes. */
+  /** Submits proposals to the log in order while it has room, followed by membership changes. */
   #fillLog(): void {
     const log = this.#leadingLog();
     if (log === undefined) return;
@@ -327,8 +337,8 @@ export class ReplicatedStore {
       const next = this.#inFlight[this.#loggedCount];
       if (next === undefined) break;
       if (next === this.#open) return;
-      assert(next.index === log.lastIndex() + 1, "the log and the store went apart");
-      assert(next.proposal !== undefined, "a membership change was put in line");
+      assert(next.index === log.lastIndex() + 1, "the log and the store have diverged");
+      assert(next.proposal !== undefined, "a membership change was queued as a proposal");
       this.#requestId += 1n;
       const { encodedActions } = next.proposal;
       const data = this.#options.codec.encodeEntry(this.#requestId, encodedActions);
@@ -342,7 +352,9 @@ export class ReplicatedStore {
     this.#proposeChange(log);
   }
 
-  /** Has its place in the log between two transactions, so it waits until none waits for room. */
+  /**
+   * Proposes the next membership change. It takes a log index, so it waits until no transaction is waiting for room.
+   */
   #proposeChange(log: ReplicaLog): void {
     const [next] = this.#waitingChanges;
     if (next === undefined) return;
@@ -351,7 +363,7 @@ export class ReplicatedStore {
     this.#waitingChanges.shift();
     if (!result.ok) {
       const isLost = result.reason === "no-leader" || result.reason === "not-leader";
-      const message = `raft: the membership cannot be changed: ${result.reason}`;
+      const message = `raft: cannot change the membership: ${result.reason}`;
       next.done(isLost ? notLeader : refuse("failed-precondition", message));
       return;
     }
@@ -384,10 +396,10 @@ function countBytes(proposal: Proposal | undefined): number {
   return proposal?.encodedActions.reduce((sum, { length }) => sum + length, 0) ?? 0;
 }
 
-/** SwarmKit's words for a manager that cannot write. */
+/** SwarmKit's error message for a manager that has lost leadership. */
 const lostLeadership = "raft: failed to process the request: node lost leader status";
 
-/** Nothing was done: whoever leads now may be asked. */
+/** The request had no effect, and can be retried on the current leader. */
 const notLeader: Refusal = refuse("not-leader", lostLeadership);
 
 function toOutcome<T>(settlement: Settlement, value: Outcome<T>): Outcome<T> {
@@ -395,7 +407,10 @@ function toOutcome<T>(settlement: Settlement, value: Outcome<T>): Outcome<T> {
   return settlement === "lost" ? refuse("unavailable", lostLeadership) : notLeader;
 }
 
-/** Room comes with the next commit, and a transfer ends; any other refusal is a lost leadership. */
+/**
+ * Whether a rejection is temporary. A full queue drains and a transfer ends, but any other reason means that leadership
+ * was lost.
+ */
 function isPassing(reason: (ReplicaProposal & { readonly ok: false })["reason"]): boolean {
   return reason === "queue-full" || reason === "transfer-pending";
 }

@@ -1,15 +1,15 @@
 import type { MembershipCodec } from "./codec.ts";
 import type { ReplicaHost } from "./replica-host.ts";
 
-/** Why the host could not be restored from a snapshot's data; undefined when it could. */
+/** Returns the reason why the host could not be restored from a snapshot's data, or undefined if the data is valid. */
 export function findSnapshotFlaw(
   data: Uint8Array,
   { codec, host }: { readonly codec: MembershipCodec; readonly host: ReplicaHost },
 ): string | undefined {
   try {
     const { membership, store } = codec.splitSnapshot(data, "it");
-    // What is left of a broken one may still look like a message, though like an empty one.
-    if (membership.members.length === 0) return "it names no manager";
+    // Corrupt data may still decode successfully, as an empty message.
+    if (membership.members.length === 0) return "it lists no managers";
     host.checkSnapshot(store);
     return undefined;
   } catch (error) {

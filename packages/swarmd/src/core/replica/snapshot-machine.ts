@@ -1,81 +1,83 @@
-// A manager's snapshots, one after the other: its own, taken while the log goes on, and those of a leader.
+// Saves a manager's snapshots one at a time: local ones, taken while the log continues, and those sent by a leader.
 //
-//   encode (an own one) ─► record ─► write ─► remove old ones
-//   and if a replaced data key has waited for it: ─► forget the old key ─► remove all that is older
+//   encode (local only) ─► record ─► write ─► remove old snapshots
+//   and, if this completes a data key rotation: ─► discard the old key ─► remove everything older
 //
-// The log's record comes first, so that a snapshot file always has one. What a start could need instead goes last.
-// Each effect is answered by one input, from which the next one follows.
+// The log record is written first, so that every snapshot file has one. Data that a restart might still need is removed
+// last. The host responds to each effect with one input, which determines the next effect.
 import type { MemoryStorage, Snapshot, SnapshotMetadata } from "@swarmkit/raft";
 import { assert } from "../lib/assert.ts";
 import { KeyRotation } from "./key-rotation.ts";
 import type { Replica } from "./replica.ts";
 
-/** Entries between two snapshots. SwarmKit's value. */
+/** The number of entries between snapshots, as in SwarmKit. */
 const snapshotIntervalEntriesDefault = 10_000;
 
 /**
- * Data of the entries between two snapshots, unless the older one is larger: entries of many tasks are large, and a
- * start has to read and apply them.
+ * The amount of entry data that triggers a snapshot, unless the previous snapshot is larger. Entries with many tasks
+ * are large, and a restart has to read and apply them all.
  */
 const snapshotIntervalBytesDefault = 32 * 1024 * 1024;
 
-/** Entries kept behind a snapshot for followers that are a little late. SwarmKit's value. */
+/** The number of entries kept before a snapshot for slow followers, as in SwarmKit. */
 const slowFollowerEntriesDefault = 500;
 
-/** When to take snapshots, and what to keep. */
+/** When to take snapshots, and how much to retain. */
 export interface SnapshotPolicy {
-  /** 0 for no snapshots. */
+  /** 0 disables snapshots. */
   readonly snapshotIntervalEntries?: number;
   readonly snapshotIntervalBytes?: number;
   readonly slowFollowerEntries?: number;
-  /** Snapshots kept besides the newest. */
+  /** The number of snapshots to keep in addition to the latest. */
   readonly oldSnapshotsMax?: number;
 }
 
 export type SnapshotEffect =
-  /** Capture the state as it is now, before anything else is done, and encode it in good time. */
+  /** Captures the current state immediately, and then encodes it asynchronously. */
   | { readonly type: "encode-snapshot" }
-  /** Write down in the log, durably, that there will be a snapshot file. */
+  /** Durably records in the log that a snapshot file will be written. */
   | { readonly type: "record-snapshot"; readonly metadata: SnapshotMetadata }
-  /** Make the file, durably. */
+  /** Durably writes the snapshot file. */
   | { readonly type: "write-snapshot"; readonly snapshot: Snapshot }
-  /** Remove snapshots older than this one but for `keepCount`, then what the log needs only for them. */
+  /** Removes all but `keepCount` older snapshots, and then the log files that only they needed. */
   | {
       readonly type: "remove-old-snapshots";
       readonly metadata: SnapshotMetadata;
       readonly keepCount: number;
     }
-  /** Forget the data key that was replaced: this snapshot and the log behind it are all that a start reads. */
+  /** Discards the replaced data key. A restart now reads only this snapshot and the log after it. */
   | { readonly type: "forget-old-key"; readonly metadata: SnapshotMetadata };
 
 export type SnapshotInput =
   | { readonly type: "snapshot-encoded"; readonly data: Uint8Array }
   | { readonly type: "snapshot-recorded" }
-  /** `isUnderNewKey` while a data key is being replaced, and the file is under the one that replaces it. */
+  /** `isUnderNewKey` is true if a key rotation is in progress and the file was encrypted with the new key. */
   | { readonly type: "snapshot-written"; readonly isUnderNewKey: boolean }
   | { readonly type: "old-snapshots-removed" }
-  /** Two keys do as well as one: when the old one could not be forgotten, the next snapshot tries again. */
+  /** Keeping both keys is harmless. If the old key could not be discarded, the next snapshot retries. */
   | { readonly type: "old-key-forgotten"; readonly isForgotten: boolean };
 
 export interface SnapshotMachineOptions {
   readonly replica: Pick<Replica, "appliedBytes" | "appliedIndex" | "confState" | "snapshotSaved">;
-  /** The saved log as raft reads it. */
+  /** The persisted log, as Raft reads it. */
   readonly storage: Pick<MemoryStorage, "term">;
-  /** Asked each time. */
+  /** Called each time the policy is needed. */
   readonly policy: () => SnapshotPolicy;
-  /** Of the newest snapshot, 0 for none. */
+  /** The index of the latest snapshot, or 0 if there is none. */
   readonly snapshotIndex: number;
-  /** Highest entry that is under the old data key, when a start found that the key is being replaced. */
+  /** The highest index written under the old data key, if a key rotation was in progress at startup. */
   readonly oldKeyIndex?: number | undefined;
-  /** Whether files of the log that are under an old key could go with a snapshot at `index`, but not with the newest. */
+  /**
+   * Whether a snapshot at `index` would allow deleting log files under an old key that the latest snapshot does not.
+   */
   readonly isSnapshotUseful: (index: number, newestIndex: number) => boolean;
 }
 
-/** A snapshot on its way to the disk. */
+/** A snapshot that is being saved. */
 interface Job {
   readonly isOwn: boolean;
   readonly metadata: SnapshotMetadata;
-  /** Undefined until it is encoded, and when it is written. */
+  /** Undefined before the snapshot is encoded and after it is written. */
   readonly data: Uint8Array | undefined;
   /** See SnapshotInput. */
   readonly isUnderNewKey: boolean;
@@ -87,7 +89,7 @@ export class SnapshotMachine {
   readonly #options: SnapshotMachineOptions;
   readonly #rotation = new KeyRotation();
   #newestIndex: number;
-  /** Of the replica, when the newest snapshot was taken. */
+  /** The replica's `appliedBytes` when the latest snapshot was taken. */
   #newestAppliedBytes = 0;
   #newestBytes = 0;
   #job: Job | undefined;
@@ -98,47 +100,47 @@ export class SnapshotMachine {
     if (options.oldKeyIndex !== undefined) this.beginKeyRotation(options.oldKeyIndex);
   }
 
-  /** Whether a snapshot is on its way to the disk. */
+  /** Whether a snapshot is being saved. */
   get isBusy(): boolean {
     return this.#job !== undefined;
   }
 
-  /** Of the newest snapshot, also of one that could not be saved; 0 for none. */
+  /** The index of the latest snapshot, even if saving it failed, or 0 if there is none. */
   get newestIndex(): number {
     return this.#newestIndex;
   }
 
-  /** Everything is written under another data key from now on; see `oldKeyIndex`. */
+  /** Called when all later writes use a new data key. See `oldKeyIndex`. */
   beginKeyRotation(oldKeyIndex: number): void {
     this.#rotation.begin({ lastIndex: oldKeyIndex, snapshotIndex: this.#newestIndex });
   }
 
-  /** Begins a snapshot of the applied state, if it is time for one. */
+  /** Starts a snapshot of the applied state if one is due. */
   takeIfDue(): readonly SnapshotEffect[] {
     const { replica, storage } = this.#options;
     const { appliedIndex: index, confState } = replica;
     if (this.#job !== undefined || !this.#isDue(index)) return nothing;
     const term = storage.term(index);
-    assert(typeof term === "number", `the log does not have entry ${index}, which was applied`);
+    assert(typeof term === "number", `applied entry ${index} is missing from the log`);
     const metadata = { index, term, confState };
     this.#newestAppliedBytes = replica.appliedBytes;
     this.#job = { isOwn: true, metadata, data: undefined, isUnderNewKey: false };
     return [{ type: "encode-snapshot" }];
   }
 
-  /** Begins to save a leader's snapshot. */
+  /** Starts saving a snapshot from the leader. */
   receive({ metadata, data }: Snapshot): readonly SnapshotEffect[] {
-    assert(this.#job === undefined, "two snapshots would be saved at once");
+    assert(this.#job === undefined, "another snapshot is already being saved");
     this.#newestAppliedBytes = this.#options.replica.appliedBytes;
     this.#newestBytes = data.length;
     this.#job = { isOwn: false, metadata, data, isUnderNewKey: false };
     return [{ type: "record-snapshot", metadata }];
   }
 
-  /** Takes the answer to the last effect. The snapshot is done when nothing follows. */
+  /** Handles the response to the last effect. The snapshot is complete when no effects are returned. */
   step(input: SnapshotInput): readonly SnapshotEffect[] {
     const job = this.#job;
-    assert(job !== undefined, "no snapshot is on its way to the disk");
+    assert(job !== undefined, "no snapshot is being saved");
     const { metadata } = job;
     switch (input.type) {
       case "snapshot-encoded":
@@ -155,14 +157,17 @@ export class SnapshotMachine {
       case "old-key-forgotten":
         if (!input.isForgotten) return this.#end();
         this.#rotation.end();
-        // Whatever else was to be kept, it is under that key.
+        // Remove all older snapshots regardless of the retention policy, because they use the discarded key.
         return [{ type: "remove-old-snapshots", metadata, keepCount: 0 }];
     }
   }
 
-  /** The snapshot cannot be saved. It counts as taken: one attempt for each interval, as the log has everything. */
+  /**
+   * Abandons a snapshot that cannot be saved. It is not retried until the next interval, since the log still has all
+   * the data.
+   */
   giveUp(): void {
-    assert(this.#job !== undefined, "no snapshot is on its way to the disk");
+    assert(this.#job !== undefined, "no snapshot is being saved");
     this.#newestIndex = this.#job.metadata.index;
     this.#job = undefined;
   }
@@ -185,7 +190,7 @@ export class SnapshotMachine {
     const { policy, replica } = this.#options;
     const { slowFollowerEntries = slowFollowerEntriesDefault, oldSnapshotsMax = 0 } = policy();
     const { isOwn, metadata } = job;
-    // A leader's snapshot is raft's own once it is applied.
+    // Raft records a leader's snapshot itself when the snapshot is applied.
     if (isOwn) replica.snapshotSaved(metadata, slowFollowerEntries);
     this.#newestIndex = metadata.index;
     this.#job = { ...job, data: undefined, isUnderNewKey };

@@ -1,9 +1,9 @@
-// Brings the managers that there are into line with those that are wanted (swarmkit
-// manager/role_manager.go). A node's role decides which certificate it gets; it is set at once for a
-// promotion, and for a demotion only when the node is no member of the Raft group any more.
+// Reconciles nodes' actual roles with their desired roles (swarmkit manager/role_manager.go). A node's role determines
+// its certificate. A promotion sets the role immediately, and a demotion sets it only after the node has left the Raft
+// group.
 //
-// Beyond SwarmKit, every member whose node is to be a worker has to leave, not only those whose role
-// is still to change: a demoted node can come back with its old certificate.
+// Unlike in SwarmKit, every member whose desired role is worker is removed, even if its role has already changed,
+// because a demoted node can rejoin with its old certificate.
 import type { Node } from "@swarmkit/proto/types";
 import { isDemotionForced, withoutForcedDemotion } from "@swarmkit/spec";
 import { assert } from "../lib/assert.ts";
@@ -12,33 +12,33 @@ import type { ClusterMember } from "../model/cluster-member.ts";
 import { canRemoveMember } from "../model/quorum.ts";
 import type { Batch, Commit, ReadView } from "../store/types.ts";
 
-/** Between attempts while a member cannot be removed yet; also how long one attempt may take. */
+/** The retry interval while a member cannot be removed, and also the timeout for one attempt. */
 export const roleRetryMs: Millis = 5000;
 
-/** What the leader has to do with the Raft group; one at a time. */
+/** A change that the leader must make to the Raft group. Only one is in progress at a time. */
 export type RoleEffect =
   | { readonly kind: "remove-member"; readonly raftId: string }
-  /** To any member that is up to date: the next leader goes on. */
+  /** Transfers leadership to any up-to-date member, which then continues the removal. */
   | { readonly kind: "transfer-leadership" };
 
 export type RoleEffects = readonly RoleEffect[];
 
-/** The newest state, the Raft group as it is now, and the time. */
+/** The latest state, the current Raft members and the current time. */
 export interface RoleWorld {
   readonly store: Batch;
   readonly members: readonly ClusterMember[];
   readonly now: Millis;
 }
 
-/** Part of a leader; made anew at each leadership. */
+/** Runs on the leader. A new instance is created for each leadership term. */
 export class RoleManager {
-  /** Nodes whose role is not the wanted one. */
+  /** Nodes whose role differs from their desired role. */
   readonly #unsettled = new Set<string>();
   #attempt: { readonly effect: RoleEffect; readonly until: Millis } | undefined;
   #hasTransferFailed = false;
   #retryAt: Millis | undefined;
 
-  /** Members without a node object were removed while nobody led: they have to leave too. */
+  /** Also removes members that have no node object, because the node was deleted before a leader could remove them. */
   start(world: RoleWorld): RoleEffects {
     for (const node of world.store.find("node", { by: "all" })) this.#note(node);
     return this.#reconcile(world);
@@ -54,7 +54,7 @@ export class RoleManager {
     return isConcerned ? this.#reconcile(world) : [];
   }
 
-  /** A member came or went, or began or ceased to answer. */
+  /** Called when a member joins, leaves or changes reachability. */
   membersChanged(world: RoleWorld): RoleEffects {
     const effect = this.#attempt?.effect;
     if (effect?.kind === "remove-member" && !isMember(world.members, effect.raftId)) {
@@ -63,7 +63,7 @@ export class RoleManager {
     return this.#reconcile(world);
   }
 
-  /** What was asked for cannot be done now; it is tried again at the next deadline. */
+  /** Called when an effect failed. It is retried at the next deadline. */
   effectFailed(effect: RoleEffect): void {
     if (effect.kind === "transfer-leadership") this.#hasTransferFailed = true;
     this.#attempt = undefined;
@@ -73,7 +73,7 @@ export class RoleManager {
     return this.#reconcile(world);
   }
 
-  /** Undefined while all members are wanted. */
+  /** Undefined while no member has to be removed. */
   nextDeadline(): Millis | undefined {
     return this.#retryAt;
   }
@@ -95,7 +95,7 @@ export class RoleManager {
     }
     if (this.#retryAt === undefined || this.#retryAt <= now) this.#retryAt = now + roleRetryMs;
     if (this.#attempt !== undefined && now < this.#attempt.until) return [];
-    // Leadership was handed over, and is still here: it went nowhere.
+    // This manager is still the leader after the transfer timed out, so the transfer failed.
     if (this.#attempt?.effect.kind === "transfer-leadership") this.#hasTransferFailed = true;
     const effect = this.#chooseNext(leaving, members, store);
     this.#attempt = effect && { effect, until: now + roleRetryMs };
@@ -114,7 +114,7 @@ export class RoleManager {
     }
   }
 
-  /** Followers first: the leader's going costs an election. */
+  /** Removes followers first, because removing the leader requires an election. */
   #chooseNext(
     leaving: readonly ClusterMember[],
     members: readonly ClusterMember[],
@@ -127,7 +127,7 @@ export class RoleManager {
     );
     const member = removable.find(({ isLeader }) => !isLeader) ?? removable[0];
     if (member === undefined) return undefined;
-    // Of two, the other could not be elected if it never heard that this one's going is committed.
+    // With two members, the leader must not remove itself: the other could not be elected if it missed the commit.
     const mayRemoveItself = this.#hasTransferFailed && members.length > 2;
     if (member.isLeader && !mayRemoveItself) return { kind: "transfer-leadership" };
     return { kind: "remove-member", raftId: member.raftId };
@@ -146,13 +146,13 @@ function isMember(members: readonly ClusterMember[], raftId: string): boolean {
   return members.some((member) => member.raftId === raftId);
 }
 
-/** Gives a node the role that is wanted for it by now. */
+/** Sets a node's role to its current desired role. */
 function setRole(store: Batch, nodeId: string): void {
   store.update((transaction) => {
     const node = transaction.get("node", nodeId);
     if (node === undefined || node.role === node.spec.desiredRole) return;
     const spec = withoutForcedDemotion(node.spec);
     const result = transaction.update("node", { ...node, spec, role: spec.desiredRole });
-    assert(result.ok, "a node that was just read can be written");
+    assert(result.ok, "updating a node that was just read must succeed");
   });
 }

@@ -1,10 +1,11 @@
-// A node needs an address of its own on each overlay network of its tasks. On a full network, only nodes that have one qualify.
+// A node needs its own address on each overlay network that its tasks use. If a network is full, only nodes already
+// attached to it qualify.
 import type { Task } from "@swarmkit/proto/types";
 import { isLocal } from "@swarmkit/spec";
 import type { NodeAddresses } from "../store/node-addresses.ts";
 import type { Filter } from "./filter.ts";
 
-/** For a scheduler that runs without an allocator. */
+/** A stub for running the scheduler without an allocator. */
 export const unlimitedAddresses: NodeAddresses = {
   isAttached: () => true,
   isFull: () => false,

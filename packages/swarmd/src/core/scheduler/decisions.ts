@@ -1,5 +1,5 @@
-// The scheduler's writes. Each reads the task in its own transaction and gives up when the task has
-// moved on.
+// The scheduler's writes. Each rereads the task in its own transaction, and does nothing if the task's state has
+// changed.
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { type Millis, toTimestamp } from "../lib/time.ts";
@@ -8,17 +8,17 @@ import { toGenericRequest } from "./generic-resources.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { publishVolume } from "./volume-writes.ts";
 
-/** SwarmKit's messages of tasks that got a node, or the node that they were made for. */
+/** SwarmKit's status messages for tasks assigned to a chosen node and to a preassigned node. */
 const assignedMessage = "scheduler assigned task to node";
 const confirmedMessage = "scheduler confirmed task can run on preassigned node";
 
-/** Where a task goes, and which volumes of the cluster it finds there. */
+/** The node chosen for a task, and the cluster volumes that the task uses there. */
 export interface Place {
   readonly node: NodeInfo;
   readonly volumes: Task["volumes"];
 }
 
-/** Assigns a waiting task, and gives it as it is stored; undefined when that was not possible. */
+/** Assigns a pending task. Returns the stored task, or undefined if it could not be assigned. */
 export function assignTask(
   task: Task,
   { node, volumes }: Place,
@@ -49,7 +49,7 @@ export function assignTask(
   return stored?.status.state === "ASSIGNED" ? stored : undefined;
 }
 
-/** Tells a waiting task why it waits; nothing is written when it knows already. */
+/** Records why a pending task cannot be scheduled. Skips the write if the reason is unchanged. */
 export function describeFailure(taskId: string, reason: string, store: Batch, now: Millis): void {
   if (store.get("task", taskId)?.status.err === reason) return;
   store.update((transaction) => {
@@ -61,8 +61,8 @@ export function describeFailure(taskId: string, reason: string, store: Batch, no
 }
 
 /**
- * A task that never got a node, is not wanted any more and belongs to an older spec of its service
- * ends here: no agent ever will end it, and the update that replaces it waits for that.
+ * Marks an unscheduled, outdated task that is no longer meant to run as SHUTDOWN. No agent will ever do so, and the
+ * update that replaces the task is waiting for it.
  */
 export function shutDownTask(task: Task, store: Batch, now: Millis): void {
   const service = store.get("service", task.serviceId);

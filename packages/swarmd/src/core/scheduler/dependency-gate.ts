@@ -1,5 +1,5 @@
-// Holds the tasks of services that may not start yet, as others that they need are not there. Only services with held
-// tasks cost anything: whom they wait for is in an index, and a change there has them judged again.
+// Holds back the tasks of services whose dependencies are not ready. Only services with held tasks cost anything: their
+// dependencies are indexed, and a change to one triggers a new evaluation.
 import type { Task } from "@swarmkit/proto/types";
 import { dependenciesLabel, formatAwaited } from "@swarmkit/spec/stack";
 import { earliest, fromTimestamp, type Millis } from "../lib/time.ts";
@@ -8,16 +8,16 @@ import { describeFailure } from "./decisions.ts";
 import { type CountsFrom, judgeStart } from "./start-conditions.ts";
 
 /**
- * After a node has come back, or another manager leads, the store still has the node's tasks as they were. When all hosts were
- * off, none of them runs any more. The node says so as soon as it has a session, and a second later at most if its engine
- * had no answer yet.
+ * How long to distrust a node's stored task statuses after it reconnects or the leader changes. If all hosts were
+ * powered off, none of those tasks is still running. The node reports that as soon as it has a session, or at most a
+ * second later if its engine has not responded yet.
  */
 export const nodeNewsWaitMs: Millis = 2000;
 
 interface HeldService {
-  /** In order of arrival. */
+  /** In arrival order. */
   readonly taskIds: Set<string>;
-  /** Those that were never told why. */
+  /** Tasks whose status does not show the reason yet. */
   readonly newcomers: Set<string>;
   reason: string;
   opensAt: Millis;
@@ -25,20 +25,20 @@ interface HeldService {
 }
 
 export class DependencyGate {
-  /** By the ids of the services. */
+  /** Keyed by service ID. */
   readonly #held = new Map<string, HeldService>();
   readonly #serviceOf = new Map<string, string>();
-  /** Who is to be judged again when a task of the service changes. */
+  /** For each service, the held services to reevaluate when one of its tasks changes. */
   readonly #followers = new Map<string, Set<string>>();
   readonly #unjudged = new Set<string>();
   #begunAt: Millis = Number.NEGATIVE_INFINITY;
 
-  /** Leadership begins: what nodes have said before is of the past. */
+  /** Called when leadership starts. Earlier status reports are treated as possibly stale. */
   begin(now: Millis): void {
     this.#begunAt = now;
   }
 
-  /** Takes a task in until `review` lets it go. False when its service needs no other one. */
+  /** Holds a task until `review` releases it. Returns false if its service has no dependencies. */
   take({ id, serviceAnnotations, serviceId }: Task): boolean {
     if (!Object.hasOwn(serviceAnnotations.labels, dependenciesLabel)) return false;
     if (this.#serviceOf.has(id)) return true;
@@ -67,18 +67,18 @@ export class DependencyGate {
     if (held?.taskIds.size === 0) this.#forget(serviceId, held);
   }
 
-  /** Finds out whom the change concerns. */
+  /** Marks the held services that the event may affect. */
   observe({ table, object }: StoreEvent): void {
     if (this.#held.size === 0) return;
     if (table === "task") {
       for (const id of this.#followers.get(object.serviceId) ?? []) this.#unjudged.add(id);
     } else if (table === "service" || table === "node") {
-      // These are few, and a service may be needed that was not there.
+      // These events are rare, and may create a dependency that did not exist before.
       for (const id of this.#held.keys()) this.#unjudged.add(id);
     }
   }
 
-  /** Gives the tasks that may start, and tells the others what they wait for. */
+  /** Returns the tasks that may start, and updates the status of the others with what they are waiting for. */
   review(store: Batch, now: Millis): readonly string[] {
     if (this.#held.size === 0) return [];
     for (const [id, { opensAt }] of this.#held) if (opensAt <= now) this.#unjudged.add(id);
@@ -91,7 +91,7 @@ export class DependencyGate {
     return released;
   }
 
-  /** When a node that has come back has said what it runs, if somebody waits for that. */
+  /** When a reconnected node's task statuses become trusted, if a held service is waiting for that. */
   nextDeadline(): Millis | undefined {
     if (this.#held.size === 0) return undefined;
     const times = [...this.#held.values()].map(({ opensAt }) => opensAt);
@@ -102,7 +102,7 @@ export class DependencyGate {
     const service = store.get("service", serviceId);
     const countsFrom = this.#countsFrom(store, now);
     const verdict = service && judgeStart(store, service, countsFrom, now);
-    // Tasks of a service that is gone are about to go: nobody else would hold them.
+    // Release the tasks of a removed service, which are about to be deleted.
     if (verdict === undefined || verdict.opensAt <= now) {
       this.#forget(serviceId, held);
       for (const taskId of held.taskIds) this.#serviceOf.delete(taskId);
@@ -124,7 +124,7 @@ export class DependencyGate {
       if (node?.status.state !== "READY") return Number.POSITIVE_INFINITY;
       const { updatedAt } = node.meta;
       const changedAt = updatedAt === undefined ? 0 : fromTimestamp(updatedAt);
-      // The clock of an earlier leader may have been ahead.
+      // The previous leader's clock may have been ahead.
       const heardAt = Math.max(this.#begunAt, changedAt > now ? 0 : changedAt);
       const toldAt = status.appliedAt === undefined ? 0 : fromTimestamp(status.appliedAt);
       return toldAt >= heardAt && toldAt <= now ? toldAt : heardAt + nodeNewsWaitMs;

@@ -1,25 +1,25 @@
 import type { NodeInfo } from "./node-info.ts";
 
-/** One thing that a node must have to take a task. */
+/** One requirement that a node must meet to run a task. */
 export interface Filter {
-  /** True when placing further tasks of the group cannot change the answer for a node. */
+  /** True if placing more tasks of the group cannot change the result for a node. */
   readonly isStatic: boolean;
   passes(node: NodeInfo): boolean;
-  /** Why `nodeCount` nodes (at least 1) did not pass. */
+  /** Describes why `nodeCount` nodes (at least 1) failed the filter. */
   explain(nodeCount: number): string;
-  /** What is wrong with a node that did not pass, in a few words, where `explain` leaves that open. */
+  /** Briefly describes why a specific node failed, if `explain` is not specific enough. */
   diagnose?(node: NodeInfo): string;
 }
 
-/** Why one node does not do. */
+/** The reason why a node was rejected. */
 export interface Verdict {
-  /** Position of the first filter that it did not pass. */
+  /** The index of the first filter that the node failed. */
   readonly position: number;
-  /** Empty when the filter says it all. */
+  /** Empty if the filter's explanation is sufficient. */
   readonly diagnosis: string;
 }
 
-/** What the first filter has against the node; undefined when it passes all. */
+/** Returns the verdict of the first filter that the node fails, or undefined if it passes all of them. */
 export function judge(filters: readonly Filter[], node: NodeInfo): Verdict | undefined {
   const position = filters.findIndex((filter) => !filter.passes(node));
   return position < 0 ? undefined : toVerdict(filters, position, node);
@@ -30,8 +30,8 @@ export function toVerdict(filters: readonly Filter[], position: number, node: No
 }
 
 /**
- * Joins the reasons, the one that ruled out most nodes first; equal counts keep the filters' order. Each begins
- * with SwarmKit's words, which clients know: `insufficient resources on 2 nodes: 2 without 512 MiB of memory`.
+ * Joins the reasons, ordered by the number of nodes that each rejected and then by filter order. Each starts with
+ * SwarmKit's wording, which clients recognize: `insufficient resources on 2 nodes: 2 without 512 MiB of memory`.
  */
 export function explainFailures(filters: readonly Filter[], verdicts: Iterable<Verdict>): string {
   const byPosition = filters.map(() => new Map<string, number>());
@@ -64,7 +64,7 @@ function byCount(
   return rightCount - leftCount || (left < right ? -1 : 1);
 }
 
-/** `REASON on 1 node`, `REASON on N nodes`. */
+/** Returns a formatter for `REASON on 1 node` or `REASON on N nodes`. */
 export function onNodes(reason: string): (nodeCount: number) => string {
   return (nodeCount) => `${reason} on ${nodeCount} ${nodeCount === 1 ? "node" : "nodes"}`;
 }

@@ -1,5 +1,5 @@
-// What a node must have to take a task. Filters are made once per group of like tasks and asked for
-// many nodes; their texts are SwarmKit's.
+// The scheduler's node filters. They are created once per group of equivalent tasks and evaluated against many nodes.
+// Their messages match SwarmKit's.
 import type { Platform, Task } from "@swarmkit/proto/types";
 import { nodeMatches, parseConstraints } from "@swarmkit/spec";
 import { hostPorts } from "../model/host-ports.ts";
@@ -11,7 +11,7 @@ import { type GenericRequest, toGenericRequest } from "./generic-resources.ts";
 import { pluginFilter } from "./plugin-filter.ts";
 import type { VolumeSet } from "./volume-set.ts";
 
-/** The filters that matter for a task, in the order in which they are asked. */
+/** Returns the filters that apply to a task, in evaluation order. */
 export function filtersFor(
   task: Task,
   volumes: VolumeSet,
@@ -73,7 +73,7 @@ function formatMemory(bytes: number): string {
 
 function formatGeneric(request: GenericRequest): string {
   const parts = [...request].map(([kind, amount]) =>
-    Number.isFinite(amount) ? `${kind}=${amount}` : `a certain ${kind}`,
+    Number.isFinite(amount) ? `${kind}=${amount}` : `a specific ${kind}`,
   );
   return parts.join(" and ");
 }
@@ -82,7 +82,7 @@ function constraintFilter(task: Task): Filter | undefined {
   const expressions = task.spec.placement?.constraints ?? [];
   if (expressions.length === 0) return undefined;
   const parsed = parseConstraints(expressions);
-  // The control API refuses what does not parse; a peer's object that has it counts as unconstrained.
+  // The Control API rejects invalid constraints. If another implementation stored one, treat the task as unconstrained.
   if (!parsed.ok) return undefined;
   return {
     isStatic: true,
@@ -104,14 +104,16 @@ function platformFilter(task: Task): Filter | undefined {
   };
 }
 
-/** What an image leaves open fits any node. */
+/** An empty architecture or OS in the image's platform matches any node. */
 function isPlatform(wanted: Platform, actual: Platform): boolean {
   const [image, node] = [toArchitecture(wanted.architecture), toArchitecture(actual.architecture)];
   const isArchitecture = image === "" || image === node || (image === "386" && node === "amd64");
   return isArchitecture && (wanted.os === "" || wanted.os === actual.os);
 }
 
-/** Kernels and images name some architectures differently. A MIPS kernel does not report its byte order. */
+/**
+ * Normalizes architecture names, which differ between kernels and images. A MIPS kernel does not report its byte order.
+ */
 function toArchitecture(name: string): string {
   if (name === "x86_64") return "amd64";
   if (name === "aarch64") return "arm64";

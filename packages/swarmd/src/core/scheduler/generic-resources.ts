@@ -1,21 +1,21 @@
-// Generic resources: a node has of each kind a number of like units, or a set of named ones. A task
-// asks for a number; which names it was given is recorded in the task.
+// Generic resources. For each kind, a node has either a number of interchangeable units or a set of named units. A task
+// requests a count, and the names that it is given are recorded in the task.
 import type { GenericResource } from "@swarmkit/proto/types";
 
-/** Amounts by kind, in order of first mention. */
+/** The requested amount of each kind, in order of first appearance. */
 export type GenericRequest = ReadonlyMap<string, number>;
 
-/** Of a kind, what a node has in all: a count, or names in the node's order. */
+/** A node's total supply of one kind: a count, or a list of names in the node's order. */
 type Stock = { readonly count: number } | { readonly names: readonly string[] };
 
-/** What tasks hold of one node's generic resources; kept up to date with every task. */
+/** Tracks how much of one node's generic resources its tasks hold. */
 export class GenericLedger {
   readonly #stocks = new Map<string, Stock>();
   readonly #heldCounts = new Map<string, number>();
-  /** Holders by `kind\0name`: more than one only if two leaders gave the same name away. */
+  /** The number of holders, keyed by `kind\0name`. It exceeds one only if two leaders assigned the same name. */
   readonly #heldNames = new Map<string, number>();
 
-  /** The node describes itself anew; what tasks hold stays held. */
+  /** Replaces the node's supply. Resources that tasks already hold are unaffected. */
   describe(resources: readonly GenericResource[]): void {
     this.#stocks.clear();
     for (const { namedResourceSpec: named, discreteResourceSpec: discrete } of resources) {
@@ -44,7 +44,7 @@ export class GenericLedger {
     return true;
   }
 
-  /** What a task with this request is given: the first free names, in the node's order. */
+  /** Chooses resources for a request. Named resources are taken in the node's order. */
   choose(request: GenericRequest): readonly GenericResource[] {
     return [...request].flatMap(([kind, amount]): readonly GenericResource[] => {
       const stock = this.#stocks.get(kind);
@@ -76,8 +76,8 @@ export class GenericLedger {
 }
 
 /**
- * The amounts that a task reserves, equal kinds added up. A request for one certain name cannot be
- * met (SwarmKit's grammar has none): it asks for more than any node has.
+ * Sums a task's reservations by kind. SwarmKit's syntax cannot request a specific named resource, so such a request is
+ * made unsatisfiable.
  */
 export function toGenericRequest(resources: readonly GenericResource[]): GenericRequest {
   const request = new Map<string, number>();
@@ -88,7 +88,7 @@ export function toGenericRequest(resources: readonly GenericResource[]): Generic
   return request;
 }
 
-/** Adds to a tally; entries that come to nothing are dropped. */
+/** Adds to a counter in the map, and deletes the entry if it reaches zero. */
 export function addTo(tally: Map<string, number>, key: string, amount: number): void {
   const sum = (tally.get(key) ?? 0) + amount;
   if (sum === 0) tally.delete(key);

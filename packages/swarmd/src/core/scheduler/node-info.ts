@@ -4,19 +4,21 @@ import type { Millis } from "../lib/time.ts";
 import { hostPorts } from "../model/host-ports.ts";
 import { addTo, GenericLedger, type GenericRequest } from "./generic-resources.ts";
 
-/** Failures that make a node the last choice for a service's spec version, while they are recent. */
+/** After this many recent failures, a node becomes the last choice for that service and spec version. */
 export const failuresMax = 5;
 
-/** How long a failure counts. */
+/** How long a failure counts as recent. */
 const failureWindowMs: Millis = 5 * 60 * 1000;
 
-/** Services whose failures one node remembers; beyond, the one remembered longest is forgotten. */
+/**
+ * Maximum number of services whose failures are tracked per node. The least recently updated entry is evicted first.
+ */
 export const failureKeysMax = 256;
 
-/** What one task takes of its node. */
+/** The resources that one task uses on its node. */
 interface TaskShare {
   readonly serviceId: string;
-  /** Wanted running or complete: counted for spreading and for the replicas per node. */
+  /** True if the task is meant to run or complete. Such tasks count toward spreading and the per-node replica limit. */
   readonly isActive: boolean;
   readonly nanoCpus: number;
   readonly memoryBytes: number;
@@ -24,7 +26,7 @@ interface TaskShare {
   readonly ports: readonly string[];
 }
 
-/** A node with running totals of its tasks, kept with every change instead of being added up anew. */
+/** A node with running totals for its tasks, which are updated incrementally. */
 export class NodeInfo {
   readonly id: string;
   #node: Node;
@@ -32,7 +34,7 @@ export class NodeInfo {
   readonly #activeByService = new Map<string, number>();
   readonly #ports = new Map<string, number>();
   readonly #generic = new GenericLedger();
-  /** Times of the newest failures, oldest first, by service and spec version. */
+  /** The times of recent failures, oldest first, keyed by service and spec version. */
   readonly #failures = new Map<string, readonly Millis[]>();
   #activeCount = 0;
   #nanoCpusReserved = 0;
@@ -48,7 +50,7 @@ export class NodeInfo {
     return this.#node;
   }
 
-  /** Active tasks of all services. */
+  /** The number of active tasks across all services. */
   get activeCount(): number {
     return this.#activeCount;
   }
@@ -82,11 +84,11 @@ export class NodeInfo {
     this.#generic.describe(node.description?.resources?.generic ?? []);
   }
 
-  /** Counts a task, or what has changed of it. True when something became free by it. */
+  /** Adds or updates a task in the totals. Returns true if that freed capacity. */
   put(task: Task): boolean {
     const old = this.#shares.get(task.id);
     const isActive = isWanted(task);
-    // A task's spec never changes, and what it was given is fixed with its assignment.
+    // A task's spec is immutable, and its resources are fixed when it is assigned.
     if (old !== undefined && old.isActive === isActive) return false;
     const share = old === undefined ? toShare(task) : { ...old, isActive };
     if (old !== undefined) this.#count(old, -1);
@@ -95,7 +97,7 @@ export class NodeInfo {
     return old?.isActive === true;
   }
 
-  /** Stops counting a task. True when it was counted. */
+  /** Removes a task from the totals. Returns true if it was present. */
   delete(taskId: string): boolean {
     const share = this.#shares.get(taskId);
     if (share === undefined) return false;
@@ -115,7 +117,7 @@ export class NodeInfo {
     }
   }
 
-  /** True when the service's tasks of this spec version have failed here too often lately. */
+  /** Whether tasks of this service and spec version have recently failed too often on this node. */
   isFaulty(key: string, now: Millis): boolean {
     const times = this.#failures.get(key);
     const first = times?.[0];

@@ -2,10 +2,10 @@ import type { Node, Task } from "@swarmkit/proto/types";
 import { isPendingNode } from "../model/pending-node.ts";
 import { NodeInfo } from "./node-info.ts";
 
-/** All nodes with what their tasks take, and which of them may take more than when last looked at. */
+/** Tracks all nodes, their resource usage, and which of them may have gained capacity since the last pass. */
 export class NodeSet {
   readonly #nodes = new Map<string, NodeInfo>();
-  /** Node of each counted task. */
+  /** The node ID of each counted task. */
   readonly #places = new Map<string, string>();
   #changed = new Set<string>();
 
@@ -17,7 +17,10 @@ export class NodeSet {
     return this.#nodes.values();
   }
 
-  /** True when the node is new: its tasks are not counted yet. One that is no member yet is left out. */
+  /**
+   * Adds or updates a node, ignoring pending nodes. Returns true if the node is new, so that its tasks are not counted
+   * yet.
+   */
   put(node: Node): boolean {
     if (isPendingNode(node)) return false;
     this.#changed.add(node.id);
@@ -31,7 +34,10 @@ export class NodeSet {
     if (this.#nodes.delete(id)) this.#changed.add(id);
   }
 
-  /** Takes known nodes as they are now; `newest` are all there are. New ones come with their commits. */
+  /**
+   * Updates the known nodes from `newest`, the complete current list. New nodes are added only when their commits
+   * arrive.
+   */
   refresh(newest: readonly Node[]): void {
     let knownCount = 0;
     for (const node of newest) {
@@ -45,7 +51,7 @@ export class NodeSet {
     for (const id of [...this.#nodes.keys()]) if (!ids.has(id)) this.delete(id);
   }
 
-  /** Counts a task on its node; one on an unknown node is not counted. */
+  /** Counts a task toward its node's totals. Tasks on unknown nodes are ignored. */
   putTask(task: Task): void {
     const node = this.#nodes.get(task.nodeId);
     if (node === undefined) return;
@@ -53,7 +59,7 @@ export class NodeSet {
     if (node.put(task)) this.#changed.add(task.nodeId);
   }
 
-  /** Stops counting a task, and gives the node on which it was. */
+  /** Stops counting a task, and returns the node that it was on. */
   deleteTask(taskId: string): NodeInfo | undefined {
     const nodeId = this.#places.get(taskId);
     if (nodeId === undefined) return undefined;
@@ -67,7 +73,7 @@ export class NodeSet {
     for (const id of this.#nodes.keys()) this.#changed.add(id);
   }
 
-  /** Nodes (also removed ones) that changed or had something freed since the last call. */
+  /** Returns the nodes that changed, were removed or had capacity freed since the last call. */
   takeChanged(): ReadonlySet<string> {
     const changed = this.#changed;
     this.#changed = new Set();

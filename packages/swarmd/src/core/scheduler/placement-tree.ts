@@ -1,6 +1,6 @@
-// Chooses nodes for like tasks, one after the other. Each preference splits the nodes by a label; a
-// task goes to the branch that has the fewest of the service's tasks, and there to the best node.
-// All choices are kept in heaps: a placement costs the logarithm of the number of nodes.
+// Chooses nodes for a group of equivalent tasks, one task at a time. Each placement preference splits the nodes by a
+// label. A task goes to the branch with the fewest tasks of its service, and then to the best node in that branch.
+// Branches and nodes are kept in heaps, so a placement takes logarithmic time in the number of nodes.
 import type { Node, PlacementPreference } from "@swarmkit/proto/types";
 import { Heap } from "../lib/heap.ts";
 import type { Filter } from "./filter.ts";
@@ -11,9 +11,9 @@ export interface PlacementOptions {
   readonly serviceId: string;
   readonly preferences: readonly PlacementPreference[];
   readonly filters: readonly Filter[];
-  /** True for a node where tasks like these have failed too often lately: it comes last. */
+  /** Whether such tasks have recently failed too often on the node, which then ranks last. */
   readonly isFaulty: (node: NodeInfo) => boolean;
-  /** Told once of each node that cannot take one more task, with the filter's position. */
+  /** Called once for each node that cannot take another task, with the index of the filter that it failed. */
   readonly onRejected: (node: NodeInfo, filterIndex: number) => void;
 }
 
@@ -28,12 +28,12 @@ export class PlacementTree {
     this.#root = this.#build("", [...options.nodes], 0);
   }
 
-  /** The best node for one more task; undefined when none is left. */
+  /** Returns the best node for the next task, or undefined if no node qualifies. */
   next(): NodeInfo | undefined {
     return this.#next(this.#root);
   }
 
-  /** The node that `next` gave has got the task, and its totals show it. */
+  /** Confirms that the task was assigned to the node that `next` returned, and that the node's totals include it. */
   confirm(): void {
     this.#confirm(this.#root);
   }
@@ -68,7 +68,7 @@ export class PlacementTree {
       if (best === undefined) return undefined;
       const node = this.#next(best);
       if (node !== undefined) return node;
-      // Exhausted: nothing becomes free while a group is placed.
+      // The branch is exhausted. No capacity is freed while a group is being placed.
       branch.branches.pop();
     }
   }
@@ -117,7 +117,7 @@ interface Candidate {
   hasPassedStatic: boolean;
 }
 
-/** Nodes with one value of each label so far. A node without the label is in the branch "". */
+/** The nodes that share a value for each label above this level. Nodes without the label are in the branch "". */
 type Branch = { readonly label: string; taskCount: number } & (
   | { readonly branches: Heap<Branch> }
   | { readonly candidates: Heap<Candidate> }
@@ -140,7 +140,7 @@ function compareBranches(left: Branch, right: Branch): number {
 const nodeLabelPrefix = "node.labels.";
 const engineLabelPrefix = "engine.labels.";
 
-/** Only spreading over labels is known; other preferences are passed over. */
+/** Only spreading by node or engine label is supported. Other preferences are ignored. */
 function toLabelReader(preference: PlacementPreference): readonly LabelReader[] {
   const descriptor = preference.spread?.spreadDescriptor ?? "";
   const lower = descriptor.toLowerCase();

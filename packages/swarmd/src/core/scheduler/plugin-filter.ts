@@ -7,13 +7,13 @@ import { type Filter, onNodes } from "./filter.ts";
 interface Plugin {
   readonly type: "Volume" | "Network" | "Log";
   readonly name: string;
-  /** What such a network sends to other nodes is encrypted. */
+  /** True for an overlay network that encrypts traffic between nodes. */
   readonly isEncrypted?: boolean;
 }
 
 /**
- * Passes nodes whose engine has the volume, network and log drivers that the task names. Undefined
- * when it names none. A node that has not described its engine passes.
+ * Accepts nodes whose engine has the volume, network and log drivers that the task uses. Returns undefined if the task
+ * uses none. A node with no engine description is accepted.
  */
 export function pluginFilter(task: Task): Filter | undefined {
   const wanted = wantedPlugins(task);
@@ -36,10 +36,10 @@ export function pluginFilter(task: Task): Filter | undefined {
 function describeLack(plugin: Plugin, engine: EngineDescription | undefined): string {
   const { name, type } = plugin;
   if (type !== "Network" || name !== overlayDriver) return `${type.toLowerCase()} driver ${name}`;
-  // A semicolon would begin the next filter's words.
+  // Semicolons separate the messages of different filters.
   const reason = networkHindranceOf(engine).replaceAll(";", ",");
   if (engine !== undefined && hasPlugin(engine, { type, name })) {
-    const remedy = "install wireguard-tools, and wireguard-go where the kernel has no WireGuard";
+    const remedy = "install wireguard-tools, and also wireguard-go if the kernel lacks WireGuard";
     return `encrypted networks (${reason || remedy})`;
   }
   return reason === "" ? "overlay networks" : `overlay networks (${reason})`;
@@ -67,7 +67,7 @@ function wantedPlugins(task: Task): readonly Plugin[] {
 }
 
 function hasPlugin(engine: EngineDescription, wanted: Plugin): boolean {
-  // Old engines do not list their log drivers at all.
+  // Old engines do not report any log drivers.
   if (wanted.type === "Log" && !engine.plugins.some((plugin) => plugin.type === "Log")) return true;
   if (wanted.isEncrypted && !canEncrypt(engine)) return false;
   return engine.plugins.some(

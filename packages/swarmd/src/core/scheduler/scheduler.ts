@@ -1,9 +1,8 @@
-// Gives waiting tasks a node. It keeps totals per node and groups of waiting tasks, both brought up to
-// date by commits, and reads each changed object from the newest state: what is proposed already
-// counts, and a commit that tells an older story does no harm.
+// Assigns pending tasks to nodes. Keeps per-node totals and groups of pending tasks, both updated from commits. Each
+// changed object is read from the latest state, so uncommitted proposals are included and a stale commit is harmless.
 //
-// Reads nodes, services, tasks and volumes; writes of tasks NodeID, Status (PENDING to ASSIGNED, or
-// SHUTDOWN), AssignedGenericResources and Volumes, and which nodes are to have or to lose a volume.
+// Reads nodes, services, tasks and volumes. Writes Task.NodeID, Task.Status (PENDING to ASSIGNED or SHUTDOWN),
+// Task.AssignedGenericResources, Task.Volumes and the volumes' publish statuses.
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
 import { earliest, type Millis } from "../lib/time.ts";
@@ -25,8 +24,9 @@ import { VolumeSet } from "./volume-set.ts";
 import { withdrawVolume } from "./volume-writes.ts";
 
 /**
- * New tasks of one commit after which more of them are about to follow: all are placed in one pass, as each looks at
- * every node. Fewer tasks are placed at once; SwarmKit always waits 50 ms.
+ * A commit with this many new tasks suggests that more will follow. Scheduling then waits briefly to handle them in one
+ * pass, since each pass examines every node. Smaller numbers are scheduled immediately, whereas SwarmKit always waits
+ * 50 ms.
  */
 const massTasksMin = 100;
 const massWaitMs: Millis = 10;
@@ -35,18 +35,18 @@ export class Scheduler implements Component {
   readonly name = "scheduler";
   readonly #nodes = new NodeSet();
   readonly #volumes = new VolumeSet();
-  /** Tasks that no node is looked for yet. */
+  /** Tasks that are waiting for their dependencies and are not being scheduled yet. */
   readonly #gate = new DependencyGate();
-  /** Groups of tasks that wait for any node, in order of arrival. */
+  /** Groups of pending tasks that can go to any node, in arrival order. */
   readonly #groups = new Map<string, TaskGroup>();
-  /** Group of each task in `#groups`. */
+  /** The group key of each task in `#groups`. */
   readonly #groupOf = new Map<string, string>();
-  /** Tasks that wait for the node they are made for (global services), by task id, with its node. */
+  /** The node ID of each pending task that is tied to a node (global services), by task ID. */
   readonly #preassigned = new Map<string, string>();
-  /** Members of `#groups` and `#preassigned` that have not been tried since they came. */
+  /** The entries of `#groups` and `#preassigned` that have not been tried since they were added. */
   readonly #untriedGroups = new Set<string>();
   readonly #untriedPreassigned = new Set<string>();
-  /** Groups whose tasks do not carry the newest explanation. */
+  /** Groups whose tasks do not have the latest explanation in their status. */
   readonly #unexplained = new Set<string>();
   #passAt: Millis | undefined;
   #explainAt: Millis | undefined;
@@ -148,7 +148,7 @@ export class Scheduler implements Component {
     if (!this.#gate.take(task)) this.#enqueue(task);
   }
 
-  /** Tasks whose services may start wait for a node from now on. True when there are any. */
+  /** Queues the tasks whose dependencies are now ready. Returns true if there were any. */
   #letIn(store: Batch, now: Millis): boolean {
     const taskIds = this.#gate.review(store, now);
     for (const taskId of taskIds) {
@@ -199,11 +199,12 @@ export class Scheduler implements Component {
     this.#unexplained.delete(group.key);
   }
 
-  /** Tries what is new on all nodes, and what was blocked on the nodes that have changed. */
+  /** Tries new tasks on all nodes, and blocked tasks on the nodes that have changed. */
   #pass(store: Batch, now: Millis): void {
     this.#passAt = undefined;
     const isWaitedFor = this.#groups.size > 0 || this.#preassigned.size > 0;
-    // A node whose removal is on its way has had its tasks orphaned: one that comes now would hang.
+    // Refresh first. A node whose removal is in flight has already had its tasks orphaned, so a new task there would
+    // hang.
     if (isWaitedFor) this.#nodes.refresh(store.find("node", { by: "all" }));
     this.#volumes.refresh(store.find("volume", { by: "all" }));
     const changed = this.#nodes.takeChanged();
@@ -216,12 +217,12 @@ export class Scheduler implements Component {
       else this.#placeGroup(group, store, now);
     }
     this.#untriedGroups.clear();
-    // Last, so that a volume whose next user is on the same node stays there.
+    // Withdraw volumes last, so that a volume stays published if its next user is on the same node.
     for (const volumeId of volumes) withdrawVolume(volumeId, this.#volumes, store);
     this.#explainGroups(store, now);
   }
 
-  /** What waits for its own node may wait for a volume there. */
+  /** Retries preassigned tasks that may be waiting for a volume. */
   #retryForVolumes(store: Batch): void {
     for (const taskId of this.#preassigned.keys()) {
       const task = store.get("task", taskId);
@@ -236,7 +237,7 @@ export class Scheduler implements Component {
       this.#untriedPreassigned.delete(taskId);
       const task = store.get("task", taskId);
       const node = this.#nodes.get(nodeId);
-      // A task whose node is not there (any more) waits for the orchestrator, or for the node.
+      // If the node does not exist, the task waits until the node appears or the orchestrator removes the task.
       if (task === undefined || node === undefined) continue;
       const filters = filtersFor(task, this.#volumes, this.#addresses);
       const verdict = judge(filters, node);
@@ -283,7 +284,7 @@ export class Scheduler implements Component {
     }
   }
 
-  /** Writes the decision, and counts it at once. False when the store did not take it. */
+  /** Writes the assignment and updates the totals immediately. Returns false if the write was not applied. */
   #assign(task: Task, node: NodeInfo, store: Batch, now: Millis): boolean {
     const choice = this.#volumes.choose(clusterMounts(task), node);
     const assigned =
@@ -295,7 +296,7 @@ export class Scheduler implements Component {
     return true;
   }
 
-  /** Tells blocked tasks why, group by group when it is time. */
+  /** Writes the reason to the tasks of each blocked group whose explanation is due. */
   #explainGroups(store: Batch, now: Millis): void {
     this.#explainAt = undefined;
     for (const key of [...this.#unexplained]) {
@@ -312,7 +313,7 @@ export class Scheduler implements Component {
   }
 }
 
-/** A global service's task belongs to its node: its failures say nothing about where to go instead. */
+/** A global task is tied to its node, so its failures are irrelevant to placement. */
 function isOfGlobalService(task: Task, store: Batch): boolean {
   const service = store.get("service", task.serviceId);
   return service !== undefined && isGlobal(service.spec);

@@ -100,7 +100,7 @@ test.each<[string, Scene]>([
 const toBeHealthy = "waits for db to be healthy:";
 
 test.each<[string, string, Scene]>([
-  ["has no task", `${toBeHealthy} 0 of 1 tasks run`, { needs: "db=healthy", db: {} }],
+  ["has no task", `${toBeHealthy} 0 of 1 tasks are running`, { needs: "db=healthy", db: {} }],
   [
     "has yet to start",
     "waits for db to start: 0 of 1 tasks have started",
@@ -108,17 +108,17 @@ test.each<[string, string, Scene]>([
   ],
   [
     "is not healthy yet",
-    `${toBeHealthy} none of its tasks run`,
+    `${toBeHealthy} none of its tasks are running`,
     { needs: "db=healthy", db: { spec: { global: {} } }, tasks: [at("STARTING")] },
   ],
   [
     "is about to stop",
-    `${toBeHealthy} 0 of 1 tasks run`,
+    `${toBeHealthy} 0 of 1 tasks are running`,
     { needs: "db=healthy", db: {}, tasks: [at("RUNNING", ended)] },
   ],
   [
     "is on a node that is not heard of",
-    `${toBeHealthy} its node has yet to say whether it runs`,
+    `${toBeHealthy} its node has not yet confirmed that it is running`,
     {
       needs: "db=healthy",
       db: {},
@@ -129,12 +129,12 @@ test.each<[string, string, Scene]>([
   ],
   [
     "has failed for good",
-    `${toBeHealthy} 0 of 1 tasks run`,
+    `${toBeHealthy} 0 of 1 tasks are running`,
     { needs: "db=healthy", db: {}, tasks: [at("FAILED", ended)] },
   ],
   [
     "is a job that is half done",
-    "waits for db to complete: not all of its 2 tasks have",
+    "waits for db to complete: not all of its 2 tasks have completed",
     {
       needs: "db=completed",
       db: { spec: job },
@@ -143,7 +143,7 @@ test.each<[string, string, Scene]>([
   ],
   [
     "is a job that has failed on a node",
-    "waits for db to complete: not all of its tasks have",
+    "waits for db to complete: not all of its tasks have completed",
     {
       needs: "db=completed",
       db: { spec: { globalJob: {} } },

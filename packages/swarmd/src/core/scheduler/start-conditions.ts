@@ -1,12 +1,12 @@
-// Whether a service may start by what it needs of other services (`packages/spec/src/dependencies.ts`). Answers are
-// times, since what a node had running before it was away counts only a moment after its return.
+// Decides whether a service's dependencies allow it to start (`packages/spec/src/dependencies.ts`). Results are times,
+// because the task statuses of a node that has reconnected are trusted only after a short delay.
 //
-// What can never come must not hold anybody for ever. So a service is waited for only while something of it is to run:
-// - One that does not exist is passed over. It was removed, or never deployed, and nothing tells it from one that is about to
-//   be created. Whoever creates services in their order is not touched by that.
-// - One of 0 replicas or completions is passed over: somebody has switched it off.
-// - Services that need each other in a circle do not wait for each other.
-// - What has ended for good has started, though it may not be healthy.
+// A dependency that can never be satisfied must not block a service forever, so these rules apply:
+// - A service that does not exist is ignored. A removed service cannot be distinguished from one that is about to be
+//   created. Clients that create services in dependency order are not affected.
+// - A service with 0 replicas or completions is ignored, because it was disabled deliberately.
+// - Services in a dependency cycle do not wait for each other.
+// - A service that has stopped permanently counts as started, but not necessarily as healthy.
 import type { Service, Task, TaskState } from "@swarmkit/proto/types";
 import {
   compareTaskStates,
@@ -29,18 +29,18 @@ import type { Millis } from "../lib/time.ts";
 import { isPendingNode } from "../model/pending-node.ts";
 import type { ReadView } from "../store/types.ts";
 
-/** From when on a task counts as being where its status says: never, while its node is not heard of. */
+/** Returns the time from which a task's status can be trusted, which is never while its node is not READY. */
 export type CountsFrom = (task: Task) => Millis;
 
 const never = Number.POSITIVE_INFINITY;
 const always = Number.NEGATIVE_INFINITY;
 
 export interface StartVerdict {
-  /** When its tasks may start if nothing changes; infinite when something has to change first. */
+  /** When the service's tasks may start if nothing changes. Infinite if something must change first. */
   readonly opensAt: Millis;
-  /** What it waits for until then. */
+  /** The dependencies that the service is waiting for. */
   readonly awaited: readonly AwaitedService[];
-  /** Services, itself included, whose tasks may change the verdict. */
+  /** The services, including this one, whose tasks can change the verdict. */
   readonly followedIds: readonly string[];
 }
 
@@ -49,7 +49,7 @@ interface Need {
   readonly condition: DependencyCondition;
 }
 
-/** A service that runs already is past its start, whatever has become of the others. */
+/** A service that already has a running task is not held back, whatever the state of its dependencies. */
 export function judgeStart(
   view: ReadView,
   service: Service,
@@ -81,7 +81,7 @@ function findService(view: ReadView, name: string): Service | undefined {
   return view.find("service", { by: "name", name })[0];
 }
 
-/** Whether the service needs the other one, itself or by way of those that it needs. */
+/** Whether the service depends on the other one, directly or transitively. */
 function doesNeed(view: ReadView, service: Service, otherId: string): boolean {
   const seen = new Map([[service.id, service]]);
   for (const { id, spec } of seen.values()) {
@@ -124,14 +124,14 @@ function judgeNeed(
       compareTaskStates(task.status.state, state) >= 0,
   );
   const metAt = hasDoneItsPart(service, tasks, condition) ? always : first(there.map(countsFrom));
-  const told = there.length > 0 ? "its node has yet to say whether it runs" : undefined;
+  const told = there.length > 0 ? "its node has not yet confirmed that it is running" : undefined;
   return { metAt, awaited: { name, condition, state: told ?? describeLack(service, verb) } };
 }
 
 const startedAt: readonly [TaskState, string] = ["STARTING", "have started"];
-const healthyAt: readonly [TaskState, string] = ["RUNNING", "run"];
+const healthyAt: readonly [TaskState, string] = ["RUNNING", "are running"];
 
-/** True for what has run and may not do so again: jobs, and services whose tasks are not restarted. */
+/** Whether the service has already run and may not run again: a job, or a service whose tasks are not restarted. */
 function hasDoneItsPart(
   service: Service,
   tasks: readonly Task[],
@@ -144,8 +144,8 @@ function hasDoneItsPart(
 }
 
 /**
- * Whether a task has completed at each place. Services that are no jobs can do so too, as those that are to run once often
- * are written.
+ * Whether a task has completed in every slot or on every node. This also applies to services that are not jobs, because
+ * one-off work is often defined as an ordinary service.
  */
 function isComplete(view: ReadView, service: Service, tasks: readonly Task[]): boolean {
   const isByNode = isGlobal(service.spec);
@@ -154,7 +154,7 @@ function isComplete(view: ReadView, service: Service, tasks: readonly Task[]): b
     tasks.filter(({ status }) => status.state === "COMPLETE").map((task) => placeOf(task)),
   );
   if (!isByNode) return done.size >= sizeOf(service);
-  // A node that is lost, or that the job does not want any more, is not waited for.
+  // Do not wait for a node that is lost or that the job no longer targets.
   const isOpen = (task: Task): boolean =>
     isWanted(task) ||
     (["FAILED", "REJECTED"].includes(task.status.state) &&
@@ -166,11 +166,11 @@ function sizeOf(service: Service): number {
   return service.spec.replicatedJob === undefined ? replicasOf(service) : completionsOf(service);
 }
 
-/** Without numbers that change: each task that waits would be told each of them. */
+/** Omits progress counts, because each change would be written to every waiting task. */
 function describeCompletion(service: Service): string {
-  if (isGlobal(service.spec)) return "not all of its tasks have";
+  if (isGlobal(service.spec)) return "not all of its tasks have completed";
   const size = sizeOf(service);
-  return size === 1 ? "its task has not" : `not all of its ${size} tasks have`;
+  return size === 1 ? "its task has not completed" : `not all of its ${size} tasks have completed`;
 }
 
 function describeLack(service: Service, verb: string): string {

@@ -4,43 +4,43 @@ import { clusterMounts } from "../model/volume-sources.ts";
 import { explainFailures, type Filter, judge, toVerdict, type Verdict } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
 
-/** How long an already explained task waits at least for a newer explanation. */
+/** Minimum interval between updates to a pending task's explanation. */
 const explanationIntervalMs: Millis = 1000;
 
-/** What each waiting task adds to that, so that nodes that come and go cannot set off a storm of writes. */
+/** The interval is at least this much per pending task, so that flapping nodes cannot cause a storm of writes. */
 const explanationMsPerTask: Millis = 1;
 
-/** A node that cannot take one more task, and the position of the filter that says so. */
+/** A node that cannot take another task, and the index of the filter that it failed. */
 export interface Rejection {
   readonly node: NodeInfo;
   readonly position: number;
 }
 
-/** The key under which like tasks are placed together: they share service and spec version. */
+/** Returns the key that groups equivalent tasks, which share a service and a spec version. */
 export function groupKey(task: Task): string {
-  // Without a version nothing says that two tasks are alike.
+  // Without a spec version, tasks cannot be assumed to be equivalent.
   if (task.specVersion === undefined) return `task ${task.id}`;
   return `${task.serviceId} ${task.specVersion.index}`;
 }
 
 /**
- * Waiting tasks of one service and spec version. A group that no node can take remembers why for each
- * node, so that a change of one node costs one look at that node.
+ * The pending tasks of one service and spec version. A blocked group remembers why each node was rejected, so that a
+ * change to one node requires rechecking only that node.
  */
 export class TaskGroup {
   readonly key: string;
-  /** A task of the group: all are alike in what they need. */
+  /** A representative task. All tasks in the group have the same requirements. */
   readonly sample: Task;
   readonly filters: readonly Filter[];
-  /** A change of a volume may then make any node do. */
+  /** If true, a volume change may make any node suitable. */
   readonly needsVolumes: boolean;
-  /** Ids in order of arrival. */
+  /** Task IDs in arrival order. */
   readonly taskIds: Set<string> = new Set();
-  /** What is against each node. Undefined: not tried yet, or not with all nodes. */
+  /** The reason why each node was rejected. Undefined until all nodes have been tried. */
   #verdicts: Map<string, Verdict> | undefined;
   #explanation = "";
   #explainedAt: Millis | undefined;
-  /** True when there are tasks that were never told anything. */
+  /** True if some tasks have not been given any explanation yet. */
   #hasNewcomers = false;
 
   constructor(key: string, sample: Task, filters: readonly Filter[]) {
@@ -54,7 +54,7 @@ export class TaskGroup {
     return this.#verdicts !== undefined;
   }
 
-  /** Why no node can take the tasks, for `status.err`. */
+  /** Why no node can run the tasks, for `status.err`. */
   get explanation(): string {
     return this.#explanation;
   }
@@ -64,7 +64,10 @@ export class TaskGroup {
     this.#hasNewcomers = true;
   }
 
-  /** When tasks may be told why: at once the first time, then not too often, since each is a write. */
+  /**
+   * When the explanation may next be written: immediately the first time, and then rate-limited, since each task needs
+   * a write.
+   */
   get explainAt(): Millis {
     if (this.#explainedAt === undefined) return Number.NEGATIVE_INFINITY;
     const waitMs = this.#hasNewcomers ? 0 : this.taskIds.size * explanationMsPerTask;
@@ -76,7 +79,7 @@ export class TaskGroup {
     this.#hasNewcomers = false;
   }
 
-  /** No node can take more: `rejected` are all of them, with the filter that each failed. */
+  /** Marks the group as blocked. `rejected` must list every node, with the filter that it failed. */
   block(rejected: readonly Rejection[]): void {
     this.#verdicts = new Map(
       rejected.map(({ node, position }) => [node.id, toVerdict(this.filters, position, node)]),
@@ -84,7 +87,10 @@ export class TaskGroup {
     this.#explain();
   }
 
-  /** Looks again at one node (undefined: it is gone) of a blocked group. True when it would do now. */
+  /**
+   * Rechecks one node for a blocked group. `node` is undefined if it was removed. Returns true if the node is now
+   * suitable.
+   */
   revise(nodeId: string, node: NodeInfo | undefined): boolean {
     const verdict = node === undefined ? undefined : judge(this.filters, node);
     if (node !== undefined && verdict === undefined) return true;
@@ -93,7 +99,7 @@ export class TaskGroup {
     return false;
   }
 
-  /** Brings the explanation up to date after revisions. True when it has changed. */
+  /** Recomputes the explanation after calls to `revise`. Returns true if it changed. */
   refreshExplanation(): boolean {
     const before = this.#explanation;
     this.#explain();

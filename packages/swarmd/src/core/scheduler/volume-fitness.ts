@@ -1,5 +1,5 @@
-// Whether a volume does for one more mount on a node. The rules are SwarmKit's, and two more: a node must
-// have the volume's plug-in, and who has had the volume must be rid of it first.
+// Decides whether a volume can be used for another mount on a node. SwarmKit's rules apply, plus two more: the node
+// must have the volume's plugin, and any previous node must have released the volume.
 import type {
   Mount,
   Node,
@@ -11,7 +11,7 @@ import type {
 import { isPluginNamed } from "../model/plugin-name.ts";
 import { isForManyNodes } from "../model/storage-access.ts";
 
-/** One mount of one task. */
+/** One task's mount of a volume. */
 export interface VolumeUse {
   readonly nodeId: string;
   readonly isReadonly: boolean;
@@ -20,29 +20,30 @@ export interface VolumeUse {
 interface Wish {
   readonly mount: Mount;
   readonly node: Node;
-  /** What the volume is used for already. */
+  /** The volume's existing mounts. */
   readonly uses: readonly VolumeUse[];
 }
 
-/** What is against a volume for one more mount on a node: words that follow the volume's name. */
+/** Returns why the volume cannot be mounted on the node, as a phrase that follows the volume's name. */
 export function findObstacle(volume: Volume, { mount, node, uses }: Wish): string | undefined {
   const { spec, volumeInfo, publishStatus } = volume;
   if (volume.pendingDelete) return "is being deleted";
   if (spec.availability !== "ACTIVE") {
     return spec.availability === "DRAIN" ? "is drained" : "is paused";
   }
-  if (volumeInfo === undefined || volumeInfo.volumeId === "") return "is not made yet";
+  if (volumeInfo === undefined || volumeInfo.volumeId === "") return "has not been created yet";
   const driver = spec.driver?.name ?? "";
   const plugin = node.description?.csiInfo.find(({ pluginName }) =>
     isPluginNamed(pluginName, driver),
   );
-  // Nobody could mount it there; SwarmKit would try for ever.
-  if (plugin === undefined) return `needs plug-in ${driver}`;
-  if (!isWithinReach(plugin, volumeInfo.accessibleTopology)) return "is out of reach";
-  // The node is told to let go of it, and must have done so before it can get it again.
+  // The volume could never be mounted there. SwarmKit would retry forever.
+  if (plugin === undefined) return `needs plugin ${driver}`;
+  if (!isWithinReach(plugin, volumeInfo.accessibleTopology))
+    return "is not accessible from the node";
+  // The node must finish releasing the volume before it can be published there again.
   const status = publishStatus.find(({ nodeId }) => nodeId === node.id)?.state;
   if (status === "PENDING_NODE_UNPUBLISH" || status === "PENDING_UNPUBLISH") {
-    return "is being withdrawn";
+    return "is being unpublished";
   }
   return findConflict(volume, { mount, node, uses });
 }
@@ -53,8 +54,8 @@ function findConflict({ spec, publishStatus }: Volume, wish: Wish): string | und
   const mayBeOnMany = spec.accessMode !== undefined && isForManyNodes(spec.accessMode);
   if (rival !== undefined || mayBeOnMany) return rival;
   if (wish.uses.some(isElsewhere)) return "is in use on another node";
-  // Its last user there is gone; the node, which may be down, has yet to let go.
-  return publishStatus.some(isElsewhere) ? "is still on another node" : undefined;
+  // The last task there is gone, but the node, which may be down, has not released the volume yet.
+  return publishStatus.some(isElsewhere) ? "is still published to another node" : undefined;
 }
 
 function findRival(
@@ -63,11 +64,11 @@ function findRival(
 ): string | undefined {
   switch (sharing) {
     case "READ_ONLY":
-      return mount.readonly ? undefined : "can only be read";
+      return mount.readonly ? undefined : "is read-only";
     case "ONE_WRITER":
       return mount.readonly || uses.every(({ isReadonly }) => isReadonly)
         ? undefined
-        : "has its writer";
+        : "already has a writer";
     case "ALL":
       return undefined;
     default:
@@ -75,7 +76,7 @@ function findRival(
   }
 }
 
-/** True when one of the topologies has nothing that the node contradicts; a node or volume without any fits. */
+/** Whether the node matches one of the volume's topologies. A node or volume without a topology always matches. */
 function isWithinReach(
   { accessibleTopology: own }: NodeCSIInfo,
   accessible: readonly Topology[],

@@ -3,31 +3,28 @@ import { isGroup, sourcesOf } from "../model/volume-sources.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { findObstacle, type VolumeUse } from "./volume-fitness.ts";
 
-/** The volumes for a task's mounts on one node, or what stands in the way. */
+/** The volumes chosen for a task's mounts on one node, or the reason why there are none. */
 export type VolumeChoice =
   | { readonly ok: true; readonly attachments: Task["volumes"] }
   | { readonly ok: false; readonly obstacle: string };
 
-/**
- * The volumes of the cluster with the tasks that use them, kept with every change. A task uses its
- * volumes from its assignment until it has ended.
- */
+/** Tracks cluster volumes and the tasks that use them. A task uses its volumes from assignment until termination. */
 export class VolumeSet {
   readonly #volumes = new Map<string, Volume>();
-  /** Ids of the volumes that a mount's source stands for. Names and groups never change. */
+  /** The volume IDs that each mount source refers to. Names and groups are immutable. */
   readonly #bySource = new Map<string, Set<string>>();
-  /** Uses by volume, then by task. */
+  /** Mounts, keyed by volume ID and then by task ID. */
   readonly #uses = new Map<string, Map<string, readonly VolumeUse[]>>();
-  /** Volumes that each task uses. */
+  /** The volumes that each task uses. */
   readonly #volumesOf = new Map<string, ReadonlySet<string>>();
-  /** Volumes that may do for more than when last looked at, or have become idle somewhere. */
+  /** Volumes that may have become available, or idle on some node, since the last pass. */
   #changed = new Set<string>();
 
   get hasChanged(): boolean {
     return this.#changed.size > 0;
   }
 
-  /** Volumes (also removed ones) that changed or lost a user since the last call. */
+  /** Returns the volumes that changed, were removed or lost a user since the last call. */
   takeChanged(): ReadonlySet<string> {
     const changed = this.#changed;
     this.#changed = new Set();
@@ -55,14 +52,14 @@ export class VolumeSet {
     this.#changed.add(id);
   }
 
-  /** The node is gone from the swarm, and so are its volumes from it. */
+  /** Marks the volumes published to a removed node as changed. */
   noteLostNode(nodeId: string): void {
     for (const { id, publishStatus } of this.#volumes.values()) {
       if (publishStatus.some((status) => status.nodeId === nodeId)) this.#changed.add(id);
     }
   }
 
-  /** Takes the volumes as they are now; `newest` are all there are. */
+  /** Updates the volumes from `newest`, the complete current list. */
   refresh(newest: readonly Volume[]): void {
     for (const volume of newest) this.put(volume);
     if (newest.length === this.#volumes.size) return;
@@ -70,7 +67,7 @@ export class VolumeSet {
     for (const id of [...this.#volumes.keys()]) if (!ids.has(id)) this.delete(id);
   }
 
-  /** Counts what a task on a node uses. Its volumes are fixed with its assignment. */
+  /** Records the volumes that an assigned task uses. They are fixed at assignment. */
   putTask({ id: taskId, nodeId, volumes, spec }: Task): void {
     if (volumes.length === 0 || this.#volumesOf.has(taskId)) return;
     for (const { id, source, target } of volumes) {
@@ -99,8 +96,8 @@ export class VolumeSet {
   }
 
   /**
-   * Volumes for all of the mounts at once. Those that leave no choice come first, then those that write,
-   * as every volume that can be written can be read: so a choice is found if there is one.
+   * Chooses volumes for all mounts together. Mounts of a specific volume go first, then writable group mounts, then
+   * read-only ones. Every writable volume is also readable, so this order finds a solution whenever one exists.
    */
   choose(mounts: readonly Mount[], node: NodeInfo): VolumeChoice {
     const taken = new Map<string, readonly VolumeUse[]>();
@@ -146,7 +143,7 @@ export class VolumeSet {
   }
 }
 
-/** Tasks are spread over the volumes of a group. */
+/** Prefers the least used volume, which spreads tasks across a group. */
 function isBetter(
   one: { readonly id: string; readonly useCount: number },
   other: typeof one | undefined,
@@ -161,7 +158,7 @@ function explain(source: string, obstacles: ReadonlySet<string>): string {
   const title = isGroup(source) ? `volume of ${source}` : `volume ${source}`;
   const [first] = obstacles;
   if (first === undefined) return `there is no ${title}`;
-  const reason = obstacles.size === 1 ? first : "is taken or out of reach";
+  const reason = obstacles.size === 1 ? first : "is in use or not accessible";
   return `${isGroup(source) ? "each " : ""}${title} ${reason}`;
 }
 

@@ -1,10 +1,10 @@
-// Which nodes are to have a volume: the scheduler begins and ends that, its plug-ins, the nodes and the
-// dispatcher bring it about. Each write changes one node's part and leaves the others alone.
+// Starts the publishing and unpublishing of volumes. The plugins, nodes and dispatcher then carry it out. Each write
+// changes only the affected nodes' publish statuses.
 import type { VolumePublishStatus } from "@swarmkit/proto/types";
 import type { Batch, WriteTransaction } from "../store/types.ts";
 import type { VolumeSet } from "./volume-set.ts";
 
-/** The node is to have the volume. Nothing is written when it has it, or gets it, already. */
+/** Requests that the volume be published to the node. Does nothing if it already has a publish status for that node. */
 export function publishVolume(
   transaction: WriteTransaction,
   volumeId: string,
@@ -18,7 +18,7 @@ export function publishVolume(
   transaction.update("volume", { ...volume, publishStatus });
 }
 
-/** Nodes on which no task uses the volume (any more) are to give it back. */
+/** Starts unpublishing the volume from every node on which no task uses it. */
 export function withdrawVolume(volumeId: string, volumes: VolumeSet, store: Batch): void {
   const withdraw = (status: VolumePublishStatus): VolumePublishStatus => {
     const { nodeId } = status;
@@ -38,7 +38,7 @@ export function withdrawVolume(volumeId: string, volumes: VolumeSet, store: Batc
   });
 }
 
-/** A node that has not got the volume yet, or is gone from the swarm, need not be asked for it. */
+/** A node that has not received the volume yet, or has been removed from the swarm, need not confirm its release. */
 function nextState(
   { state }: VolumePublishStatus,
   isNodeThere: boolean,

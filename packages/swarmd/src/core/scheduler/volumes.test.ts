@@ -93,8 +93,8 @@ test("every one of a task's volumes must be there", () => {
 describe("who may use a volume at once", () => {
   test.each([
     ["one task, wherever", shared("NONE"), [mount("data"), mount("data", true)], "is in use"],
-    ["only readers", shared("READ_ONLY"), [mount("data", true), mount("data")], "can only be read"],
-    ["one writer", shared("ONE_WRITER"), [mount("data"), mount("data")], "has its writer"],
+    ["only readers", shared("READ_ONLY"), [mount("data", true), mount("data")], "is read-only"],
+    ["one writer", shared("ONE_WRITER"), [mount("data"), mount("data")], "already has a writer"],
   ] as const)("%s", (_name, volume, [first, second], reason) => {
     const harness = started([volume]);
     expect(place(harness, "t1", [first])).toBe("a");
@@ -126,11 +126,11 @@ describe("who may use a volume at once", () => {
 });
 
 test.each<[string, DeepPartial<Volume>, string]>([
-  ["one that no plug-in has made", { volumeInfo: undefined }, "is not made yet"],
+  ["one that no plug-in has made", { volumeInfo: undefined }, "has not been created yet"],
   ["a paused one", { spec: { availability: "PAUSE" } }, "is paused"],
   ["a drained one", { spec: { availability: "DRAIN" } }, "is drained"],
   ["one that is being deleted", { pendingDelete: true }, "is being deleted"],
-  ["one of a plug-in that no node has", { spec: { driver: { name: "x" } } }, "needs plug-in x"],
+  ["one of a plug-in that no node has", { spec: { driver: { name: "x" } } }, "needs plugin x"],
 ])("tasks do not get %s", (_name, init, reason) => {
   const harness = started([aVolume(init)]);
   expect(place(harness, "t1", [mount("data")])).toBe(blocked(`2 because volume data ${reason}`));
@@ -142,7 +142,7 @@ test("a volume is used where it can be reached", () => {
   const nodes = [withDisks("a", { zone: "x", row: "2" }), withDisks("b", { zone: "y", row: "2" })];
   expect(place(started([volume], ...nodes), "t1", [mount("data")])).toBe("b");
   expect(place(started([volume], withDisks("a", { zone: "z" })), "t1", [mount("data")])).toContain(
-    "1 because volume data is out of reach",
+    "1 because volume data is not accessible from the node",
   );
   expect(place(started([volume], withDisks("a")), "t1", [mount("data")])).toBe("a");
 });
@@ -183,9 +183,9 @@ describe("a volume without users", () => {
     expect(statesOf(harness)).toEqual([["a", "PUBLISHED"]]);
     end(harness, "t1");
     expect(statesOf(harness)).toEqual([["a", "PENDING_NODE_UNPUBLISH"]]);
-    expect(place(harness, "t2", [mount("data")])).toContain("volume data is being withdrawn");
+    expect(place(harness, "t2", [mount("data")])).toContain("volume data is being unpublished");
     publish(harness, "PENDING_UNPUBLISH");
-    expect(placeOf(harness, "t2")).toContain("volume data is being withdrawn");
+    expect(placeOf(harness, "t2")).toContain("volume data is being unpublished");
     harness.patch("volume", "volume-1", { publishStatus: [] });
     expect(placeOf(harness, "t2")).toBe("a");
   });
@@ -206,7 +206,9 @@ describe("a volume without users", () => {
     publish(harness, "PUBLISHED");
     end(harness, "t1");
     const next = { nodeId: "b" };
-    expect(place(harness, "t2", [mount("data")], next)).toContain("data is still on another node");
+    expect(place(harness, "t2", [mount("data")], next)).toContain(
+      "data is still published to another node",
+    );
     harness.patch("volume", "volume-1", { publishStatus: [] });
     expect(placeOf(harness, "t2")).toBe("b");
   });

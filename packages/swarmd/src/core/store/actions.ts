@@ -3,7 +3,7 @@ import { assert } from "../lib/assert.ts";
 import { tableNames } from "./schema.ts";
 import type { StoreEvent, TableName, Tables } from "./types.ts";
 
-/** What a store action asks for, with its one target found. */
+/** A decoded store action: its table, kind and object. */
 export type Change = {
   [T in TableName]: {
     readonly table: T;
@@ -18,18 +18,21 @@ const actionKinds: Readonly<Record<StoreEvent["kind"], StoreActionKind>> = {
   remove: "STORE_ACTION_REMOVE",
 };
 
-/** Wire form of an event. A removed object goes along whole, as SwarmKit's log has it. */
+/** Converts an event to its protobuf form. A removal includes the whole object, as in SwarmKit's log. */
 export function toStoreAction(event: StoreEvent): StoreAction {
   return { action: actionKinds[event.kind], [event.table]: event.object };
 }
 
 /**
- * Reads one action of a committed entry. Every member must do the same with an entry, so one that
- * cannot be understood ends the process instead of being skipped.
+ * Decodes one action of a committed entry. Every member must apply an entry identically, so an unknown action is fatal
+ * rather than skipped.
  */
 export function fromStoreAction(action: StoreAction): Change {
   const table = tableNames.find((name) => action[name] !== undefined);
-  assert(table !== undefined, "a store action names no table that this version knows");
+  assert(
+    table !== undefined,
+    "a store action refers to a table that this version does not support",
+  );
   return { table, kind: toKind(action.action), object: action[table] } as Change;
 }
 
@@ -42,6 +45,6 @@ function toKind(action: StoreActionKind): StoreEvent["kind"] {
     case "STORE_ACTION_REMOVE":
       return "remove";
     default:
-      assert(false, `a store action is of a kind that this version does not know: ${action}`);
+      assert(false, `this version does not support the store action kind ${action}`);
   }
 }

@@ -20,29 +20,29 @@ import type {
   WriteTransaction,
 } from "./types.ts";
 
-/** A transaction with the state that it leads to. */
+/** A transaction and the state that results from it. */
 export interface Prepared {
   readonly proposal: Proposal;
   readonly root: Root;
   readonly events: readonly StoreEvent[];
-  /** Of its actions, as `EncodedActions` counts them. */
+  /** The size of its actions, as counted by `EncodedActions`. */
   readonly bytes: number;
 }
 
-/** An update of a batch that no Raft entry can hold: it was not made. */
+/** An update in a batch that was dropped because it is too large for a Raft entry. */
 export interface DroppedUpdate {
-  /** Bytes that its entry would have had. */
+  /** The size that its entry would have had. */
   readonly bytes: number;
-  /** Number of its changes. */
+  /** The number of changes in the update. */
   readonly changes: number;
-  /** The first object that it would have changed. */
+  /** The first object that the update would have changed. */
   readonly table: TableName;
   readonly id: string;
 }
 
 export type EncodeAction = (action: StoreAction) => Uint8Array;
 
-/** Fills Raft entries with the updates of one batch, in order, and never splits an update. */
+/** Packs the updates of one batch into Raft entries, in order, without splitting any update. */
 export class BatchWriter implements Batch {
   readonly #encodeAction: EncodeAction;
   readonly #now: Millis;
@@ -82,13 +82,13 @@ export class BatchWriter implements Batch {
     else append(this.#actions, added);
   }
 
-  /** Ends the batch: the transactions in order, and what could not be made. */
+  /** Finishes the batch. Returns the transactions in order, and the updates that were dropped. */
   finish(): { readonly prepared: readonly Prepared[]; readonly dropped: readonly DroppedUpdate[] } {
     this.#closeEntry();
     return { prepared: this.#prepared, dropped: this.#dropped };
   }
 
-  /** The last update does not fit any more: it is the first of the next entry, with its index. */
+  /** Moves the last update, which does not fit, to the start of the next entry and restamps it with that index. */
   #moveToNextEntry(before: number): void {
     const moved = this.#draft.undoTo(before);
     this.#closeEntry();
@@ -116,15 +116,15 @@ export class BatchWriter implements Batch {
   }
 }
 
-/** Actions with their encodings. */
+/** Actions and their encodings. */
 export interface EncodedActions {
   readonly list: readonly StoreAction[];
   readonly encoded: readonly Uint8Array[];
-  /** Bytes that they take in an entry, framing included; never less than the truth. */
+  /** An upper bound on their size in an entry, including framing. */
   readonly bytes: number;
 }
 
-/** The actions of an entry that is being filled. */
+/** The actions of the entry that is being filled. */
 interface GrowingActions extends EncodedActions {
   readonly list: StoreAction[];
   readonly encoded: Uint8Array[];
@@ -147,7 +147,9 @@ export function prepare(index: number, draft: Draft, actions: EncodedActions): P
   return { proposal, root: draft.root, events: draft.events, bytes: actions.bytes };
 }
 
-/** Two transactions as one entry, the second made on the root of the first; undefined when that would be too full. */
+/**
+ * Merges a transaction into the entry of the one that it builds on. Returns undefined if the entry would be too large.
+ */
 export function join(first: Prepared, draft: Draft, added: EncodedActions): Prepared | undefined {
   const { index, actions, encodedActions } = first.proposal;
   if (!hasRoom(actions.length, first.bytes, added)) return undefined;

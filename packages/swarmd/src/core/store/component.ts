@@ -1,28 +1,27 @@
-// The contract between a leader and its parts. It stands below all of them, with the store, because the
-// state and its commits are all that they share.
+// The contract between a leader and its components. It is defined alongside the store because the state and its commits
+// are all that the components share.
 import type { Millis } from "../lib/time.ts";
 import type { Batch, Commit } from "./types.ts";
 
 /**
- * A part of the leader that turns state into more state: orchestrator, allocator, scheduler. Each leadership makes its
- * own, and drops it without a word when the lead is lost: what matters is in the store.
+ * A control loop that runs on the leader, such as the orchestrator, allocator or scheduler. Components are created for
+ * each leadership term and discarded without notice when it ends, so all durable state must be in the store.
  *
- * Whoever runs a component (in a manager, `core/leader/leader-loop.ts`) owes it this:
+ * The runner (in a manager, `core/leader/leader-loop.ts`) guarantees the following:
  *
- * - `start` comes first, and once. From then on it sees each commit once and in order, those of its own writes too.
- * - `store` is the newest state. It is ahead of the commits, as it has what is proposed and not committed yet, and it is
- *   good for this one call.
- * - `nextDeadline` is asked again after each call, since each may have moved the deadline.
- * - `now` never goes back.
+ * - `start` is called first, and once. The component then sees every commit once, in order, including its own.
+ * - `store` is the latest state. It includes uncommitted proposals, and is valid only during the call.
+ * - `nextDeadline` is called again after every call, since any call may move the deadline.
+ * - `now` never decreases.
  */
 export interface Component {
   readonly name: string;
-  /** Takes in the whole state, and goes on with what the last leader had begun. */
+  /** Loads the whole state and resumes the previous leader's work. */
   start(store: Batch, now: Millis): void;
-  /** A commit says where to look. What is to be done follows from `store`. */
+  /** Handles a commit. The commit only indicates what to check, and decisions must be based on `store`. */
   handle(commit: Commit, store: Batch, now: Millis): void;
-  /** Called when the deadline has come, or later. */
+  /** Called at or after the deadline. */
   tick(store: Batch, now: Millis): void;
-  /** When `tick` wants to be called; undefined means: not before another commit. */
+  /** When `tick` must next be called. Undefined if nothing is due before the next commit. */
   nextDeadline(): Millis | undefined;
 }

@@ -16,14 +16,14 @@ import type {
   WriteTransaction,
 } from "./types.ts";
 
-/** What the writes of a draft are stamped with. */
+/** The version and time recorded on the objects that a draft writes. */
 export interface Stamp {
-  /** Raft index of the transaction's own entry. */
+  /** The Raft index of the transaction's entry. */
   readonly index: number;
   readonly now: Millis;
 }
 
-/** What every object has. */
+/** An object from any table. */
 type Stored = Tables[TableName];
 
 const refusalTexts: Readonly<Record<WriteRefusal, string>> = {
@@ -35,12 +35,12 @@ const refusalTexts: Readonly<Record<WriteRefusal, string>> = {
 };
 
 /**
- * A state in the making on top of a root, which it leaves as it is. Writes are checked and stamped,
- * and can be taken back down to a mark.
+ * A copy-on-write transaction on top of a root, which it does not modify. Writes are validated and stamped, and can be
+ * undone back to a given point.
  *
- * A written object's version is its transaction's own index. SwarmKit uses the index that was
- * committed when the transaction began; with many transactions in flight that would give two states
- * of one object the same version, and a stale update would pass.
+ * A written object's version is the index of its own transaction. SwarmKit uses the commit index at the start of the
+ * transaction. With many transactions in flight, that would give two states of an object the same version and let a
+ * stale update succeed.
  */
 export class Draft implements WriteTransaction {
   readonly #stamp: Stamp;
@@ -56,7 +56,7 @@ export class Draft implements WriteTransaction {
     this.#stamp = stamp;
   }
 
-  /** Runs a change; the draft takes checked writes only until it returns. */
+  /** Runs a change. The draft accepts validated writes only until the change returns. */
   run<R>(change: (transaction: WriteTransaction) => R): R {
     assert(!this.#isOpen, "a transaction was started inside another one");
     this.#isOpen = true;
@@ -67,7 +67,7 @@ export class Draft implements WriteTransaction {
     }
   }
 
-  /** What was written so far, in order. */
+  /** The writes so far, in order. */
   get events(): readonly StoreEvent[] {
     return this.#events;
   }
@@ -117,8 +117,8 @@ export class Draft implements WriteTransaction {
   }
 
   /**
-   * Does what a committed entry says, with the meta that it brings. Its leader has checked it, so a
-   * contradiction means that this member's state is not what the log made of the others.
+   * Applies a change from a committed entry, keeping its metadata. The leader has already validated it, so a conflict
+   * means that this member's state has diverged from the others'.
    */
   apply(change: Change): void {
     const { table, kind, object } = change;
@@ -131,12 +131,12 @@ export class Draft implements WriteTransaction {
     const refusal = kind === "remove" ? undefined : this.#checkObject(table, object, !isThere);
     assert(
       refusal === undefined,
-      `a committed entry has a ${kind} of ${table} ${object.id}, which cannot be: ${refusal}`,
+      `a committed entry has an invalid ${kind} of ${table} ${object.id}: ${refusal}`,
     );
     this.#write(table, kind, kind === "remove" && old !== undefined ? old : object);
   }
 
-  /** Takes back all that was written after the first `count` events, and returns those events. */
+  /** Undoes all writes after the first `count` events, and returns the undone events. */
   undoTo(count: number): readonly StoreEvent[] {
     const undone = this.#events.splice(count);
     for (const event of undone.toReversed()) {
@@ -147,7 +147,7 @@ export class Draft implements WriteTransaction {
     return undone;
   }
 
-  /** Writes again what was undone in another draft, under this draft's stamp. */
+  /** Replays events undone in another draft, with this draft's version. */
   redo(events: readonly StoreEvent[]): void {
     for (const { table, kind, object } of events) {
       const meta = kind === "remove" ? object.meta : this.#restampMeta(object.meta);
@@ -171,7 +171,7 @@ export class Draft implements WriteTransaction {
     this.#events.push(Object.freeze(event) as StoreEvent);
   }
 
-  /** The table for writing: a copy of this draft's own, made at its first write. */
+  /** Returns a writable table, cloning it on this draft's first write. */
   #own<T extends TableName>(name: T): Table<T> {
     if (!this.#owned.has(name)) {
       this.#root = { ...this.#root, [name]: tableOf(this.#root, name).clone() };
@@ -191,7 +191,7 @@ export class Draft implements WriteTransaction {
     }
     if (tableOf(this.#root, table).findNameOwner(object) !== undefined) return "name-conflict";
     if (table !== "extension" || !isNew) return undefined;
-    // In this case only, as SwarmKit's leaders take any other.
+    // This comparison is case-sensitive, because SwarmKit's leaders accept any other capitalization.
     const { name } = (object as Tables["extension"]).annotations;
     return tableNames.some((builtIn) => builtIn === name) ? "name-conflict" : undefined;
   }
@@ -216,7 +216,7 @@ export class Draft implements WriteTransaction {
   }
 
   #assertOpen(): void {
-    assert(this.#isOpen, "a transaction was written to after its end");
+    assert(this.#isOpen, "a transaction was written to after it ended");
   }
 }
 

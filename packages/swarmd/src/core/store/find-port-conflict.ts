@@ -2,15 +2,15 @@ import type { EndpointSpec, PortConfig, Service } from "@swarmkit/proto/types";
 import { publishedPortKey } from "@swarmkit/spec";
 import type { ReadView } from "./types.ts";
 
-/** A port as the service that has it publishes it. */
+/** A conflicting port and the service that publishes it. */
 export interface PortConflict {
   readonly port: PortConfig;
   readonly owner: Service;
 }
 
 /**
- * A port of the endpoint that another service has. Two services may publish one port in host mode: the
- * scheduler keeps them apart.
+ * Finds a port of the endpoint that another service already publishes. Two services may publish the same port in host
+ * mode, because the scheduler places them on different nodes.
  */
 export function findPortConflict(
   endpoint: EndpointSpec | undefined,

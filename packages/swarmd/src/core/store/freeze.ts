@@ -1,13 +1,13 @@
 /**
- * Freezes a value with all that it holds and gives it back. What is frozen already is taken to be
- * frozen throughout, so an object that shares most of its parts with a stored one costs little.
- * Byte arrays cannot be frozen by the language; nobody may write to them all the same.
+ * Recursively freezes a value and returns it. A frozen object is assumed to be deeply frozen, so freezing an object
+ * that shares most of its parts with a stored one is cheap. Byte arrays cannot be frozen in JavaScript, but must not be
+ * modified either.
  */
 export function deepFreeze<T>(value: T): T {
   if (typeof value !== "object" || value === null) return value;
   if (value instanceof Uint8Array || Object.isFrozen(value)) return value;
   Object.freeze(value);
-  // Not Object.values(): this runs for every object of every write, and need not make an array each time.
+  // Avoid Object.values(), which would allocate an array for every object of every write.
   for (const key in value) deepFreeze(value[key]);
   return value;
 }

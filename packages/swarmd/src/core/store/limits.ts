@@ -1,17 +1,17 @@
-/** Changes after which a batch starts the next Raft entry, as SwarmKit's batches do. */
+/** The number of changes after which a batch starts a new Raft entry, as in SwarmKit. */
 export const changesPerTransactionMax = 200;
 
-/** Bytes of one entry (an encoded `InternalRaftRequest`) that SwarmKit's peers take. */
+/** The maximum size of an entry (an encoded `InternalRaftRequest`) that SwarmKit peers accept. */
 export const transactionBytesMax: number = 1.5 * 1024 * 1024;
 
-/** Bytes after which a batch starts the next entry: three quarters of what an entry may hold. */
+/** The size at which a batch starts a new entry: three quarters of the maximum. */
 export const batchBytesMax: number = transactionBytesMax * 0.75;
 
-/** Bytes that the entry's request id takes at most: a tag and a 64-bit varint. */
+/** Maximum encoded size of an entry's request ID: a tag and a 64-bit varint. */
 export const requestIdBytesMax = 11;
 
-/** Bytes around one action in an entry: a tag, and a length of up to 21 bits. */
+/** Maximum framing overhead per action: a tag and a length of up to 21 bits. */
 export const actionFramingBytesMax = 4;
 
-/** Reports of dropped updates that are kept until somebody takes them. */
+/** Maximum number of dropped updates kept until they are collected. */
 export const droppedUpdatesMax = 100;

@@ -143,7 +143,7 @@ describe("names and kinds", () => {
     expect(attempt(store, (tx) => tx.create("resource", resource))).toEqual({ ok: true });
   });
 
-  test("a transaction reads its own writes, and cannot be written to after its end", () => {
+  test("a transaction reads its own writes, and cannot be written to after it ended", () => {
     const store = aStore();
     let leaked: WriteTransaction | undefined;
     write(store, 1, (tx) => {
@@ -155,7 +155,9 @@ describe("names and kinds", () => {
       expect(tx.count("task")).toBe(0);
       tx.create("task", aTask({ id: "b" }));
     });
-    expect(() => leaked?.remove("task", "b")).toThrow("a transaction was written to after its end");
+    expect(() => leaked?.remove("task", "b")).toThrow(
+      "a transaction was written to after it ended",
+    );
   });
 });
 
@@ -193,7 +195,7 @@ describe("the two roots", () => {
     const second = store.transact({ index: 2, now: testEpoch }, (tx) =>
       tx.create("task", aTask({ id: "b" })),
     );
-    expect(() => store.commit(proposalOf(second))).toThrow("committed out of its turn");
+    expect(() => store.commit(proposalOf(second))).toThrow("committed out of order");
   });
 });
 
@@ -268,7 +270,7 @@ describe("entries of others", () => {
       "a committed entry has a remove of task task-1, which does not exist",
     );
     expect(() => store.apply({ index: 1, actions: [{ action: "STORE_ACTION_CREATE" }] })).toThrow(
-      "a store action names no table that this version knows",
+      "a store action refers to a table that this version does not support",
     );
   });
 

@@ -1,9 +1,8 @@
-// The replicated state in memory, with two roots. The committed root is what Raft has
-// agreed on. The speculative one is ahead of it by the transactions in flight: a leader writes there
-// at once, proposes, and goes on without waiting.
+// The in-memory replicated state, with two roots. The committed root is the state agreed by Raft. The speculative root
+// also includes the transactions in flight, so a leader can write, propose and continue without waiting.
 //
-// Invariant: the speculative root is the committed one with all in-flight transactions done to it,
-// in order. Entries of others are applied only when nothing is in flight.
+// Invariant: the speculative root equals the committed root with all in-flight transactions applied in order. Entries
+// from other leaders are applied only when nothing is in flight.
 import type { StoreAction, StoreSnapshot } from "@swarmkit/proto/types";
 import { assert } from "../lib/assert.ts";
 import type { Millis } from "../lib/time.ts";
@@ -31,13 +30,13 @@ import type {
   WriteTransaction,
 } from "./types.ts";
 
-/** What a transaction came to. `proposal` is undefined when nothing is to be committed. */
+/** The result of a transaction. `proposal` is undefined if there is nothing to commit. */
 export type Transacted<R> =
   | { readonly ok: true; readonly value: R; readonly proposal: Proposal | undefined }
   | { readonly ok: false; readonly refusal: "too-large"; readonly message: string };
 
 export interface MemoryStoreOptions {
-  /** Wire encoding of one action: pure, and the very bytes that the entry will carry. */
+  /** Encodes one action. Must be pure, and must return the exact bytes that the entry will contain. */
   readonly encodeAction: EncodeAction;
 }
 
@@ -52,30 +51,30 @@ export class MemoryStore {
     this.#encodeAction = options.encodeAction;
   }
 
-  /** The committed state as it is now. */
+  /** Returns the current committed state. */
   view(): ReadView {
     return new RootView(this.#committed);
   }
 
-  /** The committed state with everything in flight done to it. */
+  /** Returns the committed state with all in-flight transactions applied. */
   latest(): ReadView {
     return new RootView(this.#speculative);
   }
 
-  /** A copy of the committed state. It costs nothing until it is written to, and later commits do not show in it. */
+  /** Returns a copy-on-write copy of the committed state. Later commits are not visible in it. */
   scratch(now: Millis): Scratch {
     const draft = new Draft(this.#committed, { index: this.#committedIndex + 1, now });
     return (change) => draft.run(change);
   }
 
-  /** Proposals that wait for their commit. */
+  /** The number of uncommitted proposals. */
   get inFlightCount(): number {
     return this.#inFlight.length;
   }
 
   /**
-   * One transaction on the speculative root. Nothing is kept when `change` throws, when
-   * `shouldKeep` says no to what it returned, or when one entry cannot hold it (1.5 MiB).
+   * Runs one transaction on the speculative root. It is discarded if `change` throws, if `shouldKeep` rejects its
+   * result, or if it is too large for one entry (1.5 MiB).
    */
   transact<R>(
     at: { readonly index: number; readonly now: Millis },
@@ -96,8 +95,8 @@ export class MemoryStore {
   }
 
   /**
-   * As `transact`, but into the entry of the newest proposal, which must not have left yet: the proposal that is answered
-   * takes its place. Undefined, and nothing is kept, when the transaction needs an entry of its own.
+   * Like `transact`, but merges the transaction into the latest proposal, which must not have been submitted yet. The
+   * returned proposal replaces that one. Returns undefined and discards the transaction if it needs its own entry.
    */
   extend<R>(
     now: Millis,
@@ -120,9 +119,9 @@ export class MemoryStore {
   }
 
   /**
-   * Many updates at once, in as few entries as the limits allow, with ascending indexes from
-   * `nextIndex`. Nothing at all is kept when `run` throws. An update that no entry can hold is left
-   * out alone; `takeDroppedUpdates` tells of it.
+   * Runs many updates and packs them into as few entries as possible, with consecutive indexes from `nextIndex`. The
+   * whole batch is discarded if `run` throws. An update that is too large for an entry is dropped individually, and
+   * reported by `takeDroppedUpdates`.
    */
   batch(
     at: { readonly nextIndex: number; readonly now: Millis },
@@ -137,27 +136,30 @@ export class MemoryStore {
     return prepared.map(({ proposal }) => proposal);
   }
 
-  /** Updates left out since the last call, newest last, at most `droppedUpdatesMax` of them. */
+  /** Returns up to `droppedUpdatesMax` updates dropped since the last call, newest last. */
   takeDroppedUpdates(): readonly DroppedUpdate[] {
     const dropped = this.#dropped;
     this.#dropped = [];
     return dropped;
   }
 
-  /** An own proposal is committed. They come in the order in which they were made. */
+  /** Commits one of this member's proposals. Proposals must be committed in the order in which they were made. */
   commit(proposal: Proposal): Commit {
     const first = this.#inFlight.shift();
-    assert(first?.proposal === proposal, "a proposal was committed out of its turn");
+    assert(first?.proposal === proposal, "a proposal was committed out of order");
     this.#committed = first.root;
     this.#committedIndex = proposal.index;
     return { index: proposal.index, events: first.events };
   }
 
-  /** An entry of another leader, or one replayed from the log, is committed. */
+  /** Applies a committed entry from another leader, or one replayed from the log. */
   apply(entry: { readonly index: number; readonly actions: readonly StoreAction[] }): Commit {
-    assert(this.#inFlight.length === 0, "another's entry was applied with proposals in flight");
+    assert(
+      this.#inFlight.length === 0,
+      "another leader's entry was applied with proposals in flight",
+    );
     this.#assertNext(entry.index);
-    // The stamp is not used: what the entry brings keeps its meta.
+    // The stamp is unused, because objects keep the metadata from the entry.
     const draft = new Draft(this.#committed, { index: entry.index, now: 0 });
     for (const action of entry.actions) draft.apply(fromStoreAction(action));
     this.#committed = draft.root;
@@ -165,20 +167,22 @@ export class MemoryStore {
     return { index: entry.index, events: draft.events };
   }
 
-  /** Leadership is lost: all that is in flight is forgotten. What Raft keeps of it comes by `apply`. */
+  /**
+   * Discards all in-flight transactions after leadership is lost. Any that Raft still commits arrive through `apply`.
+   */
   abandon(): void {
     this.#inFlight.length = 0;
   }
 
   /**
-   * The committed state, to be encoded whenever it suits: its arrays and objects do not change.
-   * Costs one array element per object.
+   * Returns the committed state as an immutable snapshot that can be encoded later. Allocates one array element per
+   * object.
    */
   save(): StoreSnapshot {
     return toSnapshot(this.#committed);
   }
 
-  /** Replaces the whole state; the events are the difference. Keeps (and freezes) the objects. */
+  /** Replaces the whole state, and returns the differences as events. Retains and freezes the snapshot's objects. */
   restore(snapshot: StoreSnapshot, index: number): Commit {
     assert(this.#inFlight.length === 0, "a snapshot was restored with proposals in flight");
     const { root, events } = fromSnapshot(snapshot, this.#committed);
@@ -193,11 +197,14 @@ export class MemoryStore {
 
   #assertNext(index: number): void {
     const last = this.#inFlight.at(-1)?.proposal.index ?? this.#committedIndex;
-    assert(index > last, `index ${index} does not come after ${last}, the store's newest`);
+    assert(index > last, `index ${index} is not greater than the store's latest index ${last}`);
   }
 }
 
-/** Two states of the object would have one version. Whoever was told of the first could write over the second. */
+/**
+ * Whether an object is written twice in one entry. Both states would have the same version, so a client that read the
+ * first could overwrite the second.
+ */
 function isWrittenAgain(event: StoreEvent, index: number): boolean {
   if (event.kind === "create") return false;
   const before = event.kind === "update" ? event.old : event.object;
@@ -207,6 +214,6 @@ function isWrittenAgain(event: StoreEvent, index: number): boolean {
 const tooLarge = {
   ok: false,
   refusal: "too-large",
-  // SwarmKit's words; its clients know them.
+  // SwarmKit's message, which its clients recognize.
   message: "raft: raft message is too large and can't be sent",
 } as const;

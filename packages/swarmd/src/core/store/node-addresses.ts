@@ -1,12 +1,12 @@
 import type { Network, Task } from "@swarmkit/proto/types";
 import type { Batch } from "./types.ts";
 
-/** What the scheduler needs of the allocator. */
+/** The allocator operations that the scheduler needs. */
 export interface NodeAddresses {
   isAttached(nodeId: string, networkId: string): boolean;
   isFull(network: Network): boolean;
-  /** Gives the node of a newly assigned task its addresses at once, so that the next decision sees what is left. */
+  /** Immediately allocates addresses for a newly assigned task's node, so that the next decision sees what remains. */
   attach(task: Task, store: Batch): void;
-  /** True once after an address has become free on a network that `isFull` found full. */
+  /** Returns true, once, after an address is released on a network that `isFull` reported as full. */
   takeFreed(): boolean;
 }

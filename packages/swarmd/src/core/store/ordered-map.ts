@@ -1,7 +1,7 @@
 import { EmptyBTree } from "sorted-btree";
 import { bulkLoad } from "sorted-btree/extended/bulkLoad.js";
 
-/** Map in ascending order of its keys' UTF-16 units. `clone` is O(1): nodes are copied when written. */
+/** A map sorted by the UTF-16 code units of its keys. `clone` is O(1), because tree nodes are copied on write. */
 export interface OrderedMap<V> {
   readonly size: number;
   get(key: string): V | undefined;
@@ -11,7 +11,7 @@ export interface OrderedMap<V> {
   clone(): OrderedMap<V>;
   valuesArray(): V[];
   entries(firstKey?: string): IterableIterator<[string, V]>;
-  /** Calls back for the keys from `low` up to, but not including, `high`. */
+  /** Calls `onFound` for each key from `low` (inclusive) to `high` (exclusive). */
   forRange(
     low: string,
     high: string,
@@ -20,14 +20,14 @@ export interface OrderedMap<V> {
   ): number;
 }
 
-// The class itself is the package's default export, which a CommonJS package gives differently to
-// Node, to bundlers and to Vitest. Its named exports are the same everywhere.
+// The class is the default export of a CommonJS package, which Node, bundlers and Vitest each expose differently. Named
+// exports behave the same everywhere, so the class is obtained from one.
 const Tree = EmptyBTree.constructor as new (
   entries: undefined,
   compare: (left: string, right: string) => number,
 ) => OrderedMap<unknown>;
 
-/** The library's own. */
+/** The library's default. */
 const entriesPerNode = 32;
 
 export function createOrderedMap<V>(): OrderedMap<V> {
@@ -35,8 +35,8 @@ export function createOrderedMap<V>(): OrderedMap<V> {
 }
 
 /**
- * Each key's place in the list, without those that are undefined. Takes a fraction of the time that it takes to set one
- * after the other.
+ * Builds a map from each defined key to its index in the list. Bulk loading is much faster than inserting keys one at a
+ * time.
  */
 export function loadOrderedMap(keys: readonly (string | undefined)[]): OrderedMap<number> {
   const places: number[] = [];
@@ -46,7 +46,7 @@ export function loadOrderedMap(keys: readonly (string | undefined)[]): OrderedMa
   return bulkLoad(places.map(keyAt), places, entriesPerNode, compareStrings);
 }
 
-/** Values of the keys that start with `prefix`, in key order. */
+/** Returns the values whose keys start with `prefix`, in key order. */
 export function valuesWithPrefix<V>(map: OrderedMap<V>, prefix: string): V[] {
   const found: V[] = [];
   for (const [key, value] of map.entries(prefix)) {
@@ -56,7 +56,7 @@ export function valuesWithPrefix<V>(map: OrderedMap<V>, prefix: string): V[] {
   return found;
 }
 
-/** Plain order of UTF-16 units, the same on every machine. */
+/** Compares by UTF-16 code units, independently of the locale. */
 export function compareStrings(left: string, right: string): number {
   if (left < right) return -1;
   return left === right ? 0 : 1;

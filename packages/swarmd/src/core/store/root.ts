@@ -2,10 +2,10 @@ import { schemas } from "./schema.ts";
 import { Table } from "./table.ts";
 import type { Query, ReadView, TableName, Tables } from "./types.ts";
 
-/** One whole state. Its tables are never written once it is shared: a change clones them. */
+/** A complete state. Its tables are immutable once shared, and a change clones them. */
 export type Root = { readonly [T in TableName]: Table<T> };
 
-/** The state of a store that nothing was written to. */
+/** Creates an empty state. */
 export function createRoot(): Root {
   return {
     node: Table.create(schemas.node),
@@ -21,7 +21,7 @@ export function createRoot(): Root {
   };
 }
 
-/** Reads one root; it stays as it is whatever is written later. */
+/** A read-only view of one root, unaffected by later writes. */
 export class RootView implements ReadView {
   readonly #root: Root;
 
@@ -42,7 +42,7 @@ export class RootView implements ReadView {
   }
 }
 
-/** The table of one name, with the type that goes with the name. */
+/** Returns the named table with its specific type. */
 export function tableOf<T extends TableName>(root: Root, name: T): Table<T> {
   return root[name] as Table<T>;
 }

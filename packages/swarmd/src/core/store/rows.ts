@@ -1,21 +1,21 @@
-// Values by small numbers, as an array that can be cloned for nothing: a tree of blocks, of which a clone
-// copies what it writes to.
+// A copy-on-write array with constant-time cloning. It is a tree of blocks, and a clone copies only the blocks that it
+// writes to.
 
 const blockBits = 5;
 const blockSize: number = 1 << blockBits;
 
-/** Part of the tree: values at the bottom, blocks above. */
+/** A tree node. Leaves hold values, and inner nodes hold blocks. */
 interface Block {
-  /** The only copy of the array that may write to this block. */
+  /** Identifies the only clone that may modify this block. */
   readonly owner: object;
   readonly slots: unknown[];
 }
 
 export class Rows<V> {
-  /** Whose blocks may be written to; a clone leaves both without any. */
+  /** Marks the blocks that this instance may modify. After a clone, neither instance owns any. */
   #owner: object = {};
   #top: Block = { owner: this.#owner, slots: [] };
-  /** Bits of a row's number that the levels below the top one tell apart. */
+  /** The number of row index bits resolved by the levels below the top. */
   #topShift = 0;
 
   clone(): Rows<V> {
@@ -35,7 +35,7 @@ export class Rows<V> {
     return block?.slots[row % blockSize] as V | undefined;
   }
 
-  /** Rows are to be numbered without large gaps; undefined empties one. */
+  /** Sets a row, or clears it if the value is undefined. Row numbers should not have large gaps. */
   set(row: number, value: V | undefined): void {
     while (row >>> this.#topShift >= blockSize) {
       this.#top = { owner: this.#owner, slots: [this.#top] };

@@ -1,36 +1,36 @@
-// What each table holds beside its objects: names and indexes (swarmkit manager/state/store).
+// Defines each table's names and indexes (swarmkit manager/state/store).
 import type { Message, StoreSnapshot } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import type { Query, TableName, Tables } from "./types.ts";
 
-/** A field of a snapshot that holds a table. */
+/** A snapshot field that holds a table. */
 export type SnapshotField = Exclude<keyof StoreSnapshot, keyof Message>;
 
-/** How one table is named in a snapshot and looked up by more than the id. */
+/** Describes a table's snapshot field and its secondary indexes. */
 export interface TableSchema<T extends TableName> {
   /** The table's field in a snapshot. */
   readonly snapshotField: SnapshotField;
-  /** An object's name as its user wrote it; undefined when it has none yet. */
+  /** Returns an object's name in its original case, or undefined if it has none yet. */
   readonly name: (object: Tables[T]) => string | undefined;
-  /** True when no two objects may have one name, whatever its case. */
+  /** True if names must be unique, ignoring case. */
   readonly isNameUnique: boolean;
-  /** True when a name is looked for in every object, for the reason that `scanned` has. */
+  /** True if names are found by a full scan instead of an index, for the same reason as `scanned`. */
   readonly areNamesScanned?: true;
   /**
-   * Further indexes by the `by` of the query that they answer. None may have more than one key. An empty key is not
-   * filed, but looked for in every object: each task begins without a node, and has one a moment later.
+   * Secondary indexes, keyed by the `by` of the query that they serve. Each has one key per object. Empty keys are not
+   * indexed and are found by a full scan, because every task starts without a node and gets one moments later.
    */
   readonly indexes: Readonly<Record<string, (object: Tables[T]) => string>>;
-  /** True only if both have the same keys in all indexes; quicker than making the keys. */
+  /** A fast check that returns true only if two objects have the same keys in all indexes. */
   readonly areFiledAlike?: (left: Tables[T], right: Tables[T]) => boolean;
   /**
-   * Keys that are looked for in every object, by the `by` of their query: they change often, or are asked for
-   * rarely, and an index would cost more at each write than it ever saves.
+   * Keys that are found by a full scan, keyed by the `by` of their query. They change often or are rarely queried, so
+   * maintaining an index would cost more than it saves.
    */
   readonly scanned?: Readonly<Record<string, (object: Tables[T]) => string>>;
 }
 
-/** Every table. The order is that of a snapshot's fields and of a restore's events. */
+/** The schema of every table. The order matches a snapshot's fields and determines the order of events in a restore. */
 export const schemas: { readonly [T in TableName]: TableSchema<T> } = {
   node: {
     snapshotField: "nodes",
@@ -107,7 +107,7 @@ export const schemas: { readonly [T in TableName]: TableSchema<T> } = {
 /** All table names, in the order of `schemas`. */
 export const tableNames: readonly TableName[] = Object.keys(schemas) as TableName[];
 
-/** A query that an index answers: every object whose key is `key`. */
+/** An index lookup for all objects whose key is `key`. */
 export interface IndexLookup {
   readonly index: string;
   readonly key: string;
@@ -118,7 +118,7 @@ type KeyedQuery = Exclude<
   { by: "all" | "id-prefix" | "name" | "name-prefix" }
 >;
 
-/** Index and key of a query on a reference or a state. */
+/** Converts a query by reference or state to an index lookup. */
 export function toIndexLookup(query: KeyedQuery): IndexLookup {
   switch (query.by) {
     case "service":
@@ -137,9 +137,9 @@ export function toIndexLookup(query: KeyedQuery): IndexLookup {
 }
 
 /**
- * A name as the index holds it: each character lower-cased by itself, as Go's `strings.ToLower`
- * does. (JavaScript looks at a character's surroundings, and may make two characters of one; managers
- * of both kinds must agree on what is the same name.)
+ * Returns a name's index key, lowercasing each character independently, like Go's `strings.ToLower`. JavaScript's
+ * `toLowerCase` is context-sensitive and can turn one character into two, but Go and TypeScript managers must agree on
+ * which names are equal.
  */
 export function toNameKey(name: string): string {
   if (isAscii(name)) return name.toLowerCase();

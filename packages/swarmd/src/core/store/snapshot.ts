@@ -6,7 +6,7 @@ import { schemas, tableNames } from "./schema.ts";
 import { Table } from "./table.ts";
 import type { StoreEvent, TableName, Tables } from "./types.ts";
 
-/** A root's objects as a snapshot carries them: arrays of frozen objects, by id. */
+/** Converts a root to a snapshot: arrays of frozen objects, sorted by ID. */
 export function toSnapshot(root: Root): StoreSnapshot {
   return {
     nodes: root.node.all(),
@@ -23,8 +23,8 @@ export function toSnapshot(root: Root): StoreSnapshot {
 }
 
 /**
- * The state that a snapshot holds, and how it differs from `old`: per table removals first, then
- * the rest by id. Objects that are the same in both stay the old ones in memory.
+ * Returns the state in a snapshot and its differences from `old`. For each table, removals come first, then other
+ * changes by ID. Unchanged objects keep their identity in memory.
  */
 export function fromSnapshot(
   snapshot: StoreSnapshot,

@@ -9,16 +9,16 @@ import { Rows } from "./rows.ts";
 import { type TableSchema, toIndexLookup, toNameKey } from "./schema.ts";
 import type { Query, TableName, Tables } from "./types.ts";
 
-/** The rows of a table's objects, filed under a key and, after a NUL, the object's id. */
+/** Maps `KEY\0ID` to an object's row. */
 type Index = OrderedMap<number>;
 
-/** Rows that were given back, the last one first. */
+/** A linked list of free rows, most recently freed first. */
 type FreeRows = { readonly row: number; readonly next: FreeRows } | undefined;
 
 interface Parts<T extends TableName> {
   readonly rows: Rows<Tables[T]>;
   readonly ids: OrderedMap<number>;
-  /** Undefined where names are looked for in every object. */
+  /** Undefined if names are found by a full scan. */
   readonly names: Index | undefined;
   readonly indexes: ReadonlyMap<string, Index>;
   readonly knownRows: Map<string, number>;
@@ -26,21 +26,20 @@ interface Parts<T extends TableName> {
   readonly freeRows: FreeRows;
 }
 
-/** Where an object is. */
+/** An object's ID and row. */
 interface Place {
   readonly id: string;
   readonly row: number;
 }
 
-/** Rows that are remembered by id beyond the number of objects. */
+/** Slack in the size limit of the row cache. */
 const knownRowsSpare = 1024;
 
 /**
- * The objects of one kind with their indexes. `clone` is cheap, and neither copy sees the other's
- * later writes. It checks nothing: that is the transaction's part.
+ * The objects of one kind, with their indexes. `clone` is cheap, and neither copy sees the other's later writes.
+ * Validation is left to the transaction.
  *
- * Each object has a row for as long as it is there, so that a change of it leaves all ordered maps alone that do
- * not hold what has changed.
+ * An object keeps the same row for its lifetime, so an update touches only the indexes whose keys changed.
  */
 export class Table<T extends TableName> {
   readonly #schema: TableSchema<T>;
@@ -49,8 +48,8 @@ export class Table<T extends TableName> {
   readonly #names: Index | undefined;
   readonly #indexes: ReadonlyMap<string, Index>;
   /**
-   * Where an object was when somebody last looked: quicker than `#ids`. All copies share it, so it may
-   * speak of another one, and counts only if the object is there.
+   * A cache of rows by object ID, which is faster than `#ids`. It is shared by all clones, so an entry may come from
+   * another clone and must be verified.
    */
   readonly #knownRows: Map<string, number>;
   #rowCount: number;
@@ -81,7 +80,7 @@ export class Table<T extends TableName> {
     });
   }
 
-  /** A table of these objects, which may be many; of two with one id the last one counts. */
+  /** Bulk-loads a table. If two objects have the same ID, the last one wins. */
   static of<T extends TableName>(schema: TableSchema<T>, objects: readonly Tables[T][]): Table<T> {
     const knownRows = new Map<string, number>();
     const kept: Tables[T][] = [];
@@ -134,12 +133,12 @@ export class Table<T extends TableName> {
     return row === undefined ? undefined : this.#rows.get(row);
   }
 
-  /** All objects, by ascending id. */
+  /** Returns all objects, sorted by ID. */
   all(): Tables[T][] {
     return this.#take(this.#ids.valuesArray());
   }
 
-  /** Selected objects, by ascending id. */
+  /** Returns the matching objects, sorted by ID. */
   find(query: Query<T>): Tables[T][] {
     const selection = query as Query<"task"> | Query<"node">;
     switch (selection.by) {
@@ -161,12 +160,12 @@ export class Table<T extends TableName> {
     }
   }
 
-  /** Adds an object whose id is known to be new. */
+  /** Adds an object whose ID is known to be new. */
   add(object: Tables[T]): void {
     this.#write(this.#addRow(object.id), undefined, object);
   }
 
-  /** Adds the object, or puts it in place of the one with its id. */
+  /** Adds the object, or replaces the one with the same ID. */
   put(object: Tables[T]): void {
     const row = this.#rowOf(object.id);
     if (row === undefined) this.add(object);
@@ -193,7 +192,7 @@ export class Table<T extends TableName> {
     this.#refile({ id, row }, old, undefined);
   }
 
-  /** Id of another object that has this object's name, in a table whose names are unique. */
+  /** Returns the ID of another object with the same name, if the table requires unique names. */
   findNameOwner(object: Tables[T]): string | undefined {
     const key = this.#schema.isNameUnique ? this.#nameKey(object) : undefined;
     if (key === undefined) return undefined;
@@ -218,7 +217,10 @@ export class Table<T extends TableName> {
     return row;
   }
 
-  /** Ids of what was never committed, or is gone from this copy alone, are not forgotten one by one. */
+  /**
+   * Clears the cache when it grows too large, since entries for uncommitted objects or other clones are not removed
+   * individually.
+   */
   #rememberRow(id: string, row: number): void {
     if (this.#knownRows.size > 2 * this.size + knownRowsSpare) this.#knownRows.clear();
     this.#knownRows.set(id, row);
@@ -247,12 +249,12 @@ export class Table<T extends TableName> {
     );
   }
 
-  /** Objects filed under exactly this key, by ascending id. */
+  /** Returns the objects indexed under exactly this key, sorted by ID. */
   #findByKey(index: Index, key: string): Tables[T][] {
     const found: Tables[T][] = [];
     index.forRange(`${key}\0`, `${key}\x01`, false, (entry, row) => {
       const object = this.#rows.get(row);
-      // A key may itself contain a NUL: then its entries lie between, and are longer.
+      // Keys that contain a NUL can also fall in this range, but their entries are longer.
       if (object !== undefined && entry.length === key.length + 1 + object.id.length) {
         found.push(object);
       }
@@ -294,7 +296,7 @@ function toOptionalKey(name: string | undefined): string | undefined {
   return name === undefined ? undefined : toNameKey(name);
 }
 
-/** Files objects whose rows are their places in the list. */
+/** Builds an index for objects whose row numbers equal their positions in the list. */
 function loadIndex<Stored extends { readonly id: string }>(
   objects: readonly Stored[],
   keyOf: (object: Stored) => string | undefined,

@@ -2,8 +2,8 @@ import { compareTaskStates, isTerminal } from "@swarmkit/spec";
 import type { StoreEvent } from "./types.ts";
 
 /**
- * True when nothing has happened but that a task on a node has come further, and is not over. Most commits are full of
- * such reports, which are no news to those who give tasks what they need.
+ * Whether the event only advances the status of an assigned, non-terminal task. Most commits consist of such events,
+ * which the allocator and the scheduler can ignore.
  */
 export function isMereProgress(event: StoreEvent): boolean {
   if (event.table !== "task" || event.kind !== "update") return false;
@@ -13,7 +13,7 @@ export function isMereProgress(event: StoreEvent): boolean {
     !isTerminal(object.status.state) &&
     old.nodeId === object.nodeId &&
     old.desiredState === object.desiredState &&
-    // Parts that a write leaves alone stay the same in memory.
+    // Fields that a write does not change keep their identity, so reference comparison is enough.
     old.spec === object.spec &&
     old.networks === object.networks &&
     old.endpoint === object.endpoint

@@ -1,4 +1,4 @@
-// The store's contract. Objects are plain, frozen values; a change is a new object.
+// The store's interface. Objects are plain, frozen values, and every change creates a new object.
 import type {
   Cluster,
   Config,
@@ -16,7 +16,7 @@ import type {
   Volume,
 } from "@swarmkit/proto/types";
 
-/** Every table with the type of its objects. */
+/** Maps each table to the type of its objects. */
 export interface Tables {
   readonly node: Node;
   readonly service: Service;
@@ -32,15 +32,15 @@ export interface Tables {
 
 export type TableName = keyof Tables;
 
-/** Selections that every table answers from an index or the primary order. */
+/** The queries that every table supports. */
 export type CommonQuery =
   | { readonly by: "all" }
   | { readonly by: "id-prefix"; readonly prefix: string }
-  /** Names are compared lower-cased, as SwarmKit's index does. */
+  /** Names are compared case-insensitively, as in SwarmKit's index. */
   | { readonly by: "name"; readonly name: string }
   | { readonly by: "name-prefix"; readonly prefix: string };
 
-/** Selections on a task's references and states. */
+/** Queries by a task's service, node, slot or state. */
 export type TaskQuery =
   | { readonly by: "service"; readonly serviceId: string }
   | { readonly by: "node"; readonly nodeId: string }
@@ -56,16 +56,16 @@ export type Query<T extends TableName> =
   | (T extends "task" ? TaskQuery : never)
   | (T extends "node" ? NodeQuery : never);
 
-/** An immutable view of the state: it does not change while it is held. */
+/** An immutable view of the state. */
 export interface ReadView {
   get<T extends TableName>(table: T, id: string): Tables[T] | undefined;
-  /** Objects in ascending id order. */
+  /** Returns the matching objects, sorted by ID. */
   find<T extends TableName>(table: T, query: Query<T>): readonly Tables[T][];
-  /** Number of objects in a table. */
+  /** Returns the number of objects in a table. */
   count(table: TableName): number;
 }
 
-/** Why a write was refused; the texts are SwarmKit's, clients match some of them. */
+/** The reasons why a write can be rejected. Their messages are SwarmKit's, and clients match on some of them. */
 export type WriteRefusal =
   | "exists"
   | "not-found"
@@ -77,22 +77,22 @@ export type WriteResult =
   | { readonly ok: true }
   | { readonly ok: false; readonly reason: WriteRefusal; readonly message: string };
 
-/** One transaction: reads see its own writes; all of it is committed, or nothing. */
+/** An atomic transaction. Its reads see its own writes. */
 export interface WriteTransaction extends ReadView {
-  /** Fills `meta` (version, created and updated times). */
+  /** Sets `meta`: the version and the creation and update times. */
   create<T extends TableName>(table: T, object: Tables[T]): WriteResult;
-  /** Refused when `object.meta.version` is not the stored version. Fills `meta`. */
+  /** Fails if `object.meta.version` is not the stored version. Updates `meta`. */
   update<T extends TableName>(table: T, object: Tables[T]): WriteResult;
   remove<T extends TableName>(table: T, id: string): WriteResult;
 }
 
-/** Many transactions in one go. The view is the newest state, all earlier updates included. */
+/** A sequence of transactions. Reads see the latest state, including all earlier updates. */
 export interface Batch extends ReadView {
-  /** One indivisible change; neighbours may share a Raft entry (at most 200 changes, 1.125 MiB). */
+  /** Makes one atomic change. Consecutive changes may share a Raft entry (up to 200 changes or 1.125 MiB). */
   update(change: (transaction: WriteTransaction) => void): void;
 }
 
-/** One object's change in a commit. `old` is absent when it is not known (replay from the log). */
+/** A change to one object in a commit. Only updates have `old`. */
 export type StoreEvent = {
   [T in TableName]:
     | { readonly table: T; readonly kind: "create"; readonly object: Tables[T] }
@@ -105,23 +105,25 @@ export type StoreEvent = {
     | { readonly table: T; readonly kind: "remove"; readonly object: Tables[T] };
 }[TableName];
 
-/** What one committed Raft entry changed, in the order of its actions. */
+/** The changes made by one committed Raft entry, in the order of its actions. */
 export interface Commit {
-  /** Raft index of the entry; the `meta.version.index` of what it wrote. */
+  /** The entry's Raft index, which is also the `meta.version.index` of the objects that it wrote. */
   readonly index: number;
   readonly events: readonly StoreEvent[];
-  /** A snapshot of the leader's took the place of many entries: the events are what all of them came to. */
+  /** Set if a leader's snapshot replaced many entries. The events are then their net effect. */
   readonly isRestored?: true;
 }
 
-/** A transaction on its way through Raft. */
+/** A transaction that has been proposed to Raft. */
 export interface Proposal {
-  /** Raft index at which the entry must be committed, or else be given up. */
+  /** The Raft index at which the entry must be committed. Otherwise the proposal is abandoned. */
   readonly index: number;
   readonly actions: readonly StoreAction[];
-  /** The actions' encodings, in order: what the entry will carry. */
+  /** The encoded actions, in order, as they will appear in the entry. */
   readonly encodedActions: readonly Uint8Array[];
 }
 
-/** Runs a transaction on a private copy of the state. Each sees the writes of the earlier ones; none is ever committed. */
+/**
+ * Runs a transaction on a private copy of the state. Each transaction sees earlier ones' writes, and none is committed.
+ */
 export type Scratch = <R>(change: (transaction: WriteTransaction) => R) => R;

@@ -81,12 +81,12 @@ test.each(conditions)("%s by %j, not by %j", (kind, fits, fitsNot) => {
 
 describe("what is refused", () => {
   const refused: readonly [string, readonly WatchRequestWatchEntry[], string][] = [
-    ["nothing", [], "no kind of object is named"],
-    ["too much", new Array(101).fill(entry({})), "there are 101 entries, and at most 100"],
-    ["no kind", [entry({ kind: "" })], "an entry names no kind"],
-    ["no action", [entry({ action: 0 })], "0 is no set of actions"],
-    ["an unknown action", [entry({ action: 9 })], "9 is no set of actions"],
-    ["no condition", [entry({ filters: [{}] })], "a filter has no condition"],
+    ["nothing", [], "no object kind was specified"],
+    ["too much", new Array(101).fill(entry({})), "the request has 101 entries; the limit is 100"],
+    ["no kind", [entry({ kind: "" })], "an entry has no object kind"],
+    ["no action", [entry({ action: 0 })], "invalid action mask 0"],
+    ["an unknown action", [entry({ action: 9 })], "invalid action mask 9"],
+    ["no condition", [entry({ filters: [{}] })], "each filter must have exactly one condition"],
     [
       "a condition that the kind does not know",
       [entry({ kind: "service", filters: [{ nodeId: "n1" }] })],

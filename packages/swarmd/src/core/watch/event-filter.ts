@@ -1,5 +1,5 @@
-// Which changes a caller of the Watch API wants to hear of. A condition that a kind of object does not know is
-// refused: SwarmKit ignores it, and tells of more than was asked for.
+// Compiles the filters of a Watch API request. A condition that does not apply to an object kind is rejected. SwarmKit
+// ignores it, and so sends more events than were requested.
 import type {
   Annotations,
   SelectBy,
@@ -11,23 +11,23 @@ import type { Change } from "../store/actions.ts";
 import { schemas, tableNames, toNameKey } from "../store/schema.ts";
 import type { TableName, Tables } from "../store/types.ts";
 
-/** Whether a change is of interest. */
+/** Returns whether a change matches the watch. */
 export type EventFilter = (change: Change) => boolean;
 
-/** The bits of an action, as the protocol has them. */
+/** The protocol's bit for each action. */
 const actionBits: Readonly<Record<Change["kind"], number>> = {
   create: 1,
   update: 2,
   remove: 4,
 };
 
-/** Entries of one watch: each costs something at every change. */
+/** Maximum number of entries per watch. Each one is evaluated for every change. */
 const entriesMax = 100;
 
 type Condition = Exclude<keyof SelectBy, symbol>;
 type Test = (object: Tables[TableName], wanted: never) => boolean;
 
-/** Those that every kind of object knows. */
+/** The conditions that every object kind supports. */
 const commonTests = {
   id: ({ id }, wanted: string) => id === wanted,
   idPrefix: ({ id }, wanted: string) => id.startsWith(wanted),
@@ -52,11 +52,11 @@ const taskTests = {
   desiredState: (object, wanted: string) => (object as Tables["task"]).desiredState === wanted,
 } satisfies Readonly<Partial<Record<Condition, Test>>>;
 
-/** A filter that lets a change pass which one of the entries asks for. */
+/** Returns a filter that matches a change if any of the entries does. */
 export function compileFilter(entries: readonly WatchRequestWatchEntry[]): Outcome<EventFilter> {
-  if (entries.length === 0) return invalid("no kind of object is named; name at least one");
+  if (entries.length === 0) return invalid("no object kind was specified; specify at least one");
   if (entries.length > entriesMax) {
-    return invalid(`there are ${entries.length} entries, and at most ${entriesMax} are taken`);
+    return invalid(`the request has ${entries.length} entries; the limit is ${entriesMax}`);
   }
   const filters: EventFilter[] = [];
   for (const entry of entries) {
@@ -68,10 +68,10 @@ export function compileFilter(entries: readonly WatchRequestWatchEntry[]): Outco
 }
 
 function compileEntry({ kind, action, filters }: WatchRequestWatchEntry): Outcome<EventFilter> {
-  if (kind === "") return invalid("an entry names no kind of object");
+  if (kind === "") return invalid("an entry has no object kind");
   const known = Object.values(actionBits).reduce((sum, bit) => sum | bit, 0);
   if (action === 0 || (action & ~known) !== 0) {
-    return invalid(`${action} is no set of actions: add up 1 (create), 2 (update) and 4 (remove)`);
+    return invalid(`invalid action mask ${action}: combine 1 (create), 2 (update) and 4 (remove)`);
   }
   const table = tableNames.find((name) => name === kind && name !== "resource") ?? "resource";
   const tests = testsOf(table);
@@ -81,7 +81,8 @@ function compileEntry({ kind, action, filters }: WatchRequestWatchEntry): Outcom
     const [condition, ...others] = Object.entries(filter).filter(
       ([, value]) => value !== undefined,
     );
-    if (condition === undefined || others.length > 0) return invalid("a filter has no condition");
+    if (condition === undefined || others.length > 0)
+      return invalid("each filter must have exactly one condition");
     const [name, wanted] = condition;
     const test = Object.hasOwn(tests, name) ? tests[name] : undefined;
     if (test === undefined) return invalid(`${kind} objects cannot be filtered by ${name}`);
@@ -104,7 +105,7 @@ function testsOf(table: TableName): Readonly<Record<string, Test>> {
   const keyOf = (object: Tables[TableName]): string => toNameKey(nameOf(object) ?? "");
   return {
     ...commonTests,
-    // As the store's indexes have them, a task's derived name included.
+    // Names are matched as in the store's indexes, including a task's derived name.
     name: (object, wanted: string) => keyOf(object) === toNameKey(wanted),
     namePrefix: (object, wanted: string) => keyOf(object).startsWith(toNameKey(wanted)),
     ...(table === "node" ? nodeTests : {}),

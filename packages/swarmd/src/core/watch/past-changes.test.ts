@@ -49,10 +49,10 @@ test("what the log does not hold any more, or not yet, is refused with what to d
   };
   expect(refusalOf(3)).toEqual([
     "failed-precondition",
-    "requested index is unavailable due to compaction: read what there is, then watch from now on",
+    "requested index is unavailable due to compaction: list the current objects, then watch from the current version",
   ]);
   expect(refusalOf(15)).toEqual([
     "unavailable",
-    "this manager has not heard of version 15 yet; try again in a moment, or ask another manager",
+    "this manager has not heard of version 15 yet; try again in a moment, or use another manager",
   ]);
 });

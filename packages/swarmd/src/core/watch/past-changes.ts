@@ -4,17 +4,17 @@ import type { Replica } from "../replica/replica.ts";
 import { fromStoreAction } from "../store/actions.ts";
 import type { Changes } from "./watch-message.ts";
 
-/** How much of the log is read at a time, in bytes. */
+/** The amount of the log read per page, in bytes. */
 const pageBytes = 1024 * 1024;
 
-/** Some of what has happened since a version. */
+/** One page of the changes since a version. */
 export interface PastChanges {
   readonly changes: readonly Changes[];
-  /** The version to go on from; undefined when that was all. */
+  /** The version from which to continue, or undefined if there are no more changes. */
   readonly next: number | undefined;
 }
 
-/** Reads on in the log behind the entry `after`. */
+/** Reads the next page of changes after index `after`. */
 export function readPastChanges(
   log: Pick<Replica, "readApplied">,
   decodeEntry: (data: Uint8Array) => InternalRaftRequest,
@@ -22,11 +22,11 @@ export function readPastChanges(
 ): Outcome<PastChanges> {
   const entries = log.readApplied(after, pageBytes);
   if (entries === "compacted") {
-    const remedy = "read what there is, then watch from now on";
+    const remedy = "list the current objects, then watch from the current version";
     return refuse("failed-precondition", `${compacted}: ${remedy}`);
   }
   if (entries === "ahead") {
-    const remedy = "try again in a moment, or ask another manager";
+    const remedy = "try again in a moment, or use another manager";
     return refuse("unavailable", `this manager has not heard of version ${after} yet; ${remedy}`);
   }
   const changes = entries
@@ -35,5 +35,5 @@ export function readPastChanges(
   return succeed({ changes, next: entries.at(-1)?.index });
 }
 
-/** SwarmKit's words; its clients know them. */
+/** SwarmKit's message, which its clients recognize. */
 const compacted = "requested index is unavailable due to compaction";

@@ -5,13 +5,13 @@ import type { Change } from "../store/actions.ts";
 import type { StoreEvent, TableName, Tables } from "../store/types.ts";
 import type { EventFilter } from "./event-filter.ts";
 
-/** What one entry of the log changed. Those that are read from the log do not tell what was before. */
+/** The changes made by one log entry. Changes read back from the log do not include the old objects. */
 export interface Changes {
   readonly index: number;
   readonly events: readonly (Change | StoreEvent)[];
 }
 
-/** What a caller wants to hear, and how. */
+/** A client's watch filter and options. */
 export interface Watched {
   readonly filter: EventFilter;
   readonly includeOldObject: boolean;
@@ -23,7 +23,7 @@ const actions: Readonly<Record<Change["kind"], WatchActionKind>> = {
   remove: "WATCH_ACTION_REMOVE",
 };
 
-/** What a caller is told of an entry's changes; undefined when none is of interest to it. */
+/** Builds the message for an entry's changes. Returns undefined if none of them matches the filter. */
 export function toWatchMessage(
   { index, events }: Changes,
   { filter, includeOldObject }: Watched,
@@ -42,7 +42,7 @@ export function toWatchMessage(
   };
 }
 
-/** An object as clients may see it: without what is secret, as the Control API gives it. */
+/** Redacts confidential fields in the same way as the Control API. */
 function toObject(table: TableName, object: Tables[TableName]): AnyObject {
   if (table === "secret") return { secret: redactSecret(object as Tables["secret"]) };
   if (table === "cluster") return { cluster: redactCluster(object as Tables["cluster"]) };

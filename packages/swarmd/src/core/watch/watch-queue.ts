@@ -2,10 +2,10 @@ import type { WatchMessage } from "@swarmkit/proto/types";
 import type { Commit } from "../store/types.ts";
 import { toWatchMessage, type Watched } from "./watch-message.ts";
 
-/** Changes that may wait for a slow reader. They hold old states of objects that the store has let go. */
+/** Maximum number of changes queued for a slow reader. They keep old versions of objects in memory. */
 export const waitingChangesMax = 10_000;
 
-/** What one caller is to be told and has not read yet. */
+/** Buffers the messages that one client has not read yet. */
 export class WatchQueue {
   readonly #watched: Watched;
   readonly #messages: WatchMessage[] = [];
@@ -19,7 +19,7 @@ export class WatchQueue {
     return this.#waitingChanges;
   }
 
-  /** False when so much waits that the reader has to be given up. */
+  /** Queues a commit. Returns false if the queue has overflowed and the client must be disconnected. */
   add(commit: Commit): boolean {
     const message = toWatchMessage(commit, this.#watched);
     if (message === undefined) return true;
@@ -28,7 +28,7 @@ export class WatchQueue {
     return this.#waitingChanges <= waitingChangesMax;
   }
 
-  /** What has waited longest; undefined when nothing waits. */
+  /** Removes and returns the oldest message, or undefined if the queue is empty. */
   take(): WatchMessage | undefined {
     const message = this.#messages.shift();
     this.#waitingChanges -= message?.events.length ?? 0;

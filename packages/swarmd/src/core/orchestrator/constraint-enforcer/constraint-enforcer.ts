@@ -1,7 +1,6 @@
-// Rejects tasks whose node has changed under them: its labels or address no longer meet the
-// service's constraints, or its resources no longer suffice. The orchestrator then places them
-// anew. PAUSE and DRAIN are not its business: paused nodes keep what they have, drained ones are
-// emptied anyway. Reads nodes, tasks and services; writes Task.status.
+// Rejects tasks whose node has changed so that it no longer satisfies the service's constraints or has enough
+// resources. The orchestrator then replaces them. Paused nodes are skipped because they keep their tasks, and drained
+// nodes because they are emptied anyway. Reads nodes, tasks and services, and writes Task.status.
 import type { Node, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, meetsConstraints } from "@swarmkit/spec";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
@@ -52,7 +51,7 @@ function rejectMisplaced(store: Batch, nodeId: string, now: Millis): void {
   }
 }
 
-/** Older tasks have the first claim on the node's resources. */
+/** Older tasks have priority for the node's resources. */
 function findMisplaced(view: ReadView, node: Node): readonly Task[] {
   const allowance = new NodeAllowance(node.description?.resources);
   return view
@@ -63,8 +62,9 @@ function findMisplaced(view: ReadView, node: Node): readonly Task[] {
 }
 
 /**
- * Placed and wanted, and not over: SwarmKit rejected completed tasks for a long time. A global service's task that
- * waits for room on its node has none yet; in SwarmKit it costs a running one its place.
+ * Only tasks that are assigned, meant to run and not terminal are checked. Older SwarmKit releases also rejected
+ * completed tasks. A global task that is still waiting for room on its node holds no resources, whereas in SwarmKit it
+ * can displace a running task.
  */
 function isEnforceable({ desiredState, status }: Task): boolean {
   return (
@@ -76,8 +76,8 @@ function isEnforceable({ desiredState, status }: Task): boolean {
 }
 
 /**
- * The service's constraints count, not the task's: an update of nothing but constraints leaves
- * tasks alone whose nodes meet them, and with their old specs.
+ * Uses the service's constraints rather than the task's. An update that changes only constraints keeps tasks whose
+ * nodes satisfy them, and those tasks retain their old spec.
  */
 function isWellPlaced(view: ReadView, node: Node, task: Task): boolean {
   const spec = view.get("service", task.serviceId)?.spec.task ?? task.spec;

@@ -1,10 +1,10 @@
 import type { GenericResource, Resources, Task } from "@swarmkit/proto/types";
 
-/** What of a node's resources is not yet claimed by its tasks. */
+/** Tracks the resources of a node that its tasks have not yet claimed. */
 export class NodeAllowance {
   #nanoCpus: number;
   #memoryBytes: number;
-  /** Counts of discrete kinds, and 1 for each named unit (`kind\0value`). */
+  /** The count of each discrete resource kind, and 1 for each named resource (keyed `kind\0value`). */
   readonly #generic = new Map<string, number>();
 
   constructor(resources: Resources | undefined) {
@@ -16,8 +16,8 @@ export class NodeAllowance {
   }
 
   /**
-   * Takes what the task reserves; false, and nothing is taken, when it is not there. A kind that
-   * has changed from discrete to named, or back, is not there either.
+   * Claims the task's reservations. If they are not all available, claims nothing and returns false. A resource kind
+   * that changed between discrete and named counts as unavailable.
    */
   claim(task: Task): boolean {
     const nanoCpus = task.spec.resources?.reservations?.nanoCpus ?? 0;

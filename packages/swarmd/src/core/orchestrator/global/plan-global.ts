@@ -1,5 +1,5 @@
-// Global services and global jobs have one task on every node that meets their constraints. A plan
-// can be made for all nodes, or for one that has changed.
+// Plans global services and global jobs, which have one task on every node that satisfies their constraints. A plan can
+// cover all nodes or a single changed node.
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isJob, isOfThisRun, isWanted } from "@swarmkit/spec";
 import type { ReadView } from "../../store/types.ts";
@@ -15,14 +15,14 @@ import {
 } from "../service-plan.ts";
 import { isDone } from "../task-health.ts";
 
-/** A node, or what is left of it, with the service's tasks there. */
+/** A node, possibly already removed, and the service's tasks on it. */
 export interface Place {
   readonly nodeId: string;
   readonly node: Node | undefined;
   readonly tasks: readonly Task[];
 }
 
-/** Costs the number of nodes and of the service's tasks. */
+/** Runs in time linear in the number of nodes and the service's tasks. */
 export function findPlaces(view: ReadView, service: Service): readonly Place[] {
   const tasks = view.find("task", { by: "service", serviceId: service.id });
   const byNode = groupTasks(tasks, ({ nodeId }) => nodeId);
@@ -35,13 +35,13 @@ export function findPlaces(view: ReadView, service: Service): readonly Place[] {
   }));
 }
 
-/** Costs the number of tasks on the node. */
+/** Runs in time linear in the number of tasks on the node. */
 export function findPlace(view: ReadView, service: Service, nodeId: string): Place {
   const tasks = findInstanceTasks(view, { serviceId: service.id, slot: 0, nodeId });
   return { nodeId, node: view.get("node", nodeId), tasks };
 }
 
-/** What the service wants at these places (swarmkit manager/orchestrator/global and jobs/global). */
+/** Plans the service's tasks on the given nodes (swarmkit manager/orchestrator/global and jobs/global). */
 export function planGlobal(
   view: ReadView,
   service: Service,
@@ -56,7 +56,7 @@ export function planGlobal(
     const tasks = all.filter((task) => isOfThisRun(task, service));
     ended.push(...planSuperseded(all, service));
     const fitness = judgeNode(service, node);
-    // What a job has done stays done, whatever becomes of the node.
+    // A job that completed on a node is not run again, whatever happens to the node.
     if (tasks.some(isDone)) continue;
     if (fitness === "unfit") {
       if (node === undefined && !isJob(service.spec)) discarded.push(...tasks);

@@ -14,9 +14,9 @@ import { isDone } from "../task-health.ts";
 import { planSuperseded } from "./plan-superseded.ts";
 
 /**
- * A replicated job has a slot for each completion, from 0 on, and runs so many at a time (swarmkit
- * manager/orchestrator/jobs/replicated). A slot whose restarts are used up stays given up: SwarmKit
- * fills it again as soon as another task ends. Costs the number of the job's tasks.
+ * Plans a replicated job, which has one slot per completion, numbered from 0, and limits how many run concurrently
+ * (swarmkit manager/orchestrator/jobs/replicated). A slot that has exhausted its restart attempts stays failed, whereas
+ * SwarmKit refills it when another task finishes. Runs in time linear in the number of the job's tasks.
  */
 export function planReplicatedJob(
   view: ReadView,
@@ -26,7 +26,7 @@ export function planReplicatedJob(
   const tasks = view.find("task", { by: "service", serviceId: service.id });
   const slots = groupTasks(tasks, ({ slot }) => slot);
   const ended: Ending[] = [];
-  /** Slots that have a task, run or not, and need no other. */
+  /** Slots that need no new task, because their task is active or has finished for good. */
   const filled = new Set<number>();
   let running = 0;
   for (const [slot, all] of slots) {
@@ -50,8 +50,8 @@ export function planReplicatedJob(
 }
 
 /**
- * How long to wait until the end of a task leads to another plan: none for most jobs. To plan a very
- * large one takes a while, and with this it takes the leader a few hundredths of its time at most.
+ * Returns the delay between a task finishing and the next plan. It is zero for most jobs. Planning a very large job is
+ * slow, and the delay limits that work to a few percent of the leader's time.
  */
 export function replanDelay(service: Service): Millis {
   const completions = completionsOf(service);

@@ -4,9 +4,8 @@ import type { Ending } from "../service-plan.ts";
 import { isDone } from "../task-health.ts";
 
 /**
- * Of a job's tasks in one slot, or on one node, those that have no purpose: earlier runs go out of the
- * store, and where one task has completed no other is needed (a node that was given up may still report
- * that it has done the work).
+ * Finds a job's obsolete tasks in one slot or on one node. Tasks from earlier runs are removed. Once one task has
+ * completed, the others are shut down; this happens when a node that was considered lost later reports completion.
  */
 export function planSuperseded(tasks: readonly Task[], service: Service): readonly Ending[] {
   if (!isJob(service.spec)) return [];

@@ -12,8 +12,8 @@ import {
 import { isRecovering, orderByWorth, type Slot, slotNumber } from "./scale-down.ts";
 
 /**
- * A replicated service has its number of slots, the lowest that are free from 1 on (swarmkit
- * manager/orchestrator/replicated). Costs the number of the service's tasks.
+ * Plans a replicated service, which has one slot per replica. New slots take the lowest free numbers, starting at 1
+ * (swarmkit manager/orchestrator/replicated). Runs in time linear in the number of the service's tasks.
  */
 export function planReplicated(
   view: ReadView,
@@ -48,8 +48,8 @@ export function planReplicated(
   return {
     kept,
     added: [...added.values()],
-    // The whole slot goes, its history too: what SwarmKit leaves behind of a service that is never
-    // restarted counts as a slot when the service grows again.
+    // Remove the whole slot, including its history. SwarmKit keeps the history, and for a service that never restarts
+    // it then counts as an occupied slot when the service is scaled up again.
     ended: others
       .filter(([slot]) => live.has(slot))
       .map(([, tasks]) => ({ tasks, desired: "REMOVE" })),
@@ -57,7 +57,7 @@ export function planReplicated(
   };
 }
 
-/** By number. There may be 100,000, and numbers alone are sorted many times faster than slots. */
+/** Sorts slots by number. There may be 100,000, and sorting plain numbers is many times faster than sorting objects. */
 function inOrder(slots: ReadonlyMap<number, Slot>): readonly Slot[] {
   const ordered: Slot[] = [];
   for (const number of Float64Array.from(slots.keys()).sort()) {

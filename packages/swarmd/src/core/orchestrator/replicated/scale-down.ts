@@ -3,30 +3,30 @@ import { isTerminal, isWanted } from "@swarmkit/spec";
 import type { Millis } from "../../lib/time.ts";
 import { compareByCreation, statusTime } from "../../model/task-time.ts";
 
-/** The tasks that stand for one slot: at least one. */
+/** The current tasks of one slot. Never empty. */
 export type Slot = readonly Task[];
 
-/** A task that follows one that failed has to run for so long before its slot counts as one that runs. */
+/** How long the replacement of a failed task must run before its slot counts as healthy. */
 const recoveryMs: Millis = 30_000;
 
-/** How tasks end that nobody has told to. */
+/** The terminal states that a task reaches without being told to stop. */
 const endsByItself: ReadonlySet<TaskState> = new Set(["COMPLETE", "FAILED", "REJECTED"]);
 
-/** How slots do, the best first: one that recovers runs at this moment, and has failed shortly before. */
+/** Slot conditions, best first. A recovering slot is running now but failed recently. */
 const conditions = ["runs", "recovers", "does-not-run"] as const;
 
 interface Ranked {
   readonly slot: Slot;
-  /** Index in `conditions`. */
+  /** An index into `conditions`. */
   readonly condition: number;
-  /** Where the slot runs, or else is to run; empty without a node. */
+  /** The node on which the slot runs or is scheduled to run. Empty if it has none. */
   readonly nodeId: string;
 }
 
 /**
- * Slots in the order in which they are worth keeping. Those that run come first: whoever shrinks a service whose tasks
- * fail on some node wants to keep the others. Among them balance decides: each node's first slot comes before any
- * node's second. Then low numbers come first. SwarmKit puts balance first, and so it keeps what fails.
+ * Sorts slots by priority for being kept on scale-down. Running slots come first, so that scaling down a service whose
+ * tasks fail on some node keeps the working ones. Next, slots are spread across nodes: each node's first slot ranks
+ * above any node's second. Lower slot numbers break ties. SwarmKit prioritizes spreading, so it keeps failing slots.
  */
 export function orderByWorth(
   slots: readonly Slot[],
@@ -44,20 +44,20 @@ export function orderByWorth(
     placed.set(ranked.nodeId, place);
     return { ...ranked, place: ranked.nodeId === "" ? Number.MAX_SAFE_INTEGER : place };
   });
-  // The sort is stable, so slots that are alike in both keep the order from above.
+  // The sort is stable, so slots that tie on both keys keep their previous order.
   return byBalance
     .sort((left, right) => left.condition - right.condition || left.place - right.place)
     .map(({ slot }) => slot);
 }
 
-/** Number of a slot by its tasks. */
+/** Returns the slot number of a slot's tasks. */
 export function slotNumber(slot: Slot): number {
   return slot[0]?.slot ?? 0;
 }
 
 /**
- * True when the last task of a slot that ended did so by itself, and the one that runs now came later and has not run
- * for long: it may fail in the same way. `tasks` are all of the slot.
+ * Whether the slot's most recently terminated task stopped on its own and its replacement has not run for long, and so
+ * may fail in the same way. `tasks` must include all of the slot's tasks.
  */
 export function isRecovering(tasks: readonly Task[], now: Millis): boolean {
   const last = tasks

@@ -4,37 +4,37 @@ import type { ReadView } from "../../store/types.ts";
 import { findInstanceTasks, type Instance, instanceKey } from "../instance.ts";
 import { isStopping } from "../task-health.ts";
 
-/** A new task waits this long for its predecessors to stop (SwarmKit's TaskTimeout). */
+/** Maximum time that a new task waits for its predecessors to stop (SwarmKit's TaskTimeout). */
 const predecessorWaitMsMax = 60_000;
 
 export interface DelayedStart {
   readonly taskId: string;
   readonly instance: Instance;
-  /** Time from now until the task may be told to run. */
+  /** The minimum delay before the task is started. */
   readonly delayMs: Millis;
-  /** Whether tasks of the same instance that are told to stop have to have stopped first. */
+  /** Whether the instance's stopping tasks must have stopped first. */
   readonly waitsForStop: boolean;
 }
 
 interface PendingStart extends DelayedStart {
   readonly key: string;
   readonly notBefore: Millis;
-  /** The wait for others ends here; it runs from the start of the delay. */
+  /** When to stop waiting for predecessors. Measured from the start of the delay. */
   readonly giveUpAt: Millis;
 }
 
 /**
- * Tasks that are wanted READY until it is their turn to run: after a delay, and when the tasks that
- * they replace have stopped, or their node is lost, or a minute has passed. Not the one predecessor
- * is waited for, as in SwarmKit, but all tasks of the instance that are stopping: a second update
- * in a row does not run beside what the first has not stopped yet.
+ * Holds tasks at desired state READY until they can start: the delay has passed, and their predecessors have stopped,
+ * lost their node, or timed out after a minute. SwarmKit waits for only one predecessor. Here a task waits for all
+ * stopping tasks of its instance, so that back-to-back updates do not overlap with tasks that the first update has not
+ * stopped yet.
  */
 export class DelayedStarts {
   readonly #pending = new Map<string, PendingStart>();
   readonly #byInstance = new Map<string, Set<string>>();
   readonly #deadlines = new DeadlineQueue();
 
-  /** Puts a start in the queue, in place of an earlier one for the same task. */
+  /** Queues a start, replacing any earlier one for the same task. */
   add(start: DelayedStart, now: Millis): void {
     this.cancel(start.taskId);
     const key = instanceKey(start.instance);
@@ -65,7 +65,7 @@ export class DelayedStarts {
     if (siblings?.size === 0) this.#byInstance.delete(pending.key);
   }
 
-  /** A task of the instance, or its node, has changed: the wait may be over. */
+  /** Rechecks the instance's pending starts after one of its tasks or its node has changed. */
   wake(instance: Instance, now: Millis): void {
     for (const taskId of this.#byInstance.get(instanceKey(instance)) ?? []) {
       const pending = this.#pending.get(taskId);
@@ -73,7 +73,7 @@ export class DelayedStarts {
     }
   }
 
-  /** Takes out the tasks whose turn it is. */
+  /** Removes and returns the tasks that are ready to start. */
   takeReady(view: ReadView, now: Millis): readonly string[] {
     const ready: string[] = [];
     for (const taskId of this.#deadlines.takeDue(now)) {

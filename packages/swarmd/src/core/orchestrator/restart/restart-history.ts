@@ -4,24 +4,26 @@ import type { Millis } from "../../lib/time.ts";
 import { creationTime, statusTime } from "../../model/task-time.ts";
 import { type Instance, instanceKey } from "../instance.ts";
 
-/** Restarts remembered for one instance with a window; a policy that allows more has no limit. */
+/**
+ * Maximum number of restart times kept per instance. A windowed policy with a higher limit is effectively unlimited.
+ */
 const restartTimesMax = 10_000;
 
 interface InstanceHistory {
   readonly last: Task;
   readonly restarts: number;
-  /** When the replacements were made, oldest first; kept only for policies with a window. */
+  /** The creation times of the replacements, oldest first. Kept only for policies with a window. */
   readonly times: readonly Millis[];
 }
 
 /**
- * How often each instance was restarted: kept in the leader's memory, and made again from the tasks
- * themselves by the next leader. Instances whose policy sets no limit are not counted.
+ * Counts the restarts of each instance. The counts are kept in the leader's memory, and a new leader rebuilds them from
+ * the tasks. Instances whose restart policy has no limit are not counted.
  */
 export class RestartHistory {
   readonly #byService = new Map<string, Map<string, InstanceHistory>>();
 
-  /** Counts `replacement` as a restart. A new spec version, or run of a job, begins with a clean record. */
+  /** Counts `replacement` as a restart. A new spec version or job run resets the count. */
   record(instance: Instance, replacement: Task): void {
     const limit = restartAttemptsMax(replacement);
     if (limit === 0) return;
@@ -35,14 +37,14 @@ export class RestartHistory {
     instances.set(key, {
       last: replacement,
       restarts: (isSame ? known.restarts : 0) + 1,
-      // Older ones than the newest `limit` cannot change an answer.
+      // Only the latest `limit` times can affect the result.
       times: hasWindow
         ? [...earlier, creationTime(replacement)].slice(-Math.min(limit, restartTimesMax))
         : [],
     });
   }
 
-  /** True when the policy's limit leaves room for one more restart of this task. */
+  /** Whether the restart policy's limit allows another restart of this task. */
   hasAttemptLeft(instance: Instance, task: Task): boolean {
     const limit = restartAttemptsMax(task);
     const known = this.#byService.get(instance.serviceId)?.get(instanceKey(instance));
@@ -59,7 +61,7 @@ export class RestartHistory {
   }
 }
 
-/** True for tasks whose restarts count together. */
+/** Whether two tasks share a restart count. */
 export function isOfSameRun(left: Task, right: Task): boolean {
   return (
     left.specVersion?.index === right.specVersion?.index &&

@@ -1,5 +1,6 @@
-// Decides whether and when a task that ended, or lost its node, gets a successor, in its slot or, for
-// a global service, on its node. It writes only desired states and new tasks. What it remembers (restarts so far, starts to come) is made again at each leadership by `task-init.ts`.
+// Decides whether and when to replace a task that terminated or lost its node. The replacement uses the same slot or,
+// for a global service, the same node. Writes only desired states and new tasks. Each new leader rebuilds the restart
+// counts and pending starts in `task-init.ts`.
 import type { Service, Task } from "@swarmkit/proto/types";
 import {
   compareTaskStates,
@@ -33,10 +34,10 @@ export class RestartSupervisor {
   }
 
   /**
-   * Shuts the task down and, if its policy allows it, makes a successor that starts after the
-   * delay. `task` and `service` are what the transaction sees. A task whose own start is still
-   * delayed is left alone: it is looked at again when its delay is over, so that a task that cannot
-   * start (no such image) is not tried in a tight loop.
+   * Shuts the task down and, if its restart policy allows, creates a replacement that starts after the restart delay.
+   * `task` and `service` must come from the transaction. A task whose own start is still delayed is skipped and
+   * rechecked when the delay ends, so that a task that cannot start (a missing image, for example) is not retried in a
+   * tight loop.
    */
   restart(transaction: WriteTransaction, task: Task, service: Service, now: Millis): void {
     if (this.#starts.has(task.id) || !isWanted(task)) return;
@@ -59,24 +60,24 @@ export class RestartSupervisor {
     this.#starts.add({ taskId: successor.id, instance, delayMs, waitsForStop: true }, now);
   }
 
-  /** What the task's policy says about one more restart. */
+  /** Whether the task's restart policy allows another restart. */
   shouldRestart(task: Task, service: Service): boolean {
     const condition = restartCondition(task);
     if (condition === "NONE") return false;
-    // Of a job, to complete is the point.
+    // For a job, completion is success.
     const isDoneByCompleting = condition === "ON_FAILURE" || isJob(service.spec);
     if (isDoneByCompleting && task.status.state === "COMPLETE") return false;
     return this.#history.hasAttemptLeft(instanceOf(task, service), task);
   }
 
   /**
-   * Of an instance's tasks, those that stand for it: the wanted ones, or else the newest if it is
-   * over for good and not to be restarted. No tasks mean that the instance is dead. In a rollback
-   * nothing is over for good, so that it always ends in a service that runs. Tasks on their way out
-   * of the store stand for nothing.
+   * Returns an instance's current tasks: those meant to run or, if there are none, the newest task provided that it
+   * will not be restarted. An empty result means that the instance is dead. During a rollback, stopped tasks never
+   * count as current, so that the rollback always produces a running service. Tasks marked for removal never count
+   * either.
    */
   findStanding(tasks: readonly Task[], service: Service): readonly Task[] {
-    // Nearly all slots have one task, and large services have many slots.
+    // Avoid copying the array: almost every slot has one task, and large services have many slots.
     const wanted = tasks.every(isWanted) ? tasks : tasks.filter(isWanted);
     if (wanted.length > 0 || service.updateStatus?.state === "ROLLBACK_STARTED") return wanted;
     const newest = tasks
@@ -86,7 +87,7 @@ export class RestartSupervisor {
     return newest === undefined || this.shouldRestart(newest, service) ? [] : [newest];
   }
 
-  /** Has the task wanted RUNNING when its turn comes. */
+  /** Schedules the task's desired state to change to RUNNING once it is allowed to start. */
   delayStart(start: DelayedStart, now: Millis): void {
     this.#starts.add(start, now);
   }
@@ -95,7 +96,7 @@ export class RestartSupervisor {
     return this.#starts.has(taskId);
   }
 
-  /** Counts a task that another leader made as a restart. */
+  /** Counts a task created by a previous leader as a restart. */
   recordRestart(instance: Instance, replacement: Task): void {
     this.#history.record(instance, replacement);
   }
@@ -104,7 +105,7 @@ export class RestartSupervisor {
     this.#history.forgetService(serviceId);
   }
 
-  /** Takes notice of a task that stops and of a node that is lost: others may wait for it. */
+  /** Watches for stopped tasks and lost nodes, which delayed starts may be waiting for. */
   observe(event: StoreEvent, view: ReadView, now: Millis): void {
     if (this.#starts.isEmpty) return;
     if (event.table === "task") {
@@ -117,9 +118,9 @@ export class RestartSupervisor {
     }
   }
 
-  /** Starts the tasks whose turn it is. */
+  /** Starts the tasks that are due. */
   tick(store: Batch, now: Millis): void {
-    // A start that turns into a restart without delay is due at once.
+    // Loop, because a start can turn into a restart with no delay, which is due immediately.
     for (;;) {
       const ready = this.#starts.takeReady(store, now);
       if (ready.length === 0) return;
@@ -153,7 +154,7 @@ export class RestartSupervisor {
   }
 }
 
-/** True when the task's predecessor was told to stop and has done a job's work all the same. */
+/** Whether the task's predecessor completed the job even though it was told to stop. */
 function isDoneByOther(view: ReadView, task: Task, service: Service): boolean {
   if (task.jobIteration === undefined) return false;
   return findInstanceTasks(view, instanceOf(task, service)).some(
@@ -162,9 +163,9 @@ function isDoneByOther(view: ReadView, task: Task, service: Service): boolean {
 }
 
 /**
- * True when the task moves on account of its node. SwarmKit skips the delay for drained nodes only;
- * here also when the node is down or gone and the task had not ended by itself: the delay is there
- * against crash loops, and a lost node is none.
+ * Whether the task is being replaced because of its node, in which case the restart delay is skipped. SwarmKit skips it
+ * only for drained nodes. Here it is also skipped if the node is down or removed and the task had not terminated,
+ * because the delay exists to slow crash loops.
  */
 function isNodesFault(view: ReadView, task: Task): boolean {
   if (task.nodeId === "") return false;

@@ -16,9 +16,8 @@ export interface TaskInitOptions {
 }
 
 /**
- * Takes over the tasks that the last leader left: discards those whose service is gone, has delayed
- * starts go on where they were, and counts the restarts so far. Gives the ids of the tasks that
- * ended, or lost their node, and were not dealt with.
+ * Takes over the previous leader's tasks: discards those whose service is gone, resumes delayed starts, and rebuilds
+ * the restart counts. Returns the IDs of tasks that terminated or lost their node and still need a restart.
  */
 export function takeOverTasks(options: TaskInitOptions): readonly string[] {
   const { store, restarts, now } = options;
@@ -37,7 +36,7 @@ export function takeOverTasks(options: TaskInitOptions): readonly string[] {
         resumeStart(restarts, task, instanceOf(task, service), now);
       }
     }
-    // By numbers where it can be: there may be 100,000 slots.
+    // Use numeric keys where possible, since there may be 100,000 slots.
     const byInstance = groupTasks<number | string>(tasks, ({ slot, nodeId }) =>
       isGlobal(service.spec) ? nodeId : slot,
     );
@@ -50,7 +49,7 @@ export function takeOverTasks(options: TaskInitOptions): readonly string[] {
   return toRestart;
 }
 
-/** The delay began when the task was made; a clock that went back does not make it longer. */
+/** The delay runs from the task's creation. It is capped so that a clock that moved backward cannot extend it. */
 function resumeStart(
   restarts: RestartSupervisor,
   task: Task,
@@ -62,7 +61,7 @@ function resumeStart(
   restarts.delayStart({ taskId: task.id, instance, delayMs: left, waitsForStop: true }, now);
 }
 
-/** Of the newest task's spec version and run, every task but the first stands for a restart. */
+/** Among the tasks with the newest task's spec version and job run, each one after the first counts as a restart. */
 function countRestarts(
   restarts: RestartSupervisor,
   instance: Instance,

@@ -1,4 +1,4 @@
-// Removes what `docker run --rm` has made, once it has run. Reads services and tasks; removes services.
+// Removes services created by `docker run --rm` once their task has finished. Reads services and tasks.
 import { isTerminal } from "@swarmkit/spec";
 import type { Millis } from "../../lib/time.ts";
 import { goesWithItsTask } from "../../model/run-labels.ts";
@@ -6,12 +6,12 @@ import type { Component } from "../../store/component.ts";
 import type { Batch, Commit, ReadView } from "../../store/types.ts";
 import { mustWrite } from "../writes.ts";
 
-/** Whoever reads the container's output has it by then: it goes with the container. */
+/** Time allowed for clients to read the container's output, which is deleted with the container. */
 export const readingTimeMs: Millis = 10_000;
 
 export class RunReaper implements Component {
   readonly name = "run-reaper";
-  /** When services are to go, by their ids. */
+  /** When to remove each service, by service ID. */
   readonly #deadlines = new Map<string, Millis>();
 
   start(store: Batch, now: Millis): void {
@@ -28,7 +28,7 @@ export class RunReaper implements Component {
     for (const [id, deadline] of this.#deadlines) {
       if (deadline > now) continue;
       this.#deadlines.delete(id);
-      // It may have been started again.
+      // The container may have been started again.
       if (!hasRun(id, store)) continue;
       store.update((transaction) => {
         if (hasRun(id, transaction)) mustWrite(transaction.remove("service", id));

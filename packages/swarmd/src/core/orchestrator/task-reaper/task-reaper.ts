@@ -1,7 +1,6 @@
-// Takes tasks out of the store that nobody needs any more: those that are to be removed and have
-// stopped, and of each slot the oldest beyond the history that the swarm keeps. Works a little
-// later than it hears of them, so that many deletions share an entry. Reads tasks, services and the
-// cluster; removes tasks.
+// Deletes tasks that are no longer needed: those marked for removal that have stopped, and the oldest tasks of each
+// slot beyond the task history limit. Deletion is briefly delayed so that many deletions share one Raft entry. Reads
+// tasks, services and the cluster.
 import type { Cluster, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import type { Millis } from "../../lib/time.ts";
@@ -13,11 +12,11 @@ import { findInstanceTasks, type Instance, instanceKey, instanceOf } from "../in
 import { isDone } from "../task-health.ts";
 import { mustWrite } from "../writes.ts";
 
-/** Time between the first mark and the work. */
+/** The delay between marking the first task and deleting the batch. */
 const reaperDelayMs = 250;
-/** With more marks than this the work is done at once. */
+/** If more tasks than this are marked, they are deleted immediately. */
 export const reaperMarksMax = 1_000;
-/** Tasks kept by a swarm whose cluster object is not there yet. */
+/** The task history limit used before the cluster object exists. */
 const defaultRetention = 5;
 
 export class TaskReaper implements Component {
@@ -27,7 +26,7 @@ export class TaskReaper implements Component {
   #deadline: Millis | undefined;
 
   start(store: Batch, now: Millis): void {
-    // What the last leader had marked is not known: all that may be reaped is looked at.
+    // The previous leader's marks are lost, so scan all tasks.
     for (const task of store.find("task", { by: "all" })) this.#mark(task, false, store);
     this.#act(store);
     this.#arm(store, now);
@@ -51,7 +50,7 @@ export class TaskReaper implements Component {
 
   #mark(task: Task, isNew: boolean, view: ReadView): void {
     if (isRemovable(task)) this.#toRemove.add(task.id);
-    // A new task makes the history longer; one that is over may be what can be dropped.
+    // A new task lengthens the history, and a finished one may have become deletable.
     if (!isNew && !isHistory(task)) return;
     const service = view.get("service", task.serviceId);
     if (service === undefined) return;
@@ -73,7 +72,7 @@ export class TaskReaper implements Component {
     for (const taskId of this.#toRemove) {
       store.update((transaction) => {
         const task = transaction.get("task", taskId);
-        // Marks are older than the state: only what is still over is removed.
+        // The mark may be stale, so check again that the task is deletable.
         if (task === undefined || !(isRemovable(task) || isHistory(task))) return;
         mustWrite(transaction.remove("task", taskId));
       });
@@ -84,7 +83,7 @@ export class TaskReaper implements Component {
   }
 }
 
-/** To be removed without regard to history. */
+/** Whether the task can be deleted regardless of the history limit. */
 function isRemovable(task: Task): boolean {
   const { state } = task.status;
   if (state === "ORPHANED" && task.serviceId === "") return true;
@@ -93,16 +92,16 @@ function isRemovable(task: Task): boolean {
 }
 
 /**
- * Over, and known to be so: what has ended but is still wanted is not history before the
- * orchestrator has dealt with it, and SwarmKit's reaper may be faster there. A job counts by what
- * it has done.
+ * Whether the task is part of its instance's history. A terminated task that is still meant to run is excluded until
+ * the orchestrator has handled it, a race that SwarmKit's reaper can lose. Completed job tasks are excluded because
+ * they record the job's progress.
  */
 function isHistory(task: Task): boolean {
   if (isWanted(task) || isDone(task)) return false;
   return isTerminal(task.status.state) || compareTaskStates(task.status.state, "ASSIGNED") < 0;
 }
 
-/** The tasks of a slot (or node) that its service's history has no room for, oldest first. */
+/** Returns the tasks of a slot (or node) that exceed the history limit, oldest first. */
 function findSurplus(
   view: ReadView,
   instance: Instance,
@@ -116,12 +115,12 @@ function findSurplus(
   const surplus = tasks.length - retention;
   if (surplus <= 0) return [];
   const history = tasks.filter(isHistory).sort(compareByStatusTime);
-  // A slot with history only: its newest task says that the slot is not to be filled again.
+  // If the slot has only history, keep the newest task, which records that the slot must not be refilled.
   const reapable = history.length === tasks.length ? history.slice(0, -1) : history;
   return reapable.slice(0, surplus);
 }
 
-/** Enough history is kept to count restarts by, if they are limited. */
+/** If restarts are limited, keeps enough history to count them. */
 function retentionOf(service: Service, cluster: Cluster | undefined): number {
   const maxAttempts = service.spec.task.restart?.maxAttempts ?? 0;
   if (maxAttempts > 0) return maxAttempts + 1;

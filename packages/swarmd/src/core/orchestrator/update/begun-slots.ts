@@ -5,9 +5,9 @@ import { isSlotDirty, isTaskDirtyIn } from "../dirty-slots.ts";
 import { findInstanceTasks, instanceOf } from "../instance.ts";
 
 /**
- * The tasks with which an update has begun to replace older ones, and which do not run yet: whoever takes the update
- * over waits for them too. Without that each change of the leader, or of the number of replicas, would take another
- * slot, however few the update may take at a time (as in SwarmKit).
+ * Finds the replacement tasks that an update has created but that are not running yet, so that a resumed update waits
+ * for them. Otherwise every leader change or scaling operation would start another slot and exceed the update's
+ * parallelism, as it does in SwarmKit.
  */
 export function findBegun(
   view: ReadView,
@@ -18,7 +18,7 @@ export function findBegun(
     const [task] = tasks;
     if (task === undefined || compareTaskStates(task.status.state, "RUNNING") >= 0) return [];
     if (isSlotDirty(view, service, tasks)) return [];
-    // What was there before may be gone already, or be of a still older spec that was like this one.
+    // The replaced task may already be deleted, or may have an even older spec that matches the current one.
     const hadSlot = task.slot > 0 && task.slot <= (service.previousSpec?.replicated?.replicas ?? 0);
     const others = findInstanceTasks(view, instanceOf(task, service));
     return hadSlot || others.some((other) => isTaskDirtyIn(view, service, other)) ? [task] : [];

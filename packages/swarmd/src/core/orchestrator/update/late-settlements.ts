@@ -7,15 +7,15 @@ import { settleInstance } from "./settle-instance.ts";
 import { planUpdate } from "./update-plan.ts";
 
 /**
- * Slots of paused updates in which the old task runs and the new one has come to run. The new one has failed before, so
- * the old one stays until the new one has run for the time of monitoring. Otherwise a version that runs for a moment
- * would cost one healthy task after the other while its update is paused.
+ * Delays stopping the old task when both the old and the new task of a slot are running during a paused update. The new
+ * version has already failed once, so the old task is kept until the new one has run for the monitor period. Otherwise
+ * a version that runs only briefly would take down one healthy task after another while the update is paused.
  */
 export class LateSettlements {
-  /** By the ids of the new tasks. */
+  /** Keyed by the new task's ID. */
   readonly #deadlines = new DeadlineQueue();
 
-  /** To be called with a task that runs. */
+  /** Schedules the settlement for a task that is running. */
   add(service: Service, task: Task, now: Millis): void {
     const { monitorMs } = planUpdate(service);
     this.#deadlines.set(task.id, Math.max(now, statusTime(task) + monitorMs));

@@ -9,17 +9,17 @@ import { isStopping } from "../task-health.ts";
 import { shutDownOthers } from "./slot-tasks.ts";
 import { needsPlaceOf } from "./task-places.ts";
 
-/** So long a new task waits for other tasks of its service that are stopping. */
+/** Maximum time that a new task waits for other stopping tasks of its service. */
 const stopWaitMsMax: Millis = 60_000;
-/** Time between two looks at them. */
+/** The interval between checks on those tasks. */
 const lookEveryMs: Millis = 1_000;
 
-/** Undefined when there is nothing to do. */
+/** Whether the old task was stopped to make room, or when to check again. */
 export type Room = { readonly kind: "made" } | { readonly kind: "later"; readonly at: Millis };
 
 /**
- * For a start-first task that has found no node. Where it can only have the place of the task that it is to replace,
- * that one stops first after all: SwarmKit waits for ever.
+ * Handles a start-first task that cannot be scheduled. If it can only run where the task it replaces is running, that
+ * task is stopped first after all. SwarmKit waits forever in this case. Returns undefined if there is nothing to do.
  */
 export function makeRoom(
   store: Batch,
@@ -27,7 +27,7 @@ export function makeRoom(
   task: Task,
   now: Millis,
 ): Room | undefined {
-  // The scheduler has not looked for a node yet.
+  // The scheduler has not tried to place the task yet.
   if (task.status.err === "" || awaitedServicesOf(task).length > 0) return undefined;
   const others = findInstanceTasks(store, instanceOf(task, service)).filter(
     (other) => other.id !== task.id && isWanted(other),
@@ -35,7 +35,7 @@ export function makeRoom(
   if (!others.some((old) => needsPlaceOf(store, task, old))) return undefined;
   if (now < creationTime(task) + stopWaitMsMax) {
     const tasks = store.find("task", { by: "service", serviceId: service.id });
-    // One that the update has replaced before may be about to leave its place.
+    // A task that the update replaced earlier may be about to free its resources.
     if (tasks.some((other) => isStopping(store, other))) {
       return { kind: "later", at: now + lookEveryMs };
     }

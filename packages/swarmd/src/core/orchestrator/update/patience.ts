@@ -1,24 +1,27 @@
-// How long an update waits for a new task to run. SwarmKit waits for ever, and one task that finds no
-// node holds up the whole update.
+// Limits how long an update waits for a new task to start. SwarmKit waits forever, so one unschedulable task blocks the
+// whole update.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
 import { creationTime } from "../../model/task-time.ts";
 import { isPlaced } from "./task-places.ts";
 
-/** For a task without a node: time enough for room to come free, or for a machine to be added. */
+/** Timeout for a task to be scheduled. Long enough for resources to be freed or for a node to be added. */
 const placementWaitMsMax: Millis = 10 * 60_000;
 
-/** For a task to run, from its beginning: large images are pulled over slow lines meanwhile. */
+/** Timeout for a task to be running, measured from its creation. Long enough to pull a large image over a slow link. */
 const startWaitMsMax: Millis = 60 * 60_000;
 
 export class Patience {
-  /** When tasks were last seen to wait for other services: that says nothing about the new version. */
+  /**
+   * When each task was last seen waiting for its dependencies. That wait is not the new version's fault and does not
+   * count.
+   */
   readonly #heldAt = new Map<string, Millis>();
 
   /**
-   * When the update gives the task up. Both times are in the store, so that a new leader does not begin
-   * to wait anew; a task that an earlier update has left counts from the beginning of this one.
+   * Returns when the update stops waiting for the task. The timeout runs from the task's creation or the update's
+   * start, whichever is later. Both times are in the store, so a leader change does not restart it.
    */
   givesUpAt(task: Task, service: Service, now: Millis): Millis {
     if (awaitedServicesOf(task).length > 0) this.#heldAt.set(task.id, now);
@@ -32,10 +35,10 @@ export class Patience {
   }
 }
 
-/** Why it was given up, for the update's status. */
+/** Describes the timeout for the update's status message. */
 export function explainGivingUp(task: Task): string {
   const minutes = (isPlaced(task) ? startWaitMsMax : placementWaitMsMax) / 60_000;
-  const what = isPlaced(task) ? "it did not run" : "no node could take it";
+  const what = isPlaced(task) ? "the task did not start" : "no suitable node was found";
   const { err, message } = task.status;
   return `${what} within ${minutes} minutes (${err === "" ? message : err})`;
 }

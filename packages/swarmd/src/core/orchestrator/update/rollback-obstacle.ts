@@ -1,5 +1,5 @@
-// Why the tasks of a service's previous spec could not start. Objects that only that spec refers to may have been
-// removed since, and another service may have taken its ports.
+// Checks whether tasks of a service's previous spec could start. Objects that only that spec references may have been
+// removed, and another service may have taken its ports.
 import type { ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { needsIngress, nodeMatches, parseConstraints, wantedNetworks } from "@swarmkit/spec";
 import { taskReferences } from "../../model/task-references.ts";
@@ -8,10 +8,10 @@ import { findIngress } from "../../store/find-ingress.ts";
 import { findPortConflict } from "../../store/find-port-conflict.ts";
 import type { ReadView } from "../../store/types.ts";
 
-/** Constraints with these keys name one node. */
+/** Constraint keys that pin a service to one node. */
 const nodeKeys: ReadonlySet<string> = new Set(["node.id", "node.hostname"]);
 
-/** A clause for the update's status; undefined when the service can return to `spec`. */
+/** Returns the reason for the update's status message, or undefined if the service can roll back to `spec`. */
 export function findRollbackObstacle(
   view: ReadView,
   serviceId: string,
@@ -22,7 +22,7 @@ export function findRollbackObstacle(
     findMissingFile(view, spec.task) ??
     findMissingVolume(view, spec.task) ??
     findMissingNode(view, spec.task);
-  if (missing !== undefined) return `${missing} is gone`;
+  if (missing !== undefined) return `${missing} has been removed`;
   const conflict = findPortConflict(spec.endpoint, view, serviceId);
   if (conflict === undefined) return undefined;
   const { port, owner } = conflict;
@@ -45,7 +45,7 @@ function findMissingFile(view: ReadView, spec: TaskSpec): string | undefined {
   return config && `config ${config.configName}`;
 }
 
-/** A volume that is being deleted never comes back. One that is paused or drained can. */
+/** A volume that is being deleted counts as missing. A paused or drained one does not, since it can be reactivated. */
 function findMissingVolume(view: ReadView, spec: TaskSpec): string | undefined {
   const volumes = view.find("volume", { by: "all" }).filter(({ pendingDelete }) => !pendingDelete);
   const sources = new Set(volumes.flatMap(sourcesOf));

@@ -7,10 +7,10 @@ import { findInstanceTasks, instanceOf } from "../instance.ts";
 import { setDesiredState } from "../writes.ts";
 
 /**
- * To be called when a task has come to run: of a slot's tasks that run, one stays. This ends a
- * start-first replacement, also one whose updater is gone (the update is paused, the spec has
- * changed again, or the leader has). A task as the spec wants it stays alone; without one the
- * newest stays, and beside it what is still on its way.
+ * Called when a task starts running, to leave only one running task in its slot. This completes a start-first
+ * replacement, even if its updater is gone because the update was paused, the spec changed again or the leader changed.
+ * If an up-to-date task is running, all others are stopped. Otherwise the newest running task is kept, along with any
+ * tasks that are still starting.
  */
 export function settleInstance(store: Batch, service: Service, taskId: string): void {
   const task = store.get("task", taskId);

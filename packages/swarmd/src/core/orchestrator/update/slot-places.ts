@@ -8,21 +8,21 @@ import type { Slot, UpdateSlots } from "./update-slots.ts";
 import type { TaskChange } from "./watched-tasks.ts";
 
 /**
- * Which slots of an update have given up their place on a node, and who has it now. An update stops a task, and the room
- * that comes free may go to another one of the service that has waited longer. Then the update waits for that one, and
- * the slot that has lost its place waits without holding it up. However many change places, no more tasks are missing
- * than the update may take at a time.
+ * Tracks which slots of an update have freed capacity on a node, and which task took it. When an update stops a task,
+ * the freed capacity may go to another task of the service that has been pending longer. The update then waits for that
+ * task, and the slot that lost the capacity waits without blocking the update. However often this happens, the number
+ * of missing tasks never exceeds the update's parallelism.
  */
 export class SlotPlaces {
   readonly #slots: UpdateSlots;
-  /** Slots in work that have given up a place, and whose new tasks are not known to have one; the earliest first. */
+  /** In-progress slots that freed capacity and whose new tasks are not known to be scheduled, oldest first. */
   readonly #given = new Set<Slot>();
 
   constructor(slots: UpdateSlots) {
     this.#slots = slots;
   }
 
-  /** The slot has a new task to wait for. */
+  /** Records that the slot is waiting for a new task. */
   enter(view: ReadView, service: Service, slot: Slot, task: Task): void {
     this.#given.delete(slot);
     if (isWithoutPlace(view, service, task)) {
@@ -34,12 +34,12 @@ export class SlotPlaces {
     if (!isPlaced(task) && !others.some(isWanted)) this.#given.add(slot);
   }
 
-  /** The old task has made room for the new one, which has no node yet. */
+  /** Records that the old task was stopped to make room for the new one, which is not scheduled yet. */
   give(slot: Slot): void {
     this.#given.add(slot);
   }
 
-  /** A new leader finds out which of the places that the last one has given up are taken. */
+  /** Lets a new leader determine which capacity freed under the previous leader has since been taken. */
   resume(view: ReadView, service: Service, clean: readonly Task[]): void {
     for (const task of clean) {
       if (this.#given.size === 0) return;
@@ -48,14 +48,13 @@ export class SlotPlaces {
   }
 
   /**
-   * Takes notice of a task that has got its node. One that the update does not wait for may have a place that was given
-   * up: the successor of a task whose node was lost, or a task of a service that grows. True when the update waits for
-   * it from now on.
+   * Handles a task that was just scheduled. A task that the update is not tracking, such as a replacement for a task on
+   * a lost node or a new replica, may have taken freed capacity. Returns true if the update now waits for that task.
    */
   observe(view: ReadView, service: Service, change: TaskChange): boolean {
     const { task } = change;
     const instance = instanceOf(task, service);
-    // The nodes of a global service do not take each other's places.
+    // Tasks of a global service are tied to their nodes and cannot take each other's capacity.
     if (!hasBeenPlaced(change) || instance.nodeId !== "") return false;
     const known = this.#slots.get(instance);
     const isFollowed = known?.state.name === "waiting" || known?.state.name === "replacing";
@@ -64,7 +63,7 @@ export class SlotPlaces {
     return true;
   }
 
-  /** The new task of a slot has a node. */
+  /** Records that a slot's new task has been scheduled. */
   note(view: ReadView, slot: Slot, task: Task): void {
     this.#given.delete(slot);
     if (slot.state.name !== "waiting") return;
@@ -72,7 +71,10 @@ export class SlotPlaces {
     this.#slots.replace(slot, task.id);
   }
 
-  /** Somebody has the place that a slot in work has given up, if there is such a slot: it waits from now on. */
+  /**
+   * Moves the oldest slot that freed capacity to `waiting`, because another task took that capacity. Returns false if
+   * there is none.
+   */
   #pass(view: ReadView): boolean {
     for (const slot of this.#given) {
       this.#given.delete(slot);

@@ -6,8 +6,8 @@ import { setDesiredState } from "../writes.ts";
 import { isPlaced } from "./task-places.ts";
 
 /**
- * A task that is as the spec wants it and has not ended, if the slot has one: rather the one that
- * has come further (so a rollback keeps the task that never stopped running).
+ * Returns the slot's up-to-date, non-terminal task, if it has one. Prefers the most advanced task, so that a rollback
+ * keeps a task that never stopped running.
  */
 export function findReusable(
   view: ReadView,
@@ -24,7 +24,7 @@ export function findReusable(
     )[0];
 }
 
-/** Of a slot's tasks, all that are wanted but the kept one are told to stop. */
+/** Shuts down all of a slot's active tasks except `kept`. */
 export function shutDownOthers(
   transaction: WriteTransaction,
   tasks: readonly Task[],
@@ -36,8 +36,8 @@ export function shutDownOthers(
 }
 
 /**
- * Of a slot's tasks those that an earlier update has started first, and that still wait for a node. Nothing is lost with
- * them, and they would take the room of the newer version.
+ * Returns a slot's outdated start-first tasks that are still unscheduled. Stopping them loses nothing, and they would
+ * otherwise compete with the newer version for capacity.
  */
 export function findOvertaken(
   view: ReadView,

@@ -1,5 +1,5 @@
-// Which places the tasks of a service have on nodes, and what an update takes of them. A task without a node does not
-// run, so its slot loses nothing when it is replaced.
+// Determines whether a service's tasks occupy capacity on nodes, and whether an update frees any. An unscheduled task
+// is not running, so replacing it does not reduce availability.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted, meetsConstraints } from "@swarmkit/spec";
 import { hostPorts } from "../../model/host-ports.ts";
@@ -11,16 +11,16 @@ import { isNodeInvalid } from "../task-health.ts";
 import type { TaskChange } from "./watched-tasks.ts";
 
 /**
- * False for a task that waits for a node, or for room on its own if the service is global. One that was given up before it
- * had a node is SHUTDOWN, and has none.
+ * Whether the task has been scheduled. A global task is unscheduled while it waits for capacity on its node. A task
+ * abandoned before it was scheduled is SHUTDOWN but has no node.
  */
 export function isPlaced({ nodeId, status }: Task): boolean {
   return nodeId !== "" && compareTaskStates(status.state, "ASSIGNED") >= 0;
 }
 
 /**
- * True when no place was given up for the task: the one before it had none either, or has lost it with its node. An
- * update does not wait for such a task, since there may be no room for it whatever the version.
+ * Whether the task is unscheduled and no capacity was freed for it, because its predecessor was also unscheduled or
+ * lost its node. An update does not wait for such a task, since there may be no room for any version of it.
  */
 export function isWithoutPlace(view: ReadView, service: Service, task: Task): boolean {
   if (isPlaced(task)) return false;
@@ -28,14 +28,14 @@ export function isWithoutPlace(view: ReadView, service: Service, task: Task): bo
   return before !== undefined && hadNoPlace(view, before);
 }
 
-/** True when the task has got a place on a node although none was given up for it. */
+/** Whether the task was scheduled even though no capacity was freed for it. */
 export function hasGainedPlace(view: ReadView, service: Service, task: Task): boolean {
   if (!isPlaced(task)) return false;
   const before = findPredecessor(view, service, task);
   return before !== undefined && hadNoPlace(view, before);
 }
 
-/** True when the commit tells that the task has got its node. */
+/** Whether the change shows that the task was just scheduled. */
 export function hasBeenPlaced({ task, before }: TaskChange): boolean {
   return before !== undefined && !isPlaced(before) && isPlaced(task) && isWanted(task);
 }
@@ -52,9 +52,9 @@ function hadNoPlace(view: ReadView, task: Task): boolean {
 }
 
 /**
- * True when a new task can have the place of the old one, and not one beside it: they publish the same port of the host,
- * the node has all the replicas that it may have, or they share a volume that one task may use at a time. Whoever starts
- * the new task first would wait for ever.
+ * Whether a new task could run instead of the old one but not alongside it: they publish the same host port, the node
+ * is at its replica limit, or they share a volume that allows only one user. A start-first update would then wait
+ * forever.
  */
 export function needsPlaceOf(view: ReadView, task: Task, old: Task): boolean {
   const node = view.get("node", old.nodeId);
@@ -88,7 +88,7 @@ function sharesVolume(view: ReadView, { spec }: Task, old: Task): boolean {
   });
 }
 
-/** By `--replicas-max-per-node`. */
+/** Whether the node has reached the `--replicas-max-per-node` limit. */
 function isCountedOut(view: ReadView, task: Task, { nodeId }: Task): boolean {
   const max = task.spec.placement?.maxReplicas ?? 0;
   if (max === 0) return false;

@@ -287,15 +287,15 @@ test.each([
   world.report(world.wanted()[0]?.id ?? "", "FAILED");
   expect(world.service().updateStatus).toMatchObject({
     state: "PAUSED",
-    message: expect.stringContaining(`: it cannot be rolled back, since ${what} is gone`),
+    message: expect.stringContaining(`: cannot roll back because ${what} has been removed`),
   });
 });
 
 test.each([
-  ["data", undefined, "volume data is gone"],
-  ["data", { pendingDelete: true }, "volume data is gone"],
-  ["data", { spec: { annotations: { name: "other" } } }, "volume data is gone"],
-  ["group:fast", { spec: { group: "slow" } }, "every volume of group:fast is gone"],
+  ["data", undefined, "volume data has been removed"],
+  ["data", { pendingDelete: true }, "volume data has been removed"],
+  ["data", { spec: { annotations: { name: "other" } } }, "volume data has been removed"],
+  ["group:fast", { spec: { group: "slow" } }, "every volume of group:fast has been removed"],
   ["data", {}, undefined],
   ["data", { spec: { availability: "DRAIN" } }, undefined],
   ["group:fast", { spec: { group: "fast" } }, undefined],
@@ -318,7 +318,7 @@ test.each([
     expect(world.service().updateStatus).toMatchObject(
       why === undefined
         ? { state: "ROLLBACK_STARTED" }
-        : { state: "PAUSED", message: expect.stringContaining(`rolled back, since ${why}`) },
+        : { state: "PAUSED", message: expect.stringContaining(`roll back because ${why}`) },
     );
     expect(world.service().spec.task.container?.image).toBe(why === undefined ? old : "bad:1");
   },
@@ -338,7 +338,7 @@ test("a rollback to a spec that is pinned to an existing node starts", () => {
 });
 
 test.each([
-  ["INGRESS", "the ingress network is gone"],
+  ["INGRESS", "the ingress network has been removed"],
   ["HOST", "port 8080 is in use by service other"],
 ] as const)("an update is not rolled back to a port in %s mode when %s", (publishMode, why) => {
   const world = withUpdate({ failureAction: "ROLLBACK" });
@@ -353,7 +353,7 @@ test.each([
   world.report(world.wanted()[0]?.id ?? "", "FAILED");
   expect(world.service().updateStatus).toMatchObject({
     state: "PAUSED",
-    message: expect.stringContaining(`: it cannot be rolled back, since ${why}`),
+    message: expect.stringContaining(`: cannot roll back because ${why}`),
   });
 });
 
@@ -426,7 +426,7 @@ test("a new task that finds no node holds up its update for ten minutes, and the
     state: "PAUSED",
     message:
       `update paused due to failure or early termination of task ${task?.id}: ` +
-      "no node could take it within 10 minutes (created)",
+      "no suitable node was found within 10 minutes (created)",
   });
   expect(images(world).filter((image) => image === old)).toHaveLength(2);
 });
@@ -439,7 +439,7 @@ test("a new task may take an hour to run, so that slow pulls do no harm", () => 
   expect(world.service().updateStatus?.state).toBe("UPDATING");
   world.harness.advance(1);
   expect(world.service().updateStatus?.message).toMatch(
-    /: it did not run within 60 minutes \(.*\)$/,
+    /: the task did not start within 60 minutes \(.*\)$/,
   );
 });
 
@@ -447,7 +447,7 @@ test("an update that may fail goes on without such a task, and says so", () => {
   const world = anUnplaceable({ failureAction: "CONTINUE", order: "START_FIRST" });
   world.harness.advance(10 * minute);
   expect(world.service().updateStatus?.message).toMatch(
-    /^update goes on without task t\d+: no node could take it within 10 minutes/,
+    /^update continues without task t\d+: no suitable node was found within 10 minutes/,
   );
   world.harness.advance(11 * minute);
   expect(world.service().updateStatus?.state).toBe("COMPLETED");

@@ -6,27 +6,27 @@ import type {
 import { defaultUpdateConfig, fromDuration } from "@swarmkit/spec";
 import type { Millis } from "../../lib/time.ts";
 
-/** Added to the delay when it would outlast the time of monitoring (SwarmKit's constant). */
+/** If the delay is at least the monitor period, monitoring lasts for the delay plus this margin, as in SwarmKit. */
 const monitorMarginMs = 1_000;
 
-/** How one update goes about its work. */
+/** The effective settings of one update or rollback. */
 export interface UpdatePlan {
   readonly isRollback: boolean;
-  /** Slots worked on at a time; at least 1. */
+  /** The number of slots updated concurrently. At least 1. */
   readonly parallelism: number;
-  /** Pause of a worker between two slots. */
+  /** The delay after updating one slot before the next one starts. */
   readonly delayMs: Millis;
   readonly order: UpdateConfigUpdateOrder;
   readonly failureAction: UpdateConfigFailureAction;
-  /** A task that ends within this time of having run has failed the update. */
+  /** A task that terminates within this time after starting counts as an update failure. */
   readonly monitorMs: Millis;
-  /** Failures by dirty slots above which the failure action is taken; 0 to 1. */
+  /** The ratio of failures to updated slots above which the failure action is taken, from 0 to 1. */
   readonly maxFailureRatio: number;
 }
 
 /**
- * The plan of the service's update, or of its rollback while one is under way. A service without a
- * configuration gets the defaults; one with parallelism 0 has all its slots replaced at once.
+ * Returns the settings for the service's update, or for its rollback if one is in progress. Defaults apply if the
+ * service has no configuration. A parallelism of 0 replaces all slots at once.
  */
 export function planUpdate(service: Service): UpdatePlan {
   const isRollback = service.updateStatus?.state === "ROLLBACK_STARTED";

@@ -1,10 +1,11 @@
-// The slots of one update, and where each is on its way:
+// Tracks the state of each slot in one update:
 //
-//   queued → replacing (until the new task runs, has ended or is given up) → pausing (the delay) → done
+//   queued → replacing (until the new task runs, terminates or times out) → pausing (the delay) → done
 //        └─► waiting ─┘
 //
-// A slot that turns out to be clean when it is its turn goes from queued to done. One that gave up no place on a node
-// for its new task is waiting until that has one, and is not counted as in work: it costs the service nothing.
+// A slot that is already up to date when it is reached goes straight from queued to done. A slot that freed no capacity
+// is waiting until its new task is scheduled. It does not count toward parallelism, because it does not reduce
+// availability.
 import { assert } from "../../lib/assert.ts";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import type { Millis } from "../../lib/time.ts";
@@ -12,9 +13,9 @@ import { type Instance, instanceKey } from "../instance.ts";
 
 export type SlotState =
   | { readonly name: "queued" }
-  /** Its new task has no node, and the one before had none either. */
+  /** The new task is unscheduled, and so was its predecessor. */
   | { readonly name: "waiting"; readonly taskId: string }
-  /** Waits for this task to run. */
+  /** Waiting for this task to be running. */
   | { readonly name: "replacing"; readonly taskId: string }
   | { readonly name: "pausing"; readonly until: Millis }
   | { readonly name: "done" };
@@ -28,23 +29,23 @@ export interface Slot {
 type MutableSlot = Slot & { state: SlotState };
 
 export class UpdateSlots {
-  /** All that were ever added, by the keys of their instances. */
+  /** Every slot ever added, by instance key. */
   readonly #slots = new Map<string, MutableSlot>();
-  /** Those from `#next` on are queued, in the order in which they are to be updated. */
+  /** Slots in update order. Those from index `#next` onward are still queued. */
   readonly #queue: Slot[] = [];
   #next = 0;
-  /** Queued slots whose tasks wait without a node: they are replaced before the others, all at once. */
+  /** Queued slots whose tasks are unscheduled. They are replaced first, all at once. */
   #unplaced: Slot[] = [];
   #inWorkCount = 0;
   #waitingCount = 0;
-  /** When a slot in work is looked at: at the end of its pause, or to give its task up. */
+  /** When to check each in-progress slot: at the end of its delay, or when its task times out. */
   readonly #deadlines = new DeadlineQueue();
 
   get size(): number {
     return this.#slots.size;
   }
 
-  /** How many are being replaced or pause. */
+  /** The number of slots that are replacing or pausing. */
   get inWorkCount(): number {
     return this.#inWorkCount;
   }
@@ -57,7 +58,7 @@ export class UpdateSlots {
     return this.#slots.get(instanceKey(instance));
   }
 
-  /** Adds a slot that does not wait for its turn: the caller takes it up. */
+  /** Adds a slot without queuing it. The caller processes it immediately. */
   add(instance: Instance): Slot {
     const key = instanceKey(instance);
     const slot: MutableSlot = { instance, key, state: { name: "queued" } };
@@ -77,7 +78,7 @@ export class UpdateSlots {
     return slots;
   }
 
-  /** For a slot that was taken as one without a node and has got one: it has its turn like others. */
+  /** Moves a slot from the unscheduled list to the normal queue, because its task has since been scheduled. */
   requeue(slot: Slot): void {
     this.#queue.push(slot);
   }
@@ -87,17 +88,17 @@ export class UpdateSlots {
       const slot = this.#queue[this.#next];
       if (slot === undefined) return undefined;
       this.#next += 1;
-      // It may have been taken up before its turn.
+      // The slot may already have been processed out of order.
       if (slot.state.name === "queued") return slot;
     }
   }
 
-  /** The slots whose deadlines have come, each once. */
+  /** Removes and returns the slots whose deadlines have passed. */
   takeDue(now: Millis): readonly Slot[] {
     return this.#deadlines.takeDue(now).flatMap((key) => this.#slots.get(key) ?? []);
   }
 
-  /** It may be too early, never too late. */
+  /** The returned time can be too early, but never too late. */
   nextDeadline(): Millis | undefined {
     return this.#deadlines.next();
   }
@@ -110,7 +111,7 @@ export class UpdateSlots {
     this.#enter(slot, { name: "waiting", taskId });
   }
 
-  /** Has a slot that is being replaced looked at again. */
+  /** Schedules another check of a slot that is being replaced. */
   lookAt(slot: Slot, at: Millis): void {
     this.#deadlines.set(slot.key, at);
   }
@@ -127,7 +128,7 @@ export class UpdateSlots {
 
   #enter({ key }: Slot, state: SlotState): void {
     const slot = this.#slots.get(key);
-    assert(slot !== undefined, "only slots of this update change their states");
+    assert(slot !== undefined, "the slot does not belong to this update");
     this.#inWorkCount += Number(isInWork(state)) - Number(isInWork(slot.state));
     this.#waitingCount += Number(state.name === "waiting") - Number(slot.state.name === "waiting");
     slot.state = state;

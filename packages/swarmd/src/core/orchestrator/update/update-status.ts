@@ -1,5 +1,5 @@
-// The outcomes of an update as they are written into its service. Each function gets the service as
-// the transaction sees it, after its caller has made sure that the update is still the newest.
+// Writes an update's status to its service. Each function takes the service as read in the transaction. The caller must
+// have checked that the update is still current.
 import type { Service, UpdateStatus, UpdateStatusUpdateState } from "@swarmkit/proto/types";
 import { isUpdateUnderWay } from "@swarmkit/spec";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
@@ -7,16 +7,17 @@ import type { WriteTransaction } from "../../store/types.ts";
 import { updateService } from "../writes.ts";
 import { findRollbackObstacle } from "./rollback-obstacle.ts";
 
-/** A task that did not do what the update wants of it. */
+/** A task failure during an update. */
 export interface UpdateFailure {
   readonly taskId: string;
-  /** Given when the task has not ended, and so has no words of its own for it. */
+  /** Set if the task has not terminated, and so has no error message of its own. */
   readonly reason?: string;
   readonly now: Millis;
 }
 
 /**
- * Does nothing when the service has a status: a rollback, or an update taken over, goes on with it.
+ * Marks the update as started. Does nothing if the service already has a status, which a rollback or a resumed update
+ * keeps.
  */
 export function writeStarted(transaction: WriteTransaction, service: Service, now: Millis): void {
   if (service.updateStatus !== undefined) return;
@@ -38,7 +39,7 @@ export function writeCompleted(transaction: WriteTransaction, service: Service, 
   writeState(transaction, service, { state, message, completedAt: toTimestamp(now) });
 }
 
-/** Stops the update until the user decides. */
+/** Pauses the update until the user intervenes. */
 export function writePaused(
   transaction: WriteTransaction,
   service: Service,
@@ -51,7 +52,7 @@ export function writePaused(
 }
 
 /**
- * Restores the previous spec. The update pauses if the service has no previous spec, or if its tasks could not start.
+ * Restores the previous spec. Pauses the update instead if there is no previous spec, or if its tasks could not start.
  */
 export function writeRolledBack(
   transaction: WriteTransaction,
@@ -61,7 +62,7 @@ export function writeRolledBack(
   const { previousSpec } = service;
   const obstacle = previousSpec && findRollbackObstacle(transaction, service.id, previousSpec);
   if (previousSpec === undefined || obstacle !== undefined) {
-    const reason = obstacle && `it cannot be rolled back, since ${obstacle}`;
+    const reason = obstacle && `cannot roll back because ${obstacle}`;
     writePaused(transaction, service, reason === undefined ? failure : { ...failure, reason });
     return;
   }
@@ -79,7 +80,7 @@ export function writeRolledBack(
   });
 }
 
-/** Says of an update that goes on which task it does not wait for any more, if that is the failure. */
+/** If the failure is a timeout and the update continues, reports which task it has stopped waiting for. */
 export function writeGivenUp(
   transaction: WriteTransaction,
   service: Service,
@@ -88,11 +89,11 @@ export function writeGivenUp(
   const { updateStatus } = service;
   if (updateStatus === undefined || reason === undefined || !isUpdateUnderWay(service)) return;
   const isRollback = updateStatus.state === "ROLLBACK_STARTED";
-  const message = `${isRollback ? "rollback" : "update"} goes on without task ${taskId}: ${reason}`;
+  const message = `${isRollback ? "rollback" : "update"} continues without task ${taskId}: ${reason}`;
   writeState(transaction, service, { state: updateStatus.state, message });
 }
 
-/** SwarmKit's text, which clients show; the reason is ours. */
+/** Uses SwarmKit's message, which clients display, and appends the reason if there is one. */
 function explain(what: string, { taskId, reason }: UpdateFailure): string {
   const text = `${what} due to failure or early termination of task ${taskId}`;
   return reason === undefined ? text : `${text}: ${reason}`;

@@ -1,4 +1,4 @@
-// Keeps at most one updater for each service. Each orchestrator has a supervisor of its own.
+// Runs at most one updater per service. Each orchestrator has its own supervisor.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
@@ -31,9 +31,9 @@ export class UpdateSupervisor {
   }
 
   /**
-   * Has the slots brought to the service's spec, in the given order. An update to the same spec
-   * that is under way goes on, and takes on slots that it does not know; one to another spec ends. While the service is paused nothing is
-   * done. `service` is the newest; the tasks of each slot are those that stand for it.
+   * Updates the slots to the service's spec, in the given order. An update in progress for the same spec continues and
+   * adds any new slots, while one for a different spec is canceled. No slots are replaced while the update is paused.
+   * `service` must be the latest version, and each slot must list its current tasks.
    */
   update(store: Batch, service: Service, slots: readonly (readonly Task[])[], now: Millis): void {
     const dirty: DirtySlot[] = [];
@@ -54,7 +54,7 @@ export class UpdateSupervisor {
     }
     this.cancel(service.id);
     if (isUpdatePaused(service)) {
-      // The last leader may have had settlements to come.
+      // The previous leader may have had settlements pending.
       const doubles = slots.filter((tasks) => tasks.length > 1);
       for (const task of doubles.flat()) this.settle(store, service, task, now);
       return;
@@ -78,14 +78,14 @@ export class UpdateSupervisor {
     this.#arm(service.id, updater);
   }
 
-  /** To be called when a task has come to run: of a slot's tasks that run, one stays. */
+  /** Called when a task starts running, to leave only one running task in its slot. */
   settle(store: Batch, service: Service, task: Task, now: Millis): void {
     if (task.status.state !== "RUNNING") return;
     if (isUpdatePaused(service)) this.#lateSettlements.add(service, task, now);
     else settleInstance(store, service, task.id);
   }
 
-  /** Forgets the service's update; what it has begun stays as it is. */
+  /** Cancels the service's update, without undoing the changes that it has made. */
   cancel(serviceId: string): void {
     this.#updaters.delete(serviceId);
     this.#deadlines.delete(serviceId);

@@ -1,12 +1,12 @@
-// One rolling update of one service, to one spec: takes each dirty slot through the states of
-// `update-slots.ts`, at most `parallelism` of them at a time.
+// A rolling update of one service to one spec. Takes each outdated slot through the states in `update-slots.ts`, at
+// most `parallelism` slots at a time.
 //
-// Slots whose tasks wait without a node are replaced before the others, all at once, and the update does not wait for
-// them. So what room there is goes to the new version (`slot-places.ts`).
+// Slots with unscheduled tasks are replaced first, all at once, and the update does not wait for them. Any available
+// capacity therefore goes to the new version (see `slot-places.ts`).
 //
-// When all are done, failures are watched for a while longer, and then the update is complete. Slots are
-// looked at when it is their turn, so one that was scaled away or has become clean is passed over. A new
-// spec ends the updater: its successor takes over what it finds.
+// When all slots are done, the update monitors for failures for a while and then completes. Each slot is checked when
+// it is reached, so one that has been removed or is already up to date is skipped. A new spec ends the updater, and the
+// next updater resumes from the current state.
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isTerminal, isUpdatePaused, isWanted } from "@swarmkit/spec";
 import { isEqual } from "../../lib/equal.ts";
@@ -45,11 +45,11 @@ export interface UpdaterOptions {
 
 export interface DirtySlot {
   readonly instance: Instance;
-  /** False when its tasks wait without a node. */
+  /** False if the slot's tasks are unscheduled. */
   readonly isPlaced: boolean;
 }
 
-/** The newest state, the service in it, and the time. */
+/** The latest state, the service in that state, and the current time. */
 interface World {
   readonly store: Batch;
   readonly service: Service;
@@ -64,11 +64,11 @@ export class Updater {
   readonly #newTaskId: IdSource;
   readonly #slots = new UpdateSlots();
   readonly #places = new SlotPlaces(this.#slots);
-  /** The new tasks, also those whose slots are done. */
+  /** The update's new tasks, including those whose slots are done. */
   readonly #watched: WatchedTasks;
   readonly #patience = new Patience();
   #failures = 0;
-  /** Whether a task of the new version has come to run: until then the update waits for those without a node too. */
+  /** Whether any task of the new version has started. Until one has, the update also waits for unscheduled tasks. */
   #hasRun = false;
   #monitorUntil: Millis | undefined;
   #isOver = false;
@@ -83,8 +83,8 @@ export class Updater {
   }
 
   /**
-   * Waits for tasks that an earlier updater has made; to be called first. `clean` are the tasks that are as the spec
-   * wants them.
+   * Resumes waiting for the tasks that an earlier updater created. Must be called first. `clean` lists the tasks that
+   * are already up to date.
    */
   resume(store: Batch, begun: readonly Task[], clean: readonly Task[], now: Millis): void {
     const service = this.#findService(store);
@@ -101,7 +101,7 @@ export class Updater {
     }
   }
 
-  /** Takes on slots that are dirty; those that it has had already are passed over. */
+  /** Adds outdated slots to the update, skipping those that it already has. */
   include(dirty: readonly DirtySlot[]): void {
     for (const { instance, isPlaced } of dirty) {
       if (this.#slots.get(instance) !== undefined) continue;
@@ -110,18 +110,18 @@ export class Updater {
     }
   }
 
-  /** True when there is nothing left to do, for whatever reason. */
+  /** Whether the update has finished, for any reason. */
   get isOver(): boolean {
     return this.#isOver;
   }
 
-  /** Whether this update leads to what the service asks for now. */
+  /** Whether this update targets the service's current spec. */
   isFor(service: Service): boolean {
     const isRollback = service.updateStatus?.state === "ROLLBACK_STARTED";
     return isRollback === this.#plan.isRollback && isEqual(service.spec, this.#spec);
   }
 
-  /** Goes on as far as it can. */
+  /** Advances the update as far as possible. */
   run(store: Batch, now: Millis): void {
     const service = this.#findService(store);
     if (service === undefined) {
@@ -132,7 +132,7 @@ export class Updater {
     for (const slot of this.#slots.takeDue(now)) this.#look(world, slot);
     if (this.#isOver) return;
     this.#beginUnplaced(world);
-    // A slot may turn out to have failed as soon as it is taken up.
+    // A slot may fail as soon as it is started.
     while (!this.#isOver && this.#slots.inWorkCount < this.#plan.parallelism) {
       const slot = this.#slots.takeQueued();
       if (slot === undefined) break;
@@ -168,7 +168,7 @@ export class Updater {
     return earliest([this.#slots.nextDeadline(), this.#monitorUntil]);
   }
 
-  /** The service, as long as it still asks for what this update leads to. */
+  /** Returns the service, provided that this update is still current and not paused. */
   #findService(view: ReadView): Service | undefined {
     const service = view.get("service", this.#serviceId);
     return service !== undefined && this.isFor(service) && !isUpdatePaused(service)
@@ -176,7 +176,7 @@ export class Updater {
       : undefined;
   }
 
-  /** Looks at a slot whose time has come, or of which a task has changed. */
+  /** Checks a slot whose deadline has passed or whose tasks have changed. */
   #look(world: World, slot: Slot): void {
     if (this.#isOver) return;
     switch (slot.state.name) {
@@ -206,7 +206,7 @@ export class Updater {
     }
   }
 
-  /** Gives the slot its new task, if it still needs one. */
+  /** Creates the slot's new task, if it still needs one. */
   #begin(world: World, slot: Slot): void {
     const { store, service, now } = world;
     const { instance } = slot;
@@ -243,9 +243,9 @@ export class Updater {
   }
 
   /**
-   * Waits until the slot's new task runs or has ended (what comes after its end is for the restart
-   * supervisor). Where the task was moved before it could run, its successor is waited for:
-   * SwarmKit waits for the task that is not wanted any more.
+   * Waits until the slot's new task is running or has terminated. The restart supervisor handles anything after
+   * termination. If the task is replaced before it runs, this waits for the replacement, whereas SwarmKit keeps waiting
+   * for the abandoned task.
    */
   #follow(world: World, slot: Slot, taskId: string): void {
     const { store, service, now } = world;
@@ -256,8 +256,7 @@ export class Updater {
       return;
     }
     const end = task === undefined ? undefined : this.#watched.endOf(taskId);
-    // The state is ahead of the commits: whether the end is a failure is known when its commit
-    // comes.
+    // The state is ahead of the commits. Wait for the commit, which shows whether the termination was a failure.
     if (hasEnded && end === undefined) return;
     const successor = findReusable(store, service, findInstanceTasks(store, slot.instance));
     if (end === "by-itself" || successor === undefined) {
@@ -268,7 +267,7 @@ export class Updater {
     this.#awaitStart(world, slot, successor);
   }
 
-  /** Lets the slot pause once its new task runs, or has not run for too long. */
+  /** Starts the slot's delay once its new task is running or has timed out. */
   #awaitStart(world: World, slot: Slot, task: Task): void {
     const { store, service, now } = world;
     if (isPlaced(task)) this.#places.note(store, slot, task);
@@ -288,13 +287,13 @@ export class Updater {
       this.#slots.finish(slot);
       return;
     }
-    // Whatever becomes of it later is no second failure.
+    // Stop monitoring the task, so that it cannot count as a second failure.
     this.#watched.forget(task.id);
     this.#fail(store, { taskId: task.id, reason: explainGivingUp(task), now });
     if (!this.#isOver) this.#pause(slot, now);
   }
 
-  /** Gives when to look again whether the old task has to make room for the new one. */
+  /** Stops the old task if the new one needs its capacity. Returns when to check again. */
   #makeRoom({ store, service, now }: World, slot: Slot, task: Task): Millis {
     if (this.#plan.order === "STOP_FIRST" || isPlaced(task)) return Number.POSITIVE_INFINITY;
     const room = makeRoom(store, service, task, now);
@@ -320,7 +319,7 @@ export class Updater {
         writeGivenUp(transaction, service, failure);
         return;
       }
-      // A rollback that fails is not rolled back in its turn.
+      // A failed rollback is paused rather than rolled back again.
       if (failureAction === "ROLLBACK" && !isRollback) {
         writeRolledBack(transaction, service, failure);
       } else {

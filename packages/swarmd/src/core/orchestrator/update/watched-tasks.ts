@@ -2,7 +2,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted } from "@swarmkit/spec";
 import type { Millis } from "../../lib/time.ts";
 
-/** A change of a task as a commit tells it; `before` is absent for a new one. */
+/** A task change from a commit. `before` is undefined for a new task. */
 export interface TaskChange {
   readonly task: Task;
   readonly before: Task | undefined;
@@ -11,14 +11,14 @@ export interface TaskChange {
 type TaskEnd = "by-itself" | "as-told";
 
 interface WatchedTask {
-  /** When it came to run. */
+  /** When the task started running. */
   readonly startedAt?: Millis;
   readonly end?: TaskEnd;
 }
 
 /**
- * The new tasks of an update. One that ends by itself, before it ran or soon after, fails the update, and its slot may
- * be done by then.
+ * Monitors an update's new tasks. A task that terminates on its own before or soon after starting counts as a failure,
+ * even if its slot is already done.
  */
 export class WatchedTasks {
   readonly #monitorMs: Millis;
@@ -32,23 +32,23 @@ export class WatchedTasks {
     this.#tasks.set(taskId, {});
   }
 
-  /** Whatever becomes of the task from now on is no failure. */
+  /** Stops monitoring the task. */
   forget(taskId: string): void {
     this.#tasks.delete(taskId);
   }
 
-  /** To be called whenever the task is seen to run: the first time counts. */
+  /** Called whenever the task is seen running. Only the first time is recorded. */
   noteStart(taskId: string, now: Millis): void {
     const watched = this.#tasks.get(taskId);
     if (watched !== undefined) this.#tasks.set(taskId, { startedAt: now, ...watched });
   }
 
-  /** How the task has ended, by the commits seen so far. */
+  /** Returns how the task terminated, according to the commits seen so far. */
   endOf(taskId: string): TaskEnd | undefined {
     return this.#tasks.get(taskId)?.end;
   }
 
-  /** Takes in a commit's change of a task, and tells whether it fails the update. */
+  /** Records a committed task change, and returns whether it counts as an update failure. */
   observe({ task, before }: TaskChange, now: Millis): "failure" | "no-failure" {
     if (task.status.state === "RUNNING" && before !== undefined) this.noteStart(task.id, now);
     const watched = this.#tasks.get(task.id);

@@ -1,5 +1,5 @@
-// Rejects the tasks that use a volume which is being drained; the orchestrator then places others in
-// their stead. Reads volumes and tasks; writes Task.status.
+// Rejects tasks that use a volume that is being drained. The orchestrator then replaces them. Reads volumes and tasks,
+// and writes Task.status.
 import type { Task, Volume } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
@@ -29,7 +29,7 @@ export class VolumeEnforcer implements Component {
 
 function rejectUsers({ id, spec, publishStatus }: Volume, store: Batch, now: Millis): void {
   if (spec.availability !== "DRAIN") return;
-  // A volume's users are on the nodes that have it: the scheduler writes both at once.
+  // Only nodes to which the volume is published can have tasks that use it, because the scheduler writes both together.
   const tasks = publishStatus.flatMap(({ nodeId }) => store.find("task", { by: "node", nodeId }));
   for (const task of tasks) {
     if (!isUser(task, id)) continue;

@@ -161,7 +161,7 @@ describe.each([0, 1] as const)("what ends early, with manager %s as the leader:"
       (async () => {
         for await (const _ of reply.body) agent.close();
       })(),
-    ).rejects.toMatchObject({ code: "unavailable", message: /went away meanwhile$/ });
+    ).rejects.toMatchObject({ code: "unavailable", message: /disconnected during the request$/ });
   });
 
   test("a leader that leads no more ends the answer with an error", async () => {
@@ -172,7 +172,7 @@ describe.each([0, 1] as const)("what ends early, with manager %s as the leader:"
       (async () => {
         for await (const _ of reply.body) world.managers[leader].exchanges.stop();
       })(),
-    ).rejects.toMatchObject({ code: "unavailable", message: /leader changed meanwhile/ });
+    ).rejects.toMatchObject({ code: "unavailable", message: /swarm leader changed/ });
   });
 
   test("an engine that breaks off is no end of the answer", async () => {

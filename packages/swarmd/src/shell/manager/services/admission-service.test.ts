@@ -57,7 +57,7 @@ describe("an expired certificate", () => {
   test("with a key that the node has replaced since is worth nothing", async () => {
     await expect(renew(expired({ inMs: -60 * minuteMs }))).rejects.toMatchObject({
       code: "certificate-expired",
-      message: expect.stringContaining("has had a newer certificate since"),
+      message: expect.stringContaining("has since been issued a newer certificate"),
     });
   });
 

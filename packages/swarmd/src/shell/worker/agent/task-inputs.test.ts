@@ -48,6 +48,6 @@ test("what cannot be made rejects the task with the reason", async () => {
   const task = aTask({ spec: { container: { hostname: "{{.Nod}}" } } });
   await expect(expandTask(task, describeNode)).rejects.toMatchObject({
     code: "rejected",
-    message: expect.stringContaining("template in the host name"),
+    message: expect.stringContaining("template in the hostname"),
   });
 });
