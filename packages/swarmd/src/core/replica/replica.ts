@@ -1,58 +1,33 @@
 // One manager's copy of the replicated log: the Raft node, the group's membership, and the leadership state that the
-// manager acts on. Data to save and send is returned as Work, which log-machine.ts sequences.
+// manager acts on. Data to save and send is returned as Work, which log-machine.ts sequences. Committed entries
+// reach the host through applier.ts.
 //
 // All other methods may be called while a save is in progress. Their results go into the next Work.
 import type { RaftMember } from "@swarmkit/proto/types";
-import {
-  type ConfChange,
-  type ConfState,
-  type Entry,
-  type HardState,
-  isConfChangeV2,
-  type MemoryStorage,
-  type Message,
-  type ProposeResult,
-  type RaftId,
+import type {
+  ConfChange,
+  ConfState,
+  Entry,
+  HardState,
+  Message,
+  ProposeResult,
+  RaftId,
   RawNode,
-  type ReadIndexResult,
-  type ReadState,
-  type Ready,
-  type RefusalReason,
-  type Snapshot,
-  type SoftState,
-  type Status,
-  type TransferResult,
+  ReadIndexResult,
+  Ready,
+  RefusalReason,
+  Snapshot,
+  Status,
+  TransferResult,
 } from "@swarmkit/raft";
 import { assert } from "../lib/assert.ts";
-import type { Prng } from "../lib/prng.ts";
-import type { MembershipCodec } from "./codec.ts";
-import { Membership } from "./membership.ts";
+import { Applier, type ApplierOptions } from "./applier.ts";
+import type { Membership } from "./membership.ts";
 import { splitMessages, withVoter } from "./outgoing.ts";
-import type { ReplicaHost } from "./replica-host.ts";
+import { createRaftNode, type RaftNodeOptions } from "./raft-node.ts";
 import { findSnapshotFlaw } from "./snapshot-flaw.ts";
 
-/** Maximum size of the entries that are proposed but not yet applied, in bytes including overhead. */
-export const uncommittedBytesMax: number = 32 * 1024 * 1024;
-
-/** Maximum size of the entries in one message to a follower, in bytes, as in SwarmKit. */
-const appendBytesMax = 65_535;
-
-/** Maximum number of unacknowledged appends per follower, as in SwarmKit. */
-const inflightAppendsMax = 256;
-
-export interface ReplicaOptions {
-  readonly raftId: RaftId;
-  /** The persisted log, as read at startup. */
-  readonly storage: MemoryStorage;
-  /** The latest snapshot with its data, if any. The host is restored from it. */
-  readonly snapshot: Snapshot | undefined;
-  readonly host: ReplicaHost;
-  readonly codec: MembershipCodec;
-  readonly prng: Prng;
-  /** The election timeout, in ticks. */
-  readonly electionTicks: number;
-  /** The heartbeat interval, in ticks. */
-  readonly heartbeatTicks: number;
+export interface ReplicaOptions extends ApplierOptions, RaftNodeOptions {
   /** Called whenever there may be new work to take. */
   wake(): void;
 }
@@ -80,68 +55,28 @@ export type ReplicaProposal =
   | { readonly ok: true; readonly index: number }
   | { readonly ok: false; readonly reason: RefusalReason | "stopped" };
 
-/** A term in which this member is the leader. */
-interface Leadership {
-  readonly term: number;
-  /** The index of the term's first entry. */
-  readonly firstIndex: number;
-}
-
 export class Replica {
   readonly #options: ReplicaOptions;
   readonly #node: RawNode;
-  readonly #membership = new Membership();
-  #confState: ConfState;
-  #appliedIndex: number;
-  #appliedBytes = 0;
+  readonly #applier: Applier;
   #endIndex: number;
-  #softState: SoftState = { leader: undefined, role: "follower" };
-  #leadership: Leadership | undefined;
-  #isVisible = false;
   #isStopped = false;
-  #isRemoved = false;
   #savedTerm: number;
-  /** The term of the last applied entry. */
-  #appliedTerm = 0;
-  #reads: ReadState[] = [];
   #taken: { readonly work: Work; readonly ready: Ready } | undefined;
   #deferred: (() => void) | undefined;
   #deferredCount = 0;
 
   constructor(options: ReplicaOptions) {
-    const { raftId, storage, snapshot, prng, electionTicks, heartbeatTicks } = options;
     this.#options = options;
-    const { hardState, confState } = storage.initialState();
-    this.#appliedIndex = snapshot?.metadata.index ?? 0;
-    this.#confState = confState;
-    this.#savedTerm = hardState.term;
-    this.#node = new RawNode({
-      id: raftId,
-      electionTicks,
-      heartbeatTicks,
-      storage,
-      applied: this.#appliedIndex,
-      entryBytesMax: appendBytesMax,
-      inflightMessagesMax: inflightAppendsMax,
-      uncommittedBytesMax,
-      preVote: true,
-      checkQuorum: true,
-      lazyCommits: true,
-      removedBy: (entry) => this.#removedBy(entry),
-      prng,
-    });
-    this.#endIndex = storage.lastIndex();
+    this.#savedTerm = options.storage.initialState().hardState.term;
+    this.#node = createRaftNode(options);
+    this.#applier = new Applier(this.#node, options);
+    this.#endIndex = options.storage.lastIndex();
   }
 
   /** Restores the host from the snapshot. Must be called once, before any other method. */
   start(): void {
-    const { snapshot } = this.#options;
-    if (snapshot !== undefined) {
-      this.#restore(snapshot);
-      // Notify the host now, because the log after the snapshot may contain no membership change.
-      this.#options.host.membersChanged();
-      this.#tellRemoval();
-    }
+    this.#applier.start();
     this.#campaignAlone();
     this.#options.wake();
   }
@@ -150,7 +85,7 @@ export class Replica {
   stop(): void {
     if (this.#isStopped) return;
     this.#isStopped = true;
-    this.#endLeadership();
+    this.#applier.endLeadership();
   }
 
   /** This member's Raft ID. */
@@ -160,42 +95,42 @@ export class Replica {
 
   /** Whether this member is the leader and has applied all entries from earlier terms. */
   get isLeader(): boolean {
-    return this.#isVisible;
+    return this.#applier.isLeader;
   }
 
   /** The current leader, if known. */
   get leader(): RaftId | undefined {
-    return this.#softState.leader;
+    return this.#applier.softState.leader;
   }
 
   /** Whether the leader is known to have committed an entry in its term. It accepts no changes before that. */
   get hasLeaderCommitted(): boolean {
-    return this.leader !== undefined && this.#appliedTerm === this.#node.status().term;
+    return this.leader !== undefined && this.#applier.appliedTerm === this.#node.status().term;
   }
 
   /** The index of the last applied entry. */
   get appliedIndex(): number {
-    return this.#appliedIndex;
+    return this.#applier.appliedIndex;
   }
 
   /** The total size of the entry data applied since startup. */
   get appliedBytes(): number {
-    return this.#appliedBytes;
+    return this.#applier.appliedBytes;
   }
 
   /** The Raft configuration as of appliedIndex. */
   get confState(): ConfState {
-    return this.#confState;
+    return this.#applier.confState;
   }
 
   /** The group's current and former members. */
   get membership(): Omit<Membership, "apply" | "restore"> {
-    return this.#membership;
+    return this.#applier.membership;
   }
 
   /** Returns the leader's member record, if known. */
   leaderMember(): RaftMember | undefined {
-    return this.leader === undefined ? undefined : this.#membership.find(this.leader);
+    return this.leader === undefined ? undefined : this.#applier.membership.find(this.leader);
   }
 
   /** Returns the index of the last log entry, whether committed or not. */
@@ -208,10 +143,10 @@ export class Replica {
    * "compacted" if the log no longer reaches back that far, and "ahead" if this member has not reached that index.
    */
   readApplied(after: number, bytesMax: number): readonly Entry[] | "compacted" | "ahead" {
-    if (after > this.#appliedIndex) return "ahead";
-    if (after === this.#appliedIndex) return [];
+    if (after > this.#applier.appliedIndex) return "ahead";
+    if (after === this.#applier.appliedIndex) return [];
     const { storage } = this.#options;
-    return storage.entries(after + 1, this.#appliedIndex + 1, bytesMax);
+    return storage.entries(after + 1, this.#applier.appliedIndex + 1, bytesMax);
   }
 
   /** Returns the Raft node's status. */
@@ -283,7 +218,7 @@ export class Replica {
   step(message: Message): string | undefined {
     if (this.#isStopped) return undefined;
     const isNews =
-      message.type === "snapshot" && message.snapshot.metadata.index > this.#appliedIndex;
+      message.type === "snapshot" && message.snapshot.metadata.index > this.#applier.appliedIndex;
     const flaw = isNews ? findSnapshotFlaw(message.snapshot.data, this.#options) : undefined;
     if (flaw !== undefined) return flaw;
     this.#node.step(message);
@@ -322,9 +257,9 @@ export class Replica {
     const ready = this.#node.ready();
     const { entries, hardState, snapshot, mustSync } = ready;
     this.#endIndex = entries.at(-1)?.index ?? snapshot?.metadata.index ?? this.#endIndex;
-    const isLeading = (ready.softState ?? this.#softState).role === "leader";
+    const isLeading = (ready.softState ?? this.#applier.softState).role === "leader";
     const isTermSaved = hardState === undefined || hardState.term === this.#savedTerm;
-    const outgoing = ready.messages.map((message) => withVoter(message, this.#confState));
+    const outgoing = ready.messages.map((message) => withVoter(message, this.#applier.confState));
     const [early, messages] = splitMessages(outgoing, isLeading && isTermSaved);
     const work = { early, snapshot, entries, hardState, mustSync, messages };
     this.#taken = { work, ready };
@@ -338,23 +273,7 @@ export class Replica {
 
   /** Applies the committed entries to the host. */
   apply(work: Work): void {
-    const ready = this.#readyOf(work);
-    const { snapshot } = ready;
-    // Handle loss of leadership first, because the state cannot be replaced while proposals are in flight.
-    this.#noteRole(ready);
-    if (snapshot !== undefined) {
-      this.#options.storage.applySnapshot({ ...snapshot, data: new Uint8Array() });
-      this.#restore(snapshot);
-      this.#options.host.membersChanged();
-    }
-    const termBefore = this.#appliedTerm;
-    for (const entry of ready.committedEntries) this.#applyEntry(entry);
-    this.#reads.push(...ready.readStates);
-    this.#showLeadership();
-    const hasNewTerm = this.#appliedTerm !== termBefore;
-    if (ready.softState !== undefined || hasNewTerm) this.#options.host.leaderChanged();
-    this.#answerReads();
-    this.#tellRemoval();
+    this.#applier.apply(this.#readyOf(work));
   }
 
   /** Called when all of `work` is durable. */
@@ -409,102 +328,12 @@ export class Replica {
     return { ok: true, index: result.index };
   }
 
-  #restore(snapshot: Snapshot): void {
-    const { confState, index } = snapshot.metadata;
-    const { codec, host } = this.#options;
-    const parts = codec.splitSnapshot(snapshot.data, `the raft snapshot at entry ${index}`);
-    this.#membership.restore(parts.membership);
-    host.restoreSnapshot(parts.store, index);
-    this.#confState = confState;
-    this.#appliedIndex = index;
-    this.#appliedTerm = snapshot.metadata.term;
-  }
-
-  /** Must be called before the entries of the same Ready are applied. */
-  #noteRole({ softState, hardState, entries }: Ready): void {
-    if (softState !== undefined) this.#softState = softState;
-    const isLeading = this.#softState.role === "leader";
-    // Compare terms, because leadership can be lost and regained between two Readys.
-    const isSameTerm = hardState === undefined || hardState.term === this.#leadership?.term;
-    if (this.#leadership !== undefined && (!isLeading || !isSameTerm)) this.#endLeadership();
-    const last = entries.at(-1);
-    if (isLeading && this.#leadership === undefined && last !== undefined) {
-      this.#leadership = { term: last.term, firstIndex: last.index };
-    }
-  }
-
-  #applyEntry(entry: Entry): void {
-    this.#appliedIndex = entry.index;
-    this.#appliedTerm = entry.term;
-    this.#appliedBytes += entry.data.length;
-    if (entry.type !== "normal") this.#applyConfChange(entry);
-    else if (entry.data.length > 0) {
-      const { data, index, term } = entry;
-      this.#options.host.applyEntry({ data, index, term });
-    }
-  }
-
-  #applyConfChange(entry: Entry): void {
-    const { codec, host } = this.#options;
-    const change = codec.decodeConfChange(entry);
-    this.#membership.apply(change, codec.decodeMember);
-    this.#confState = this.#node.applyConfChange(change);
-    host.confChangeApplied(entry.index);
-    host.membersChanged();
-  }
-
-  /**
-   * Returns the member that an entry removes. V2 changes get no special handling, because SwarmKit never writes them.
-   */
-  #removedBy(entry: Entry): RaftId | undefined {
-    const change = this.#options.codec.decodeConfChange(entry);
-    if (isConfChangeV2(change) || change.type !== "remove-node") return undefined;
-    return change.nodeId;
-  }
-
-  /**
-   * Tells the host if this member was removed. A leader reveals a removal only once the others can continue alone, so
-   * the member can stop as soon as it sees it. All committed entries are applied first, because a recovery may add the
-   * member back.
-   */
-  #tellRemoval(): void {
-    const { raftId } = this;
-    const isOut = this.#membership.isRemoved(raftId) || this.#membership.isLeaving(raftId);
-    if (this.#isRemoved || !isOut) return;
-    if (this.#appliedIndex < this.#node.status().commit) return;
-    this.#isRemoved = true;
-    this.#options.host.removed();
-  }
-
-  /** Reports leadership to the host once all earlier entries are applied. */
-  #showLeadership(): void {
-    if (this.#isVisible || this.#leadership === undefined) return;
-    if (this.#appliedIndex < this.#leadership.firstIndex) return;
-    this.#isVisible = true;
-    this.#options.host.leadershipChanged(true);
-  }
-
-  #endLeadership(): void {
-    this.#leadership = undefined;
-    if (!this.#isVisible) return;
-    this.#isVisible = false;
-    this.#options.host.leadershipChanged(false);
-  }
-
-  #answerReads(): void {
-    if (this.#reads.length === 0) return;
-    const isDue = ({ index }: ReadState): boolean => index <= this.#appliedIndex;
-    const due = this.#reads.filter(isDue);
-    this.#reads = this.#reads.filter((read) => !isDue(read));
-    for (const { context } of due) this.#options.host.readReady(context);
-  }
-
   /**
    * A sole member campaigns immediately. There is no need to wait for the election timeout, since no other member could
    * win.
    */
   #campaignAlone(): void {
-    const { voters } = this.#confState;
+    const { voters } = this.#applier.confState;
     if (this.leader === undefined && voters.length === 1 && voters[0] === this.raftId) {
       this.#node.campaign();
     }

@@ -1,7 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
 import { createPrng } from "../../../core/lib/prng.ts";
-import { uncommittedBytesMax } from "../../../core/replica/replica.ts";
+import { uncommittedBytesMax } from "../../../core/replica/raft-node.ts";
 import type { AppliedEntry } from "../../../core/replica/replica-host.ts";
 import { type CancelTimer, systemClock } from "../../base/clock.ts";
 import type { RaftDriverOptions } from "./raft-driver.ts";
