@@ -108,8 +108,13 @@ export class Volumes implements NodeResource {
     const held = this.#held.get(volume.id);
     if (held === undefined) {
       this.#held.set(volume.id, {
-        ...{ volume, isWanted, call: undefined, path: undefined },
-        ...{ failureCount: 0, retryAt: undefined, message: undefined },
+        volume,
+        isWanted,
+        call: undefined,
+        path: undefined,
+        failureCount: 0,
+        retryAt: undefined,
+        message: undefined,
       });
     } else if (held.isWanted !== isWanted) {
       Object.assign(held, { volume, isWanted, failureCount: 0, retryAt: undefined });

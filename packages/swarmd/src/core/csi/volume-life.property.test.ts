@@ -109,7 +109,9 @@ class World {
     this.#manager = manager;
     const run = (calls: readonly VolumeCall[]): void => void this.#calls.push(...calls);
     const world = (store: VolumeWorld["store"]): VolumeWorld => ({
-      ...{ committed: this.#harness.view, store, now: this.#harness.now },
+      committed: this.#harness.view,
+      store,
+      now: this.#harness.now,
     });
     return [
       new Scheduler(),

@@ -42,7 +42,9 @@ test("Docker's engine hears of its node's place on a network before a container 
   for (const [streamId, nodeId] of ["d1", "n1"].entries()) {
     streams.open({ nodeId, streamId, sessionId: "" }, harness.view, testEpoch - 1000);
     const object = aTask({
-      ...{ id: `t-${nodeId}`, nodeId, status: { state: "ASSIGNED" } },
+      id: `t-${nodeId}`,
+      nodeId,
+      status: { state: "ASSIGNED" },
       spec: { attachment: { containerId: "c" } },
     });
     const event = { table: "task", kind: "create", object } as const;

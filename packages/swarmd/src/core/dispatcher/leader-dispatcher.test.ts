@@ -16,7 +16,10 @@ class World {
   readonly effects: DispatcherEffects[] = [];
   #reads: ((fresh: Outcome<ReadView>) => void)[] = [];
   readonly dispatcher = new LeaderDispatcher({
-    ...{ ids: () => "session-1", prng: () => 0.5, leaderId: "manager-1", now: () => testEpoch },
+    ids: () => "session-1",
+    prng: () => 0.5,
+    leaderId: "manager-1",
+    now: () => testEpoch,
     store: {
       view: () => this.harness.view,
       batch: (run) => {

@@ -9,7 +9,8 @@ const startedAt = 1000;
 
 function make(count: number): readonly StoreEvent[] {
   return Array.from({ length: count }, () => ({
-    ...{ table: "task", kind: "create" },
+    table: "task",
+    kind: "create",
     object: aTask({ nodeId: "", status: { state: "NEW" } }),
   }));
 }
@@ -17,7 +18,9 @@ function make(count: number): readonly StoreEvent[] {
 function become(count: number, init: Partial<Task>): readonly StoreEvent[] {
   const old = aTask({ nodeId: "", status: { state: "PENDING" } });
   return Array.from({ length: count }, () => ({
-    ...{ table: "task", kind: "update", old },
+    table: "task",
+    kind: "update",
+    old,
     object: { ...old, ...init },
   }));
 }

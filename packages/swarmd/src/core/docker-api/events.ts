@@ -138,7 +138,15 @@ function describeAgain({
 
 /** Filter keys that match a prefix of the ID or name, regardless of the event type. */
 const prefixKeys = [
-  ...["container", "plugin", "volume", "network", "node", "service", "secret", "config", "daemon"],
+  "container",
+  "plugin",
+  "volume",
+  "network",
+  "node",
+  "service",
+  "secret",
+  "config",
+  "daemon",
 ];
 /** Actions that can have a suffix, such as `exec_create: ls`. */
 const openActions = ["health_status", "exec_create", "exec_start", "exec_die"];

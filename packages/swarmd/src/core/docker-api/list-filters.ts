@@ -62,8 +62,20 @@ export function toNodeFilters(filters: Filters): Outcome<Partial<ListNodesReques
 const taskStates: ReadonlyMap<string, TaskState> = new Map(
   (
     [
-      ...["NEW", "PENDING", "ASSIGNED", "ACCEPTED", "PREPARING", "READY", "STARTING", "RUNNING"],
-      ...["COMPLETE", "SHUTDOWN", "FAILED", "REJECTED", "REMOVE", "ORPHANED"],
+      "NEW",
+      "PENDING",
+      "ASSIGNED",
+      "ACCEPTED",
+      "PREPARING",
+      "READY",
+      "STARTING",
+      "RUNNING",
+      "COMPLETE",
+      "SHUTDOWN",
+      "FAILED",
+      "REJECTED",
+      "REMOVE",
+      "ORPHANED",
     ] as readonly TaskState[]
   ).map((state) => [state.toLowerCase(), state]),
 );

@@ -124,8 +124,14 @@ function toPlace(
 ): readonly CarriedEndpoint[] {
   if (network === undefined || address === undefined || isLocal(network)) return [];
   const nobody = {
-    ...{ taskId: "", serviceId: "", taskName: "", takesCallers: false, tunnelKey: "" },
-    ...{ mac: "", aliases: [], byGossip: false },
+    taskId: "",
+    serviceId: "",
+    taskName: "",
+    takesCallers: false,
+    tunnelKey: "",
+    mac: "",
+    aliases: [],
+    byGossip: false,
   };
   const id = placeId(owner, network.id);
   const state = "REACHABLE";

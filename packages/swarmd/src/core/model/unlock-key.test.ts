@@ -54,13 +54,19 @@ describe("what a manager does about its key when the cluster changes", () => {
 
   test("locks, changes the key and unlocks when the cluster is newer", () => {
     expect(decideKeyUpdate(unlocked, lockedBy(key, 6))).toEqual({
-      ...{ kind: "rotate", isLocking: true, next: { key, version: 6 } },
+      kind: "rotate",
+      isLocking: true,
+      next: { key, version: 6 },
     });
     expect(decideKeyUpdate(locked, lockedBy(otherKey, 6))).toEqual({
-      ...{ kind: "rotate", isLocking: false, next: { key: otherKey, version: 6 } },
+      kind: "rotate",
+      isLocking: false,
+      next: { key: otherKey, version: 6 },
     });
     expect(decideKeyUpdate(locked, lockedBy(undefined, 6))).toEqual({
-      ...{ kind: "rotate", isLocking: false, next: { key: undefined, version: 6 } },
+      kind: "rotate",
+      isLocking: false,
+      next: { key: undefined, version: 6 },
     });
   });
 
@@ -72,7 +78,8 @@ describe("what a manager does about its key when the cluster changes", () => {
 
   test("refuses two keys of one version", () => {
     expect(decideKeyUpdate(locked, lockedBy(otherKey, 5))).toEqual({
-      ...{ kind: "conflict", version: 5 },
+      kind: "conflict",
+      version: 5,
     });
   });
 });

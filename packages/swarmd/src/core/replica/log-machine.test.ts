@@ -10,7 +10,10 @@ const heartbeat: Message = { type: "heartbeat", ...envelope, commit: 0, context:
 const answer: Message = { type: "vote-response", ...envelope, granted: true };
 
 const entry = (index: number): Entry => ({
-  ...{ type: "normal", index, term: 1, data: new Uint8Array() },
+  type: "normal",
+  index,
+  term: 1,
+  data: new Uint8Array(),
 });
 
 const snapshotAt = (index: number): Snapshot => ({
@@ -61,8 +64,13 @@ class Log {
   /** The replica has this to save and send. */
   has(work: Partial<Work>): void {
     this.#works.push({
-      ...{ early: [], snapshot: undefined, entries: [], hardState: undefined },
-      ...{ mustSync: true, messages: [], ...work },
+      early: [],
+      snapshot: undefined,
+      entries: [],
+      hardState: undefined,
+      mustSync: true,
+      messages: [],
+      ...work,
     });
   }
 

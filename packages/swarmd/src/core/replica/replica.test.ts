@@ -32,8 +32,14 @@ class Member implements ReplicaHost {
     storage.append(entries);
     storage.setHardState(hardState);
     this.replica = new Replica({
-      ...{ raftId, storage, snapshot: undefined, host: this, codec: replicaCodec },
-      ...{ prng: createPrng(Number(raftId)), electionTicks: 10, heartbeatTicks: 1 },
+      raftId,
+      storage,
+      snapshot: undefined,
+      host: this,
+      codec: replicaCodec,
+      prng: createPrng(Number(raftId)),
+      electionTicks: 10,
+      heartbeatTicks: 1,
       wake: () => undefined,
     });
     this.replica.start();

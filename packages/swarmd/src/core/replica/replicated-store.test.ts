@@ -249,8 +249,10 @@ describe("writes that come while the log saves", () => {
     log.takeWork();
     expect(log.entries).toHaveLength(1);
     expect((await Promise.all(writes)).map((outcome) => outcome.ok || outcome.code)).toEqual([
-      ...["unavailable", "unavailable"],
-      ...["not-leader", "not-leader"],
+      "unavailable",
+      "unavailable",
+      "not-leader",
+      "not-leader",
     ]);
   });
 });

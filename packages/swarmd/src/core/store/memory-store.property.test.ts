@@ -27,7 +27,11 @@ const tasks = fc
   })
   .map(({ id, serviceId, nodeId, slot, name, state, desired }) =>
     aTask({
-      ...{ id, serviceId, nodeId, slot, desiredState: desired },
+      id,
+      serviceId,
+      nodeId,
+      slot,
+      desiredState: desired,
       annotations: { name },
       status: { state },
     }),
