@@ -98,7 +98,7 @@ class Crowd {
   /** One turn of the manager's event loop: timers, all heartbeats that have come, some sessions. */
   #work(share: number): void {
     if ((this.#table.nextDeadline() ?? Infinity) <= this.now) {
-      for (const nodeId of this.#table.takeSilent(this.now, periodMs)) {
+      for (const nodeId of this.#table.takeExpired(this.now, periodMs)) {
         this.#table.end(nodeId);
         this.downCount += 1;
       }
@@ -121,7 +121,7 @@ class Crowd {
     const input = isKnown
       ? ({
           type: "heartbeat-answered",
-          periodMs: this.#table.beat(nodeId, periodMs, this.now),
+          periodMs: this.#table.recordHeartbeat(nodeId, periodMs, this.now),
         } as const)
       : ({ type: "failed", code: "not-found", message: "node not registered" } as const);
     this.#perform(agent, session.step({ ...input, epoch }, this.now));
@@ -138,7 +138,7 @@ class Crowd {
       this.#perform(agent, session.step(input, this.now));
       return;
     }
-    this.#table.beat(nodeId, periodMs, this.now);
+    this.#table.recordHeartbeat(nodeId, periodMs, this.now);
     const message = {
       ...{ sessionId: opened.value.id, node: undefined, managers },
       ...{ networkBootstrapKeys: [], RootCA: new Uint8Array() },

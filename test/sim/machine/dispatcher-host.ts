@@ -122,8 +122,8 @@ export class DispatcherHost {
   #perform(effects: DispatcherEffects): void {
     for (const effect of effects) {
       const stream = this.#streams.get(effect.streamId);
-      assert(effect.kind !== "ask-driver", "no secret of the simulator has a driver");
-      assert(effect.kind !== "copy-found", "no machine of the simulator is a copy of another");
+      assert(effect.kind !== "request-secret", "no secret of the simulator has a driver");
+      assert(effect.kind !== "clone-found", "no machine of the simulator is a copy of another");
       if (stream === undefined) continue;
       if (effect.kind === "close") this.#streams.delete(effect.streamId);
       this.#manager.sendOnStream(stream, effect.kind === "close" ? undefined : effect.message);

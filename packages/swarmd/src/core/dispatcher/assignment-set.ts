@@ -10,7 +10,7 @@ import type { ReadView } from "../store/types.ts";
 import { Dependencies, referencesOf, secretsOf } from "./dependencies.ts";
 import { DriverSecrets } from "./driver-secrets.ts";
 import { removedTask } from "./removed-objects.ts";
-import { isForAgent, isWorthSending } from "./task-news.ts";
+import { isForAgent, isWorthSending } from "./task-updates.ts";
 import { VolumeAssignments } from "./volume-assignments.ts";
 
 /**
@@ -59,7 +59,7 @@ export class AssignmentSet {
 
   /** Records a change to one of this node's tasks. */
   note(task: Task): void {
-    if (this.#isNews(task)) this.#noted.add(task.id);
+    if (this.#needsSending(task)) this.#noted.add(task.id);
   }
 
   noteRemoved(taskId: string): void {
@@ -89,7 +89,7 @@ export class AssignmentSet {
     return areAllReady;
   }
 
-  #isNews(task: Task): boolean {
+  #needsSending(task: Task): boolean {
     if (!isForAgent(task)) return false;
     const sent = this.#sent.get(task.id);
     if (sent === undefined) return true;

@@ -3,7 +3,7 @@ import type { AssignmentsMessage, DeepPartial, Task } from "@swarmkit/proto/type
 import { describe, expect, it } from "vitest";
 import { aNode, aTask } from "../../testing/builders.ts";
 import { DispatcherWorld } from "../../testing/dispatcher-world.ts";
-import { assignmentChangesMax, batchWaitMsMax, batchWaitMsMin, rushTasksMin } from "./limits.ts";
+import { assignmentChangesMax, batchWaitMsMax, batchWaitMsMin, burstTasksMin } from "./limits.ts";
 
 class Agent {
   readonly world = new DispatcherWorld();
@@ -271,7 +271,7 @@ describe("a rush", () => {
     const agent = new Agent();
     agent.open();
     agent.take();
-    const ids = Array.from({ length: rushTasksMin }, (_, index) => `t-${index}`);
+    const ids = Array.from({ length: burstTasksMin }, (_, index) => `t-${index}`);
     agent.add(...ids.map((id) => ({ id, nodeId: "", status: { state: "PENDING" } }) as const));
     const place = (id: string, nodeId: string): void => {
       const status = { ...agent.world.harness.get("task", id).status, state: "ASSIGNED" } as const;
@@ -290,7 +290,7 @@ describe("a rush", () => {
     const agent = new Agent();
     const { harness } = agent.world;
     agent.open();
-    const ids = Array.from({ length: rushTasksMin }, (_, index) => `t-${index}`);
+    const ids = Array.from({ length: burstTasksMin }, (_, index) => `t-${index}`);
     const placeless = { nodeId: "", status: { state: "PENDING" } } as const;
     agent.add(...ids.map((id) => ({ id, ...placeless })));
     const status = { ...harness.get("task", "t-0").status, state: "ASSIGNED" } as const;

@@ -24,7 +24,7 @@ class Worker {
   /** What the node is told since the last call: `TYPE: ACTION kind id=data, ...`. */
   take(): readonly string[] {
     return this.world.take().flatMap((effect) => {
-      if (effect.kind === "ask-driver") this.#asked.push(effect.request);
+      if (effect.kind === "request-secret") this.#asked.push(effect.request);
       if (effect.kind !== "assignments-message") return [];
       const { type, changes } = effect.message;
       const parts = changes.map(({ action, assignment }) => {

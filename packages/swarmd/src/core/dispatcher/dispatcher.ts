@@ -14,8 +14,8 @@ import { isPendingNode } from "../model/pending-node.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { Batch, Commit, ReadView, StoreEvent } from "../store/types.ts";
 import { AssignmentStreams } from "./assignment-streams.ts";
-import { ClusterFacts } from "./cluster-facts.ts";
-import { Copies, tellNothing } from "./copies.ts";
+import { CloneDetector, sendEmptyAssignments } from "./clone-detector.ts";
+import { ClusterInfo } from "./cluster-info.ts";
 import {
   closeWith,
   type DispatcherEffect,
@@ -62,9 +62,9 @@ export interface DispatcherOptions {
 /** A new dispatcher is created for each leadership term. Sessions do not carry over. */
 export class Dispatcher {
   readonly #leaderId: string;
-  readonly #facts = new ClusterFacts();
+  readonly #clusterInfo = new ClusterInfo();
   readonly #sessions: SessionTable;
-  readonly #copies: Copies;
+  readonly #clones: CloneDetector;
   readonly #assignments = new AssignmentStreams();
   readonly #statuses: TaskStatusQueue;
   /** When the tasks of each DOWN node become ORPHANED. */
@@ -79,7 +79,7 @@ export class Dispatcher {
   constructor(options: DispatcherOptions) {
     this.#leaderId = options.leaderId;
     this.#sessions = new SessionTable(options);
-    this.#copies = new Copies(options.ids);
+    this.#clones = new CloneDetector(options.ids);
     this.#statuses = new TaskStatusQueue(options.leaderId);
   }
 
@@ -93,7 +93,7 @@ export class Dispatcher {
    */
   start(store: Batch, now: Millis): void {
     const cluster = findCluster(store);
-    if (cluster !== undefined) this.#facts.setCluster(cluster);
+    if (cluster !== undefined) this.#clusterInfo.setCluster(cluster);
     const awaited: string[] = [];
     for (const node of store.find("node", { by: "all" })) {
       if (isPendingNode(node)) continue;
@@ -103,7 +103,7 @@ export class Dispatcher {
         awaited.push(node.id);
       }
     }
-    this.#sessions.awaitNodes(awaited, this.#facts.heartbeatPeriodMs, now);
+    this.#sessions.awaitNodes(awaited, this.#clusterInfo.heartbeatPeriodMs, now);
     this.#unmarked = awaited;
     this.#markSome(store, now);
   }
@@ -128,30 +128,30 @@ export class Dispatcher {
       effects.push(...this.#closeSessionStream(resumed.value, streamReplaced));
     } else {
       const replaced = this.#sessions.get(nodeId);
-      const claim = this.#copies.judge(input, { node, current: replaced, now });
-      if (claim === "copy") {
+      const claim = this.#clones.classify(input, { node, current: replaced, now });
+      if (claim === "clone") {
         return this.#openSpare(input, committed.get("node", nodeId) ?? node, store, now);
       }
       const registered = this.#sessions.register(nodeId, now, {
-        since: this.#copies.sinceOf(input, now),
-        isUrgent: claim === "robbed",
+        since: this.#clones.sinceOf(input, now),
+        isUrgent: claim === "displaced",
       });
       if (!registered.ok) return [closeWith(streamId, registered)];
       if (replaced !== undefined) {
-        this.#copies.replaced(replaced);
+        this.#clones.replaced(replaced);
         effects.push(...this.#closeStreams(replaced, sessionInvalid));
       }
     }
-    markReady(nodeId, { ...input, message: this.#copies.messageFor(nodeId) }, store);
+    markReady(nodeId, { ...input, message: this.#clones.messageFor(nodeId) }, store);
     this.#orphanings.delete(nodeId);
-    this.#facts.shares.set(nodeId, input.forwardedBy ?? this.#leaderId);
-    this.#sessions.beat(nodeId, this.#facts.heartbeatPeriodMs, now);
+    this.#clusterInfo.shares.set(nodeId, input.forwardedBy ?? this.#leaderId);
+    this.#sessions.recordHeartbeat(nodeId, this.#clusterInfo.heartbeatPeriodMs, now);
     const session = this.#sessions.get(nodeId);
     if (session === undefined) return effects;
     const awaitedVersion = store.get("node", nodeId)?.meta.version.index ?? 0;
-    session.stream = { id: streamId, awaitedVersion, toldNode: undefined };
+    session.stream = { id: streamId, awaitedVersion, sentNode: undefined };
     this.#nodeOfStream.set(streamId, nodeId);
-    return [...effects, ...this.#tellNode(session, committed.get("node", nodeId))];
+    return [...effects, ...this.#sendNode(session, committed.get("node", nodeId))];
   }
 
   /**
@@ -164,10 +164,10 @@ export class Dispatcher {
     now: Millis,
   ): DispatcherEffects {
     const { nodeId, streamId } = input;
-    const spare = this.#copies.find(input);
+    const spare = this.#clones.find(input);
     if (spare !== undefined) {
       spare.streams.add(streamId);
-      return tellNothing(streamId, input.form ?? "assignments");
+      return sendEmptyAssignments(streamId, input.form ?? "assignments");
     }
     const session = this.#check(input);
     if (!session.ok) return [closeWith(streamId, session)];
@@ -189,36 +189,40 @@ export class Dispatcher {
    * that lost its connection gets only the grace period of a small swarm.
    */
   closeStream(streamId: StreamId, now: Millis): void {
-    this.#copies.closeStream(streamId);
+    this.#clones.closeStream(streamId);
     const nodeId = this.#nodeOfStream.get(streamId);
     this.#nodeOfStream.delete(streamId);
     if (nodeId === undefined) return;
     const session = this.#sessions.get(nodeId);
     if (session?.stream?.id === streamId) {
       session.stream = undefined;
-      this.#sessions.connectionLost(nodeId, this.#facts.heartbeatPeriodMs, now);
+      this.#sessions.connectionLost(nodeId, this.#clusterInfo.heartbeatPeriodMs, now);
     }
     if (this.#assignments.idOf(nodeId) === streamId) this.#assignments.close(nodeId);
   }
 
   /** Dispatcher.Heartbeat: returns the time until the next heartbeat is expected. */
   heartbeat(input: SessionCall, now: Millis): Outcome<{ readonly periodMs: Millis }> {
-    const spare = this.#copies.find(input);
+    const spare = this.#clones.find(input);
     if (spare !== undefined) {
-      const { heartbeatPeriodMs: periodMs } = this.#facts;
-      this.#copies.beat(spare, periodMs, now);
+      const { heartbeatPeriodMs: periodMs } = this.#clusterInfo;
+      this.#clones.recordHeartbeat(spare, periodMs, now);
       return succeed({ periodMs });
     }
     const session = this.#check(input);
     if (!session.ok) return session;
-    const periodMs = this.#sessions.beat(input.nodeId, this.#facts.heartbeatPeriodMs, now);
+    const periodMs = this.#sessions.recordHeartbeat(
+      input.nodeId,
+      this.#clusterInfo.heartbeatPeriodMs,
+      now,
+    );
     return succeed({ periodMs });
   }
 
   /** Dispatcher.UpdateTaskStatus: responds before the statuses are committed, as SwarmKit does. */
   updateTaskStatus(input: TaskStatusInput, store: Batch, now: Millis): Outcome<void> {
     // Ignore statuses from a clone, since it does not run the node's tasks.
-    if (this.#copies.find(input) !== undefined) return succeed(undefined);
+    if (this.#clones.find(input) !== undefined) return succeed(undefined);
     const session = this.#check(input);
     if (!session.ok) return session;
     const added = this.#statuses.add(input, store);
@@ -228,7 +232,7 @@ export class Dispatcher {
 
   /** Dispatcher.UpdateVolumeStatus: responds before the statuses are committed. */
   updateVolumeStatus(input: VolumeStatusInput, store: Batch): Outcome<void> {
-    if (this.#copies.find(input) !== undefined) return succeed(undefined);
+    if (this.#clones.find(input) !== undefined) return succeed(undefined);
     const session = this.#check(input);
     if (!session.ok) return session;
     for (const { id, unpublished } of input.updates) {
@@ -239,43 +243,43 @@ export class Dispatcher {
 
   /** Updates the list of managers that agents can connect to. */
   setManagers(peers: readonly Peer[]): DispatcherEffects {
-    return this.#facts.setManagers(peers) ? this.#tellAll() : [];
+    return this.#clusterInfo.setManagers(peers) ? this.#broadcast() : [];
   }
 
   /** Updates the node IDs of the managers that this leader cannot currently reach. */
-  setUnreached(nodeIds: readonly string[], now: Millis): DispatcherEffects {
-    return this.#facts.absences.setUnreached(nodeIds, now) ? this.#tellAll() : [];
+  setUnreachable(nodeIds: readonly string[], now: Millis): DispatcherEffects {
+    return this.#clusterInfo.absences.setUnreachable(nodeIds, now) ? this.#broadcast() : [];
   }
 
   handle(commit: Commit, committed: ReadView, now: Millis): DispatcherEffects {
     this.#assignments.observe(commit, committed, now);
-    const effects = commit.events.flatMap((event) => this.#learn(event, committed));
+    const effects = commit.events.flatMap((event) => this.#handleEvent(event, committed));
     return [...effects, ...this.#assignments.flush(committed, now)];
   }
 
   tick(committed: ReadView, store: Batch, now: Millis): DispatcherEffects {
     const effects = this.#sessions
-      .takeSilent(now, this.#facts.heartbeatPeriodMs)
+      .takeExpired(now, this.#clusterInfo.heartbeatPeriodMs)
       .flatMap((nodeId) => this.#loseNode(nodeId, store, now));
-    for (const nodeId of this.#copies.takeSilent(now)) {
-      noteReady(nodeId, this.#copies.messageFor(nodeId), store);
+    for (const nodeId of this.#clones.takeExpired(now)) {
+      noteReady(nodeId, this.#clones.messageFor(nodeId), store);
     }
     for (const nodeId of this.#orphanings.takeDue(now)) {
       orphanTasks(nodeId, { leaderId: this.#leaderId, now }, store);
     }
     if (this.#markAt !== undefined && this.#markAt <= now) this.#markSome(store, now);
     this.#statuses.flush(store, now);
-    const news = this.#facts.absences.tick(now) ? this.#tellAll() : [];
-    return [...effects, ...news, ...this.#assignments.tick(committed, store, now)];
+    const updates = this.#clusterInfo.absences.tick(now) ? this.#broadcast() : [];
+    return [...effects, ...updates, ...this.#assignments.tick(committed, store, now)];
   }
 
   nextDeadline(): Millis | undefined {
     return earliest([
       this.#sessions.nextDeadline(),
-      this.#copies.nextDeadline(),
+      this.#clones.nextDeadline(),
       this.#orphanings.next(),
       this.#markAt,
-      this.#facts.absences.nextDeadline(),
+      this.#clusterInfo.absences.nextDeadline(),
       this.#statuses.flushAt,
       this.#assignments.nextDeadline(),
     ]);
@@ -287,28 +291,28 @@ export class Dispatcher {
     const effects = [...this.#sessions.values()].flatMap((session) =>
       this.#closeStreams(session, mustDisconnect),
     );
-    const copies = this.#copies.releaseAll();
-    return [...effects, ...copies.map((streamId) => closeWith(streamId, mustDisconnect))];
+    const clones = this.#clones.releaseAll();
+    return [...effects, ...clones.map((streamId) => closeWith(streamId, mustDisconnect))];
   }
 
   /** Gives a cloned machine a spare session, which works like any other but has no tasks. */
   #openSpare(input: OpenSessionInput, node: Node, store: Batch, now: Millis): DispatcherEffects {
     const { nodeId, streamId } = input;
-    const opened = this.#copies.open(input, input.description);
+    const opened = this.#clones.open(input, input.description);
     if (opened === undefined) return [closeWith(streamId, tooManySpares)];
     const { isNew, spare } = opened;
     spare.streams.add(streamId);
-    this.#copies.beat(spare, this.#facts.heartbeatPeriodMs, now);
-    const message = this.#facts.toMessage(spare.id, node);
+    this.#clones.recordHeartbeat(spare, this.#clusterInfo.heartbeatPeriodMs, now);
+    const message = this.#clusterInfo.toMessage(spare.id, node);
     const effects = [{ kind: "session-message", streamId, message }] as const;
     if (!isNew) return effects;
-    noteReady(nodeId, this.#copies.messageFor(nodeId), store);
-    const keeper = { hostname: node.description?.hostname ?? "", address: node.status.addr };
-    return [...effects, { kind: "copy-found", streamId, nodeId, keeper, copy: spare.machine }];
+    noteReady(nodeId, this.#clones.messageFor(nodeId), store);
+    const original = { hostname: node.description?.hostname ?? "", address: node.status.addr };
+    return [...effects, { kind: "clone-found", streamId, nodeId, original, clone: spare.machine }];
   }
 
-  #releaseCopies(nodeId: string): DispatcherEffects {
-    return this.#copies.release(nodeId).map((streamId) => closeWith(streamId, mustDisconnect));
+  #releaseClones(nodeId: string): DispatcherEffects {
+    return this.#clones.release(nodeId).map((streamId) => closeWith(streamId, mustDisconnect));
   }
 
   #markSome(store: Batch, now: Millis): void {
@@ -322,49 +326,49 @@ export class Dispatcher {
     return this.#isStopped ? dispatcherStopped : this.#sessions.check(call);
   }
 
-  #learn(event: StoreEvent, committed: ReadView): DispatcherEffects {
+  #handleEvent(event: StoreEvent, committed: ReadView): DispatcherEffects {
     this.#assignments.note(event);
     if (event.table === "cluster" && event.kind !== "remove")
-      return this.#learnCluster(event.object);
+      return this.#handleCluster(event.object);
     if (event.table !== "node") return [];
     const { id } = event.object;
     if (event.kind === "remove") return this.#forgetNode(id);
     const session = this.#sessions.get(id);
-    return session === undefined ? [] : this.#tellNode(session, committed.get("node", id));
+    return session === undefined ? [] : this.#sendNode(session, committed.get("node", id));
   }
 
-  #learnCluster(cluster: Cluster): DispatcherEffects {
-    return this.#facts.setCluster(cluster) ? this.#tellAll() : [];
+  #handleCluster(cluster: Cluster): DispatcherEffects {
+    return this.#clusterInfo.setCluster(cluster) ? this.#broadcast() : [];
   }
 
   /** Sends the node object once it has reached the awaited version, and whenever it is newer than the last one sent. */
-  #tellNode(session: Session, node: Node | undefined): DispatcherEffects {
+  #sendNode(session: Session, node: Node | undefined): DispatcherEffects {
     const { stream } = session;
     if (stream === undefined || node === undefined) return [];
     const version = node.meta.version.index;
     if (version < stream.awaitedVersion) return [];
-    if (stream.toldNode !== undefined && version <= stream.toldNode.meta.version.index) return [];
-    stream.toldNode = node;
-    const message = this.#facts.toMessage(session.id, node);
+    if (stream.sentNode !== undefined && version <= stream.sentNode.meta.version.index) return [];
+    stream.sentNode = node;
+    const message = this.#clusterInfo.toMessage(session.id, node);
     return [{ kind: "session-message", streamId: stream.id, message }];
   }
 
   /** Sends a session message on every stream that has already received its first message. */
-  #tellAll(): DispatcherEffects {
+  #broadcast(): DispatcherEffects {
     return [...this.#sessions.values()].flatMap(({ id, stream }): DispatcherEffects => {
-      if (stream?.toldNode === undefined) return [];
-      const message = this.#facts.toMessage(id, stream.toldNode);
+      if (stream?.sentNode === undefined) return [];
+      const message = this.#clusterInfo.toMessage(id, stream.sentNode);
       return [{ kind: "session-message", streamId: stream.id, message }];
     });
   }
 
   #loseNode(nodeId: string, store: Batch, now: Millis): DispatcherEffects {
     const session = this.#sessions.end(nodeId);
-    this.#facts.shares.delete(nodeId);
+    this.#clusterInfo.shares.delete(nodeId);
     const reason = session === undefined ? unknownHeartbeatFailure : heartbeatFailure;
     markDown(nodeId, reason, store);
     this.#orphanings.set(nodeId, now + orphanAfterMs);
-    const released = this.#releaseCopies(nodeId);
+    const released = this.#releaseClones(nodeId);
     if (session === undefined) return released;
     return [...this.#closeStreams(session, mustDisconnect), ...released];
   }
@@ -372,8 +376,8 @@ export class Dispatcher {
   #forgetNode(nodeId: string): DispatcherEffects {
     this.#orphanings.delete(nodeId);
     const session = this.#sessions.forget(nodeId);
-    this.#facts.shares.delete(nodeId);
-    const released = this.#releaseCopies(nodeId);
+    this.#clusterInfo.shares.delete(nodeId);
+    const released = this.#releaseClones(nodeId);
     if (session === undefined) return released;
     return [...this.#closeStreams(session, mustDisconnect), ...released];
   }

@@ -37,17 +37,17 @@ export type DispatcherEffect =
     }
   /** Queries a secret driver. The shell must then call `Dispatcher.answerSecret`, even if the driver fails. */
   | {
-      readonly kind: "ask-driver";
+      readonly kind: "request-secret";
       readonly streamId: StreamId;
       readonly request: SecretRequest;
     }
   /** Warns the operator that two machines share a node ID and that the clone gets no tasks. */
   | {
-      readonly kind: "copy-found";
+      readonly kind: "clone-found";
       readonly streamId: StreamId;
       readonly nodeId: string;
-      readonly keeper: Machine;
-      readonly copy: Machine;
+      readonly original: Machine;
+      readonly clone: Machine;
     }
   /** Closes the stream with this status. The dispatcher has already dropped it, so `closeStream` need not be called. */
   | {

@@ -76,8 +76,8 @@ export class LeaderDispatcher {
     return this.#dispatcher?.setManagers(managers) ?? nothing;
   }
 
-  setUnreached(nodeIds: readonly string[]): DispatcherEffects {
-    return this.#dispatcher?.setUnreached(nodeIds, this.#now()) ?? nothing;
+  setUnreachable(nodeIds: readonly string[]): DispatcherEffects {
+    return this.#dispatcher?.setUnreachable(nodeIds, this.#now()) ?? nothing;
   }
 
   handle(commit: Commit): DispatcherEffects {

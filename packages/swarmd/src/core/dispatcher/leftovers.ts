@@ -31,7 +31,7 @@ export function judgeLeftovers(
   }
   const removed = findCluster(view)?.blacklistedCertificates ?? {};
   const isRemoved = (nodeId: string): boolean => Object.hasOwn(removed, nodeId);
-  const ended = tasks.filter((task) => isRemoved(task.nodeId) || isGivenUp(task, view));
+  const ended = tasks.filter((task) => isRemoved(task.nodeId) || isAbandoned(task, view));
   const unknown = tasks
     .map(({ nodeId }) => nodeId)
     .filter((nodeId) => !isRemoved(nodeId) && view.get("node", nodeId) === undefined);
@@ -45,7 +45,7 @@ export function judgeLeftovers(
  * A node that is up stops its own tasks and keeps their logs. A node that is down may come back, so its task is left
  * running until a replacement has been scheduled.
  */
-function isGivenUp({ nodeId, taskId }: Leftover, view: ReadView): boolean {
+function isAbandoned({ nodeId, taskId }: Leftover, view: ReadView): boolean {
   const task = view.get("task", taskId);
   if (task?.nodeId !== nodeId || view.get("node", nodeId)?.status.state !== "DOWN") return false;
   if (compareTaskStates(task.desiredState, "REMOVE") >= 0) return true;

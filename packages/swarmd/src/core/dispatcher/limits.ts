@@ -11,17 +11,17 @@ export const heartbeatPeriodMsDefault: Millis = 5000;
 export const heartbeatsPerSecondMax = 400;
 
 /** An overloaded manager halves the heartbeat rate, at most once per this interval. */
-export const strainWindowMs: Millis = 10_000;
+export const overloadWindowMs: Millis = 10_000;
 
 /**
  * After this long without overload, the manager doubles the rate again. The interval is long because probing has a
  * cost.
  */
-export const reliefWindowMs: Millis = 60_000;
+export const recoveryWindowMs: Millis = 60_000;
 
 /** Overload lengthens the heartbeat period by at most this factor, and to at most one minute. */
-export const strainMax = 16;
-export const heartbeatPeriodMsStrained: Millis = 60_000;
+export const overloadFactorMax = 16;
+export const heartbeatPeriodMsOverloaded: Millis = 60_000;
 
 /** Maximum jitter applied to each heartbeat period, so that agents do not all send heartbeats at once. */
 export const heartbeatJitterMsMax: Millis = 500;
@@ -49,17 +49,17 @@ export const gracePeriodsUnknown = 6;
  * Minimum time allowed per node for reconnecting after a leader change. All nodes reconnect at once, and each session
  * costs the manager a handshake and several requests: a few milliseconds on a CPU that may be shared.
  */
-export const comebackMsPerNode: Millis = 10;
+export const reconnectMsPerNode: Millis = 10;
 
 /**
  * Minimum total time allowed for reconnecting. An agent may back off for 8 s (as in SwarmKit) before it even connects.
  */
-export const comebackMsMin: Millis = 10_000;
+export const reconnectMsMin: Millis = 10_000;
 
 /**
- * The deadline is extended while other nodes keep reconnecting within `comebackMsMin`, up to this much time per node.
+ * The deadline is extended while other nodes keep reconnecting within `reconnectMsMin`, up to this much time per node.
  */
-export const comebackMsPerNodeMax: Millis = 50;
+export const reconnectMsPerNodeMax: Millis = 50;
 
 /**
  * The number of nodes that a new leader marks UNKNOWN per batch, and the interval between batches. In a large swarm,
@@ -82,8 +82,8 @@ export const registrationWindowMs: Millis = 8000;
  * A machine is treated as a clone after this many returns with a replaced session within the window. At most
  * `replacedSessionsMax` replaced sessions are remembered per node.
  */
-export const copyReturns = 2;
-export const copyWindowMs: Millis = 60_000;
+export const cloneReturns = 2;
+export const cloneWindowMs: Millis = 60_000;
 export const replacedSessionsMax = 8;
 
 /** Maximum number of spare sessions per node. */
@@ -123,8 +123,8 @@ export const assignmentLeadMsMax: Millis = 100;
  * The number of unscheduled or stopped tasks in one commit that starts a burst, and the longest that a burst delays
  * assignments.
  */
-export const rushTasksMin = 100;
-export const rushMsMax: Millis = 2000;
+export const burstTasksMin = 100;
+export const burstMsMax: Millis = 2000;
 
 /**
  * Time for Docker Engine to process its node's new network attachment. A standalone container that joins the network

@@ -17,7 +17,7 @@ export class ManagerAbsences {
   }
 
   /** Sets the complete list of unreachable managers. Returns true if a manager that was gone is reachable again. */
-  setUnreached(nodeIds: readonly string[], now: Millis): boolean {
+  setUnreachable(nodeIds: readonly string[], now: Millis): boolean {
     const goneCount = this.#gone.size;
     const known = [...this.#deadlines.keys(), ...this.#gone];
     for (const nodeId of known.filter((id) => !nodeIds.includes(id))) {

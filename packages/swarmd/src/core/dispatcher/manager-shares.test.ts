@@ -69,8 +69,8 @@ function aQuietSwarm(...counts: readonly number[]): DispatcherWorld {
   return aSwarm(counts, { dispatcher: { heartbeatPeriod: toDuration(3_600_000) } });
 }
 
-function setUnreached(world: DispatcherWorld, ...nodeIds: readonly string[]): void {
-  world.record(world.dispatcher.setUnreached(nodeIds, world.harness.now));
+function setUnreachable(world: DispatcherWorld, ...nodeIds: readonly string[]): void {
+  world.record(world.dispatcher.setUnreachable(nodeIds, world.harness.now));
 }
 
 /** How many agents were told which weights since the last look. */
@@ -87,16 +87,16 @@ function takeTold(world: DispatcherWorld): Readonly<Record<string, number>> {
 test("all agents hear of a manager that is gone for long, and that it is back", () => {
   const world = aQuietSwarm(50, 100, 0);
   world.take();
-  setUnreached(world, "third");
+  setUnreachable(world, "third");
   world.harness.advance(managerGoneMs - 1);
-  setUnreached(world, "third");
+  setUnreachable(world, "third");
   expect(takeTold(world)).toEqual({});
   world.harness.advance(1);
   expect(takeTold(world)).toEqual({ "40 10 1": 150 });
-  setUnreached(world, "third");
+  setUnreachable(world, "third");
   world.harness.advance(managerGoneMs);
   expect(takeTold(world)).toEqual({});
-  setUnreached(world);
+  setUnreachable(world);
   expect(takeTold(world)).toEqual({ "10 10 100": 150 });
 });
 
@@ -104,9 +104,9 @@ test("nobody hears of a manager that is away for a while, however often", () => 
   const world = aQuietSwarm(75, 75, 0);
   world.take();
   for (let count = 0; count < 3; count += 1) {
-    setUnreached(world, "third");
+    setUnreachable(world, "third");
     world.harness.advance(managerGoneMs - 1);
-    setUnreached(world);
+    setUnreachable(world);
   }
   expect(takeTold(world)).toEqual({});
 });

@@ -15,38 +15,38 @@ test("thousands of nodes that look for a new leader get the time that it takes t
   const table = aTable();
   table.awaitNodes(nodeIds, periodMs, 0);
   expect(table.nextDeadline()).toBe(47_000);
-  expect(table.takeSilent(47_000, periodMs)).toHaveLength(4700);
+  expect(table.takeExpired(47_000, periodMs)).toHaveLength(4700);
 });
 
 test("nobody is given up while the others still find the new leader", () => {
   const table = aTable();
   table.awaitNodes(nodeIds, periodMs, 0);
   for (const nodeId of nodeIds.slice(0, 4000)) table.register(nodeId, 46_000);
-  for (const nodeId of nodeIds.slice(0, 4000)) table.beat(nodeId, periodMs, 46_000);
-  expect(table.takeSilent(47_000, periodMs)).toEqual([]);
+  for (const nodeId of nodeIds.slice(0, 4000)) table.recordHeartbeat(nodeId, periodMs, 46_000);
+  expect(table.takeExpired(47_000, periodMs)).toEqual([]);
   expect(table.nextDeadline()).toBe(56_000);
-  expect(table.takeSilent(56_000, periodMs)).toHaveLength(700);
+  expect(table.takeExpired(56_000, periodMs)).toHaveLength(700);
 });
 
 test("a node that looks for a new leader may wait between its tries, however short the period is", () => {
   const table = aTable();
   table.awaitNodes(["node-1"], 1000, 0);
-  expect(table.takeSilent(9999, 1000)).toEqual([]);
-  expect(table.takeSilent(10_000, 1000)).toEqual(["node-1"]);
+  expect(table.takeExpired(9999, 1000)).toEqual([]);
+  expect(table.takeExpired(10_000, 1000)).toEqual(["node-1"]);
 });
 
 test("thousands of nodes beat less often, 400 times a second in all", () => {
   const table = aTable();
   for (const nodeId of nodeIds) table.register(nodeId, 0);
-  const periods = nodeIds.map((nodeId) => table.beat(nodeId, periodMs, 0));
+  const periods = nodeIds.map((nodeId) => table.recordHeartbeat(nodeId, periodMs, 0));
   expect(periods.reduce((sum, period) => sum + 1000 / period, 0)).toBeCloseTo(400, -1);
-  expect(table.takeSilent(26_000, periodMs)).toEqual([]);
+  expect(table.takeExpired(26_000, periodMs)).toEqual([]);
 });
 
 test("they beat some at a time, for which a manager wakes up once", () => {
   const table = aTable();
   for (const nodeId of nodeIds) table.register(nodeId, 0);
-  const beats = nodeIds.map((nodeId, now) => now + table.beat(nodeId, periodMs, now));
+  const beats = nodeIds.map((nodeId, now) => now + table.recordHeartbeat(nodeId, periodMs, now));
   expect(new Set(beats.map((at) => at % 100))).toEqual(new Set([0]));
   expect(Math.max(...beats) - Math.min(...beats)).toBeGreaterThan(5000);
 });
@@ -54,31 +54,31 @@ test("they beat some at a time, for which a manager wakes up once", () => {
 test("one of them that loses its connection is missed after the usual three periods", () => {
   const table = aTable();
   for (const nodeId of nodeIds) table.register(nodeId, 0);
-  for (const nodeId of nodeIds) table.beat(nodeId, periodMs, 0);
+  for (const nodeId of nodeIds) table.recordHeartbeat(nodeId, periodMs, 0);
   table.connectionLost("node-7", periodMs, 1000);
-  expect(table.takeSilent(15_999, periodMs)).toEqual([]);
-  expect(table.takeSilent(16_000, periodMs)).toEqual(["node-7"]);
+  expect(table.takeExpired(15_999, periodMs)).toEqual([]);
+  expect(table.takeExpired(16_000, periodMs)).toEqual(["node-7"]);
 });
 
 test("the first of them to find a new leader beats no more often than all will, and may lose its connection again", () => {
   const table = aTable();
   table.awaitNodes(nodeIds, periodMs, 0);
   table.register("node-7", 0);
-  expect(table.beat("node-7", periodMs, 0)).toBeGreaterThan(11_000);
+  expect(table.recordHeartbeat("node-7", periodMs, 0)).toBeGreaterThan(11_000);
   table.connectionLost("node-7", periodMs, 1000);
-  expect(table.takeSilent(30_000, periodMs)).toEqual([]);
+  expect(table.takeExpired(30_000, periodMs)).toEqual([]);
 });
 
 test("a node that was asked to beat less often has the time for it, also when its manager is held up again", () => {
   const table = aTable();
   for (const nodeId of nodeIds) table.register(nodeId, 0);
   let beatAt = 0;
-  let nextBeatMs = table.beat("node-1", periodMs, beatAt);
+  let nextBeatMs = table.recordHeartbeat("node-1", periodMs, beatAt);
   for (const _ of [1, 2, 3]) {
     const now = (table.nextDeadline() ?? 0) + 2000;
     beatAt = now - 10;
-    nextBeatMs = table.beat("node-1", periodMs, beatAt);
-    expect(table.takeSilent(now, periodMs)).toEqual([]);
+    nextBeatMs = table.recordHeartbeat("node-1", periodMs, beatAt);
+    expect(table.takeExpired(now, periodMs)).toEqual([]);
   }
   expect(nextBeatMs).toBeGreaterThan(40_000);
   expect(table.nextDeadline()).toBeGreaterThan(beatAt + nextBeatMs);

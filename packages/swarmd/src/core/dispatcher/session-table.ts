@@ -7,9 +7,6 @@ import type { Prng } from "../lib/prng.ts";
 import type { Millis } from "../lib/time.ts";
 import type { SessionCall, StreamId } from "./effects.ts";
 import {
-  comebackMsMin,
-  comebackMsPerNode,
-  comebackMsPerNodeMax,
   gracePeriods,
   gracePeriodsUnknown,
   heartbeatJitterMsMax,
@@ -17,19 +14,22 @@ import {
   heartbeatStepMsMax,
   heartbeatStepShareMax,
   heartbeatsPerSecondMax,
+  reconnectMsMin,
+  reconnectMsPerNode,
+  reconnectMsPerNodeMax,
   registrationsMax,
   registrationWindowMs,
   sessionsMax,
   silenceStepMs,
   timerLatenessMsMax,
 } from "./limits.ts";
+import { Overload } from "./overload.ts";
 import {
   nodeNotRegistered,
   sessionInvalid,
   tooManyRegistrations,
   tooManySessions,
 } from "./refusals.ts";
-import { Strain } from "./strain.ts";
 
 /** An agent's session stream, with the node object last sent on it. */
 export interface SessionStream {
@@ -37,7 +37,7 @@ export interface SessionStream {
   /** The node version that must be committed before the first message is sent. */
   readonly awaitedVersion: number;
   /** Undefined until the first message is sent. */
-  toldNode: Node | undefined;
+  sentNode: Node | undefined;
 }
 
 export interface Session {
@@ -72,13 +72,13 @@ export class SessionTable {
    * The nodes that have not yet connected to this leader, when one last connected, and the final deadline for the rest.
    */
   readonly #awaited = new Set<string>();
-  #cameBackAt: Millis = Number.NEGATIVE_INFINITY;
+  #lastReconnectAt: Millis = Number.NEGATIVE_INFINITY;
   #awaitedUntil: Millis = Number.NEGATIVE_INFINITY;
   /** Nodes whose deadline was extended because this manager stalled, and that have not sent a heartbeat since. */
-  readonly #spared = new Set<string>();
+  readonly #extended = new Set<string>();
   /** The extended deadline. */
-  #sparedUntil: Millis = Number.NEGATIVE_INFINITY;
-  readonly #strain = new Strain();
+  #extendedUntil: Millis = Number.NEGATIVE_INFINITY;
+  readonly #overload = new Overload();
   readonly #registrations = new Map<string, Registrations>();
 
   constructor(options: { readonly ids: IdSource; readonly prng: Prng }) {
@@ -118,21 +118,21 @@ export class SessionTable {
     if (!isUrgent && !this.#admitRegistration(nodeId, now)) return tooManyRegistrations(nodeId);
     const session: Session = { id: this.#ids(), nodeId, stream: undefined, isUsed: false, since };
     this.#sessions.set(nodeId, session);
-    if (this.#awaited.delete(nodeId)) this.#cameBackAt = now;
+    if (this.#awaited.delete(nodeId)) this.#lastReconnectAt = now;
     return succeed(session);
   }
 
   /** Records a heartbeat and extends the node's deadline. Returns the time until the next heartbeat is expected. */
-  beat(nodeId: string, periodMs: Millis, now: Millis): Millis {
-    this.#spared.delete(nodeId);
+  recordHeartbeat(nodeId: string, periodMs: Millis, now: Millis): Millis {
+    this.#extended.delete(nodeId);
     // Count the awaited nodes too, so that the first to reach a new leader do not get too short a period.
     const nodesCount = this.#sessions.size + this.#awaited.size;
     const paceMs = (nodesCount * 1000) / heartbeatsPerSecondMax;
-    const aboutMs = this.#withJitter(this.#strain.stretch(Math.max(periodMs, paceMs)));
+    const aboutMs = this.#withJitter(this.#overload.stretch(Math.max(periodMs, paceMs)));
     const stepMs = Math.min(heartbeatStepMsMax, periodMs * heartbeatStepShareMax);
     const chosenMs = Math.floor((now + aboutMs) / stepMs) * stepMs - now;
     // A heartbeat read after a stall was sent during it, and its sender may have lost the session since.
-    this.#deadlines.set(nodeId, Math.max(now + chosenMs * gracePeriods, this.#sparedUntil));
+    this.#deadlines.set(nodeId, Math.max(now + chosenMs * gracePeriods, this.#extendedUntil));
     return chosenMs;
   }
 
@@ -142,18 +142,18 @@ export class SessionTable {
    */
   connectionLost(nodeId: string, periodMs: Millis, now: Millis): void {
     const periods = this.#awaited.size > 0 ? gracePeriodsUnknown : gracePeriods;
-    const latest = Math.max(now + periodMs * periods, this.#sparedUntil);
+    const latest = Math.max(now + periodMs * periods, this.#extendedUntil);
     const deadline = this.#deadlines.get(nodeId);
     if (deadline !== undefined && deadline > latest) this.#deadlines.set(nodeId, latest);
   }
 
   /** Sets extended deadlines for the nodes that have to find this new leader. */
   awaitNodes(nodeIds: readonly string[], periodMs: Millis, now: Millis): void {
-    this.#awaitedUntil = now + nodeIds.length * comebackMsPerNodeMax;
+    this.#awaitedUntil = now + nodeIds.length * reconnectMsPerNodeMax;
     for (const nodeId of nodeIds) {
       this.#awaited.add(nodeId);
-      const comebackMs = toComebackMs(nodeIds.length, this.#withJitter(periodMs));
-      this.#deadlines.set(nodeId, now + comebackMs);
+      const reconnectMs = toReconnectMs(nodeIds.length, this.#withJitter(periodMs));
+      this.#deadlines.set(nodeId, now + reconnectMs);
     }
   }
 
@@ -163,7 +163,7 @@ export class SessionTable {
     this.#sessions.delete(nodeId);
     this.#deadlines.delete(nodeId);
     this.#awaited.delete(nodeId);
-    this.#spared.delete(nodeId);
+    this.#extended.delete(nodeId);
     return session;
   }
 
@@ -178,19 +178,19 @@ export class SessionTable {
    * heartbeats and its agents have lost their sessions. Every node then gets one extension, as long as after a leader
    * change, so that it is not marked DOWN while its heartbeats are still unread.
    */
-  takeSilent(now: Millis, periodMs: Millis): readonly string[] {
-    const wasDeaf = now - (this.#deadlines.next() ?? now) > timerLatenessMsMax;
-    this.#strain.note(wasDeaf, now);
-    const due = this.#waitOn(this.#deadlines.takeDue(now), now);
-    if (!wasDeaf) return due;
-    const silent = due.filter((nodeId) => this.#spared.has(nodeId));
+  takeExpired(now: Millis, periodMs: Millis): readonly string[] {
+    const wasStalled = now - (this.#deadlines.next() ?? now) > timerLatenessMsMax;
+    this.#overload.note(wasStalled, now);
+    const due = this.#extendAwaited(this.#deadlines.takeDue(now), now);
+    if (!wasStalled) return due;
+    const silent = due.filter((nodeId) => this.#extended.has(nodeId));
     const all = [...due, ...this.#deadlines.keys()];
-    this.#sparedUntil = now + toComebackMs(all.length, periodMs);
+    this.#extendedUntil = now + toReconnectMs(all.length, periodMs);
     for (const nodeId of all) {
-      if (this.#spared.has(nodeId)) continue;
-      this.#spared.add(nodeId);
+      if (this.#extended.has(nodeId)) continue;
+      this.#extended.add(nodeId);
       // A node with a long heartbeat period may already have a later deadline.
-      this.#deadlines.set(nodeId, Math.max(this.#deadlines.get(nodeId) ?? 0, this.#sparedUntil));
+      this.#deadlines.set(nodeId, Math.max(this.#deadlines.get(nodeId) ?? 0, this.#extendedUntil));
     }
     return silent;
   }
@@ -199,8 +199,8 @@ export class SessionTable {
    * Extends the deadlines of awaited nodes as long as others keep reconnecting. Returns the nodes that have really
    * timed out.
    */
-  #waitOn(due: readonly string[], now: Millis): readonly string[] {
-    const until = Math.min(this.#cameBackAt + comebackMsMin, this.#awaitedUntil);
+  #extendAwaited(due: readonly string[], now: Millis): readonly string[] {
+    const until = Math.min(this.#lastReconnectAt + reconnectMsMin, this.#awaitedUntil);
     if (now >= until) {
       for (const nodeId of due) this.#awaited.delete(nodeId);
       return due;
@@ -236,6 +236,6 @@ export class SessionTable {
 }
 
 /** Returns the time allowed for `nodeCount` nodes to reconnect after they all lose their sessions at once. */
-function toComebackMs(nodeCount: number, periodMs: Millis): Millis {
-  return Math.max(periodMs * gracePeriodsUnknown, nodeCount * comebackMsPerNode, comebackMsMin);
+function toReconnectMs(nodeCount: number, periodMs: Millis): Millis {
+  return Math.max(periodMs * gracePeriodsUnknown, nodeCount * reconnectMsPerNode, reconnectMsMin);
 }

@@ -1,6 +1,6 @@
 import type { Task, TasksMessage } from "@swarmkit/proto/types";
 import type { ReadView } from "../store/types.ts";
-import { isForAgent, isWorthSending } from "./task-news.ts";
+import { isForAgent, isWorthSending } from "./task-updates.ts";
 
 /**
  * Builds messages for agents that predate the Assignments RPC. Each message lists all of the node's tasks and no
@@ -9,7 +9,7 @@ import { isForAgent, isWorthSending } from "./task-news.ts";
 export class TaskList {
   readonly #nodeId: string;
   /** The tasks as last sent to the agent. */
-  readonly #told = new Map<string, Task>();
+  readonly #sent = new Map<string, Task>();
   readonly #noted = new Set<string>();
 
   constructor(nodeId: string) {
@@ -24,19 +24,19 @@ export class TaskList {
   /** Records a change to one of this node's tasks. */
   note(task: Task): void {
     if (!isForAgent(task)) return;
-    const told = this.#told.get(task.id);
-    if (told === undefined || isWorthSending(told, task)) this.#noted.add(task.id);
+    const sent = this.#sent.get(task.id);
+    if (sent === undefined || isWorthSending(sent, task)) this.#noted.add(task.id);
   }
 
   noteRemoved(taskId: string): void {
-    if (this.#told.has(taskId)) this.#noted.add(taskId);
+    if (this.#sent.has(taskId)) this.#noted.add(taskId);
   }
 
   toMessage(view: ReadView): TasksMessage {
     const tasks = view.find("task", { by: "node", nodeId: this.#nodeId }).filter(isForAgent);
     this.#noted.clear();
-    this.#told.clear();
-    for (const task of tasks) this.#told.set(task.id, task);
+    this.#sent.clear();
+    for (const task of tasks) this.#sent.set(task.id, task);
     return { tasks };
   }
 }

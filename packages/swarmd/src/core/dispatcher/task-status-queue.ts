@@ -5,15 +5,15 @@ import { type Outcome, succeed } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { isStored } from "../model/reported-status.ts";
 import type { Batch, ReadView } from "../store/types.ts";
+import { Batcher } from "./batcher.ts";
 import type { TaskStatusInput } from "./effects.ts";
 import { statusUpdatesMax, statusWritesMax } from "./limits.ts";
-import { Pacer } from "./pacer.ts";
 import { foreignTask } from "./refusals.ts";
 
 /** Buffers the task statuses that agents report, keeping the latest per task until it is written. */
 export class TaskStatusQueue {
   readonly #leaderId: string;
-  readonly #pacer = new Pacer();
+  readonly #batcher = new Batcher();
   readonly #waiting = new Map<string, TaskStatus>();
 
   constructor(leaderId: string) {
@@ -47,7 +47,9 @@ export class TaskStatusQueue {
   /** When `flush` will next write, or undefined if the queue is empty. */
   get flushAt(): Millis | undefined {
     if (this.#waiting.size === 0) return undefined;
-    return this.#waiting.size >= statusUpdatesMax ? Number.NEGATIVE_INFINITY : this.#pacer.freeAt;
+    return this.#waiting.size >= statusUpdatesMax
+      ? Number.NEGATIVE_INFINITY
+      : this.#batcher.nextBatchAt;
   }
 
   /** Writes the queued statuses if they are due. A large backlog is written in several batches, oldest first. */
@@ -61,7 +63,7 @@ export class TaskStatusQueue {
       this.#write(taskId, status, store, now);
       written += 1;
     }
-    this.#pacer.spend(this.#waiting.size === 0 ? written : 0, now);
+    this.#batcher.recordBatch(this.#waiting.size === 0 ? written : 0, now);
   }
 
   #write(taskId: string, reported: TaskStatus, store: Batch, now: Millis): void {

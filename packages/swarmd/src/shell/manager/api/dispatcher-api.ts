@@ -102,8 +102,8 @@ export class DispatcherApi {
     const managers = this.#options.managers();
     const peers = managers.map(({ nodeId, addr }) => ({ nodeId, addr }));
     this.#perform(this.#dispatcher.setManagers(peers));
-    const unreached = managers.filter(({ reachability }) => reachability === "UNREACHABLE");
-    this.#perform(this.#dispatcher.setUnreached(unreached.map(({ nodeId }) => nodeId)));
+    const unreachable = managers.filter(({ reachability }) => reachability === "UNREACHABLE");
+    this.#perform(this.#dispatcher.setUnreachable(unreachable.map(({ nodeId }) => nodeId)));
   }
 
   handle(commit: Commit): void {
@@ -206,26 +206,27 @@ export class DispatcherApi {
   #perform(effects: DispatcherEffects): void {
     for (const effect of effects) {
       const stream = this.#streams.get(effect.streamId);
-      if (effect.kind === "copy-found") this.#tellCopy(effect);
-      else if (effect.kind === "ask-driver") void this.#askDriver(effect.streamId, effect.request);
+      if (effect.kind === "clone-found") this.#logClone(effect);
+      else if (effect.kind === "request-secret")
+        void this.#requestSecret(effect.streamId, effect.request);
       else if (effect.kind === "close") stream?.fail(new RefusalError(effect.code, effect.message));
       else stream?.send(effect.message);
     }
     this.#timer.arm();
   }
 
-  #tellCopy({ copy, keeper, nodeId: node }: DispatcherEffect & { kind: "copy-found" }): void {
+  #logClone({ clone, original, nodeId: node }: DispatcherEffect & { kind: "clone-found" }): void {
     const what = "two machines are one node, as if a state directory had been copied";
     const remedy = "one gets no tasks; empty the state directory of the copy, and join it again";
     this.#options.log.warn(`${what}: ${remedy}`, {
       node,
-      ...{ withTasks: keeper.hostname, withTasksAt: keeper.address },
-      ...{ withoutTasks: copy.hostname, withoutTasksAt: copy.address },
+      ...{ withTasks: original.hostname, withTasksAt: original.address },
+      ...{ withoutTasks: clone.hostname, withoutTasksAt: clone.address },
     });
   }
 
   /** The task waits for the answer: it comes in any case. */
-  async #askDriver(streamId: StreamId, request: SecretRequest): Promise<void> {
+  async #requestSecret(streamId: StreamId, request: SecretRequest): Promise<void> {
     const { log, secrets } = this.#options;
     const { secret, task } = request;
     const value = await secrets.get(request).catch((error: Error) => {

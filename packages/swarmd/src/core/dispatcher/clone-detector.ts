@@ -13,8 +13,8 @@ import type { Millis } from "../lib/time.ts";
 import { isSpareSessionId, toSpareSessionId } from "../model/spare-session.ts";
 import type { DispatcherEffects, Machine, OpenSessionInput, StreamId } from "./effects.ts";
 import {
-  copyReturns,
-  copyWindowMs,
+  cloneReturns,
+  cloneWindowMs,
   gracePeriods,
   replacedSessionsMax,
   sparesMax,
@@ -30,7 +30,7 @@ export interface Spare {
   readonly streams: Set<StreamId>;
 }
 
-interface Suspicion {
+interface CloneEvidence {
   /**
    * Sessions that were replaced by another registration, newest last, with the time their machines first registered.
    */
@@ -41,20 +41,20 @@ interface Suspicion {
   readonly contested: string;
 }
 
-const none: Suspicion = { replaced: [], returns: [], contested: "" };
+const none: CloneEvidence = { replaced: [], returns: [], contested: "" };
 
 /** How to treat a machine that requests a session while the node already has one. */
 export type Claim =
   /** Replace the existing session. There is no evidence of a second machine. */
   | "newer"
   /** Like "newer", but another machine took this one's session, so the registration rate limit does not apply. */
-  | "robbed"
+  | "displaced"
   /** The machine is a clone, and another machine keeps the tasks. */
-  | "copy";
+  | "clone";
 
-export class Copies {
+export class CloneDetector {
   readonly #ids: IdSource;
-  readonly #suspicions = new Map<string, Suspicion>();
+  readonly #evidenceByNode = new Map<string, CloneEvidence>();
   readonly #spares = new Map<string, Spare>();
   readonly #deadlines = new DeadlineQueue();
 
@@ -66,30 +66,30 @@ export class Copies {
    * Classifies a machine that requests a session other than `current`. Among clones, the first to register keeps the
    * tasks, because it has their data.
    */
-  judge(
+  classify(
     { nodeId, sessionId }: Pick<OpenSessionInput, "nodeId" | "sessionId">,
     { node, current, now }: { node: Node; current: Session | undefined; now: Millis },
   ): Claim {
     // A spare stays a spare while the original machine is connected or expected. Once the node is DOWN, any clone may
     // take over.
-    if (isSpareSessionId(sessionId)) return node.status.state === "DOWN" ? "newer" : "copy";
+    if (isSpareSessionId(sessionId)) return node.status.state === "DOWN" ? "newer" : "clone";
     if (current === undefined) return "newer";
     // If the original machine restarted, its previous stream has already closed.
-    if (this.of(nodeId).length > 0) return current.stream === undefined ? "newer" : "copy";
+    if (this.of(nodeId).length > 0) return current.stream === undefined ? "newer" : "clone";
     return this.#suspect(nodeId, { sessionId, current, now });
   }
 
   /** Returns when the machine that presents this session first registered. */
   sinceOf({ nodeId, sessionId }: { nodeId: string; sessionId: string }, now: Millis): Millis {
-    const { replaced } = this.#suspicions.get(nodeId) ?? none;
+    const { replaced } = this.#evidenceByNode.get(nodeId) ?? none;
     return replaced.find(({ id }) => id === sessionId)?.since ?? now;
   }
 
   /** Records that a new registration replaced one of the node's sessions. */
   replaced({ id, nodeId, since }: Session): void {
-    const suspicion = this.#suspicions.get(nodeId) ?? none;
-    const replaced = [...suspicion.replaced, { id, since }].slice(-replacedSessionsMax);
-    this.#suspicions.set(nodeId, { ...suspicion, replaced });
+    const evidence = this.#evidenceByNode.get(nodeId) ?? none;
+    const replaced = [...evidence.replaced, { id, since }].slice(-replacedSessionsMax);
+    this.#evidenceByNode.set(nodeId, { ...evidence, replaced });
   }
 
   /** Returns the machine's spare session, creating it if needed. Returns undefined if the node has too many. */
@@ -118,7 +118,7 @@ export class Copies {
     return [...this.#spares.values()].filter((spare) => spare.nodeId === nodeId);
   }
 
-  beat({ id }: Spare, periodMs: Millis, now: Millis): void {
+  recordHeartbeat({ id }: Spare, periodMs: Millis, now: Millis): void {
     this.#deadlines.set(id, now + periodMs * gracePeriods);
   }
 
@@ -127,7 +127,7 @@ export class Copies {
   }
 
   /** Expires spare sessions that missed their heartbeats. Returns the affected node IDs. */
-  takeSilent(now: Millis): readonly string[] {
+  takeExpired(now: Millis): readonly string[] {
     const due = this.#deadlines.takeDue(now).flatMap((id) => this.#spares.get(id) ?? []);
     for (const { id } of due) this.#spares.delete(id);
     return [...new Set(due.map(({ nodeId }) => nodeId))];
@@ -142,7 +142,7 @@ export class Copies {
    * streams.
    */
   release(nodeId: string): readonly StreamId[] {
-    this.#suspicions.delete(nodeId);
+    this.#evidenceByNode.delete(nodeId);
     const spares = this.of(nodeId);
     for (const { id } of spares) {
       this.#spares.delete(id);
@@ -171,14 +171,14 @@ export class Copies {
     nodeId: string,
     { sessionId, current, now }: { sessionId: string; current: Session; now: Millis },
   ): Claim {
-    const suspicion = this.#suspicions.get(nodeId) ?? none;
-    const mine = suspicion.replaced.find(({ id }) => id === sessionId);
+    const evidence = this.#evidenceByNode.get(nodeId) ?? none;
+    const mine = evidence.replaced.find(({ id }) => id === sessionId);
     // An unused session is not evidence of a clone, because its response may simply have been lost.
-    if (mine === undefined || !current.isUsed || suspicion.contested === current.id) return "newer";
-    const recent = suspicion.returns.filter((at) => now - at <= copyWindowMs);
+    if (mine === undefined || !current.isUsed || evidence.contested === current.id) return "newer";
+    const recent = evidence.returns.filter((at) => now - at <= cloneWindowMs);
     const returns = [...recent, now];
-    this.#suspicions.set(nodeId, { ...suspicion, returns, contested: current.id });
-    return returns.length < copyReturns || mine.since < current.since ? "robbed" : "copy";
+    this.#evidenceByNode.set(nodeId, { ...evidence, returns, contested: current.id });
+    return returns.length < cloneReturns || mine.since < current.since ? "displaced" : "clone";
   }
 }
 
@@ -187,7 +187,10 @@ function nameMachine({ address, hostname }: Machine): string {
 }
 
 /** Sends an empty assignment set to a spare session. */
-export function tellNothing(streamId: StreamId, form: "assignments" | "tasks"): DispatcherEffects {
+export function sendEmptyAssignments(
+  streamId: StreamId,
+  form: "assignments" | "tasks",
+): DispatcherEffects {
   if (form === "tasks") return [{ kind: "tasks-message", streamId, message: { tasks: [] } }];
   const message = { type: "COMPLETE", appliesTo: "", resultsIn: "1", changes: [] } as const;
   return [{ kind: "assignments-message", streamId, message }];

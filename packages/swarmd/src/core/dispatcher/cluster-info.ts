@@ -10,7 +10,7 @@ import { ManagerShares } from "./manager-shares.ts";
  * The swarm-wide part of every session message: the managers, the network keys and the trust root. Every message
  * carries all three, because agents treat an omitted section as empty.
  */
-export class ClusterFacts {
+export class ClusterInfo {
   /** The shares change with every session, so they trigger no message of their own and are sent with the next one. */
   readonly shares: ManagerShares = new ManagerShares();
   readonly absences: ManagerAbsences = new ManagerAbsences();

@@ -2,8 +2,8 @@ import type { Task } from "@swarmkit/proto/types";
 import { expect, test } from "vitest";
 import { aTask } from "../../testing/builders.ts";
 import type { StoreEvent } from "../store/types.ts";
-import { batchWaitMsMax, batchWaitMsMin, rushMsMax, rushTasksMin } from "./limits.ts";
-import { Rush } from "./rush.ts";
+import { batchWaitMsMax, batchWaitMsMin, burstMsMax, burstTasksMin } from "./limits.ts";
+import { TaskBurst } from "./task-burst.ts";
 
 const startedAt = 1000;
 
@@ -27,27 +27,27 @@ function become(count: number, init: Partial<Task>): readonly StoreEvent[] {
 
 /** When the rush ends after commits that come 10 ms after each other; undefined if none began. */
 function endAfter(...commits: readonly (readonly StoreEvent[])[]): number | undefined {
-  const rush = new Rush();
+  const burst = new TaskBurst();
   commits.forEach((events, index) => {
-    rush.observe({ index, events }, startedAt + 10 * index);
+    burst.observe({ index, events }, startedAt + 10 * index);
   });
-  return Number.isFinite(rush.endsAt) ? rush.endsAt - startedAt : undefined;
+  return Number.isFinite(burst.endsAt) ? burst.endsAt - startedAt : undefined;
 }
 
 test("few tasks are no rush", () => {
-  expect(endAfter(make(rushTasksMin - 1))).toBeUndefined();
-  expect(endAfter(become(rushTasksMin, { nodeId: "node-1" }))).toBeUndefined();
+  expect(endAfter(make(burstTasksMin - 1))).toBeUndefined();
+  expect(endAfter(become(burstTasksMin, { nodeId: "node-1" }))).toBeUndefined();
 });
 
 test("many tasks are, until all of them have their places", () => {
   const placed = become(100, { nodeId: "node-1" });
-  expect(endAfter(make(200), placed)).toBe(rushMsMax);
+  expect(endAfter(make(200), placed)).toBe(burstMsMax);
   expect(endAfter(make(200), placed, placed)).toBe(20 + batchWaitMsMax);
 });
 
 test("the next step of a large service belongs to the same rush", () => {
   const placed = become(200, { nodeId: "node-1" });
-  expect(endAfter(make(200), placed, make(200))).toBe(rushMsMax);
+  expect(endAfter(make(200), placed, make(200))).toBe(burstMsMax);
   expect(endAfter(make(200), placed, make(200), placed)).toBe(30 + batchWaitMsMax);
 });
 
@@ -55,14 +55,14 @@ test.each([
   [false, batchWaitMsMin],
   [true, batchWaitMsMax],
 ])("when all have their places and more are written: %s, it ends after %i ms", (isMore, ms) => {
-  const rush = new Rush();
-  rush.observe({ index: 1, events: make(200) }, 0);
-  rush.tick(false, 9);
-  expect(rush.mayEndAt).toBe(rushMsMax);
-  rush.observe({ index: 2, events: become(200, { nodeId: "node-1" }) }, 10);
-  rush.tick(false, 10);
-  rush.tick(isMore, rush.mayEndAt);
-  expect([rush.endsAt, rush.mayEndAt]).toEqual([10 + ms, 10 + ms]);
+  const burst = new TaskBurst();
+  burst.observe({ index: 1, events: make(200) }, 0);
+  burst.tick(false, 9);
+  expect(burst.mayEndAt).toBe(burstMsMax);
+  burst.observe({ index: 2, events: become(200, { nodeId: "node-1" }) }, 10);
+  burst.tick(false, 10);
+  burst.tick(isMore, burst.mayEndAt);
+  expect([burst.endsAt, burst.mayEndAt]).toEqual([10 + ms, 10 + ms]);
 });
 
 test("tasks that have ended or are gone wait for no place", () => {
@@ -76,15 +76,15 @@ test("many tasks that are to stop or are gone are a rush, and each step of them 
   const object = aTask({ nodeId: "node-1", desiredState: "REMOVE" });
   const stop = (count: number): readonly StoreEvent[] =>
     Array.from({ length: count }, () => ({ table: "task", kind: "update", old, object }));
-  const gone = stop(rushTasksMin).map(() => ({ table: "task", kind: "remove", object }) as const);
-  expect(endAfter(stop(rushTasksMin - 1))).toBeUndefined();
-  expect(endAfter(stop(rushTasksMin), stop(1))).toBe(batchWaitMsMax);
-  expect(endAfter(stop(rushTasksMin), stop(rushTasksMin), gone)).toBe(20 + batchWaitMsMax);
-  const rush = new Rush();
-  for (const events of [stop(rushTasksMin), make(1), become(1, { nodeId: "node-1" })]) {
-    rush.observe({ index: 1, events }, 0);
+  const gone = stop(burstTasksMin).map(() => ({ table: "task", kind: "remove", object }) as const);
+  expect(endAfter(stop(burstTasksMin - 1))).toBeUndefined();
+  expect(endAfter(stop(burstTasksMin), stop(1))).toBe(batchWaitMsMax);
+  expect(endAfter(stop(burstTasksMin), stop(burstTasksMin), gone)).toBe(20 + batchWaitMsMax);
+  const burst = new TaskBurst();
+  for (const events of [stop(burstTasksMin), make(1), become(1, { nodeId: "node-1" })]) {
+    burst.observe({ index: 1, events }, 0);
   }
-  expect(rush.mayEndAt, "beside a task of another service").toBe(batchWaitMsMax);
+  expect(burst.mayEndAt, "beside a task of another service").toBe(batchWaitMsMax);
   const endless = Array.from({ length: 200 }, () => gone);
-  expect(endAfter(...endless)).toBe(rushMsMax);
+  expect(endAfter(...endless)).toBe(burstMsMax);
 });

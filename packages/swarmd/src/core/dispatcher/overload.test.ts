@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
-import { Strain } from "./strain.ts";
+import { Overload } from "./overload.ts";
 
 test("a manager that is behind has its agents beat less often, and more often when it keeps up", () => {
-  const strain = new Strain();
+  const overload = new Overload();
   const periods = (isLate: boolean, fromS: number, toS: number): readonly number[] => {
     const seen = new Set<number>();
     for (let second = fromS; second < toS; second += 1) {
-      strain.note(isLate, second * 1000);
-      seen.add(strain.stretch(5000));
+      overload.note(isLate, second * 1000);
+      seen.add(overload.stretch(5000));
     }
     return [...seen];
   };
@@ -18,7 +18,7 @@ test("a manager that is behind has its agents beat less often, and more often wh
 });
 
 test("a period that is long already stays", () => {
-  const strain = new Strain();
-  strain.note(true, 0);
-  expect(strain.stretch(90_000)).toBe(90_000);
+  const overload = new Overload();
+  overload.note(true, 0);
+  expect(overload.stretch(90_000)).toBe(90_000);
 });

@@ -92,7 +92,7 @@ describe("of two machines that are one node", () => {
     copy.register();
     original.register();
     expect([original.tasks(), copy.tasks()]).toEqual([["task-1"], []]);
-    expect(kinds.filter((kind) => kind === "copy-found")).toHaveLength(1);
+    expect(kinds.filter((kind) => kind === "clone-found")).toHaveLength(1);
   });
 
   test("the node says where the other is, until that is gone", () => {
@@ -149,7 +149,7 @@ describe("of two machines that are one node", () => {
 
 describe("a single machine is no copy of itself", () => {
   const expectOne = (machine: FakeMachine): void => {
-    expect(kinds).not.toContain("copy-found");
+    expect(kinds).not.toContain("clone-found");
     expect(machine.tasks()).toEqual(["task-1"]);
   };
 
