@@ -7,7 +7,7 @@ import {
   MemoryStorage,
   type Message,
 } from "../../packages/raft/src/index.ts";
-import { HeldNumbers } from "../../packages/swarmd/src/core/allocator/held-numbers.ts";
+import { AllocationPool } from "../../packages/swarmd/src/core/allocator/allocation-pool.ts";
 import { succeed } from "../../packages/swarmd/src/core/lib/outcome.ts";
 import type { ManagerCore } from "../../packages/swarmd/src/core/manager/manager-core.ts";
 import type { ClusterFounding } from "../../packages/swarmd/src/core/model/new-cluster.ts";
@@ -149,20 +149,20 @@ class Repeater extends SimManager {
 
 /** Goes on counting, so that only a new leader gives out what is in use. */
 function forgetWhatIsHeld(): () => void {
-  const { settle } = HeldNumbers.prototype;
-  HeldNumbers.prototype.settle = () => [];
+  const { settle } = AllocationPool.prototype;
+  AllocationPool.prototype.settle = () => [];
   return () => {
-    HeldNumbers.prototype.settle = settle;
+    AllocationPool.prototype.settle = settle;
   };
 }
 
 /** What nobody has any more is not given out again. */
 function keepWhatIsHeld(): () => void {
-  const { settle } = HeldNumbers.prototype;
-  const value: typeof settle = function keep(this: HeldNumbers, owner, claims) {
+  const { settle } = AllocationPool.prototype;
+  const value: typeof settle = function keep(this: AllocationPool, owner, claims) {
     return claims.length === 0 ? [] : settle.call(this, owner, claims);
   };
-  return replace(HeldNumbers.prototype, "settle", { value });
+  return replace(AllocationPool.prototype, "settle", { value });
 }
 
 function makes(Kind: typeof SimManager): MakeManager {

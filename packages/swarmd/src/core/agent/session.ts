@@ -92,8 +92,8 @@ export type SessionEffect =
       readonly set: AssignmentsMessageType;
       readonly changes: readonly AssignmentChange[];
     }
-  /** Closes the session's streams and requests. If `keepsLine` is set, the next session reuses the connection. */
-  | { readonly type: "close"; readonly keepsLine: boolean }
+  /** Closes the session's streams and requests. If `keepsConnection` is set, the next session reuses the connection. */
+  | { readonly type: "close"; readonly keepsConnection: boolean }
   /** The session has ended. The next attempt starts at `retryAt`, if set. */
   | {
       readonly type: "session-lost";
@@ -259,9 +259,9 @@ export class Session {
     this.#phase = { name: "waiting", until };
   }
 
-  #end(end: Omit<SessionEffect & { type: "session-lost" }, "type">, keepsLine = false): void {
+  #end(end: Omit<SessionEffect & { type: "session-lost" }, "type">, keepsConnection = false): void {
     this.#epoch += 1;
-    this.#effects.push({ type: "close", keepsLine }, { type: "session-lost", ...end });
+    this.#effects.push({ type: "close", keepsConnection }, { type: "session-lost", ...end });
   }
 
   #tick(now: Millis): void {
@@ -352,8 +352,8 @@ export class Session {
 
   #onConnected(now: Millis): void {
     if (this.#phase.name !== "connecting") return;
-    const patienceMs = this.#hasOneManager ? registerTimeoutMsMax : this.#registerTimeoutMs;
-    this.#phase = { name: "registering", deadline: now + patienceMs };
+    const timeoutMs = this.#hasOneManager ? registerTimeoutMsMax : this.#registerTimeoutMs;
+    this.#phase = { name: "registering", deadline: now + timeoutMs };
     this.#toldDescription = this.#description;
     const request = { description: this.#description, sessionId: this.#sessionId };
     this.#effects.push({ type: "open-session", epoch: this.#epoch, request });

@@ -2,11 +2,11 @@ import type { TaskState } from "@swarmkit/proto/types";
 import { describe, expect, test } from "vitest";
 import { aTask } from "../../testing/builders.ts";
 import {
-  newsWaitMs,
   progressWaitMs,
   type ReporterInput,
   StatusReporter,
   statusBatchTasksMax,
+  statusWaitMs,
 } from "./status-reporter.ts";
 
 const failures = {
@@ -87,7 +87,7 @@ describe("the status reporter", () => {
     expect(play.status("a", "STARTING")).toEqual([]);
     expect(play.status("a", "RUNNING")).toEqual([]);
     expect(play.wait()).toEqual(["a RUNNING"]);
-    expect(play.now).toBe(progressWaitMs + newsWaitMs);
+    expect(play.now).toBe(progressWaitMs + statusWaitMs);
   });
 
   test("does not keep what is wrong with a task on its way", () => {
@@ -96,7 +96,7 @@ describe("the status reporter", () => {
     const task = aTask({ id: "a", status: { state: "PREPARING", err: "no such image" } });
     expect(play.give({ type: "status", task })).toEqual([]);
     expect(play.wait()).toEqual(["a PREPARING"]);
-    expect(play.now).toBe(newsWaitMs);
+    expect(play.now).toBe(statusWaitMs);
   });
 
   test("never lets a lower state replace a higher one", () => {

@@ -18,7 +18,7 @@ export const statusBatchTasksMax = 100;
  * together often start together. Intermediate states before RUNNING are held longer, because most tasks pass through
  * them quickly.
  */
-export const newsWaitMs: Millis = 5;
+export const statusWaitMs: Millis = 5;
 export const progressWaitMs: Millis = 100;
 
 export type ReporterInput =
@@ -123,7 +123,10 @@ export class StatusReporter {
     const before = this.#pending.get(id);
     if (before !== undefined && compareTaskStates(status.state, before.state) < 0) return;
     this.#pending.set(id, status);
-    this.#sendAt = Math.min(this.#sendAt, now + (isProgress(status) ? progressWaitMs : newsWaitMs));
+    this.#sendAt = Math.min(
+      this.#sendAt,
+      now + (isProgress(status) ? progressWaitMs : statusWaitMs),
+    );
   }
 
   #onAnswered(

@@ -10,8 +10,8 @@ import {
 } from "@swarmkit/spec";
 import { toVersion6, version6SubnetOf } from "@swarmkit/spec/addresses";
 import { type Allocation, allocated, waitFor } from "./allocation.ts";
+import type { AllocationPool } from "./allocation-pool.ts";
 import { addressSpace } from "./claims.ts";
-import type { HeldNumbers } from "./held-numbers.ts";
 import { addressKey, numberKey } from "./keys.ts";
 
 interface AddressRequest {
@@ -23,7 +23,7 @@ interface AddressRequest {
 
 /** Picks an address in CIDR notation, such as `10.0.1.2/24`. */
 export function pickAddress(
-  held: HeldNumbers,
+  held: AllocationPool,
   owner: string,
   network: Network,
   { wishes = [], reserve = 0 }: AddressRequest = {},
@@ -44,7 +44,11 @@ export function pickAddress(
 }
 
 /** Whether the network has more than `count` free addresses. */
-export function hasMoreAddresses(held: HeldNumbers, { id, ipam }: Network, count: number): boolean {
+export function hasMoreAddresses(
+  held: AllocationPool,
+  { id, ipam }: Network,
+  count: number,
+): boolean {
   const ranges = (ipam?.configs ?? []).flatMap(({ range, subnet: text }) => {
     const subnet = parseSubnet(text);
     return subnet === undefined ? [] : [usableRange(subnet, range)];
@@ -59,7 +63,7 @@ export function placeAt(address: string, network: Network): readonly string[] {
 }
 
 function pickWished(
-  held: HeldNumbers,
+  held: AllocationPool,
   owner: string,
   network: Network,
   wishes: readonly string[],

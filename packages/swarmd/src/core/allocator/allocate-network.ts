@@ -14,8 +14,8 @@ import {
 } from "@swarmkit/spec";
 import { chooseVersion6Subnet, findVersion6, isVersion6 } from "@swarmkit/spec/addresses";
 import { type Allocation, allocated, waitFor } from "./allocation.ts";
+import type { AllocationPool } from "./allocation-pool.ts";
 import { addressSpace, vxlanSpace } from "./claims.ts";
-import type { HeldNumbers } from "./held-numbers.ts";
 import { networkKey, numberKey, spaceKey, subnetKey } from "./keys.ts";
 
 /** The range of automatically assigned VXLAN IDs, as in Docker. A network may request a lower ID explicitly. */
@@ -31,7 +31,7 @@ export interface DefaultPools {
 export type SubnetsInUse = ReadonlyMap<string, readonly Subnet[]>;
 
 export interface NetworkFacts {
-  readonly held: HeldNumbers;
+  readonly held: AllocationPool;
   readonly subnets: SubnetsInUse;
   readonly defaults: DefaultPools;
   /** Subnets that the nodes' hosts are attached to or have routes to. */
@@ -95,7 +95,7 @@ function allocateSubnets(
 }
 
 /** Claims the subnet's reserved addresses so that they are never allocated, not even to the gateway. */
-function keepReserved({ id }: Network, { reserved }: IPAMConfig, held: HeldNumbers): void {
+function keepReserved({ id }: Network, { reserved }: IPAMConfig, held: AllocationPool): void {
   for (const text of Object.values(reserved)) {
     const number = parseIpv4(text);
     if (number !== undefined) held.pick(networkKey(id), { space: addressSpace(id), number });
@@ -167,7 +167,7 @@ function findFreeSubnet(taken: readonly Subnet[], defaults: DefaultPools): Subne
 function allocateVxlanIds(
   network: Network,
   count: number,
-  held: HeldNumbers,
+  held: AllocationPool,
 ): Allocation<readonly number[]> {
   const wanted = network.spec.driverConfig?.options[vxlanIdsOption] ?? "";
   const ids = wanted === "" ? [] : wanted.split(",").map(Number);

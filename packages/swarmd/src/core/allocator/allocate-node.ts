@@ -2,11 +2,11 @@ import type { Network, NetworkAttachment, Node, Task } from "@swarmkit/proto/typ
 import { isLocal, isTerminal } from "@swarmkit/spec";
 import { pickAddress, placeAt } from "./addresses.ts";
 import type { Allocation } from "./allocation.ts";
-import type { HeldNumbers } from "./held-numbers.ts";
+import type { AllocationPool } from "./allocation-pool.ts";
 import { nodeKey } from "./keys.ts";
 
 export interface NodeFacts {
-  readonly held: HeldNumbers;
+  readonly held: AllocationPool;
   readonly tasks: readonly Task[];
   /** The ingress network, once allocated. Every node takes part in the routing mesh. */
   readonly ingress: Network | undefined;

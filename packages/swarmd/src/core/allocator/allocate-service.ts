@@ -9,15 +9,15 @@ import { isLocal, needsIngress, wantedNetworks } from "@swarmkit/spec";
 import type { ReadView } from "../store/types.ts";
 import { pickAddress } from "./addresses.ts";
 import { type Allocation, allocated, waitFor } from "./allocation.ts";
+import type { AllocationPool } from "./allocation-pool.ts";
 import { portSpace } from "./claims.ts";
-import type { HeldNumbers } from "./held-numbers.ts";
 import { ingressKey, networkKey, numberKey, serviceKey, spaceKey } from "./keys.ts";
 
 /** The range of dynamically assigned published ports, as in SwarmKit. */
 const dynamicPorts = { first: 30_000, last: 32_767 };
 
 export interface ServiceFacts {
-  readonly held: HeldNumbers;
+  readonly held: AllocationPool;
   readonly view: ReadView;
   /** The ingress network, once allocated. */
   readonly ingress: Network | undefined;

@@ -63,8 +63,8 @@ export class Allocator implements Component {
    */
   readonly #problems = new Map<string, string>();
   /** Wait keys that have been signaled since the waiters were last retried. */
-  readonly #news = new Set<string>();
-  readonly #inUse = new NumbersInUse(this.#news);
+  readonly #signaledKeys = new Set<string>();
+  readonly #inUse = new NumbersInUse(this.#signaledKeys);
   /** The version of each service that was fully allocated, keyed by service ID. */
   readonly #served = new Map<string, Service>();
   #defaults = toDefaultPools(undefined);
@@ -119,7 +119,8 @@ export class Allocator implements Component {
       if (table === "service") this.#allocateService(object.id, store);
     }
     for (const event of commit.events) {
-      if (event.table === "task" && isNews(event)) this.#allocateTask(event.object.id, store, now);
+      if (event.table === "task" && affectsAllocation(event))
+        this.#allocateTask(event.object.id, store, now);
     }
     for (const id of findChangedNodes(commit)) this.#allocateNode(id, store);
     for (const event of commit.events) {
@@ -172,7 +173,7 @@ export class Allocator implements Component {
 
   #setIngress(id: string | undefined): void {
     this.#ingressId = id;
-    this.#news.add(ingressKey);
+    this.#signaledKeys.add(ingressKey);
   }
 
   #allocateNetwork(id: string, store: Batch): void {
@@ -323,20 +324,20 @@ export class Allocator implements Component {
     this.#waiting.set(key, waitsFor);
     if (this.#problems.get(key) === why) return;
     this.#problems.set(key, why);
-    this.#news.add(key);
+    this.#signaledKeys.add(key);
   }
 
   /** Marks a network or service as no longer blocked, because it was allocated or removed. */
   #solve(key: string): void {
     this.#waiting.set(key, []);
     this.#problems.delete(key);
-    this.#news.add(key);
+    this.#signaledKeys.add(key);
   }
 
   /** Retries the waiters of every signaled key. Resources that they release signal further keys. */
   #serveWaiting(store: Batch, now: Millis): void {
-    for (const key of this.#news) {
-      this.#news.delete(key);
+    for (const key of this.#signaledKeys) {
+      this.#signaledKeys.delete(key);
       // Nodes go first, because their tasks already hold addresses and cannot start without the node's.
       const { nodes = [], others = [] } = Object.groupBy(this.#waiting.waitersOf(key), (waiter) =>
         waiter.startsWith(nodeKey("")) ? "nodes" : "others",
@@ -362,7 +363,7 @@ export class Allocator implements Component {
  * Whether a task event affects allocation. A task that is past NEW and has no networks neither needs nor holds
  * anything.
  */
-function isNews(event: StoreEvent & { readonly table: "task" }): boolean {
+function affectsAllocation(event: StoreEvent & { readonly table: "task" }): boolean {
   const isOfInterest = ({ networks, status }: Task): boolean =>
     status.state === "NEW" || networks.length > 0;
   if (event.kind !== "update") return isOfInterest(event.object);

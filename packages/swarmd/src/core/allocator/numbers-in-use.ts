@@ -2,6 +2,7 @@ import type { Network, Node, Service, Task } from "@swarmkit/proto/types";
 import { isTerminal, parseSubnet, type Subnet } from "@swarmkit/spec";
 import type { ReadView } from "../store/types.ts";
 import { hasMoreAddresses } from "./addresses.ts";
+import { AllocationPool } from "./allocation-pool.ts";
 import {
   addressSpace,
   type Claim,
@@ -11,7 +12,6 @@ import {
   claimsOfTask,
   networkOfSpace,
 } from "./claims.ts";
-import { HeldNumbers } from "./held-numbers.ts";
 import {
   addressKey,
   networkKey,
@@ -29,7 +29,7 @@ import { NodeReserve } from "./node-reserve.ts";
  * leaked or allocated twice when the leader changes.
  */
 export class NumbersInUse {
-  readonly held: HeldNumbers = new HeldNumbers();
+  readonly held: AllocationPool = new AllocationPool();
   readonly subnets: Map<string, readonly Subnet[]> = new Map();
   readonly reserve: NodeReserve = new NodeReserve();
   /** Networks that the scheduler found full, and whether any of them has had an address released since. */
@@ -37,17 +37,17 @@ export class NumbersInUse {
   #hasFreed = false;
   /** Networks that were removed from the store but still have tasks that have not stopped. */
   readonly #lingering = new Set<string>();
-  readonly #news: Set<string>;
+  readonly #signaledKeys: Set<string>;
 
-  /** The wait keys of released resources are added to `news`. */
-  constructor(news: Set<string>) {
-    this.#news = news;
+  /** The wait keys of released resources are added to `signaledKeys`. */
+  constructor(signaledKeys: Set<string>) {
+    this.#signaledKeys = signaledKeys;
   }
 
   /** Records the claims that an object holds in the store. */
   settle(owner: string, claims: readonly Claim[]): void {
     for (const claim of this.held.settle(owner, claims)) {
-      this.#news.add(spaceKey(claim.space)).add(numberKey(claim));
+      this.#signaledKeys.add(spaceKey(claim.space)).add(numberKey(claim));
       const networkId = networkOfSpace(claim.space) ?? "";
       if (this.#foundFull.delete(networkId)) this.#hasFreed = true;
       this.#forgetNetwork(networkId);
@@ -57,13 +57,13 @@ export class NumbersInUse {
   settleTask(id: string, task: Task | undefined): void {
     this.settle(taskKey(id), task === undefined ? [] : claimsOfTask(task));
     for (const networkId of this.reserve.settleTask(id, task))
-      this.#news.add(addressKey(networkId));
+      this.#signaledKeys.add(addressKey(networkId));
   }
 
   settleNode(id: string, node: Node | undefined): void {
     this.settle(nodeKey(id), node === undefined ? [] : claimsOfNode(node));
     for (const networkId of this.reserve.settleNode(id, node))
-      this.#news.add(addressKey(networkId));
+      this.#signaledKeys.add(addressKey(networkId));
   }
 
   isFull(network: Network): boolean {
@@ -125,7 +125,7 @@ export class NumbersInUse {
     if (!this.#lingering.has(id) || this.held.isUsedByOthers(addressSpace(id), key)) return;
     this.#lingering.delete(id);
     this.subnets.delete(id);
-    this.#news.add(subnetKey).add(key);
+    this.#signaledKeys.add(subnetKey).add(key);
     this.settle(key, []);
   }
 }

@@ -13,10 +13,10 @@ import type { Commit, ReadView } from "../store/types.ts";
 import type { ExchangeEffect, ExchangeEffects, ListenerId } from "./effects.ts";
 import { connectMsMax, exchangesMax, openMsMax } from "./limits.ts";
 import {
+  checkEngineAvailable,
   didNotOpen,
   doesNotListen,
   exchangeUnknown,
-  findHindrance,
   listenerReplaced,
   nameOf,
   nodeLost,
@@ -67,8 +67,8 @@ export class ExchangeBroker {
   open(nodeId: string, view: ReadView): Outcome<OpenedExchange> {
     const node = view.get("node", nodeId);
     if (node === undefined) return nodeUnknown(nodeId);
-    const hindrance = findHindrance(node);
-    if (hindrance !== undefined) return hindrance;
+    const unavailable = checkEngineAvailable(node);
+    if (unavailable !== undefined) return unavailable;
     if (this.#exchanges.size >= exchangesMax) return tooManyExchanges;
     const nodeName = nameOf(node);
     if (this.#exchangesOf(nodeId).length >= exchangesPerNodeMax) return tooManyOfNode(nodeName);

@@ -47,7 +47,7 @@ export function didNotOpen(node: string): Refusal {
  * Returns the reason why the node's engine is unavailable, based on its description and state, or undefined if it is
  * available.
  */
-export function findHindrance(node: Node): Refusal | undefined {
+export function checkEngineAvailable(node: Node): Refusal | undefined {
   const name = nameOf(node);
   const { engineVersion = "" } = node.description?.engine ?? {};
   if (["process", "fake"].includes(engineVersion)) {

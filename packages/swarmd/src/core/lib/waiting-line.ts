@@ -17,13 +17,13 @@ const takenMin = 1024;
  * the newest first, and drops items that have waited longer than any client would.
  */
 export class WaitingLine<Item> {
-  readonly #patienceMs: Millis;
+  readonly #timeoutMs: Millis;
   #entries: Entry<Item>[] = [];
   #first = 0;
 
-  /** `patienceMs` is the longest that any client waits. */
-  constructor(patienceMs: Millis) {
-    this.#patienceMs = patienceMs;
+  /** `timeoutMs` is the longest that any client waits. */
+  constructor(timeoutMs: Millis) {
+    this.#timeoutMs = timeoutMs;
   }
 
   get size(): number {
@@ -44,7 +44,7 @@ export class WaitingLine<Item> {
   /** Removes and returns an item that has waited too long, if any. */
   takeStale(now: Millis): Item | undefined {
     const first = this.#entries[this.#first];
-    return first !== undefined && now - first.since > this.#patienceMs ? this.#shift() : undefined;
+    return first !== undefined && now - first.since > this.#timeoutMs ? this.#shift() : undefined;
   }
 
   #shift(): Item | undefined {

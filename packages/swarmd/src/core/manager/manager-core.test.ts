@@ -4,14 +4,14 @@ import { replicaCodec } from "../../shell/manager/raft/replica-codec.ts";
 import { aNode, aTask } from "../../testing/builders.ts";
 import { ManagerCore, type ManagerCoreOptions } from "./manager-core.ts";
 
-test("a manager's patience follows the nodes and the tasks that it has", () => {
+test("a manager's election timeout factor follows the nodes and the tasks that it has", () => {
   const observer = { committed: () => undefined };
   const options = { codec: replicaCodec, now: () => 0, observer };
   const core = new ManagerCore(options as unknown as ManagerCoreOptions);
   const many = <T>(count: number, one: T) =>
     Array.from({ length: count }, (_, index) => ({ ...one, id: `id-${index}` }));
   const empty = getCodec("StoreSnapshot").create();
-  expect(core.patience).toBe(1);
+  expect(core.timeoutFactor).toBe(1);
   core.store.restore({ ...empty, nodes: many(1500, aNode()), tasks: many(15_000, aTask()) }, 1);
-  expect(core.patience).toBe(1.5);
+  expect(core.timeoutFactor).toBe(1.5);
 });

@@ -12,7 +12,7 @@ import { earliest, type Millis } from "../lib/time.ts";
 import type { ClusterMember } from "../model/cluster-member.ts";
 import type { ClusterFounding } from "../model/new-cluster.ts";
 import type { EntryCodec, MembershipCodec } from "../replica/codec.ts";
-import { findLeaderPatience } from "../replica/leader-patience.ts";
+import { electionTimeoutFactor } from "../replica/election-timeout.ts";
 import type { Replica } from "../replica/replica.ts";
 import type { AppliedEntry, ReplicaHost } from "../replica/replica-host.ts";
 import { ReplicatedStore } from "../replica/replicated-store.ts";
@@ -93,9 +93,9 @@ export class ManagerCore implements ReplicaHost {
   }
 
   /** The factor by which the election timeout is extended for the size of the swarm. */
-  get patience(): number {
+  get timeoutFactor(): number {
     const view = this.store.view();
-    return findLeaderPatience({ nodes: view.count("node"), tasks: view.count("task") });
+    return electionTimeoutFactor({ nodes: view.count("node"), tasks: view.count("task") });
   }
 
   /** Advances the Raft clock by one tick. */

@@ -14,7 +14,7 @@ export interface NodeCondition {
 /** The keep-alive interval as a fraction of the watchdog timeout, so that three keep-alives can be lost. */
 const beatShare = 1 / 4;
 
-export interface ServiceNews {
+export interface ServiceNotification {
   /** The `NAME=VALUE` assignments to send to systemd. Empty if there is nothing to report. */
   readonly assignments: readonly string[];
   /** True if a keep-alive is due but the Raft log has made no progress. */
@@ -33,7 +33,7 @@ export class ServiceReport {
     this.#watchdogMs = watchdogMs;
   }
 
-  step(now: Millis, { isReady, raftProgress, text }: NodeCondition): ServiceNews {
+  step(now: Millis, { isReady, raftProgress, text }: NodeCondition): ServiceNotification {
     const assignments: string[] = [];
     // The watchdog starts when the node reports that it is ready.
     const isBeatDue = this.#isReady && this.#isBeatDue(now);

@@ -217,9 +217,9 @@ export class Replica {
    */
   step(message: Message): string | undefined {
     if (this.#isStopped) return undefined;
-    const isNews =
+    const isNewSnapshot =
       message.type === "snapshot" && message.snapshot.metadata.index > this.#applier.appliedIndex;
-    const flaw = isNews ? findSnapshotFlaw(message.snapshot.data, this.#options) : undefined;
+    const flaw = isNewSnapshot ? findSnapshotFlaw(message.snapshot.data, this.#options) : undefined;
     if (flaw !== undefined) return flaw;
     this.#node.step(message);
     this.#options.wake();
@@ -237,7 +237,7 @@ export class Replica {
   }
 
   /** Sets the factor by which the election timeout is extended. */
-  setPatience(factor: number): void {
+  setTimeoutFactor(factor: number): void {
     this.#node.setPatience(factor);
   }
 

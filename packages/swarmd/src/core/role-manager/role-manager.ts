@@ -48,8 +48,8 @@ export class RoleManager {
     let isConcerned = false;
     for (const event of commit.events) {
       if (event.table !== "node") continue;
-      const isNews = event.kind === "remove" || this.#note(event.object);
-      isConcerned = isConcerned || isNews;
+      const isChanged = event.kind === "remove" || this.#note(event.object);
+      isConcerned = isConcerned || isChanged;
     }
     return isConcerned ? this.#reconcile(world) : [];
   }

@@ -12,7 +12,7 @@ import { type CountsFrom, judgeStart } from "./start-conditions.ts";
  * powered off, none of those tasks is still running. The node reports that as soon as it has a session, or at most a
  * second later if its engine has not responded yet.
  */
-export const nodeNewsWaitMs: Millis = 2000;
+export const nodeStatusWaitMs: Millis = 2000;
 
 interface HeldService {
   /** In arrival order. */
@@ -127,7 +127,7 @@ export class DependencyGate {
       // The previous leader's clock may have been ahead.
       const heardAt = Math.max(this.#begunAt, changedAt > now ? 0 : changedAt);
       const toldAt = status.appliedAt === undefined ? 0 : fromTimestamp(status.appliedAt);
-      return toldAt >= heardAt && toldAt <= now ? toldAt : heardAt + nodeNewsWaitMs;
+      return toldAt >= heardAt && toldAt <= now ? toldAt : heardAt + nodeStatusWaitMs;
     };
   }
 

@@ -195,7 +195,7 @@ function createLog(
       keyRotated: () => keyKeeper.keyRotated(),
       send: (messages) => links.transport()?.send(messages),
       ticked: () => core.store.tick(),
-      patience: () => core.patience,
+      patience: () => core.timeoutFactor,
     },
     cluster: () => findCluster(store.view()),
     signal: links.signal,

@@ -160,7 +160,7 @@ export class Manager {
     return new Transport({
       raftId: replica.raftId,
       processId: this.#processId,
-      patience: () => this.#parts.core.patience,
+      patience: () => this.#parts.core.timeoutFactor,
       clock,
       log,
       identity: () => security.identity,

@@ -21,10 +21,10 @@ import { isOpen } from "../node-fitness.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { createTask } from "../writes.ts";
 import { makeRoom } from "./make-room.ts";
-import { explainGivingUp, Patience } from "./patience.ts";
 import { settleInstance } from "./settle-instance.ts";
 import { SlotPlaces } from "./slot-places.ts";
 import { findReusable, shutDownOthers } from "./slot-tasks.ts";
+import { explainTimeout, StartTimeout } from "./start-timeout.ts";
 import { isPlaced } from "./task-places.ts";
 import { planUpdate, type UpdatePlan } from "./update-plan.ts";
 import { type Slot, UpdateSlots } from "./update-slots.ts";
@@ -66,7 +66,7 @@ export class Updater {
   readonly #places = new SlotPlaces(this.#slots);
   /** The update's new tasks, including those whose slots are done. */
   readonly #watched: WatchedTasks;
-  readonly #patience = new Patience();
+  readonly #startTimeout = new StartTimeout();
   #failures = 0;
   /** Whether any task of the new version has started. Until one has, the update also waits for unscheduled tasks. */
   #hasRun = false;
@@ -278,7 +278,7 @@ export class Updater {
       this.#pause(slot, now);
       return;
     }
-    const giveUpAt = this.#patience.givesUpAt(task, service, now);
+    const giveUpAt = this.#startTimeout.expiresAt(task, service, now);
     if (now < giveUpAt) {
       this.#slots.lookAt(slot, Math.min(giveUpAt, this.#makeRoom(world, slot, task)));
       return;
@@ -289,7 +289,7 @@ export class Updater {
     }
     // Stop monitoring the task, so that it cannot count as a second failure.
     this.#watched.forget(task.id);
-    this.#fail(store, { taskId: task.id, reason: explainGivingUp(task), now });
+    this.#fail(store, { taskId: task.id, reason: explainTimeout(task), now });
     if (!this.#isOver) this.#pause(slot, now);
   }
 

@@ -209,7 +209,7 @@ export class RaftDriver {
     this.#cancelTick = clock.setTimer(atMs, () => {
       this.#armTick(atMs);
       if (!this.#isSaving) this.#progress += 1;
-      this.replica.setPatience(this.#options.patience?.() ?? 1);
+      this.replica.setTimeoutFactor(this.#options.patience?.() ?? 1);
       this.replica.tick();
       this.#options.ticked?.();
       this.#step({ type: "tick" });

@@ -43,10 +43,10 @@ export class SessionRunner {
   }
 
   /** Cancels the session's RPCs, and closes the connection unless the next session reuses it. */
-  close({ keepsLine }: { readonly keepsLine: boolean }): void {
+  close({ keepsConnection }: { readonly keepsConnection: boolean }): void {
     this.#abort.abort(abortReason);
     this.#abortAssignments.abort(abortReason);
-    if (keepsLine) return;
+    if (keepsConnection) return;
     this.#connection?.close();
     this.#connection = undefined;
   }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findLeaderPatience } from "./leader-patience.ts";
+import { electionTimeoutFactor } from "./election-timeout.ts";
 
 test.each([
   [0, 0, 1],
@@ -9,5 +9,5 @@ test.each([
   [2250, 45_000, 3],
   [100_000, 0, 4],
 ])("a leader of %i nodes and %i tasks gets %i times the usual time", (nodes, tasks, factor) => {
-  expect(findLeaderPatience({ nodes, tasks })).toBe(factor);
+  expect(electionTimeoutFactor({ nodes, tasks })).toBe(factor);
 });

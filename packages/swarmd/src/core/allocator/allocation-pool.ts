@@ -12,7 +12,7 @@ export interface Range {
  *
  * A leader running another implementation may have allocated a number twice, so claims are reference-counted.
  */
-export class HeldNumbers {
+export class AllocationPool {
   readonly #claims = new Map<string, readonly Claim[]>();
   /** Reference counts, keyed by space and then by number. */
   readonly #counts = new Map<string, Map<number, number>>();

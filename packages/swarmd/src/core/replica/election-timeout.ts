@@ -13,6 +13,6 @@ export interface SwarmSize {
  * agents send at once, and with many tasks, garbage collection takes longer. A leader that has actually exited is still
  * detected promptly, through its closed connections.
  */
-export function findLeaderPatience({ nodes, tasks }: SwarmSize): number {
+export function electionTimeoutFactor({ nodes, tasks }: SwarmSize): number {
   return Math.min(factorMax, Math.max(1, nodes / nodesPerFactor + tasks / tasksPerFactor));
 }

@@ -12,7 +12,7 @@ const placementWaitMsMax: Millis = 10 * 60_000;
 /** Timeout for a task to be running, measured from its creation. Long enough to pull a large image over a slow link. */
 const startWaitMsMax: Millis = 60 * 60_000;
 
-export class Patience {
+export class StartTimeout {
   /**
    * When each task was last seen waiting for its dependencies. That wait is not the new version's fault and does not
    * count.
@@ -23,7 +23,7 @@ export class Patience {
    * Returns when the update stops waiting for the task. The timeout runs from the task's creation or the update's
    * start, whichever is later. Both times are in the store, so a leader change does not restart it.
    */
-  givesUpAt(task: Task, service: Service, now: Millis): Millis {
+  expiresAt(task: Task, service: Service, now: Millis): Millis {
     if (awaitedServicesOf(task).length > 0) this.#heldAt.set(task.id, now);
     const startedAt = service.updateStatus?.startedAt;
     const since = Math.max(
@@ -36,7 +36,7 @@ export class Patience {
 }
 
 /** Describes the timeout for the update's status message. */
-export function explainGivingUp(task: Task): string {
+export function explainTimeout(task: Task): string {
   const minutes = (isPlaced(task) ? startWaitMsMax : placementWaitMsMax) / 60_000;
   const what = isPlaced(task) ? "the task did not start" : "no suitable node was found";
   const { err, message } = task.status;
