@@ -39,7 +39,7 @@ const reasons: readonly (readonly [what: string, fits: (difference: Difference) 
   ],
   [
     "a `$` that would cut a text within a default is refused",
-    ({ ours }) => String(ours).includes("a default has $"),
+    ({ ours }) => String(ours).includes("a default value contains $"),
   ],
   [
     "Compose leaves out what no service uses",

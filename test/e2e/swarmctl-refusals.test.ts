@@ -29,9 +29,9 @@ afterAll(async () => {
 
 const create = ["service", "create", "--name", "new", "--image", "new:1"] as const;
 const update = ["service", "update", "web"] as const;
-const wholeNumber = "give a whole number from 0 in digits, for example 3";
+const wholeNumber = "use a non-negative integer, for example 3";
 const tooMany =
-  "Number of replicas must be at most 100000, not 1000000000: ask for fewer, or split the service; " +
+  "Number of replicas must be at most 100000, not 1000000000: reduce the number, or split the service; " +
   "fix the problem and try again";
 const taken =
   "service create failed: name conflicts with an existing object: service web already exists; " +
@@ -70,13 +70,13 @@ const refusals: readonly (readonly [string, readonly string[], number, string])[
     "replicas below 0",
     [...create, "--replicas", "-1"],
     2,
-    `invalid value "-1" for --replicas: it is below 0; ${wholeNumber}`,
+    `invalid value "-1" for --replicas: it is negative; ${wholeNumber}`,
   ],
   [
     "replicas as a power",
     [...create, "--replicas", "1e9"],
     2,
-    `invalid value "1e9" for --replicas: it is not a whole number; ${wholeNumber}`,
+    `invalid value "1e9" for --replicas: it is not an integer; ${wholeNumber}`,
   ],
   [
     "too many replicas",
@@ -94,7 +94,7 @@ const refusals: readonly (readonly [string, readonly string[], number, string])[
     "an update to replicas below 0",
     [...update, "--replicas=-1"],
     2,
-    `invalid value "-1" for --replicas: it is below 0; ${wholeNumber}`,
+    `invalid value "-1" for --replicas: it is negative; ${wholeNumber}`,
   ],
   [
     "an update to too many replicas",
@@ -120,7 +120,7 @@ const refusals: readonly (readonly [string, readonly string[], number, string])[
     ["service", "create", "--name", "new", "--image", "Not An Image"],
     1,
     'service create failed: ContainerSpec: "Not An Image" is not a valid repository/tag: ' +
-      "it has a space, a line end or an invisible character; fix the problem and try again",
+      "it contains a space, a line break or an invisible character; fix the problem and try again",
   ],
   [
     "a constraint that does not parse",
@@ -158,8 +158,8 @@ const refusals: readonly (readonly [string, readonly string[], number, string])[
     "a format that is none",
     ["node", "ls", "--format", "yaml"],
     2,
-    'invalid value "yaml" for --format: it is not one of the choices; ' +
-      "choose table, json, or a template such as '{{.ID}} {{.Name}}'",
+    'invalid value "yaml" for --format: it is not a valid choice; ' +
+      "use table, json, or a template such as '{{.ID}} {{.Name}}'",
   ],
 ];
 

@@ -15,6 +15,25 @@ const endTimeoutMs = 15_000;
 
 const isPossible = hasProgramsFor("swarmctl-ssh.test.ts", ["sshd", "ssh-keygen"]);
 
+const refusals = [
+  [
+    "ssh://manager/no/such.sock",
+    6,
+    "such.sock on manager: the socket does not exist; start swarmd",
+  ],
+  [
+    "ssh://closed/SOCKET",
+    4,
+    "sshd on that host does not allow forwarding to Unix sockets; set 'AllowStream",
+  ],
+  [
+    "ssh://stranger",
+    4,
+    "cannot reach stranger over ssh: the host accepted none of your keys for that user;",
+  ],
+  ["ssh://nobody-knows", 6, "cannot reach nobody-knows over ssh: "],
+] as const;
+
 describe.runIf(isPossible)("a manager behind ssh", () => {
   const folder = makeTestFolder();
   const temporary = join(folder.path, "tmp");
@@ -86,16 +105,7 @@ describe.runIf(isPossible)("a manager behind ssh", () => {
     await untilTidy();
   });
 
-  test.each([
-    ["ssh://manager/no/such.sock", 6, "such.sock on manager: there is no such socket; is swarmd"],
-    ["ssh://closed/SOCKET", 4, "sshd there does not let you forward to sockets; set 'AllowStream"],
-    [
-      "ssh://stranger",
-      4,
-      "cannot reach stranger by ssh: it takes none of your keys for that user;",
-    ],
-    ["ssh://nobody-knows", 6, "cannot reach nobody-knows by ssh: "],
-  ])("%s is refused with what to do", async (host, status, line) => {
+  test.each(refusals)("%s is refused with what to do", async (host, status, line) => {
     const place = host.replace("/SOCKET", swarm.manager.controlSocket);
     const refused = await ctl("--host", place, "node", "ls");
     expect(refused).toMatchObject({ status, stdout: "", stderr: expect.stringContaining(line) });

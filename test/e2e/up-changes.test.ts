@@ -138,7 +138,7 @@ async function failUnderLoad(): Promise<void> {
   );
   expect(result.status).toBe(1);
   expect(result.stderr).toContain(
-    "Settings of host-1, host-2, host-3:\n  + listen-metrics = 0.0.0.0:9323\n",
+    "Settings for host-1, host-2, host-3:\n  + listen-metrics = 0.0.0.0:9323\n",
   );
   expect(result.stderr).toMatch(
     new RegExp(`^${leader}: cannot start: .*9323.*previous settings again`, "m"),
@@ -206,7 +206,7 @@ async function addHost(): Promise<void> {
   await operator.run(["context", "use", "shop"]);
   const words = ["up", "host-4", "--package", path, "--setting", "executor=process"];
   const separate = await operator.run([...words, "--new-swarm", "--dry-run"]);
-  expect(separate.stdout).toContain("A new swarm would be founded");
+  expect(separate.stdout).toContain("A new swarm would be initialized");
   const result = await operator.run(words);
   expect(result).toMatchObject({ status: 0 });
   expect(result.stderr).toContain("host-4: waiting for another program to release the dpkg lock");

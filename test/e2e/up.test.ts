@@ -45,9 +45,9 @@ describe.runIf(isPossible)(`${count} bare hosts`, () => {
   test("say all that keeps them, and are not changed", { timeout: timeoutMs }, async () => {
     const { status, stderr } = await operator.run(["up", "host-1", "host-2", "nobody"]);
     expect(status).toBe(1);
-    expect(stderr).toMatch(/^host-1: there is no Docker engine/m);
-    expect(stderr).toMatch(/^host-2: there is no Docker engine/m);
-    expect(stderr).toMatch(/^nobody: cannot reach nobody by ssh/m);
+    expect(stderr).toMatch(/^host-1: Docker Engine is not installed/m);
+    expect(stderr).toMatch(/^host-2: Docker Engine is not installed/m);
+    expect(stderr).toMatch(/^nobody: cannot reach nobody over ssh/m);
     expect(await hosts.host("host-1").run("ls", "/usr/local/bin")).toBe("");
   });
 
@@ -58,7 +58,7 @@ describe.runIf(isPossible)(`${count} bare hosts`, () => {
     killed.stderr?.on("data", (chunk: Buffer) => {
       told += chunk.toString();
       // The swarm is there, and others are in the middle of something.
-      if (told.includes("founded the swarm")) killed.kill("SIGKILL");
+      if (told.includes("initialized the swarm")) killed.kill("SIGKILL");
     });
     expect(await once(killed, "close")).toEqual([null, "SIGKILL"]);
     const startedMs = Date.now();
@@ -117,7 +117,7 @@ describe.runIf(isPossible)("hosts of a swarm", () => {
     await operator.changeRelease("process.exit(1);");
     const upgrade = await operator.run([...up, "--upgrade"], describeHosts(few));
     expect(upgrade.status).toBe(1);
-    expect(upgrade.stderr.match(/the old one runs again/g)).toHaveLength(1);
+    expect(upgrade.stderr.match(/the old release is running again/g)).toHaveLength(1);
     expect(upgrade.stdout.match(/READY$/gm)).toHaveLength(few.length);
   });
 

@@ -1,11 +1,11 @@
-// Placement constraints: `KEY==VALUE` and `KEY!=VALUE` over a node's properties. Values are compared
-// without regard to case and are no patterns, although the value grammar admits pattern characters.
+// Placement constraints: `KEY==VALUE` and `KEY!=VALUE` on a node's properties. Values are compared case-insensitively
+// and are not patterns, although the grammar allows pattern characters.
 import type { Node, TaskSpec } from "@swarmkit/proto/types";
 import { blockContains, parseAddress, parseAddressBlock } from "./ip-address.ts";
 
-/** One parsed expression. */
+/** A parsed constraint expression. */
 export interface Constraint {
-  /** As written; names of properties are case-insensitive, names of labels are exact. */
+  /** The key as written. Property names are case-insensitive; label names are case-sensitive. */
   readonly key: string;
   readonly operator: "==" | "!=";
   readonly value: string;
@@ -21,11 +21,11 @@ const valuePattern = /^[a-z0-9:\-_ \t\n\f\r.*()?+[\]\\^$|/]+$/i;
 const nodeLabelPrefix = "node.labels.";
 const engineLabelPrefix = "engine.labels.";
 
-/** Parses all expressions; the first that is wrong gives the message, which clients see as it is. */
+/** Parses all expressions. The error message for the first invalid one is shown to clients verbatim. */
 export function parseConstraints(expressions: readonly string[]): ParsedConstraints {
   const constraints: Constraint[] = [];
   for (const expression of expressions) {
-    // `==` is looked for first, wherever it stands: "a!=b==c" has the key "a!=b", which is invalid.
+    // `==` is matched first, wherever it appears: "a!=b==c" has the key "a!=b", which is invalid.
     const operator = operators.find((candidate) => expression.includes(candidate));
     if (operator === undefined) {
       return {
@@ -43,14 +43,14 @@ export function parseConstraints(expressions: readonly string[]): ParsedConstrai
   return { ok: true, constraints };
 }
 
-/** True when the node satisfies every constraint. An unknown key satisfies nothing, not even `!=`. */
+/** Whether the node satisfies every constraint. A constraint with an unknown key never matches, even with `!=`. */
 export function nodeMatches(constraints: readonly Constraint[], node: Node): boolean {
   return constraints.every((constraint) => satisfies(constraint, node));
 }
 
 /**
- * True when a task of this spec may be on the node. Constraints that do not parse were let through by some other
- * manager: nothing follows from them.
+ * Whether a task with this spec may run on the node. Invalid constraints, which only another manager implementation
+ * could have accepted, are ignored.
  */
 export function meetsConstraints(spec: TaskSpec, node: Node): boolean {
   const parsed = parseConstraints(spec.placement?.constraints ?? []);
@@ -100,13 +100,13 @@ function labelValue(
   return labels !== undefined && Object.hasOwn(labels, name) ? labels[name] : undefined;
 }
 
-/** What a node does not have counts as empty, so that `!=` holds for it. */
+/** A missing property is treated as an empty string, so `!=` matches it. */
 function compares(constraint: Constraint, actual: string | undefined): boolean {
   const isSame = (actual ?? "").toLowerCase() === constraint.value.toLowerCase();
   return isSame === (constraint.operator === "==");
 }
 
-/** The value is an address or a block; anything else satisfies neither operator. */
+/** The value must be an IP address or CIDR block. Any other value matches with neither operator. */
 function satisfiesAddress(constraint: Constraint, address: string): boolean {
   const wanted = parseAddress(constraint.value);
   const block = parseAddressBlock(constraint.value);

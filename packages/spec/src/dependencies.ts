@@ -1,21 +1,22 @@
-// Which services a service needs before its first task starts. SwarmKit has no field for it: the service has a label.
+// The services that must be ready before a service's first task starts. SwarmKit has no field for this, so it is stored
+// in a service label.
 import type { ServiceSpec } from "@swarmkit/proto/types";
 
-/** The label of the service, not of its containers. */
+/** A service label, not a container label. */
 export const dependenciesLabel = "swarmkit.ts.depends-on";
 
 /**
- * What the other service must have reached: a task that was started, one that is RUNNING (so its health check has
- * passed, if it has one), or, for jobs, all that it was to do.
+ * The state that a dependency must reach: a task has started; a task is RUNNING, so its health check (if any) has
+ * passed; or, for a job, all tasks have completed.
  */
 export type DependencyCondition = "started" | "healthy" | "completed";
 
 const conditions: ReadonlySet<string> = new Set(["started", "healthy", "completed"]);
 
-/** By the name of the other service. */
+/** Keyed by the name of the dependency. */
 export type Dependencies = ReadonlyMap<string, DependencyCondition>;
 
-/** As the label has them: `shop_db=healthy shop_cache=started`. */
+/** Formats the label value, such as `shop_db=healthy shop_cache=started`. */
 export function formatDependencies(dependencies: Dependencies): string {
   return [...dependencies]
     .map(([name, condition]) => `${name}=${condition}`)
@@ -23,7 +24,7 @@ export function formatDependencies(dependencies: Dependencies): string {
     .join(" ");
 }
 
-/** Words that name no condition are passed over: a later version may have more of them. */
+/** Entries with an unknown condition are ignored, because a later version may add conditions. */
 export function dependenciesOf({ annotations }: Pick<ServiceSpec, "annotations">): Dependencies {
   const labels = annotations.labels;
   const text = Object.hasOwn(labels, dependenciesLabel) ? (labels[dependenciesLabel] ?? "") : "";

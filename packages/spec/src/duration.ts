@@ -1,12 +1,12 @@
 import type { Duration } from "@swarmkit/proto/types";
 
-/** Wire form of a span in milliseconds; negative spans carry negative nanoseconds. */
+/** Converts milliseconds to a protobuf duration. Negative durations have negative nanoseconds. */
 export function toDuration(spanMs: number): Duration {
   const seconds = Math.trunc(spanMs / 1000);
   return { seconds, nanos: Math.trunc((spanMs - seconds * 1000) * 1e6) };
 }
 
-/** Milliseconds of a wire duration. */
+/** Converts a protobuf duration to milliseconds. */
 export function fromDuration({ seconds, nanos }: Duration): number {
   return seconds * 1000 + nanos / 1e6;
 }

@@ -1,15 +1,15 @@
-// For how long after its end a node's certificate is still renewed. SwarmKit has no such thing, and no field
-// for it: a label on the cluster's spec says so, which every manager keeps, and whoever does not know it
-// passes over.
+// The grace period during which an expired node certificate can still be renewed. SwarmKit has no such feature or
+// field, so it is stored in a label on the cluster spec. Every manager preserves the label, and those that do not
+// support it ignore it.
 import type { ClusterSpec } from "@swarmkit/proto/types";
 
-/** The label; its value is a whole number of seconds, 0 for never. */
+/** The value is an integer number of seconds. 0 disables the grace period. */
 export const expiryGraceLabel = "swarmkit.ts.certificate-expiry-grace";
 
-/** 30 days: a machine that was away for a quarter, and some. */
+/** 30 days, which covers a machine that was offline for a little over three months. */
 const expiryGraceMsDefault = 30 * 24 * 3_600_000;
 
-/** Undefined when the label says nothing that makes sense. */
+/** Returns the grace period in milliseconds, or undefined if the label is invalid. */
 export function parseExpiryGrace({ annotations }: ClusterSpec): number | undefined {
   const { labels } = annotations;
   if (!Object.hasOwn(labels, expiryGraceLabel)) return expiryGraceMsDefault;
@@ -17,7 +17,7 @@ export function parseExpiryGrace({ annotations }: ClusterSpec): number | undefin
   return /^\d{1,10}$/.test(text) ? Number(text) * 1000 : undefined;
 }
 
-/** What makes no sense, and came past our managers, is no grace. */
+/** An invalid label, which another manager implementation may have accepted, means no grace period. */
 export function expiryGraceOf(spec: ClusterSpec): number {
   return parseExpiryGrace(spec) ?? 0;
 }

@@ -1,9 +1,9 @@
-// A demotion that is carried out even if the quorum is lost with it. SwarmKit has no such thing, and no
-// field for it: a label on the node's spec says so, which any client can set in the same UpdateNode that
-// asks for the demotion. It comes through every proxy, and whoever does not know it refuses as ever.
+// Forced demotion, which proceeds even if it loses quorum. SwarmKit has no such feature or field, so it is requested
+// with a label on the node spec, which any client can set in the UpdateNode call that demotes the node. The label
+// survives every proxy, and a manager that does not support it rejects the demotion as usual.
 import type { NodeSpec } from "@swarmkit/proto/types";
 
-/** The label; its value must be "true". */
+/** The value must be "true". */
 export const forceDemotionLabel = "swarmkit.ts.force-demotion";
 
 export function isDemotionForced({ annotations }: NodeSpec): boolean {
@@ -11,7 +11,7 @@ export function isDemotionForced({ annotations }: NodeSpec): boolean {
   return Object.hasOwn(labels, forceDemotionLabel) && labels[forceDemotionLabel] === "true";
 }
 
-/** The spec without the label, which concerns one demotion only. */
+/** Returns the spec without the label, which applies to a single demotion only. */
 export function withoutForcedDemotion(spec: NodeSpec): NodeSpec {
   const { labels } = spec.annotations;
   if (!Object.hasOwn(labels, forceDemotionLabel)) return spec;

@@ -1,14 +1,14 @@
-/** What Linux takes for a host name, in bytes. */
+/** The maximum length of a Linux hostname, in bytes. */
 const hostNameBytesMax = 64;
 
-/** Why no container can have this host name, or undefined. A template is judged once it is filled in. */
+/** Returns why the hostname is invalid, or undefined if it is valid. Templates are checked after expansion. */
 export function findHostNameFault(hostname: string): string | undefined {
   const bytes = [...hostname].reduce((sum, character) => sum + countBytes(character), 0);
   if (bytes <= hostNameBytesMax) return undefined;
-  return `a host name of ${bytes} characters: Linux takes ${hostNameBytesMax}`;
+  return `the hostname is ${bytes} characters long, but Linux allows at most ${hostNameBytesMax}`;
 }
 
-/** In UTF-8. */
+/** The length of a character in UTF-8. */
 function countBytes(character: string): number {
   const code = character.codePointAt(0) ?? 0;
   if (code < 0x80) return 1;

@@ -1,29 +1,29 @@
-// What an image's name means where it leaves something out (Docker's rules).
+// Normalizes image names with Docker's rules for omitted parts.
 import {
   isImageReference,
   isRegistryDomain,
   splitImageReference,
 } from "./checks/image-reference.ts";
 
-/** A name with everything that it leaves out, but for the version. */
+/** An image name with the default registry, namespace and tag filled in. */
 export interface ImageName {
-  /** With its port, if it has one. */
+  /** Includes the port, if any. */
   readonly registry: string;
   readonly repository: string;
   readonly tag: string | undefined;
-  /** The version itself: it counts, whatever the tag says. */
+  /** Takes precedence over the tag. */
   readonly digest: string | undefined;
 }
 
-/** Whose images need no registry in their names. */
+/** The registry of images whose name does not specify one. */
 export const defaultRegistry = "docker.io";
-/** The same registry's old name. */
+/** The legacy name of the default registry. */
 const oldDefaultRegistry = "index.docker.io";
-/** Images of the default registry that belong to nobody. */
+/** The namespace of Docker Hub's official images. */
 const officialFolder = "library/";
 const defaultTag = "latest";
 
-/** Undefined for what is no image's name. */
+/** Returns undefined if the text is not a valid image reference. */
 export function parseImageName(text: string): ImageName | undefined {
   if (!isImageReference(text)) return undefined;
   const { name, tag, digest } = splitImageReference(text);
@@ -34,31 +34,31 @@ export function parseImageName(text: string): ImageName | undefined {
   const path = hasRegistry ? name.slice(slash + 1) : name;
   const isOfficial = registry === defaultRegistry && !path.includes("/");
   const repository = isOfficial ? `${officialFolder}${path}` : path;
-  // Without a version the newest is meant.
+  // With neither a tag nor a digest, the tag is `latest`.
   return { registry, repository, tag: tag ?? (digest ? undefined : defaultTag), digest };
 }
 
-/** The shortest text that means the same, which is what Docker stores and shows. */
+/** Returns the shortest equivalent name, which is the form that Docker stores and shows. */
 export function formatImageName({ registry, repository, tag, digest }: ImageName): string {
   const version = `${tag === undefined ? "" : `:${tag}`}${digest === undefined ? "" : `@${digest}`}`;
   if (registry !== defaultRegistry) return `${registry}/${repository}${version}`;
   const path = repository.startsWith(officialFolder)
     ? repository.slice(officialFolder.length)
     : repository;
-  // A deeper path would begin with what could be a registry.
+  // Keep the namespace of a deeper path, whose first component could be mistaken for a registry.
   const shortest = path.includes("/") ? repository : path;
   const first = shortest.slice(0, Math.max(shortest.indexOf("/"), 0));
   return `${isRegistryDomain(first) ? `${registry}/` : ""}${shortest}${version}`;
 }
 
-/** An image's name for tables: without the digest, if a tag tells enough. */
+/** Shortens an image name for tables by dropping the digest if there is a tag. */
 export function shortenImageName(text: string): string {
   const name = parseImageName(text);
   if (name?.tag === undefined || name.digest === undefined) return text;
   return formatImageName({ ...name, digest: undefined });
 }
 
-/** Whether two names mean the same tag, whichever version either stands for. */
+/** Whether two names refer to the same repository and tag, ignoring digests. */
 export function isSameTag(left: string, right: string): boolean {
   const [one, other] = [parseImageName(left), parseImageName(right)];
   if (one?.tag === undefined || other?.tag === undefined) return false;

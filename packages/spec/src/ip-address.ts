@@ -1,10 +1,10 @@
-// IP addresses as 128-bit numbers. An IPv4 address is its IPv4-mapped IPv6 form, so that 10.0.0.1 and
-// ::ffff:10.0.0.1 are one address, as Go's net.IP holds them.
+// IP addresses as 128-bit numbers. As in Go's net.IP, an IPv4 address is stored in its IPv4-mapped IPv6 form, so
+// 10.0.0.1 and ::ffff:10.0.0.1 are equal.
 
-/** A block of addresses: those which share the first `prefixBits` bits with `base`. */
+/** A CIDR block: the addresses that share their first `prefixBits` bits with `base`. */
 export interface AddressBlock {
   readonly base: bigint;
-  /** 0..128, counted over the 128-bit form. */
+  /** 0 to 128, relative to the 128-bit form. */
   readonly prefixBits: number;
 }
 
@@ -12,12 +12,12 @@ const addressBits = 128;
 const mappedPrefix = 0xffffn << 32n;
 const groupCount = 8;
 
-/** Parses an IPv4 or IPv6 address; undefined when it is neither. Zones are not accepted. */
+/** Parses an IPv4 or IPv6 address, or returns undefined. Zone identifiers are not accepted. */
 export function parseAddress(text: string): bigint | undefined {
   return text.includes(":") ? parseVersion6(text) : parseVersion4(text);
 }
 
-/** As RFC 5952 writes it, and the kernel; an IPv4 address with dots. */
+/** Formats IPv6 per RFC 5952, as the kernel does, and IPv4 in dotted decimal. */
 export function formatAddress(address: bigint): string {
   if (address >> 32n === 0xffffn) {
     return [24n, 16n, 8n, 0n].map((shift) => String((address >> shift) & 0xffn)).join(".");
@@ -27,7 +27,7 @@ export function formatAddress(address: bigint): string {
     return ((address >> shift) & 0xffffn).toString(16);
   });
   const text = groups.join(":");
-  // The longest run of zeros is left out, the first of several.
+  // Compress the longest run of zeros, or the first one if there is a tie.
   const [first, ...others] = text.matchAll(/\b0(?::0)+\b/g);
   if (first === undefined) return text;
   const run = others.reduce((best, next) => (next[0].length > best[0].length ? next : best), first);
@@ -35,7 +35,7 @@ export function formatAddress(address: bigint): string {
   return `${head}::${text.slice(run.index + run[0].length).replace(/^:/, "")}`;
 }
 
-/** Parses `ADDRESS/BITS`; undefined when it is no such block. */
+/** Parses `ADDRESS/BITS`, or returns undefined. */
 export function parseAddressBlock(text: string): AddressBlock | undefined {
   const slash = text.indexOf("/");
   if (slash < 0) return undefined;
@@ -49,28 +49,28 @@ export function parseAddressBlock(text: string): AddressBlock | undefined {
 }
 
 /**
- * Why an IPv4 address or block with leading zeros is refused; undefined for any other text. `010.1.0.1` is 10.1.0.1 to
- * some programs and 8.1.0.1 to others.
+ * Explains why an IPv4 address or block with a leading zero is rejected, or returns undefined for any other text. Some
+ * programs read `010.1.0.1` as 10.1.0.1, and others as 8.1.0.1.
  */
 export function findLeadingZero(text: string): string | undefined {
   const [address = ""] = text.split("/");
   const isDotted = /^([0-9a-f:]*:)?\d+(\.\d+){3}$/i.test(address);
   if (!isDotted || !/(^|[.:])0\d+(\.|$)/.test(address)) return undefined;
-  return "a number in it has a leading zero, which some programs read as octal";
+  return "an octet has a leading zero, which some programs read as octal";
 }
 
-/** True when the block holds the address. */
+/** Whether the block contains the address. */
 export function blockContains(block: AddressBlock, address: bigint): boolean {
   const shift = BigInt(addressBits - block.prefixBits);
   return block.base >> shift === address >> shift;
 }
 
-/** True when an address is in both. */
+/** Whether the blocks have any address in common. */
 export function doBlocksOverlap(left: AddressBlock, right: AddressBlock): boolean {
   return blockContains(left, right.base) || blockContains(right, left.base);
 }
 
-/** A host of IPv6 has a /64 network to itself as a rule, and may call from any address in it. */
+/** Identifies a client by IPv4 address or by IPv6 /64, since an IPv6 host can usually use any address in its /64. */
 export function networkOf(host: string): string {
   const address = parseAddress(host);
   if (address === undefined) return host;
@@ -83,7 +83,7 @@ function parseVersion4(text: string): bigint | undefined {
   if (parts.length !== 4) return undefined;
   let value = 0n;
   for (const part of parts) {
-    // A leading zero is refused: some read it as octal.
+    // Leading zeros are rejected, because some programs read them as octal.
     if (!/^(0|[1-9]\d{0,2})$/.test(part) || Number(part) > 255) return undefined;
     value = (value << 8n) | BigInt(part);
   }
@@ -102,7 +102,7 @@ function parseVersion6(text: string): bigint | undefined {
   return groups.reduce((value, group) => (value << 16n) | group, 0n);
 }
 
-/** The 16-bit groups of one side of `::`. The address's last part may be dotted: it gives two groups. */
+/** Parses the 16-bit groups on one side of `::`. A trailing dotted IPv4 part yields two groups. */
 function parseGroups(text: string, isLastSide: boolean): readonly bigint[] | undefined {
   if (text === "") return [];
   const groups: bigint[] = [];

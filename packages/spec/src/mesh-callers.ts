@@ -1,11 +1,11 @@
-// Whether a node's tasks can see who has called them through the routing mesh. SwarmKit has no field for it: the node's
-// engine has a label.
+// Whether a node preserves the client's source IP for connections through the routing mesh. SwarmKit has no field for
+// this, so it is an engine label.
 import type { Node, NodeDescription } from "@swarmkit/proto/types";
 
-/** The label of the engine. */
+/** An engine label. */
 export const meshCallersLabel = "swarmkit.ts.mesh-callers";
 
-/** The description of a node that hands calls over to its tasks with the callers' own addresses. */
+/** Marks a node as preserving the source IP when it forwards connections to its tasks. */
 export function withMeshCallers<T extends Pick<NodeDescription, "engine">>(description: T): T {
   const { engine } = description;
   if (engine === undefined) return description;

@@ -1,4 +1,4 @@
-// What is known of a network by its spec alone.
+// Network properties that can be derived from the spec alone.
 import type {
   EndpointSpec,
   Network,
@@ -8,26 +8,26 @@ import type {
   TaskSpec,
 } from "@swarmkit/proto/types";
 
-/** The driver of a network that names none, and the only one whose addresses managers give out. */
+/** The default driver, and the only one for which managers allocate addresses. */
 export const overlayDriver = "overlay";
 
-/** Drivers whose networks are each node's own: managers allocate nothing for them. */
+/** Drivers of node-local networks, for which managers allocate nothing. */
 export const localDrivers: ReadonlySet<string> = new Set(["bridge", "host", "ipvlan", "macvlan"]);
 
-/** The option in which an overlay network has the VXLAN ids of its subnets, separated by commas. */
+/** The driver option that lists the VXLAN IDs of an overlay network's subnets, separated by commas. */
 export const vxlanIdsOption = "com.docker.network.driver.overlay.vxlanid_list";
 
-/** Where subnets come from, and their size, unless the cluster object says otherwise (SwarmKit's). */
+/** SwarmKit's default address pool and subnet size. The cluster object can override them. */
 export const defaultAddressPool: readonly string[] = ["10.0.0.0/8"];
 export const defaultSubnetSize = 24;
 
-/** Marks the networks that stand for those which every engine has by itself. */
+/** Marks the swarm networks that represent Docker Engine's predefined networks. */
 export const predefinedLabel = "com.docker.swarm.predefined";
 
-/** Marks the ingress network of swarms from before specs had a field for it. */
+/** Marks the ingress network in swarms created before the spec had an `ingress` field. */
 const internalLabel = "com.docker.swarm.internal";
 
-/** What the network of the routing mesh is called. */
+/** The name of the routing mesh's network. */
 export const ingressName = "ingress";
 
 export function driverOf({ driverConfig }: NetworkSpec): string {
@@ -47,12 +47,12 @@ export function isPredefined({ annotations }: NetworkSpec): boolean {
   return Object.hasOwn(annotations.labels, predefinedLabel);
 }
 
-/** Whether ports are published by the routing mesh. */
+/** Whether any port is published through the routing mesh. */
 export function needsIngress(endpoint: EndpointSpec | undefined): boolean {
   return endpoint?.ports.some(({ publishMode }) => publishMode === "INGRESS") ?? false;
 }
 
-/** The networks that a service's tasks are to join; the service's own list is an older place for them. */
+/** The networks that a service's tasks attach to. Falls back to the legacy list on the service spec. */
 export function wantedNetworks(
   task: TaskSpec,
   service: ServiceSpec | undefined,

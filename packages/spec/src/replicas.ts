@@ -1,22 +1,22 @@
 import type { Service } from "@swarmkit/proto/types";
 
 /**
- * Replicas or completions of one service, at most: as many as the largest swarm that we plan for has
- * tasks. SwarmKit has no bound, and a slip of the finger can bury its managers in tasks.
+ * The maximum replicas or completions of one service, equal to the task count of the largest swarm that we design for.
+ * SwarmKit has no limit, so a typo can overwhelm its managers with tasks.
  */
 export const replicasMax = 100_000;
 
-/** The replicas that a service gets; SwarmKit's managers may have taken a spec that asks for more. */
+/** The effective replica count. It is capped, because a Go SwarmKit manager may have accepted a larger one. */
 export function replicasOf({ spec }: Service): number {
   return Math.min(spec.replicated?.replicas ?? 0, replicasMax);
 }
 
-/** How often a replicated job's task is to complete. */
+/** The number of tasks that a replicated job must complete. */
 export function completionsOf({ spec }: Service): number {
   return Math.min(spec.replicatedJob?.totalCompletions ?? 0, replicasMax);
 }
 
-/** How many of a replicated job's tasks run at a time. */
+/** The number of a replicated job's tasks that run concurrently. */
 export function concurrencyOf({ spec }: Service): number {
   return Math.min(spec.replicatedJob?.maxConcurrent ?? 0, replicasMax);
 }

@@ -1,4 +1,4 @@
-// What a service does where its spec is silent (swarmkit api/defaults/service.go).
+// Defaults for the unset fields of a service spec (swarmkit api/defaults/service.go).
 import type {
   ContainerSpec,
   Placement,
@@ -13,16 +13,13 @@ import { isJob } from "./service-mode.ts";
 /** How long a container may take to stop before it is killed. */
 export const defaultStopGracePeriodMs = 10_000;
 
-/** Pause before a failed task's replacement starts. */
+/** The delay before a failed task's replacement starts. */
 export const defaultRestartDelayMs = 5000;
 
-/** How long a new task is watched for failures in an update. */
+/** How long a new task is monitored for failure during a rolling update. */
 export const defaultUpdateMonitorMs = 5000;
 
-/**
- * For a spec without a restart policy. One that is there without a condition means NONE, the enum's
- * zero.
- */
+/** Applies when a spec has no restart policy. A policy without a condition means NONE, the enum's zero value. */
 export const defaultRestartPolicy: RestartPolicy = {
   condition: "ANY",
   delay: toDuration(defaultRestartDelayMs),
@@ -30,8 +27,8 @@ export const defaultRestartPolicy: RestartPolicy = {
 };
 
 /**
- * For a spec without update or rollback configuration: one task at a time. A configuration that is
- * there with parallelism 0 means all at once.
+ * Applies when a spec has no update or rollback config: one task at a time. An explicit config with parallelism 0 means
+ * all tasks at once.
  */
 export const defaultUpdateConfig: UpdateConfig = {
   parallelism: 1,
@@ -42,7 +39,7 @@ export const defaultUpdateConfig: UpdateConfig = {
   order: "STOP_FIRST",
 };
 
-/** For a spec without placement: any node, and any number of tasks on it. */
+/** Applies when a spec has no placement: any node, with no limit on tasks per node. */
 export const defaultPlacement: Placement = {
   constraints: [],
   preferences: [],
@@ -51,14 +48,14 @@ export const defaultPlacement: Placement = {
 };
 
 /**
- * The spec with every default written out, as `GetService` shows it when asked to. An endpoint is not put in: a
- * client that sent it back would have all tasks replaced.
+ * Returns the spec with all defaults filled in, as `GetService` does on request. No endpoint is added, because a client
+ * that sent it back would cause all tasks to be replaced.
  */
 export function insertDefaults(spec: ServiceSpec): ServiceSpec {
   return {
     ...spec,
     task: insertTaskDefaults(spec.task),
-    // Jobs may not have an update configuration: a client could not send back what it got.
+    // Jobs may not have an update config, so adding one would make the spec invalid to send back.
     update: isJob(spec) ? spec.update : insertUpdateDefaults(spec.update),
     rollback: insertUpdateDefaults(spec.rollback),
   };

@@ -2,20 +2,20 @@ import type { ServiceSpec } from "@swarmkit/proto/types";
 
 const modes = ["replicated", "global", "replicatedJob", "globalJob"] as const;
 
-/** What a service's tasks are for, by the field of its spec. */
+/** A service's mode, named after the field in its spec. */
 export type ServiceMode = (typeof modes)[number];
 
-/** Undefined when the spec has no mode, which no manager accepts. */
+/** Returns undefined if the spec has no mode, which no manager accepts. */
 export function modeOf(spec: ServiceSpec): ServiceMode | undefined {
   return modes.find((mode) => spec[mode] !== undefined);
 }
 
-/** True for services whose tasks are to complete, not to run on. */
+/** Whether the service's tasks run to completion instead of indefinitely. */
 export function isJob({ replicatedJob, globalJob }: ServiceSpec): boolean {
   return replicatedJob !== undefined || globalJob !== undefined;
 }
 
-/** True for services that have a task on every node that meets their constraints. */
+/** Whether the service runs a task on every node that meets its constraints. */
 export function isGlobal({ global, globalJob }: ServiceSpec): boolean {
   return global !== undefined || globalJob !== undefined;
 }

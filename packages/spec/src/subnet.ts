@@ -1,33 +1,33 @@
-// IPv4 subnets. Addresses are whole numbers of 32 bits, so that they can be counted and compared.
+// IPv4 subnets. Addresses are 32-bit integers, so that they can be counted and compared.
 import { parseAddress, parseAddressBlock } from "./ip-address.ts";
 
 export interface Subnet {
   readonly first: number;
   readonly last: number;
-  /** 0..32. */
+  /** 0 to 32. */
   readonly prefixBits: number;
 }
 
 const addressBits = 32;
 const mappedBits = 96;
-/** Subnets of this size or smaller have no addresses of their own for the network and for all. */
+/** Subnets of this size or smaller reserve no network or broadcast address. */
 const pairBits = 31;
 
-/** Parses an IPv4 address, also one with its prefix length; undefined when it is none. */
+/** Parses an IPv4 address with an optional prefix length, or returns undefined. */
 export function parseIpv4(text: string): number | undefined {
   const [address = ""] = text.split("/");
   const value = address.includes(":") ? undefined : parseAddress(address);
   return value === undefined ? undefined : Number(value & 0xffffffffn);
 }
 
-/** Parses `ADDRESS/BITS`; the address may be any in the subnet. Undefined when it is no IPv4 subnet. */
+/** Parses `ADDRESS/BITS`, where the address can be any in the subnet. Returns undefined if it is not an IPv4 subnet. */
 export function parseSubnet(text: string): Subnet | undefined {
   const block = text.includes(":") ? undefined : parseAddressBlock(text);
   if (block === undefined) return undefined;
   return subnetAt(Number(block.base & 0xffffffffn), block.prefixBits - mappedBits);
 }
 
-/** The subnet of this size that holds the address. */
+/** Returns the subnet of this size that contains the address. */
 export function subnetAt(address: number, prefixBits: number): Subnet {
   const size = 2 ** (addressBits - prefixBits);
   const first = address - (address % size);
@@ -50,7 +50,9 @@ export function doSubnetsOverlap(left: Subnet, right: Subnet): boolean {
   return left.first <= right.last && right.first <= left.last;
 }
 
-/** The first and the last address that managers may give out of a subnet, or of a part of it unless that is empty. */
+/**
+ * The first and last address that managers may allocate in a subnet, limited to the range `part` if that is not empty.
+ */
 export function usableRange(
   { first, last, prefixBits }: Subnet,
   part: string,

@@ -1,17 +1,19 @@
-// How tasks are listed and counted.
+// Counting and ordering tasks for lists.
 import type { Node, Service, Task, Timestamp } from "@swarmkit/proto/types";
 import { isGlobal } from "./service-mode.ts";
 import { isOfThisRun, isWanted } from "./task-wish.ts";
 
-/** How many of a service's tasks run, and how many places of a job's present run have completed. */
+/** The number of a service's running tasks, and of completed slots in a job's current iteration. */
 export interface TaskCounts {
   readonly running: number;
-  /** How many should run: replicas, or, of a global service, the nodes that are to have one. */
+  /**
+   * The desired number of tasks: the replica count or, for a global service, the number of nodes that should run one.
+   */
   readonly wanted: number;
   readonly completed: number;
 }
 
-/** Counts by the service's id. What a node that is down says about its tasks is no longer true. */
+/** Returns counts by service ID. Tasks on a down node are not counted as running, because their status is stale. */
 export function countTasks(
   services: readonly Service[],
   tasks: readonly Task[],
@@ -58,12 +60,12 @@ function countCompleted(service: Service, tasks: readonly Task[]): number {
   return new Set(completed.map(({ slot, nodeId }) => (isByNode ? nodeId : slot))).size;
 }
 
-/** Compares by the code units, so that lists come out the same everywhere. */
+/** Compares by UTF-16 code unit, so that the order does not depend on the locale. */
 export function compareText(left: string, right: string): number {
   return left < right ? -1 : left > right ? 1 : 0;
 }
 
-/** The order in which tasks of one service are listed: by slot, the newest of a slot first. */
+/** Orders the tasks of one service by slot, with the newest task of each slot first. */
 export function compareSlots(left: Task, right: Task): number {
   return (
     left.slot - right.slot ||

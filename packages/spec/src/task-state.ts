@@ -1,6 +1,6 @@
 import type { TaskState } from "@swarmkit/proto/types";
 
-/** Wire numbers of the states: their order is the order in which a task moves (never backwards). */
+/** The wire values of the states. A task only ever moves to a higher value. */
 const order: Readonly<Record<TaskState, number>> = {
   NEW: 0,
   PENDING: 64,
@@ -18,7 +18,7 @@ const order: Readonly<Record<TaskState, number>> = {
   ORPHANED: 832,
 };
 
-/** All states, in the order in which a task moves. */
+/** All states, in lifecycle order. */
 export const taskStates: readonly TaskState[] = Object.keys(order) as TaskState[];
 
 /** Negative when `left` comes before `right`, zero when equal, positive when after. */
@@ -26,10 +26,10 @@ export function compareTaskStates(left: TaskState, right: TaskState): number {
   return order[left] - order[right];
 }
 
-/** True for the states in which nothing runs any more. */
+/** Whether the state is final, so that the task is no longer running. */
 export function isTerminal(state: TaskState): boolean {
   return compareTaskStates(state, "RUNNING") > 0;
 }
 
-/** The status message of a task that is SHUTDOWN although it was wanted, because the engine stopped it. */
+/** The status message of a task that should be running but is SHUTDOWN because the engine stopped it. */
 export const engineShutdownMessage = "stopped by a shutdown of Docker";

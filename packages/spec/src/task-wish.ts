@@ -1,22 +1,22 @@
 import type { Service, Task, TaskState } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, taskStates } from "./task-state.ts";
 
-/** True while the orchestrator wants the task to run, now or soon, or to complete. */
+/** Whether the orchestrator wants the task to run, now or soon, or to complete. */
 export function isWanted({ desiredState }: Pick<Task, "desiredState">): boolean {
   return compareTaskStates(desiredState, "COMPLETE") <= 0;
 }
 
-/** What tasks are told that are wanted. */
+/** The desired states for which `isWanted` is true. */
 export const wantedTaskStates: readonly TaskState[] = taskStates.filter((desiredState) =>
   isWanted({ desiredState }),
 );
 
-/** Whether the task is to be shown where only those are that there should be: a job's until it is done. */
+/** Whether the task belongs in lists that hide old tasks. A job's task does until it has finished. */
 export function isCurrent({ desiredState, status }: Task): boolean {
   return !isTerminal(desiredState === "COMPLETE" ? status.state : desiredState);
 }
 
-/** False for the task of a job that has been started anew since. */
+/** Whether the task belongs to the job's current iteration. */
 export function isOfThisRun(task: Task, service: Service): boolean {
   return task.jobIteration?.index === service.jobStatus?.jobIteration.index;
 }

@@ -1,7 +1,7 @@
 /**
- * Further mount options of a file system in memory, such as `exec` or `huge=always`. Docker's managers write them as
- * JSON since version 27: a list of options, each with its name and perhaps a value, or `null` for none. Before, and in
- * SwarmKit's own description, they are the words of mount(8).
+ * Parses extra tmpfs mount options, such as `exec` or `huge=always`. Since version 27, Docker managers store them as
+ * JSON: a list of options, each a name with an optional value, or `null` for none. Earlier versions, and SwarmKit's own
+ * definition, use the comma-separated syntax of mount(8).
  */
 export function parseTmpfsOptions(text: string): readonly string[] {
   const list = parseList(text);
@@ -9,7 +9,7 @@ export function parseTmpfsOptions(text: string): readonly string[] {
   return text.split(",").filter((word) => word !== "");
 }
 
-/** The inverse, in the form that Docker's nodes read. */
+/** The inverse of `parseTmpfsOptions`. Produces the JSON form that Docker nodes read. */
 export function formatTmpfsOptions(words: readonly string[]): string {
   if (words.length === 0) return "";
   const options = words.map((word) => {
@@ -19,7 +19,7 @@ export function formatTmpfsOptions(words: readonly string[]): string {
   return JSON.stringify(options);
 }
 
-/** Undefined for what is no such JSON: words may look like anything. */
+/** Returns undefined if the text is not in the JSON form, since mount(8) options can contain anything. */
 function parseList(text: string): readonly string[] | undefined {
   if (!/^\s*(?:null\s*$|\[)/.test(text)) return undefined;
   try {

@@ -1,11 +1,11 @@
-// IPv6 in the swarm's networks. Managers count IPv4 addresses only: whoever has one of them has an IPv6 address too, the
-// network's IPv6 subnet with the IPv4 address in its last 32 bits. So both are free, and taken, at the same time.
+// IPv6 in overlay networks. Managers allocate only IPv4 addresses. Each has a matching IPv6 address: the network's IPv6
+// subnet with the IPv4 address in its last 32 bits. The two are therefore allocated and released together.
 import type { IPAMConfig, Network } from "@swarmkit/proto/types";
 import { blockContains, formatAddress, parseAddress, parseAddressBlock } from "./ip-address.ts";
 
-/** An IPv4 address has room behind it. */
+/** The longest prefix that leaves room for an embedded IPv4 address. */
 export const version6PrefixBitsMax = 96;
-/** Of subnets that are chosen here. */
+/** The prefix length of automatically chosen subnets. */
 const chosenPrefixBits = 64;
 const embedded = 0xffffffffn;
 
@@ -13,7 +13,7 @@ export function isVersion6(text: string): boolean {
   return text.includes(":");
 }
 
-/** Of a network that managers have given its numbers; undefined for one without IPv6. */
+/** Returns an allocated network's IPv6 subnet, or undefined if it has none. */
 export function version6SubnetOf({
   ipam,
   spec,
@@ -25,7 +25,7 @@ export function findVersion6(configs: readonly IPAMConfig[] | undefined): IPAMCo
   return configs?.find(({ subnet }) => isVersion6(subnet));
 }
 
-/** The IPv6 address that goes with an IPv4 address. It has the length of its prefix where the other has one. */
+/** Returns the IPv6 address that matches an IPv4 address. The result has a prefix length if the input has one. */
 export function toVersion6(address: string, subnet: string): string {
   const [bare = "", prefix] = address.split("/");
   const block = parseAddressBlock(subnet);
@@ -35,7 +35,7 @@ export function toVersion6(address: string, subnet: string): string {
   return prefix === undefined ? text : `${text}/${block.prefixBits}`;
 }
 
-/** The IPv4 address that goes with an IPv6 address; undefined for one that is not of this subnet. */
+/** Returns the IPv4 address that matches an IPv6 address, or undefined if the address is not in this subnet. */
 export function toVersion4(address: string, subnet: string): string | undefined {
   const block = parseAddressBlock(subnet);
   const number = parseAddress(address);
@@ -45,7 +45,8 @@ export function toVersion4(address: string, subnet: string): string | undefined 
 }
 
 /**
- * A subnet for a network that names none: private, and another one for each id (RFC 4193). Everybody makes the same of an id.
+ * Derives a unique local subnet (RFC 4193) from the network ID, for a network that specifies none. The result is
+ * deterministic, so every node computes the same subnet.
  */
 export function chooseVersion6Subnet(networkId: string): string {
   // FNV-1a.

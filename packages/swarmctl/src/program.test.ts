@@ -124,8 +124,8 @@ describe("the socket", () => {
     expect(await runSwarmctl("node ls", { handlers, environment })).toMatchObject({
       exitCode: 2,
       stderr:
-        'Error: invalid value "tcp://host:1" in $SWARM_SOCKET: "tcp" sockets cannot be used; ' +
-        "give the path of swarmd's socket, for example unix:///var/run/swarmd.sock\n",
+        'Error: invalid value "tcp://host:1" in $SWARM_SOCKET: "tcp" sockets are not supported; ' +
+        "specify the path of swarmd's socket, for example unix:///var/run/swarmd.sock\n",
     });
   });
 });

@@ -227,7 +227,7 @@ test.each(["!Passw0rd", "&Passw0rd"])("%s without quotes is not emptied silently
 test("a mistyped profile is named", async () => {
   const command = deploy(`${web}  debug: {image: box, profiles: [debug]}`, "--profile degub shop");
   expect((await new DeployWorld().run(command)).stderr).toContain(
-    "profile degub selects nothing: no service has it; the files have debug",
+    "profile degub has no effect: no service uses it; the available profiles are debug",
   );
 });
 

@@ -4,10 +4,10 @@ import { expiryGraceLabel, parseExpiryGrace } from "../expiry-grace.ts";
 import { isValidDuration } from "./durations.ts";
 import { refuse, type SpecRefusal } from "./refusal.ts";
 
-/** Certificates must outlive the renewals' back-off. */
+/** Certificates must stay valid for longer than the renewal backoff. */
 const certificateExpiryMsMin = 3_600_000;
 
-/** SwarmKit's rules for the cluster, in its order. */
+/** Validates a cluster spec with SwarmKit's rules, in SwarmKit's order. */
 export function checkClusterSpec(spec: ClusterSpec): SpecRefusal | undefined {
   return (
     checkCertificateExpiry(spec) ??
@@ -20,7 +20,7 @@ export function checkClusterSpec(spec: ClusterSpec): SpecRefusal | undefined {
 
 function checkExpiryGrace(spec: ClusterSpec): SpecRefusal | undefined {
   if (parseExpiryGrace(spec) !== undefined) return undefined;
-  return refuse("invalid-argument", `${expiryGraceLabel} must be a whole number of seconds`);
+  return refuse("invalid-argument", `${expiryGraceLabel} must be an integer number of seconds`);
 }
 
 function checkCertificateExpiry({ caConfig }: ClusterSpec): SpecRefusal | undefined {
@@ -36,7 +36,7 @@ function checkAcceptancePolicy({ acceptancePolicy }: ClusterSpec): SpecRefusal |
     if (autoaccept && role === "MANAGER") {
       return refuse(
         "invalid-argument",
-        "managers cannot be accepted without an operator or a token",
+        "managers cannot be auto-accepted: joining requires an operator's approval or a token",
       );
     }
     if (secret === undefined || secret.alg.toLowerCase() === "bcrypt") continue;

@@ -16,12 +16,12 @@ const toTarget = (target: string, type: Mount["type"] = "BIND"): ServiceSpec =>
   withContainer({ mounts: [{ type, source: "/srv", target }] });
 
 test.each([
-  ["/data:ro", /"\/data:ro": it has a colon; options/],
-  ["/data:rw,z", /has a colon/],
+  ["/data:ro", /"\/data:ro": it contains a colon; options/],
+  ["/data:rw,z", /contains a colon/],
   ["data", /must be an absolute path/],
   ["./data", /must be an absolute path/],
   ["", /must be an absolute path/],
-  ["/{{.Task.Slot}}:ro", /has a colon/],
+  ["/{{.Task.Slot}}:ro", /contains a colon/],
 ])("a mount at %j is refused", (target, message) => {
   const refusal = checkContainerChange(toTarget(target), undefined);
   expect(refusal).toMatchObject({ ok: false, code: "invalid-argument" });
@@ -44,7 +44,7 @@ test("a host name is as long as Linux takes, counted in bytes, unless it is a te
     checkContainerChange(withContainer({ hostname }), undefined)?.message;
   expect(check("a".repeat(64))).toBeUndefined();
   expect(check(`{{.Service.Name}}${"a".repeat(64)}`)).toBeUndefined();
-  const fault = "ContainerSpec: a host name of 70 characters: Linux takes 64";
+  const fault = "ContainerSpec: the hostname is 70 characters long, but Linux allows at most 64";
   expect([check("a".repeat(70)), check("ä".repeat(35))]).toEqual([fault, fault]);
 });
 

@@ -1,11 +1,11 @@
-// Rules that SwarmKit does not have: it lets these pass, and the tasks fail on their nodes for ever, or write where
-// nobody looks. They are for what is new in a container. What a service has had before may stay, since swarms that were
-// made without these rules go on.
+// Validation that SwarmKit lacks. SwarmKit accepts these specs, and the tasks then fail forever or write to an
+// unintended location. Only new or changed values are checked, so that services created before these rules can still be
+// updated.
 import type { ContainerSpec, Mount, ServiceSpec } from "@swarmkit/proto/types";
 import { findHostNameFault } from "../host-name.ts";
 import { refuse, type SpecRefusal } from "./refusal.ts";
 
-/** Checks what a spec has that the one before did not; a new service has none before. */
+/** Validates the values that differ from the previous spec. `before` is undefined for a new service. */
 export function checkContainerChange(
   spec: ServiceSpec,
   before: ServiceSpec | undefined,
@@ -39,11 +39,11 @@ function checkMounts(
   return undefined;
 }
 
-/** Templates are judged by what stands around them. Windows has drives and pipes. */
+/** Validates only the text outside template expressions. Windows drive letters and named pipes are allowed. */
 function findTargetFault({ type, target }: Mount): string | undefined {
   if (type === "NPIPE") return undefined;
   const path = target.replace(/\{\{.*?\}\}/gs, "/").replace(/^[A-Za-z]:[\\/]/, "/");
-  if (!path.startsWith("/")) return "it must be an absolute path of the container";
+  if (!path.startsWith("/")) return "it must be an absolute path in the container";
   if (!path.includes(":")) return undefined;
-  return "it has a colon; options such as ro are no part of the path";
+  return "it contains a colon; options such as ro are not part of the path";
 }

@@ -5,7 +5,7 @@ import { checkFileReferences } from "./file-references.ts";
 import { explainImageFault, isImageReference } from "./image-reference.ts";
 import { refuse, type SpecRefusal } from "./refusal.ts";
 
-/** SwarmKit's rules for a container. */
+/** Validates a container spec with SwarmKit's rules. */
 export function checkContainerSpec(container: ContainerSpec): SpecRefusal | undefined {
   return (
     checkImage(container.image) ??
@@ -40,7 +40,7 @@ function checkMountTargets({ mounts }: ContainerSpec): SpecRefusal | undefined {
 function checkHealthConfig(config: HealthConfig | undefined): SpecRefusal | undefined {
   if (config === undefined) return undefined;
   if (lacksCommand(config)) {
-    return refuse("invalid-argument", "ContainerSpec: Test in HealthConfig names no command");
+    return refuse("invalid-argument", "ContainerSpec: Test in HealthConfig has no command");
   }
   return (
     checkZeroOrMillisecond(config.interval, "ContainerSpec: Interval in HealthConfig") ??

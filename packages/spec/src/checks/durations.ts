@@ -2,16 +2,16 @@ import type { Duration } from "@swarmkit/proto/types";
 import { fromDuration } from "../duration.ts";
 import { refuse, type SpecRefusal } from "./refusal.ts";
 
-/** Whole seconds that Go's `time.Duration` holds, about 292 years: peers fail on more. */
+/** The most seconds that fit in Go's `time.Duration` (about 292 years). Go peers reject larger values. */
 const secondsMax = 9_223_372_036;
 
-/** True for a span that every peer can read: in range, and with one sign in both parts. */
+/** Whether every peer can decode the duration: it is in range, and seconds and nanos have the same sign. */
 export function isValidDuration({ seconds, nanos }: Duration): boolean {
   if (Math.abs(seconds) > secondsMax || Math.abs(nanos) >= 1e9) return false;
   return seconds === 0 || nanos === 0 || seconds < 0 === nanos < 0;
 }
 
-/** Refuses a negative span; `name` begins the text. */
+/** Rejects a negative duration. The error message starts with `name`. */
 export function checkNotNegative(
   duration: Duration | undefined,
   name: string,
@@ -22,7 +22,7 @@ export function checkNotNegative(
   return refuse("invalid-argument", `${name} cannot be negative`);
 }
 
-/** Refuses a span below one millisecond other than zero, which means "not set". */
+/** Rejects a duration below one millisecond, except zero, which means "not set". */
 export function checkZeroOrMillisecond(
   duration: Duration | undefined,
   name: string,
@@ -35,5 +35,8 @@ export function checkZeroOrMillisecond(
 }
 
 function outOfRange(name: string): SpecRefusal {
-  return refuse("invalid-argument", `${name} is no valid duration: it must be below 292 years`);
+  return refuse(
+    "invalid-argument",
+    `${name} is not a valid duration: it must be less than 292 years`,
+  );
 }

@@ -1,7 +1,7 @@
 import type { EndpointSpec, PortConfig } from "@swarmkit/proto/types";
 import { refuse, type SpecRefusal } from "./refusal.ts";
 
-/** SwarmKit's rules for one endpoint by itself. */
+/** Validates an endpoint spec in isolation, with SwarmKit's rules. */
 export function checkEndpointSpec(endpoint: EndpointSpec | undefined): SpecRefusal | undefined {
   if (endpoint === undefined) return undefined;
   const published = new Set<string>();
@@ -21,7 +21,7 @@ export function checkEndpointSpec(endpoint: EndpointSpec | undefined): SpecRefus
   return undefined;
 }
 
-/** What two ports have in common when they cannot both be published. */
+/** Two published ports conflict if they have the same key. */
 export function publishedPortKey({ publishedPort, protocol }: PortConfig): string {
   return `${protocol}/${publishedPort}`;
 }

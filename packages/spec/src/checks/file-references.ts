@@ -1,8 +1,8 @@
-// Secrets and configs that a container names, by themselves: whether they exist, the store knows.
+// Validates a container's secret and config references. Checking that the objects exist requires the store.
 import type { ContainerSpec, FileTarget } from "@swarmkit/proto/types";
 import { refuse, type SpecRefusal } from "./refusal.ts";
 
-/** SwarmKit's rules for references by themselves. */
+/** Validates the references in isolation, with SwarmKit's rules. */
 export function checkFileReferences(container: ContainerSpec): SpecRefusal | undefined {
   const { secrets, configs } = container;
   return (
@@ -25,11 +25,11 @@ interface Reference {
   readonly id: string;
   readonly name: string;
   readonly file?: FileTarget | undefined;
-  /** For the runtime itself: the task finds no file. */
+  /** Set if the reference targets the runtime. No file is mounted in the task. */
   readonly runtime?: object | undefined;
 }
 
-/** A credential spec from a config (for Windows) is one that the runtime gets, and the task no file. */
+/** A config used as a Windows credential spec must be referenced with a runtime target, not as a file. */
 function checkCredentialSpec({ configs, privileges }: ContainerSpec): SpecRefusal | undefined {
   const wanted = privileges?.credentialSpec?.config ?? "";
   if (wanted === "") return undefined;

@@ -56,12 +56,15 @@ test.each([
 });
 
 test.each([
-  ["Registry.example/Team/App:1", "names are in lower case, as Registry.example/team/app:1"],
-  ["Team/App:V1", "names are in lower case, as team/app:V1"],
-  ["https://registry.example/app:1", "leave out https://"],
-  ["busybox:1\r", "it has a space, a line end or an invisible character"],
-  ["0123456789abcdef".repeat(4), "that is an image's id; give its name"],
-  ["a".repeat(256), "its name has more than 255 characters"],
+  [
+    "Registry.example/Team/App:1",
+    "image names must be lowercase, as in Registry.example/team/app:1",
+  ],
+  ["Team/App:V1", "image names must be lowercase, as in team/app:V1"],
+  ["https://registry.example/app:1", "remove https://"],
+  ["busybox:1\r", "it contains a space, a line break or an invisible character"],
+  ["0123456789abcdef".repeat(4), "it is an image ID; use the image name"],
+  ["a".repeat(256), "the name is longer than 255 characters"],
   ["app:", undefined],
 ])("what is wrong with %j is said", (text, cause) => {
   expect(isImageReference(text)).toBe(false);

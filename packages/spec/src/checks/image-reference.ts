@@ -1,6 +1,6 @@
 // Docker's grammar of image references: [DOMAIN/]PATH[:TAG][@DIGEST] (distribution/reference).
 
-/** Characters of a repository's name, its domain included. */
+/** Maximum length of a repository name, including the domain. */
 const nameLengthMax = 255;
 
 const domainPattern =
@@ -8,10 +8,10 @@ const domainPattern =
 const componentPattern = /^[a-z0-9]+(?:(?:\.|_{1,2}|-+)[a-z0-9]+)*$/;
 const tagPattern = /^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$/;
 
-/** Hexadecimal digits of the digests that engines know. */
+/** Length in hex digits of each digest algorithm that Docker Engine supports. */
 const digestLengths: Readonly<Record<string, number>> = { sha256: 64, sha384: 96, sha512: 128 };
 
-/** True when engines can read the text as an image's name. */
+/** Whether Docker Engine accepts the text as an image reference. */
 export function isImageReference(text: string): boolean {
   const { name, tag, digest } = splitImageReference(text);
   if (tag !== undefined && !tagPattern.test(tag)) return false;
@@ -19,22 +19,22 @@ export function isImageReference(text: string): boolean {
   return isName(name) && !isBareId(text);
 }
 
-/** What is wrong with a text that is no image's name, where that can be told. */
+/** Explains why the text is not a valid image reference, if the cause can be identified. */
 export function explainImageFault(text: string): string | undefined {
-  if (/[\s\p{C}]/u.test(text)) return "it has a space, a line end or an invisible character";
+  if (/[\s\p{C}]/u.test(text)) return "it contains a space, a line break or an invisible character";
   const [, scheme = ""] = /^([a-z][a-z0-9+.-]*:\/\/)/i.exec(text) ?? [];
-  if (scheme !== "") return `leave out ${scheme}`;
-  if (isBareId(text)) return "that is an image's id; give its name";
+  if (scheme !== "") return `remove ${scheme}`;
+  if (isBareId(text)) return "it is an image ID; use the image name";
   const { name } = splitImageReference(text);
-  if (name.length > nameLengthMax) return `its name has more than ${nameLengthMax} characters`;
-  // Docker takes "Team" for a registry, by its case alone: it is none.
+  if (name.length > nameLengthMax) return `the name is longer than ${nameLengthMax} characters`;
+  // Docker treats "Team" as a registry only because it has an uppercase letter. Treat it as part of the path.
   const path = name.replace(/^(?:localhost|[^/]*[.:][^/]*)\//, "");
   if (path === path.toLowerCase()) return undefined;
   const lower = text.replace(path, path.toLowerCase());
-  return `names are in lower case${isImageReference(lower) ? `, as ${lower}` : ""}`;
+  return `image names must be lowercase${isImageReference(lower) ? `, as in ${lower}` : ""}`;
 }
 
-/** The texts between a reference's separators, whatever they are. */
+/** The parts of an image reference, not yet validated. */
 export interface ImageReferenceParts {
   readonly name: string;
   readonly tag: string | undefined;
@@ -63,7 +63,7 @@ function isName(name: string): boolean {
     .every(isComponent);
 }
 
-/** The first part names a registry only when it cannot be a part of a path on Docker's own. */
+/** The first component is a registry domain only if it cannot be a path component on Docker Hub. */
 export function isRegistryDomain(first: string): boolean {
   return /[.:]/.test(first) || first === "localhost" || first !== first.toLowerCase();
 }
@@ -72,7 +72,7 @@ function isComponent(component: string): boolean {
   return componentPattern.test(component);
 }
 
-/** An image's id would be taken for its name. */
+/** A bare image ID is rejected because it would be mistaken for a name. */
 function isBareId(text: string): boolean {
   return /^[a-f0-9]{64}$/.test(text);
 }

@@ -1,13 +1,13 @@
 import type { Annotations } from "@swarmkit/proto/types";
 import { refuse, type SpecRefusal } from "./refusal.ts";
 
-/** Characters of a service's name: it is one label of a DNS name. */
+/** Maximum length of a service name, which must fit in one DNS label. */
 const nameLengthMax = 63;
 
-/** SwarmKit's pattern, written without its nested repetition, which takes exponential time here. */
+/** SwarmKit's pattern without its nested repetition, which causes exponential backtracking in JavaScript. */
 const namePattern = /^[a-zA-Z0-9](?:[-_a-zA-Z0-9]*[a-zA-Z0-9])?$/;
 
-/** Characters of a secret's or config's name. */
+/** Maximum length of a secret or config name. */
 const fileNameLengthMax = 64;
 const fileNamePattern = /^[a-zA-Z0-9](?:[-_.a-zA-Z0-9]*[a-zA-Z0-9])?$/;
 

@@ -1,5 +1,5 @@
-// SwarmKit's rules for a network's spec. Some are ours, where SwarmKit takes what it then ignores: those of IPv6, and that
-// networks of the nodes' own have no subnets.
+// Validates a network spec with SwarmKit's rules. It adds rules for settings that SwarmKit accepts and then ignores:
+// IPv6 settings, and subnets on node-local networks.
 import type { IPAMConfig, NetworkSpec } from "@swarmkit/proto/types";
 import { blockContains, findLeadingZero, parseAddress, parseAddressBlock } from "../ip-address.ts";
 import { driverOf, isPredefined, localDrivers, overlayDriver } from "../networks.ts";
@@ -21,7 +21,7 @@ function checkKind(spec: NetworkSpec): SpecRefusal | undefined {
     return refuse("invalid-argument", "ingress network cannot be attachable");
   }
   if (isPredefined(spec)) {
-    const why = "its label is for networks that the managers make themselves";
+    const why = "its label is reserved for predefined networks";
     return refuse(
       "permission-denied",
       `network ${spec.annotations.name} cannot be created: ${why}`,
@@ -39,7 +39,7 @@ function checkDriver(spec: NetworkSpec): SpecRefusal | undefined {
   if (driver === overlayDriver) {
     const options = spec.driverConfig?.options ?? {};
     if (!hasVersion4(options) && (!spec.ipv6Enabled || spec.ingress)) {
-      const remedy = "create it with IPv6 (--ipv6), or with both";
+      const remedy = "enable IPv6 (--ipv6), IPv4 or both";
       return refuse("invalid-argument", `the network would have no addresses: ${remedy}`);
     }
     const fault = findOptionFault(options);
@@ -59,10 +59,10 @@ function checkIpam(spec: NetworkSpec): SpecRefusal | undefined {
   }
   const configs = spec.ipam?.configs ?? [];
   if (configs.length > 0 && localDrivers.has(driverOf(spec))) {
-    const remedy = "leave subnets out, or name a network that each node has for them";
+    const remedy = "remove the subnets, or refer to a config-only network that exists on each node";
     return refuse(
       "invalid-argument",
-      `the addresses of a ${driverOf(spec)} network are its nodes' own: ${remedy}`,
+      `each node assigns the addresses of a ${driverOf(spec)} network itself: ${remedy}`,
     );
   }
   for (const config of configs) {
@@ -80,18 +80,20 @@ function checkVersion6Config(
   const block = isVersion6(subnet) ? parseAddressBlock(subnet) : undefined;
   if (block === undefined) return invalid(`invalid subnet ${subnet}`);
   if (!ipv6Enabled) {
-    return invalid(`subnet ${subnet} is one of IPv6: create the network with IPv6 (--ipv6)`);
+    return invalid(
+      `subnet ${subnet} is an IPv6 subnet: create the network with IPv6 enabled (--ipv6)`,
+    );
   }
   if (block.prefixBits > version6PrefixBitsMax) {
-    const remedy = `choose one of /${version6PrefixBitsMax} or larger, as /64`;
-    return invalid(`subnet ${subnet} has no room for the IPv4 addresses of tasks: ${remedy}`);
+    const remedy = `use a /${version6PrefixBitsMax} or larger subnet, such as a /64`;
+    return invalid(`subnet ${subnet} is too small to embed the IPv4 addresses of tasks: ${remedy}`);
   }
   if ((ipam?.configs ?? []).filter((other) => isVersion6(other.subnet)).length > 1) {
-    return invalid("a network has one subnet of IPv6: leave the others out");
+    return invalid("a network can have only one IPv6 subnet: remove the others");
   }
   if (range !== "" || Object.keys(reserved).length > 0) {
-    const why = "IPv6 addresses follow from the IPv4 addresses";
-    return invalid(`${why}: leave the range and kept addresses of ${subnet} out`);
+    const why = "IPv6 addresses are derived from the IPv4 addresses";
+    return invalid(`${why}: remove the IP range and reserved addresses of ${subnet}`);
   }
   const address = gateway === "" ? block.base : parseAddress(gateway);
   if (address === undefined) return invalid(`invalid gateway ${gateway}`);
@@ -110,14 +112,14 @@ function checkIpamConfig({ subnet, range, gateway }: IPAMConfig): SpecRefusal | 
     return invalid(`invalid ${what} ${text}${cause === undefined ? "" : `: ${cause}`}`);
   };
   const pool = parseSubnet(subnet);
-  // A manager chooses the subnet when there is none; it cannot know one for a range.
+  // Without a subnet the manager allocates one, but a range or gateway requires an explicit subnet.
   if (pool === undefined) {
     if (subnet === "" && range === "" && gateway === "") return undefined;
     return unreadable("subnet", subnet);
   }
   if (pool.first === pool.last) {
     return invalid(
-      `subnet ${subnet} has one address, which its gateway takes: choose a larger one`,
+      `subnet ${subnet} has only one address, which the gateway uses: choose a larger subnet`,
     );
   }
   const part = range === "" ? pool : parseSubnet(range);

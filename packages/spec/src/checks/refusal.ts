@@ -1,4 +1,4 @@
-/** Why a spec cannot be. Clients match some of the texts, so they are SwarmKit's where it has one. */
+/** A validation error. Clients match some messages, so SwarmKit's wording is used wherever it exists. */
 export interface SpecRefusal {
   readonly ok: false;
   readonly code: "invalid-argument" | "permission-denied" | "unimplemented";
@@ -9,7 +9,7 @@ export function refuse(code: SpecRefusal["code"], message: string): SpecRefusal 
   return { ok: false, code, message };
 }
 
-/** For what SwarmKit can do and we cannot yet. `remedy` says what to do until then. */
+/** Rejects a SwarmKit feature that is not implemented yet. `remedy` describes a workaround. */
 export function notBuilt(what: string, remedy: string): SpecRefusal {
-  return refuse("unimplemented", `${what} not built yet: ${remedy}`);
+  return refuse("unimplemented", `${what} not implemented yet: ${remedy}`);
 }

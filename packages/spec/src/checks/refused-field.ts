@@ -1,5 +1,5 @@
-// Finds the field that a refusal is about, so that a client can point at a line of the user's file. It works by
-// elimination, and therefore for every rule, without the rules having to name their fields.
+// Finds the field that caused a validation error, so that a client can point to a line in the user's file. It works by
+// elimination, so it covers every rule without the rules having to name their fields.
 import type { ContainerSpec, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 
 type Reset = (spec: ServiceSpec) => ServiceSpec;
@@ -15,7 +15,7 @@ function resetContainer(part: Partial<ContainerSpec>): Reset {
   };
 }
 
-/** Each field with a way to give it a value that no rule refuses. */
+/** For each field, a function that resets it to a value that passes every rule. */
 const resets: Readonly<Record<string, Reset>> = {
   "task.container.image": resetContainer({ image: "image" }),
   "task.container.hostname": resetContainer({ hostname: "" }),
@@ -35,8 +35,8 @@ const resets: Readonly<Record<string, Reset>> = {
 };
 
 /**
- * The path of the field without which `check` no longer returns `message`, such as `task.placement`. Empty when no
- * single field is at fault.
+ * Returns the path of the field, such as `task.placement`, whose reset stops `check` from returning `message`. Returns
+ * an empty string if no single field is responsible.
  */
 export function findRefusedField(
   spec: ServiceSpec,

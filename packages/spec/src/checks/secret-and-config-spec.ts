@@ -2,17 +2,17 @@ import type { ConfigSpec, SecretSpec } from "@swarmkit/proto/types";
 import { checkFileName } from "./names.ts";
 import { refuse, type SpecRefusal } from "./refusal.ts";
 
-/** Bytes of a secret's data that are too many (SwarmKit's). */
+/** Secret data must be smaller than this, as in SwarmKit. */
 export const secretBytesLimit: number = 500 * 1024;
 
-/** Bytes of a config's data that are too many (SwarmKit's). */
+/** Config data must be smaller than this, as in SwarmKit. */
 const configBytesLimit = 1000 * 1024;
 
 export function checkSecretSpec(spec: SecretSpec): SpecRefusal | undefined {
   const misnamed = checkFileName(spec.annotations);
   if (misnamed !== undefined) return misnamed;
   if (spec.driver?.name === "") return refuse("invalid-argument", "secret driver must have a name");
-  // A driver gives the data when a task needs it.
+  // A secret driver supplies the data when a task needs it.
   const needsData = spec.driver === undefined;
   return (
     checkData(spec.data, { kind: "secret", needsData, bytesLimit: secretBytesLimit }) ??

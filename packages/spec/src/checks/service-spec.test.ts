@@ -72,7 +72,7 @@ describe("modes", () => {
     expect(check({ replicated: { replicas: 1e9 } })).toEqual(
       invalid(
         "Number of replicas must be at most 100000, not 1000000000: " +
-          "ask for fewer, or split the service",
+          "reduce the number, or split the service",
       ),
     );
     expect(check({ replicated: { replicas: 0 } })).toBeUndefined();
@@ -101,7 +101,7 @@ describe("modes", () => {
       invalid("Total completed jobs must be non-negative"),
       invalid(
         "Total completed jobs must be at most 100000, not 1000000000: " +
-          "ask for fewer, or split the service",
+          "reduce the number, or split the service",
       ),
       invalid("Jobs may not have an update config"),
       invalid("Jobs may not have an update config"),
@@ -140,8 +140,8 @@ describe("tasks", () => {
       invalid("TaskSpec: update-monitor cannot be negative"),
       invalid("TaskSpec: update-maxfailureratio cannot be less than 0 or bigger than 1"),
       invalid("TaskSpec: update-maxfailureratio cannot be less than 0 or bigger than 1"),
-      invalid("TaskSpec: restart-delay is no valid duration: it must be below 292 years"),
-      invalid("TaskSpec: restart-delay is no valid duration: it must be below 292 years"),
+      invalid("TaskSpec: restart-delay is not a valid duration: it must be less than 292 years"),
+      invalid("TaskSpec: restart-delay is not a valid duration: it must be less than 292 years"),
     ]);
   });
 
@@ -149,7 +149,7 @@ describe("tasks", () => {
     expect(checkTask({ placement: { constraints: ["node.ip==10.0.0.0/8"] } })).toBeUndefined();
     expect(checkTask({ placement: { constraints: ["node.ip==010.0.0.0/8"] } })).toEqual(
       invalid(
-        "value '010.0.0.0/8' is no address: a number in it has a leading zero, which some programs read as octal",
+        "value '010.0.0.0/8' is not a valid IP address: an octet has a leading zero, which some programs read as octal",
       ),
     );
   });
@@ -202,7 +202,7 @@ describe("containers", () => {
     ]).toEqual([
       invalid("ContainerSpec: image reference must be provided"),
       invalid(
-        'ContainerSpec: "Not An Image" is not a valid repository/tag: it has a space, a line end or an invisible character',
+        'ContainerSpec: "Not An Image" is not a valid repository/tag: it contains a space, a line break or an invisible character',
       ),
       invalid("ContainerSpec: duplicate mount point: /a"),
       invalid("ContainerSpec: Interval in HealthConfig cannot be less than 1ms"),
@@ -210,14 +210,14 @@ describe("containers", () => {
       invalid("ContainerSpec: StartPeriod in HealthConfig cannot be less than 1ms"),
       invalid("ContainerSpec: StartInterval in HealthConfig cannot be less than 1ms"),
       invalid("ContainerSpec: Retries in HealthConfig cannot be negative"),
-      invalid("ContainerSpec: Test in HealthConfig names no command"),
+      invalid("ContainerSpec: Test in HealthConfig has no command"),
     ]);
   });
 
   test("ask for numbers of generic resources, as the scheduler chooses which", () => {
     const ask = (generic: DeepPartial<GenericResource>) =>
       checkTask({ resources: { reservations: { generic: [generic] } } });
-    const why = "invalid argument for resource gpu: ask for a number of them";
+    const why = "invalid argument for resource gpu: request a count";
     expect([
       ask({ discreteResourceSpec: { kind: "gpu", value: 2 } }),
       ask({ discreteResourceSpec: { kind: "gpu", value: -1 } }),

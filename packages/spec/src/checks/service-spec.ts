@@ -7,7 +7,7 @@ import { checkName } from "./names.ts";
 import { refuse, type SpecRefusal } from "./refusal.ts";
 import { checkTaskSpec } from "./task-spec.ts";
 
-/** Checks a spec by itself: SwarmKit's rules in its order. */
+/** Validates a service spec in isolation, with SwarmKit's rules in SwarmKit's order. */
 export function checkServiceSpec(spec: ServiceSpec): SpecRefusal | undefined {
   return (
     checkName(spec.annotations) ??
@@ -34,7 +34,7 @@ function checkCount(count: number | undefined, name: string): SpecRefusal | unde
   if (count <= replicasMax) return undefined;
   return refuse(
     "invalid-argument",
-    `${name} must be at most ${replicasMax}, not ${count}: ask for fewer, or split the service`,
+    `${name} must be at most ${replicasMax}, not ${count}: reduce the number, or split the service`,
   );
 }
 
@@ -44,7 +44,7 @@ function checkUpdate(spec: ServiceSpec): SpecRefusal | undefined {
   return refuse("invalid-argument", "Jobs may not have an update config");
 }
 
-/** The rollback configuration is not checked, as in SwarmKit: services that have it must go on. */
+/** As in SwarmKit, the rollback config is not validated, so existing services with an invalid one stay updatable. */
 function checkUpdateConfig(config: UpdateConfig | undefined): SpecRefusal | undefined {
   if (config === undefined) return undefined;
   const negative =

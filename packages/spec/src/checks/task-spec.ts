@@ -12,16 +12,16 @@ import { checkContainerSpec } from "./container-spec.ts";
 import { checkNotNegative } from "./durations.ts";
 import { refuse, type SpecRefusal } from "./refusal.ts";
 
-/** Least CPU time that may be asked for: a thousandth of a CPU. */
+/** The smallest CPU limit or reservation: 0.001 CPUs. */
 const nanoCpusMin = 1e6;
 
-/** Least memory that may be asked for: the engine's own bound. */
+/** The smallest memory limit or reservation, which is Docker Engine's minimum. */
 const memoryBytesMin = 4 * 1024 * 1024;
 
-/** Kinds that would be taken for the other runtimes. */
+/** Generic runtime kinds that would be confused with the built-in runtimes. */
 const reservedKinds: readonly string[] = ["container", "attachment"];
 
-/** SwarmKit's rules for a task, in its order. */
+/** Validates a task spec with SwarmKit's rules, in SwarmKit's order. */
 export function checkTaskSpec(spec: TaskSpec): SpecRefusal | undefined {
   return (
     checkResources(spec.resources?.limits) ??
@@ -45,12 +45,12 @@ function checkResources(resources: Resources | undefined): SpecRefusal | undefin
   return checkGenericResources(resources.generic);
 }
 
-/** A task asks for a number of a kind: which of them it gets, the scheduler says. SwarmKit lets all pass. */
+/** A task requests a count of a resource kind, and the scheduler picks the instances. SwarmKit does not check this. */
 function checkGenericResources(resources: readonly GenericResource[]): SpecRefusal | undefined {
   for (const { discreteResourceSpec: discrete, namedResourceSpec: named } of resources) {
     if (discrete !== undefined && discrete.value >= 0) continue;
     const kind = discrete?.kind ?? named?.kind ?? "";
-    const remedy = "ask for a number of them";
+    const remedy = "request a count";
     return refuse("invalid-argument", `invalid argument for resource ${kind}: ${remedy}`);
   }
   return undefined;
@@ -65,12 +65,12 @@ function checkRestartPolicy(policy: RestartPolicy | undefined): SpecRefusal | un
 
 function checkPlacement(placement: Placement | undefined): SpecRefusal | undefined {
   const parsed = parseConstraints(placement?.constraints ?? []);
-  // SwarmKit's text, which it gives without a code (UNKNOWN); the fault is the caller's.
+  // SwarmKit returns this message with code UNKNOWN, but it is a client error.
   if (!parsed.ok) return refuse("invalid-argument", parsed.message);
   for (const { key, value } of parsed.constraints) {
     const cause = key.toLowerCase() === "node.ip" ? findLeadingZero(value) : undefined;
     if (cause !== undefined) {
-      return refuse("invalid-argument", `value '${value}' is no address: ${cause}`);
+      return refuse("invalid-argument", `value '${value}' is not a valid IP address: ${cause}`);
     }
   }
   return undefined;
@@ -105,7 +105,7 @@ function checkGenericRuntime({ kind, payload }: GenericRuntimeSpec): SpecRefusal
   return undefined;
 }
 
-/** A number as Go's `%g` prints it: below 0.0001 with an exponent of at least two digits. */
+/** Formats a number like Go's `%g`: values below 0.0001 get an exponent of at least two digits. */
 function formatFloat(value: number): string {
   if (value === 0 || Math.abs(value) >= 1e-4) return String(value);
   return value.toExponential().replace(/e-([0-9])$/, "e-0$1");

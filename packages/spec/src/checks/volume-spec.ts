@@ -1,13 +1,13 @@
 import type { VolumeSpec } from "@swarmkit/proto/types";
 import { refuse, type SpecRefusal } from "./refusal.ts";
 
-/** SwarmKit's rules for a volume of the cluster. */
+/** Validates a cluster volume spec with SwarmKit's rules. */
 export function checkVolumeSpec({
   driver,
   annotations,
   accessMode,
 }: VolumeSpec): SpecRefusal | undefined {
-  // SwarmKit takes a driver without a name, and never finds it.
+  // SwarmKit accepts an empty driver name and then never finds the driver.
   if (driver === undefined || driver.name === "") {
     return refuse("invalid-argument", "driver must be specified");
   }

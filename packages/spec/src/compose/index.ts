@@ -1,4 +1,4 @@
-// Compose files: loaded, checked, shown, and as the specs of a swarm.
+// Loads, validates and prints Compose files, and converts them to swarm specs.
 export { fromSwarm } from "./convert/from-swarm.ts";
 export { toStack } from "./convert/stack.ts";
 export type {

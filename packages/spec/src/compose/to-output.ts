@@ -1,26 +1,26 @@
-// A project as `config` prints it: what Compose prints, so that the one reads what the other wrote.
+// Formats a project for `config` the same way as Docker Compose, so that each tool can read the other's output.
 import type { ComposeProject } from "./load/project.ts";
 import { type Plain, writeYaml } from "./write-yaml.ts";
 
-/** Keys that mean something else when they are not there, and stay whatever they say. */
+/** Keys that are printed even with a zero value, because omitting them would change the meaning. */
 const keptKeys: ReadonlySet<string> = new Set([
   ...["attach", "init", "scale", "replicas", "parallelism", "max_attempts", "retries"],
   ...["mem_swappiness"],
   ...["enable_ipv4", "enable_ipv6", "required", "command", "entrypoint", "single", "soft", "hard"],
 ]);
 
-/** The same data as plain mappings and lists. */
+/** Converts the project to plain objects and arrays. */
 export function toPlainProject(project: ComposeProject): Plain {
   const { name, services, networks, volumes, secrets, configs, models, ...extensions } = project;
   const sections = { name, services, networks, volumes, secrets, configs, models, ...extensions };
   return recordToPlain(sections);
 }
 
-/** Mappings that say nothing by being there. */
+/** Mappings that are omitted when empty. */
 const silentWhenEmpty: ReadonlySet<string> = new Set(["placement", "resources"]);
 
 export interface OutputOptions {
-  /** The texts have variables in them; else a $ is one that is meant as it is. */
+  /** Set if the strings still contain variables. Otherwise every $ is literal and must be escaped. */
   readonly keepsVariables?: boolean;
 }
 
@@ -29,7 +29,7 @@ export function formatProject(
   { keepsVariables = false }: OutputOptions = {},
 ): string {
   const data = toPlainProject(project) as { readonly [key: string]: Plain };
-  // Who reads the output replaces variables again.
+  // Escape $, because whoever loads the output interpolates it again.
   return writeYaml(data, keepsVariables ? undefined : (text) => text.replaceAll("$", "$$$$"));
 }
 
@@ -55,7 +55,7 @@ function recordToPlain(record: object): Plain {
 function isTold(key: string, value: unknown): boolean {
   if (value === undefined || value === null) return key.startsWith("x-") && value === null;
   if (keptKeys.has(key) || key.startsWith("x-")) return true;
-  // A folder is made unless somebody says no.
+  // The default is true, so only false needs to be printed.
   if (key === "create_host_path") return value === false;
   if (value instanceof Map) return value.size > 0;
   if (Array.isArray(value)) return value.length > 0;

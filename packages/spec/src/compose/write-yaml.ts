@@ -1,5 +1,4 @@
-// Writes plain data as YAML. The library that reads it takes ten times as long to write, which counts in files of
-// hundreds of services.
+// Writes plain data as YAML. The YAML library is ten times slower at this, which matters with hundreds of services.
 
 export type Plain =
   | string
@@ -9,7 +8,7 @@ export type Plain =
   | readonly Plain[]
   | { readonly [key: string]: Plain };
 
-/** `encode` is for texts that are values; keys stay as they are. */
+/** `encode` is applied to string values, but not to keys. */
 export function writeYaml(
   data: { readonly [key: string]: Plain },
   encode: (text: string) => string = (text) => text,
@@ -33,7 +32,7 @@ class Writer {
     }
   }
 
-  /** `before` stands before the value in its line; `indent` is that of the key or dash that it belongs to. */
+  /** `before` is the text that precedes the value on its line. `indent` is the indentation of its key or dash. */
   #write(value: Plain, before: string, indent: string): void {
     const { lines } = this;
     const inner = `${indent}  `;
@@ -51,7 +50,7 @@ class Writer {
     }
   }
 
-  /** The first key of a mapping stands behind the dash, the others below it. */
+  /** The first key of a mapping goes on the same line as the dash, and the others below it. */
   #writeItem(item: Plain, indent: string): void {
     const isMapping = typeof item === "object" && item !== null && !Array.isArray(item);
     if (!isMapping || Object.keys(item).length === 0) {
@@ -64,9 +63,9 @@ class Writer {
   }
 }
 
-/** Signs that mean nothing within a text, in a place where one may begin. */
+/** Matches strings that are safe to write without quotes. */
 const plain = /^[\p{L}_/$(][\p{L}\p{N}_/$().@%+=,;^*!?<>|&~'"\\{}[\]\-:# ]*$/u;
-/** Words that some reader of YAML takes for something else than a text. */
+/** Words that some YAML parsers read as something other than a string. */
 const reserved = /^(?:true|false|yes|no|on|off|y|n|null|nan|inf|e[0-9_]+)$/i;
 
 function writeText(text: string): string {
@@ -75,14 +74,14 @@ function writeText(text: string): string {
   return isPlain ? text : JSON.stringify(text).replace(unprintable, escapeCharacter);
 }
 
-/** JSON leaves these as they are, but Compose rejects them or reads them as line breaks. */
+/** JSON does not escape these characters, but Compose rejects them or reads them as line breaks. */
 const unprintable = /[\u007f-\u009f\u2028\u2029\ufeff\ufffe\uffff]/g;
 
 function escapeCharacter(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 }
 
-/** Lines as they are, where nothing in them has to be escaped. */
+/** Writes a multiline string as a literal block, if nothing in it needs escaping. */
 function toBlock(text: string, indent: string): string | undefined {
   const isSimple =
     /^[^\s][^\n]*\n/.test(text) &&

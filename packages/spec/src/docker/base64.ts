@@ -1,6 +1,6 @@
 const letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
-/** With padding. */
+/** Encodes standard base64, with padding. */
 export function encodeBase64(bytes: Uint8Array): string {
   let text = "";
   for (let at = 0; at < bytes.length; at += 3) {
@@ -20,11 +20,11 @@ function letterAt(bits: number): string {
 }
 
 const noValue = 64;
-/** By character code; large texts are read on every update of a config. */
+/** A lookup table by character code, because large inputs are decoded on every config update. */
 const values = new Uint8Array(128).fill(noValue);
 for (const [value, letter] of [...letters].entries()) values[letter.charCodeAt(0)] = value;
 
-/** Line ends and other characters that are no base64 are passed over. */
+/** Ignores line breaks and other characters outside the base64 alphabet. */
 export function decodeBase64(text: string): Uint8Array {
   const bytes = new Uint8Array(Math.floor((text.length * 3) / 4));
   let length = 0;

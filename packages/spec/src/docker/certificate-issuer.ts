@@ -1,6 +1,6 @@
 import { decodeBase64 } from "./base64.ts";
 
-/** What nodes know an authority by, in DER. */
+/** The DER-encoded subject and public key that identify a CA to nodes. */
 export interface CertificateIssuer {
   readonly subject: Uint8Array;
   readonly publicKey: Uint8Array;
@@ -8,7 +8,7 @@ export interface CertificateIssuer {
 
 const explicitVersion = 0xa0;
 
-/** Subject and key of the first certificate in a PEM text; undefined when there is none. */
+/** Returns the subject and public key of the first certificate in PEM text, or undefined if there is none. */
 export function readIssuer(pem: string): CertificateIssuer | undefined {
   const [, body] = /-----BEGIN CERTIFICATE-----([^-]*)-----END/.exec(pem) ?? [];
   if (body === undefined) return undefined;
@@ -16,7 +16,7 @@ export function readIssuer(pem: string): CertificateIssuer | undefined {
   const content = certificate && readParts(certificate.content)[0];
   if (content === undefined) return undefined;
   const parts = readParts(content.content);
-  // The version may be left out. Then: number, algorithm, issuer, validity, subject, key.
+  // The version is optional. It is followed by serial number, algorithm, issuer, validity, subject and public key.
   const [, , , , subject, publicKey] = parts[0]?.tag === explicitVersion ? parts.slice(1) : parts;
   return subject && publicKey && { subject: subject.whole, publicKey: publicKey.whole };
 }
@@ -24,11 +24,11 @@ export function readIssuer(pem: string): CertificateIssuer | undefined {
 interface Part {
   readonly tag: number;
   readonly content: Uint8Array;
-  /** With tag and length. */
+  /** The element including its tag and length. */
   readonly whole: Uint8Array;
 }
 
-/** The parts that follow each other; ends at one that is cut short. */
+/** Reads consecutive DER elements, stopping at a truncated one. */
 function readParts(der: Uint8Array): readonly Part[] {
   const parts: Part[] = [];
   let start = 0;

@@ -1,4 +1,4 @@
-// What Docker's objects have in common.
+// Converts the fields that Docker API objects have in common.
 import type {
   Annotations,
   Driver,
@@ -16,7 +16,7 @@ export function toVersion(version: Version): TemplateFields {
   return group({ Index: index }, { text: String(index) });
 }
 
-/** To be embedded. */
+/** The result is embedded in its parent, like a Go embedded struct. */
 export function toMeta({ version, createdAt, updatedAt }: Meta): TemplateFields {
   return group({
     Version: toVersion(version),
@@ -25,7 +25,7 @@ export function toMeta({ version, createdAt, updatedAt }: Meta): TemplateFields 
   });
 }
 
-/** To be embedded. */
+/** The result is embedded in its parent, like a Go embedded struct. */
 export function toAnnotations({ name, labels }: Annotations): TemplateFields {
   return group({ Name: name, Labels: { entries: labels } }, { always: ["Labels"] });
 }
@@ -34,7 +34,7 @@ export function toDriver(driver: Driver | undefined): TemplateValue {
   return ifSet(driver, toDriverFields);
 }
 
-/** A driver that is a part of its own even if nothing is known of it. */
+/** Converts a driver that is always present in the output, even when it is unset. */
 export function toDriverFields(driver: Driver | undefined): TemplateFields {
   return group({ Name: driver?.name ?? "", Options: { entries: driver?.options ?? {} } });
 }
@@ -63,7 +63,7 @@ export function toTopology({ segments }: Topology): TemplateFields {
   return group({ Segments: { entries: segments } });
 }
 
-/** A map that is null when it is empty, where Docker has not made one. */
+/** Converts an empty map to null, for fields where Docker leaves the map nil. */
 export function mapOrNull(entries: Readonly<Record<string, string>>): TemplateValue {
   return Object.keys(entries).length === 0 ? noMap : { entries };
 }

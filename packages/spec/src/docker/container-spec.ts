@@ -98,7 +98,7 @@ function toFile({ name, uid, gid, mode }: FileTarget): TemplateFields {
   return group({ Name: name, UID: uid, GID: gid, Mode: fileMode(mode) }, { always: "all" });
 }
 
-/** Docker knows secrets as files only. */
+/** Docker's API supports only file targets for secrets. */
 function toSecretReference(reference: SecretReference): readonly TemplateValue[] {
   const { file, secretId, secretName } = reference;
   if (file === undefined) return [];

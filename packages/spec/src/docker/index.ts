@@ -1,6 +1,6 @@
-// SwarmKit's objects as Docker's Engine API has them, at version 1.41 and later. `writeJson` of `@swarmkit/spec/template`
-// makes them the API's answers, and templates of Docker's `--format` work on them. The functions that read take what its
-// clients send: `parseJson` first, then the one for the kind of spec.
+// Converts between SwarmKit objects and their form in the Docker Engine API, version 1.41 and later. The `to` functions
+// produce values for API responses (through `writeJson` of `@swarmkit/spec/template`) and for `--format` templates. To
+// read a request body, call `parseJson` and then the `read` function for the kind of spec.
 export { toDockerNetwork } from "./network.ts";
 export { toDockerNode } from "./node.ts";
 export { readNetworkSpec } from "./read/network-spec.ts";

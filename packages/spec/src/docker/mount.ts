@@ -4,7 +4,7 @@ import { parseTmpfsOptions } from "../tmpfs-options.ts";
 import { toDriver } from "./common.ts";
 import { fileMode, group, ifSet, integer, word } from "./values.ts";
 
-/** The consistency is missing: Docker carries it neither way. */
+/** Consistency is omitted, because Docker converts it in neither direction. */
 export function toMount(mount: Mount): TemplateFields {
   return group({
     Type: word(mount.type),
@@ -38,7 +38,7 @@ export function toMount(mount: Mount): TemplateFields {
   });
 }
 
-/** Name, and value if there is one. */
+/** Splits an option into its name and optional value. */
 function splitOption(option: string): readonly string[] {
   const at = option.indexOf("=");
   return at === -1 ? [option] : [option.slice(0, at), option.slice(at + 1)];

@@ -9,7 +9,7 @@ import {
 import { mapOrNull, toAnnotations, toDriver, toDriverFields, toMeta } from "./common.ts";
 import { group, ifSet, time } from "./values.ts";
 
-/** As `/networks` has it. */
+/** Converts a network to the form that `/networks` returns. */
 export function toDockerNetwork(network: Network): TemplateFields {
   const { id, meta, spec, driverState, ipam } = network;
   return group(
@@ -27,7 +27,7 @@ export function toDockerNetwork(network: Network): TemplateFields {
       Ingress: isIngress(network),
       ConfigFrom: group({ Network: spec.network ?? "" }, { always: "all" }),
       ConfigOnly: false,
-      // Managers do not know which containers are where.
+      // Managers do not track which containers are attached.
       Containers: noMap,
       Options: mapOrNull(driverState?.options ?? {}),
       Labels: mapOrNull(spec.annotations.labels),
@@ -52,7 +52,7 @@ function toIpam(ipam: IPAMOptions | undefined): TemplateFields {
   );
 }
 
-/** The same network as tasks have it, where it looks like other objects of the swarm. */
+/** Converts a task's network attachment, in which the network has the same layout as other swarm objects. */
 export function toNetworkAttachment({ network, addresses }: NetworkAttachment): TemplateFields {
   return group({
     Network: network === undefined ? group({}) : toSwarmNetwork(network),

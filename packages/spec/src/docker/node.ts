@@ -25,7 +25,7 @@ export function toNodeSpec(spec: NodeSpec): TemplateFields {
   return group(
     {
       Annotations: toAnnotations(spec.annotations),
-      // What it shall be: the role that it has lags behind.
+      // Docker shows the desired role; the actual role follows later.
       Role: word(spec.desiredRole),
       Availability: word(spec.availability),
     },

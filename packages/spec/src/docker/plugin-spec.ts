@@ -2,13 +2,15 @@ import type { TemplateFields } from "../template/template-values.ts";
 import { decodeUtf8 } from "../template/utf8.ts";
 import { group } from "./values.ts";
 
-/** A field of a protobuf message: a number, or bytes. */
+/** A protobuf field: a varint or a byte string. */
 interface Field {
   readonly number: number;
   readonly value: number | Uint8Array;
 }
 
-/** What a service of Docker's plugins runs. The message is Docker's own, so the protocol has it as bytes only. */
+/**
+ * Decodes the spec of a Docker plugin service. The message type is Docker's, so SwarmKit carries it as opaque bytes.
+ */
 export function readPluginSpec(message: Uint8Array): TemplateFields {
   const fields = readFields(message);
   return group({
@@ -36,7 +38,7 @@ function textsAt(fields: readonly Field[], wanted: number): readonly string[] {
   );
 }
 
-/** All fields up to the end, or up to one that this message does not have. */
+/** Reads fields until the end of the message, or until an unexpected wire type. */
 function readFields(message: Uint8Array): readonly Field[] {
   const fields: Field[] = [];
   let position = 0;

@@ -9,7 +9,7 @@ export function toDockerSecret({ id, meta, spec }: Secret): TemplateFields {
   return group({ ID: id, Meta: toMeta(meta), Spec: toSecretSpec(spec) }, rules);
 }
 
-/** Never with its data, whatever the secret given has. */
+/** Always omits the secret's data. */
 export function toSecretSpec(spec: SecretSpec): TemplateFields {
   const fields = {
     Annotations: toAnnotations(spec.annotations),

@@ -4,14 +4,14 @@ import { toAnnotations, toPort } from "./common.ts";
 import { runtimeOf, toAttachmentConfig, toTaskSpec } from "./task-spec.ts";
 import { counted, duration, group, ifSet, integer, word } from "./values.ts";
 
-/** The first API version that has a service's networks with its task only. */
+/** The first API version that returns a service's networks only in the task template. */
 const taskNetworksOnlySince = 25;
 
 export function toServiceSpec(
   spec: ServiceSpec,
   apiVersion: number = taskNetworksOnlySince,
 ): TemplateFields {
-  // Old services have them beside the task.
+  // Legacy services store networks outside the task template.
   const networks = spec.task.networks.length === 0 ? spec.networks : spec.task.networks;
   return group(
     {
@@ -57,7 +57,7 @@ function toUpdateConfig(config: UpdateConfig): TemplateFields {
   );
 }
 
-/** The fewest digits that stand for a number of 32 bits: 0.1 and not 0.10000000149011612. */
+/** Returns the shortest decimal that represents a 32-bit float: 0.1 rather than 0.10000000149011612. */
 function shorten(value: number): number {
   for (let digits = 1; digits < 9; digits += 1) {
     const short = Number(value.toPrecision(digits));

@@ -12,8 +12,8 @@ import { group, ifSet, integer, time } from "./values.ts";
 type ServiceStatus = ListServiceStatusesResponseServiceStatus;
 
 /**
- * `status` is for lists that were asked to count tasks. `apiVersion` is what the client asked for, 24 for 1.24; without it,
- * the newest.
+ * `status` is for list requests that asked for task counts. `apiVersion` is the version that the client requested (24
+ * for 1.24), and defaults to the latest.
  */
 export function toDockerService(
   service: Service,
@@ -53,18 +53,18 @@ function toEndpoint(endpoint: Endpoint | undefined): TemplateFields {
   return group({
     Spec: spec === undefined ? group({ Mode: "", Ports: [] }) : toEndpointSpec(spec),
     Ports: ports.map(toPort),
-    // A network without virtual addresses has an empty one, which clients cannot read.
+    // A network without VIPs has an empty address, which clients cannot parse.
     VirtualIPs: virtualIps
       .filter(({ addr }) => addr !== "")
       .map(({ networkId, addr }) => group({ NetworkID: networkId, Addr: addr })),
   });
 }
 
-/** Unlike all others these words keep their underscores. */
+/** Unlike other enum values, update states keep their underscores. */
 function toUpdateStatus({ state, startedAt, completedAt, message }: UpdateStatus): TemplateValue {
   return group({
     State: state === "UNKNOWN" ? "" : state.toLowerCase(),
-    // Protobuf's libraries may write a time that is not set as 0.
+    // Protobuf libraries may encode an unset time as 0.
     StartedAt: ifSet(startedAt?.seconds ? startedAt : undefined, time),
     CompletedAt: ifSet(completedAt?.seconds ? completedAt : undefined, time),
     Message: message,

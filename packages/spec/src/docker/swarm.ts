@@ -9,7 +9,7 @@ const defaultDataPathPort = 4789;
 const noDuration = { seconds: 0, nanos: 0 };
 const noBytes = new Uint8Array();
 
-/** The cluster, as `/swarm` has it. */
+/** Converts the cluster object to the form that `/swarm` returns. */
 export function toDockerSwarm(cluster: Cluster): TemplateFields {
   const { rootCa, defaultAddressPool: pools } = cluster;
   return group(
@@ -31,7 +31,7 @@ export function toDockerSwarm(cluster: Cluster): TemplateFields {
   );
 }
 
-/** While the root changes, the new one issues certificates already. */
+/** During a root CA rotation, the new root already issues certificates. */
 function toTlsInfo({ caCert, rootRotation }: RootCA): TemplateFields {
   const issuer = readIssuer(text(rootRotation?.caCert ?? caCert));
   return group({
@@ -52,7 +52,7 @@ export function toSwarmSpec(spec: ClusterSpec): TemplateFields {
       Raft: toRaft(raft),
       Dispatcher: group({ HeartbeatPeriod: duration(dispatcher.heartbeatPeriod ?? noDuration) }),
       CAConfig: toCaConfig(caConfig),
-      // Docker has a place for the log driver of all tasks, and never fills it.
+      // Docker has a field for the default log driver, but never fills it.
       TaskDefaults: group({ LogDriver: null }),
       EncryptionConfig: group(
         { AutoLockManagers: encryptionConfig.autoLockManagers },
@@ -76,7 +76,7 @@ function toRaft(raft: RaftConfig): TemplateFields {
   );
 }
 
-/** Certificate and key to sign with can be given to Docker, and are never shown. */
+/** The signing certificate and key can be set through Docker's API, but are never returned. */
 function toCaConfig(config: CAConfig): TemplateFields {
   return group({
     NodeCertExpiry: duration(config.nodeCertExpiry ?? noDuration),

@@ -11,7 +11,7 @@ import { toContainerSpec } from "./container-spec.ts";
 import { readPluginSpec } from "./plugin-spec.ts";
 import { counted, group, ifSet, integer, optionalDuration, word } from "./values.ts";
 
-/** What runs, as a service's template has it; tasks themselves name only attachments. */
+/** The runtime name for a service's task template. Tasks themselves report a runtime only for attachments. */
 export function runtimeOf({ generic, attachment }: TaskSpec): string {
   if (attachment !== undefined) return "attachment";
   return generic === undefined ? "container" : generic.kind;
@@ -46,7 +46,7 @@ export function toAttachmentConfig(network: NetworkAttachmentConfig): TemplateFi
   });
 }
 
-/** The limit of processes stands with the container in the protocol, and with the other limits here. */
+/** SwarmKit stores the PID limit in the container spec, but Docker's API groups it with the resource limits. */
 function toRequirements({ container, resources }: TaskSpec): TemplateValue {
   const pids = container === undefined ? 0 : integer(container, "pidsLimit");
   const hasPids = Number(pids) !== 0;

@@ -3,7 +3,7 @@ import type { Timestamp } from "@swarmkit/proto/types";
 const dayS = 86_400;
 const daysOf400Years = 146_097;
 
-/** A moment in UTC to the nanosecond; without one the beginning of 1970, as Docker has it. */
+/** Formats a timestamp in UTC with nanosecond precision. As in Docker, an unset time is the Unix epoch. */
 export function formatTime(
   { seconds, nanos }: Pick<Timestamp, "seconds" | "nanos"> = { seconds: 0, nanos: 0 },
   separator: string,
@@ -16,9 +16,11 @@ export function formatTime(
   return `${formatDate(days)}${separator}${clock}${fraction}${zone}`;
 }
 
-/** The day that is so many days after the first of 1970. Years begin in March here, so that leap days end them. */
+/**
+ * Formats a number of days since the Unix epoch. The calculation starts years in March, so that leap days come last.
+ */
 function formatDate(days: number): string {
-  // From the first of March of year 0.
+  // Days since March 1 of year 0.
   const day = days + 719_468;
   const era = Math.floor(day / daysOf400Years);
   const ofEra = day - era * daysOf400Years;
@@ -27,7 +29,7 @@ function formatDate(days: number): string {
   const yearOfEra = Math.floor((ofEra - leapDays) / 365);
   const firstOfYear = yearOfEra * 365 + Math.floor(yearOfEra / 4) - Math.floor(yearOfEra / 100);
   const ofYear = ofEra - firstOfYear;
-  // Five months in turn have 153 days.
+  // Starting from March, every five months have 153 days.
   const monthFromMarch = Math.floor((5 * ofYear + 2) / 153);
   const dayOfMonth = ofYear - Math.floor((153 * monthFromMarch + 2) / 5) + 1;
   const month = monthFromMarch < 10 ? monthFromMarch + 3 : monthFromMarch - 9;
@@ -45,7 +47,7 @@ const smallUnits = [
   { name: "ns", nanos: 1 },
 ] as const;
 
-/** As Go writes durations: `1h0m5s`, `1.5s`, `20ms`. */
+/** Formats a duration as Go does: `1h0m5s`, `1.5s`, `20ms`. */
 export function formatDuration(seconds: number, nanos: number): string {
   if (seconds === 0 && nanos === 0) return "0s";
   const sign = seconds < 0 || nanos < 0 ? "-" : "";

@@ -1,4 +1,4 @@
-// The values that Docker's API has: groups of fields of which empty ones are left out, and Go's times and durations.
+// Value types of the Docker API: structs that omit empty fields, and Go's times and durations.
 import type { Duration, Timestamp } from "@swarmkit/proto/types";
 import type { TemplateFields, TemplateScalar, TemplateValue } from "../template/template-values.ts";
 import { decodeUtf8 } from "../template/utf8.ts";
@@ -6,14 +6,14 @@ import { encodeBase64 } from "./base64.ts";
 import { formatDuration, formatTime } from "./time.ts";
 
 interface GroupRules {
-  /** Fields that are there even when they are empty; null ones are null then. */
+  /** Fields that are written even when empty. Null values are written as null. */
   readonly always?: "all" | readonly string[];
-  /** Fields whose own fields stand in their place. */
+  /** Embedded structs, whose fields are inlined. */
   readonly embeds?: readonly string[];
   readonly text?: string;
 }
 
-/** A group of fields. Groups within it are never left out. */
+/** A struct. Nested structs are never omitted. */
 export function group(
   fields: Readonly<Record<string, TemplateValue>>,
   { always = [], embeds = [], text }: GroupRules = {},
@@ -21,7 +21,7 @@ export function group(
   return { fields, embeds, form: text === undefined ? { always } : { always, text } };
 }
 
-/** A value that may be missing, converted when it is there. */
+/** Converts an optional value, or returns null if it is unset. */
 export function ifSet<T>(
   value: T | undefined,
   convert: (value: T) => TemplateValue,
@@ -29,7 +29,7 @@ export function ifSet<T>(
   return value === undefined ? null : convert(value);
 }
 
-/** A value that counts even when it is 0 or false, since it could be missing. */
+/** An optional value that is written even when it is 0 or false, like a Go pointer field. */
 export function counted(value: number | bigint | boolean): TemplateScalar {
   const type = typeof value === "boolean" ? "boolean" : "number";
   return { type, json: () => value, print: () => String(value), isEmpty: false };
@@ -37,7 +37,7 @@ export function counted(value: number | bigint | boolean): TemplateScalar {
 
 type NumberKey<T> = { [Key in keyof T]: T[Key] extends number ? Key : never }[keyof T] & string;
 
-/** An integer of 64 bits with all its digits. */
+/** Returns a 64-bit integer field with full precision. */
 export function integer<
   T extends { readonly $exact?: Readonly<Record<string, string>> | undefined },
 >(message: T, key: NumberKey<T>): number | bigint {
@@ -45,7 +45,7 @@ export function integer<
   return exact === undefined ? (message[key] as number) : BigInt(exact);
 }
 
-/** An enum's value as Docker spells it. */
+/** Converts an enum value to Docker's spelling. */
 export function word(name: string): string {
   return name.toLowerCase().replaceAll("_", "-");
 }
@@ -59,7 +59,7 @@ export function time(timestamp: Timestamp | undefined): TemplateScalar {
   };
 }
 
-/** `isEmpty` says whether 0 counts as nothing. */
+/** `isEmpty` controls whether the value is treated as empty. By default, a zero duration is. */
 export function duration(
   { seconds, nanos }: Duration,
   isEmpty: boolean = seconds === 0 && nanos === 0,
@@ -72,7 +72,7 @@ export function duration(
   };
 }
 
-/** More than 292 years are none in Docker. */
+/** Docker shows durations longer than 292 years as 0. */
 const secondsMax = 9_223_372_036;
 
 function toNanoseconds(seconds: number, nanos: number): number | bigint {
@@ -81,12 +81,12 @@ function toNanoseconds(seconds: number, nanos: number): number | bigint {
   return Number.isSafeInteger(rounded) ? rounded : BigInt(seconds) * 1_000_000_000n + BigInt(nanos);
 }
 
-/** A duration that could be missing, so that 0 counts. */
+/** An optional duration, which is written even when it is 0. */
 export function optionalDuration(value: Duration | undefined): TemplateValue {
   return ifSet(value, (given) => duration(given, false));
 }
 
-/** Letters of the bits from the highest one down, as Go has them. */
+/** The letters of Go's file mode bits, starting from the most significant. */
 const modeBits = "dalTLDpSugct?";
 
 export function fileMode(mode: number): TemplateScalar {
@@ -116,7 +116,7 @@ export function bytes(value: Uint8Array): TemplateScalar {
   };
 }
 
-/** What is text by its nature, such as a certificate in PEM. */
+/** Decodes bytes that contain text, such as a PEM certificate. */
 export function text(value: Uint8Array): string {
   return decodeUtf8(value) ?? "";
 }

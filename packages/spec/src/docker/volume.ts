@@ -10,7 +10,7 @@ import type { TemplateFields } from "../template/template-values.ts";
 import { mapOrNull, toMeta, toTopology } from "./common.ts";
 import { group, ifSet, integer, time, word } from "./values.ts";
 
-/** As `/volumes` has those of the cluster. */
+/** Converts a cluster volume to the form that `/volumes` returns. */
 export function toDockerVolume(volume: Volume): TemplateFields {
   const { annotations, driver } = volume.spec;
   return group(
@@ -25,7 +25,7 @@ export function toDockerVolume(volume: Volume): TemplateFields {
         },
         { always: ["ID"], embeds: ["Meta"] },
       ),
-      // The one time that is written as templates print it.
+      // The only timestamp that the API returns in Go's default print format.
       CreatedAt: time(volume.meta.createdAt).print(),
       Driver: driver?.name ?? "",
       Labels: mapOrNull(annotations.labels),

@@ -1,9 +1,9 @@
-// Why a node carries no overlay networks, or no encrypted ones beside Docker's nodes. SwarmKit has no field for it, so that the node's engine has a label for it, as
-// for the version of swarmd.
+// The reason why a node does not support overlay networks, or does not support encrypted ones alongside Docker nodes.
+// SwarmKit has no field for this, so it is an engine label, like the swarmd version.
 import type { EngineDescription } from "@swarmkit/proto/types";
 
 const label = "swarmkit.ts.networks";
-/** Users read it in tables, and managers keep it for each node. */
+/** The reason is kept short, because it appears in tables and managers store it for every node. */
 const charactersMax = 300;
 
 export function withNetworkHindrance(
@@ -14,7 +14,7 @@ export function withNetworkHindrance(
   return { ...engine, labels: { ...engine.labels, [label]: reason.slice(0, charactersMax) } };
 }
 
-/** Empty for nodes that carry all of them, and for those that do not say. */
+/** Returns an empty string if the node supports all overlay networks or reports no reason. */
 export function networkHindranceOf(engine: EngineDescription | undefined): string {
   const labels = engine?.labels ?? {};
   return (Object.hasOwn(labels, label) && labels[label]?.slice(0, charactersMax)) || "";

@@ -2,21 +2,24 @@
 import type { EngineDescription } from "@swarmkit/proto/types";
 
 export interface NetworkProblem {
-  /** What is wrong. The doctor puts the node's name before it. */
+  /** What is wrong. `swarmctl doctor` prefixes it with the node's name. */
   readonly why: string;
   readonly remedy: string;
-  /** False if it cannot be why nodes do not reach each other. Otherwise the doctor names it instead of a closed port. */
+  /**
+   * False if the problem cannot break connectivity between nodes. Otherwise `doctor` reports it instead of a closed
+   * port.
+   */
   readonly affectsPaths?: boolean | undefined;
 }
 
-/** By a key that is stable while the problem lasts. */
+/** Keyed by a string that is stable for as long as the problem lasts. */
 export type NetworkProblems = ReadonlyMap<string, NetworkProblem>;
 
-/** The key of the problem that a node has too few file descriptors to listen on all published ports. */
+/** The key used when a node has too few file descriptors to listen on all published ports. */
 export const portLimitProblem = "port-limit";
 
 const labelPrefix = "swarmkit.ts.network-problem.";
-/** Managers store the labels of every node. */
+/** Limited because managers store the labels of every node. */
 export const networkProblemsMax = 16;
 const keyCharactersMax = 100;
 const textCharactersMax = 400;
@@ -35,7 +38,7 @@ export function withNetworkProblems(
   return { ...engine, labels: { ...engine.labels, ...Object.fromEntries(labels) } };
 }
 
-/** In the order of their keys. Invalid labels are ignored. */
+/** Returns the problems sorted by key. Invalid labels are ignored. */
 export function networkProblemsOf(
   engine: EngineDescription | undefined,
 ): readonly NetworkProblem[] {
@@ -64,7 +67,7 @@ function parseProblem(text: string): NetworkProblem | undefined {
   }
 }
 
-/** One line: the output of a failed command may have several, and control characters. */
+/** Reduces text to one bounded line, since command output may contain line breaks and control characters. */
 function shorten(text: string): string {
   const line = text.replace(/[\s\p{Cc}]+/gu, " ");
   return line.trim().slice(0, textCharactersMax);

@@ -1,4 +1,4 @@
-// Where other nodes reach a node, and which networks its host is on. SwarmKit has no fields for these: they are engine labels.
+// A node's advertised addresses and its host's subnets. SwarmKit has no fields for these, so they are engine labels.
 import type { EngineDescription, Node } from "@swarmkit/proto/types";
 import { formatAddress, parseAddress } from "../ip-address.ts";
 import { formatSubnet, parseSubnet, type Subnet } from "../subnet.ts";
@@ -8,14 +8,14 @@ export interface NodeAddresses {
   readonly advertised?: string | undefined;
   /** The IP address of `--data-path-addr`. */
   readonly dataPath?: string | undefined;
-  /** IPv4 networks that the host is on or has a route to, the most important first. */
+  /** IPv4 subnets that the host is attached to or has a route to, most important first. */
   readonly hostSubnets?: readonly Subnet[] | undefined;
 }
 
 const advertisedLabel = "swarmkit.ts.advertise-addr";
 const dataPathLabel = "swarmkit.ts.data-path-addr";
 const hostSubnetsLabel = "swarmkit.ts.host-subnets";
-/** Managers store the labels of every node. */
+/** Limited because managers store the labels of every node. */
 const hostSubnetsMax = 32;
 
 export function withNodeAddresses(
@@ -30,25 +30,25 @@ export function withNodeAddresses(
   return { ...engine, labels: { ...engine.labels, ...Object.fromEntries(labels) } };
 }
 
-/** Where other nodes reach a node. Empty before it has connected. */
+/** The address at which other nodes reach this node. Empty until it has connected. */
 export function advertisedAddressOf(node: Node): string {
-  // A manager's own agent is seen at whatever address it called from.
+  // A manager's own agent is recorded with whatever source IP it connected from, so prefer the Raft address.
   const ofManager = node.managerStatus?.addr.replace(/:\d+$/, "").replace(/^\[|\]$/g, "") ?? "";
   const seen = ofManager === "" ? node.status.addr : ofManager;
   return toCanonical(labelOf(node, advertisedLabel)) ?? toCanonical(seen) ?? seen;
 }
 
-/** The address of the node's `--data-path-addr`; undefined without that flag. */
+/** The node's `--data-path-addr`, or undefined if that flag is not set. */
 export function chosenDataPathOf(node: Node): string | undefined {
   return toCanonical(labelOf(node, dataPathLabel));
 }
 
-/** Where other nodes send the packets of overlay networks. */
+/** The address to which other nodes send overlay traffic. */
 export function dataPathAddressOf(node: Node): string {
   return chosenDataPathOf(node) ?? advertisedAddressOf(node);
 }
 
-/** Empty for nodes that do not report them. */
+/** Returns an empty list for nodes that do not report their subnets. */
 export function hostSubnetsOf(node: Node): readonly Subnet[] {
   const texts = labelOf(node, hostSubnetsLabel).split(",", hostSubnetsMax);
   return texts.flatMap((text) => parseSubnet(text) ?? []);
@@ -58,7 +58,9 @@ function labelOf({ description }: Node, label: string): string {
   return description?.engine?.labels[label] ?? "";
 }
 
-/** As the kernel prints it. Other nodes pass it to `ip` and `wg`, so nothing but an IP address gets through. */
+/**
+ * Normalizes to the kernel's format. Other nodes pass the result to `ip` and `wg`, so only IP addresses are accepted.
+ */
 function toCanonical(text: string): string | undefined {
   const address = parseAddress(text);
   return address === undefined ? undefined : formatAddress(address);

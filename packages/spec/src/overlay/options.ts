@@ -1,4 +1,4 @@
-// What users may choose about the packets of an overlay network.
+// Driver options of overlay networks: MTU, VXLAN port and encryption.
 
 type Options = Readonly<Record<string, string>>;
 
@@ -9,7 +9,7 @@ interface NumberOption {
 }
 
 const mtu: NumberOption = { name: "com.docker.network.driver.mtu", min: 68, max: 65_535 };
-/** As `docker swarm init` calls it, which sets it for all networks. */
+/** Named after the `docker swarm init` flag, which sets the port for all networks. */
 const port: NumberOption = { name: "data-path-port", min: 1024, max: 65_535 };
 const olderPort: NumberOption = { ...port, name: "swarmkit.vxlan-port" };
 
@@ -19,37 +19,37 @@ export interface Underlay {
 }
 
 const ethernetMtu = 1500;
-/** UDP port by which nodes reach each other's WireGuard. */
+/** The UDP port for WireGuard traffic between nodes. */
 export const tunnelPort = 51_821;
-/** UDP port of VXLAN, Docker's and IANA's. */
+/** The VXLAN UDP port that IANA assigns and Docker uses. */
 export const defaultPort = 4789;
-/** The same for encrypted networks, within the tunnel. No network can ask for one so low. */
+/** The VXLAN port of encrypted networks, inside the tunnel. It is below the range that a network can request. */
 export const encryptedPort = 789;
 
-/** As Docker has it, the option counts by its name alone. */
+/** As in Docker, the option's presence enables encryption, regardless of its value. */
 export function isEncrypted(options: Options): boolean {
   return Object.hasOwn(options, "encrypted");
 }
 
-/** Docker's, of a network that is IPv6 only. */
+/** Docker's option that, set to "false", makes a network IPv6-only. */
 export const version4Option = "com.docker.network.enable_ipv4";
 
 export function hasVersion4(options: Options): boolean {
   return !(Object.hasOwn(options, version4Option) && options[version4Option] === "false");
 }
 
-/** Of the tasks' packets. */
+/** The MTU of the tasks' interfaces. */
 export function overlayMtu(options: Options, underlay: Underlay = { isVersion6: false }): number {
   return read(options, mtu) ?? mtuOnPath(ethernetMtu, options, underlay);
 }
 
-/** The largest packet of a task that fits through a path between hosts with this MTU. */
+/** The largest task packet that fits through a path between hosts with this MTU. */
 export function mtuOnPath(pathMtu: number, options: Options, underlay: Underlay): number {
   const wireGuardBytes = isEncrypted(options) ? ipHeaderBytes(underlay) + 40 : 0;
   return pathMtu - vxlanBytes(underlay) - wireGuardBytes;
 }
 
-/** The headers that VXLAN adds: IP, UDP, its own, and Ethernet. */
+/** The VXLAN overhead: the IP, UDP, VXLAN and Ethernet headers. */
 export function vxlanBytes(underlay: Underlay): number {
   return ipHeaderBytes(underlay) + 30;
 }
@@ -58,20 +58,20 @@ function ipHeaderBytes({ isVersion6 }: Underlay): number {
   return isVersion6 ? 40 : 20;
 }
 
-/** The UDP port by which nodes send each other what tasks send. `swarmPort`: that of networks without one of their own. */
+/** The UDP port that carries a network's VXLAN traffic. `swarmPort` applies if the network does not set its own. */
 export function overlayPort(options: Options, swarmPort: number = defaultPort): number {
   if (isEncrypted(options)) return encryptedPort;
   return read(options, port) ?? read(options, olderPort) ?? swarmPort;
 }
 
-/** What is wrong with an option, and what to do. */
+/** Returns an error message for the first invalid option, if any. */
 export function findOptionFault(options: Options): string | undefined {
   const wrong = [mtu, port, olderPort].find(
     (option) => Object.hasOwn(options, option.name) && read(options, option) === undefined,
   );
   if (wrong === undefined) return undefined;
   const { max, min, name } = wrong;
-  return `option ${name} cannot be "${options[name]}": give a number from ${min} to ${max}`;
+  return `invalid value "${options[name]}" for option ${name}: use an integer from ${min} to ${max}`;
 }
 
 function read(options: Options, { max, min, name }: NumberOption): number | undefined {

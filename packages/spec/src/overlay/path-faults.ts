@@ -1,14 +1,14 @@
-// Nodes that another one does not reach in the swarm's networks: the node's engine has labels for each.
+// The peers that a node cannot reach over overlay networks, reported as engine labels.
 import type { EngineDescription } from "@swarmkit/proto/types";
 
 export interface PathFault {
-  /** `silent`: the node does not answer at all. `large`: it answers small packets only. */
+  /** `silent`: the peer does not respond at all. `large`: it responds only to small packets. */
   readonly kind: "silent" | "large";
-  /** The network in which the probe failed. Empty if the node does not say. */
+  /** The network in which the probe failed. Empty if the node does not report it. */
   readonly networkId: string;
 }
 
-/** Both come before the id of the other node. */
+/** Both label prefixes are followed by the peer's node ID. */
 const kindPrefix = "swarmkit.ts.path.";
 const networkPrefix = "swarmkit.ts.path-network.";
 
@@ -24,7 +24,7 @@ export function withPathFaults(
   return { ...engine, labels: { ...engine.labels, ...Object.fromEntries(labels) } };
 }
 
-/** By the ids of the other nodes. */
+/** Returns the faults keyed by the peer's node ID. */
 export function pathFaultsOf(
   engine: EngineDescription | undefined,
 ): ReadonlyMap<string, PathFault> {

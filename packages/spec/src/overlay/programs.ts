@@ -1,6 +1,6 @@
-// Which programs a node needs for networks between hosts.
+// The programs that a node needs for overlay networks.
 
-/** Debian's packages that have each program; other systems call them nearly the same. */
+/** The Debian package that provides each program. Other distributions use similar names. */
 export const networkPackages = {
   ip: "iproute2",
   bridge: "iproute2",
@@ -14,7 +14,7 @@ export const networkPackages = {
 
 export type NetworkProgram = keyof typeof networkPackages;
 
-/** Without one of these there are no networks. */
+/** Overlay networks are unavailable if any of these is missing. */
 export const neededPrograms: readonly NetworkProgram[] = [
   "ip",
   "bridge",
@@ -23,7 +23,7 @@ export const neededPrograms: readonly NetworkProgram[] = [
   "sysctl",
 ];
 
-/** The packages that have them, each once. */
+/** Returns the packages that provide the programs, without duplicates. */
 export function packagesOf(programs: readonly NetworkProgram[]): readonly string[] {
   return [...new Set(programs.map((program) => networkPackages[program]))];
 }

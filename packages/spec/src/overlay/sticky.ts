@@ -1,5 +1,5 @@
-// Whether a service's address and ports lead one caller to one task for as long as tasks stay the same. SwarmKit has no such
-// thing, and no field for it: the service has a label.
+// Session affinity by source IP: the service's VIP and published ports route a client to the same task for as long as
+// the set of tasks is unchanged. SwarmKit has no such feature or field, so it is a service label.
 import type { ServiceSpec } from "@swarmkit/proto/types";
 
 const label = "swarmkit.ts.sticky";

@@ -1,13 +1,13 @@
-// Published ports that do not lead to their services on a node, since something else of its host has them: the node's
-// engine has a label for each.
+// Published ports that do not route to their service on a node because another program on the host uses them. Each is
+// reported as an engine label.
 import type { EngineDescription } from "@swarmkit/proto/types";
 
-/** By ports as `22/tcp`: the program that has it there, or nothing where that cannot be told. */
+/** Maps a port such as `22/tcp` to the program that uses it, or to an empty string if that is unknown. */
 export type TakenPorts = ReadonlyMap<string, string>;
 
-/** Before the port. */
+/** The label prefix, which is followed by the port. */
 const labelPrefix = "swarmkit.ts.taken-port.";
-/** Managers keep them for each node. */
+/** Limited because managers store the labels of every node. */
 const portsMax = 100;
 const charactersMax = 50;
 

@@ -1,15 +1,15 @@
-// What a task says that waits for other services. The scheduler writes it, and whoever explains it reads it.
+// The status message of a task that is waiting for other services. The scheduler writes it, and clients parse it.
 import type { Task } from "@swarmkit/proto/types";
 import type { DependencyCondition } from "../dependencies.ts";
 
 export interface AwaitedService {
   readonly name: string;
   readonly condition: DependencyCondition;
-  /** How far the service is: `0 of 1 tasks run`. */
+  /** The dependency's progress, in words. */
   readonly state: string;
 }
 
-/** Services that a task names; of more it says how many there are. */
+/** The most services that a message names. Any others are only counted. */
 const namedServicesMax = 3;
 
 const aims: Readonly<Record<DependencyCondition, string>> = {
@@ -18,7 +18,7 @@ const aims: Readonly<Record<DependencyCondition, string>> = {
   completed: "complete",
 };
 
-/** `waits for shop_db to be healthy: 0 of 1 tasks run; waits for shop_init to complete: …`. */
+/** Formats a message such as `waits for shop_db to be healthy: STATE; waits for shop_init to complete: STATE`. */
 export function formatAwaited(awaited: readonly AwaitedService[]): string {
   const parts = awaited
     .slice(0, namedServicesMax)
@@ -27,7 +27,7 @@ export function formatAwaited(awaited: readonly AwaitedService[]): string {
   return [...parts, ...(more > 0 ? [`waits for ${more} more services`] : [])].join("; ");
 }
 
-/** The services that a task names; none when it waits for something else, or for nothing. */
+/** Returns the services that a task's status names, or an empty list if it is not waiting for dependencies. */
 export function awaitedServicesOf({ status }: Pick<Task, "status">): readonly AwaitedService[] {
   if (status.state !== "PENDING" || !status.err.startsWith("waits for ")) return [];
   return status.err.split("; ").flatMap((part) => {

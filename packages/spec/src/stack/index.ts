@@ -1,4 +1,4 @@
-// What makes services an application: which belong together, and which need which.
+// Stacks: which services belong together, and how they depend on each other.
 export { findRefusedField } from "../checks/refused-field.ts";
 export {
   type Dependencies,

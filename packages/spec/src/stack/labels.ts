@@ -1,12 +1,12 @@
-// By which labels tools know what belongs to a stack. They are Docker's.
+// The labels that identify the objects of a stack. They are the same as Docker's.
 
-/** The stack's name, on everything that belongs to one. */
+/** The stack's name, set on every object in the stack. */
 export const stackLabel = "com.docker.stack.namespace";
-/** What the file calls a service's image, before a registry was asked for its version. */
+/** A service's image as written in the Compose file, before it was resolved to a digest. */
 export const imageLabel = "com.docker.stack.image";
 /**
- * Ours: the restarts that a service's last change requires of its dependents. It is written with the change, so that a
- * deployment that is interrupted between the two can be resumed.
+ * Not a Docker label. Lists the restarts of dependent services that this service's last update requires. It is written
+ * together with the update, so that a deployment interrupted between the two steps can be resumed.
  */
 export const restartsLabel = "swarmkit.ts.restart-dependents";
 
@@ -14,7 +14,7 @@ interface Described {
   readonly spec: { readonly annotations: { readonly labels: Readonly<Record<string, string>> } };
 }
 
-/** Undefined for what belongs to none. */
+/** Returns undefined for an object that is not part of a stack. */
 export function stackOf({ spec }: Described): string | undefined {
   const { labels } = spec.annotations;
   return Object.hasOwn(labels, stackLabel) ? labels[stackLabel] : undefined;

@@ -1,11 +1,11 @@
-// swarmd's settings, and the checks that need no host. `shell/node/setting-definitions.test.ts` in swarmd keeps them equal
-// to what swarmd accepts. No message repeats a value: it may be a secret.
+// swarmd's settings, and the validation that does not depend on a host. `shell/node/setting-definitions.test.ts` in
+// swarmd checks that they match what swarmd accepts. Messages never include a value, which may be a secret.
 import { findLeadingZero, parseAddress } from "../ip-address.ts";
 import { parseGenericResources } from "./generic-resources.ts";
 import { type KnownSetting, refuseValue } from "./parse-settings.ts";
 
 interface Rule {
-  /** Completes "NAME must be". */
+  /** Completes the sentence "NAME must be ...". */
   readonly expected: string;
   readonly accepts: (value: string) => boolean;
 }
@@ -32,11 +32,11 @@ function isSocketPath(path: string): boolean {
   return bytes > 0 && bytes <= 107;
 }
 
-/** In a node's name. */
+/** Matches a character that is not allowed in a node name. */
 export const unsafeNameCharacter: RegExp = /[\p{Cc}\p{Cf}\s!"#$&'()*;<>?[\\\]^`{|}~]/u;
 
 const nodeName: Rule = {
-  expected: "a name of letters, digits, '.', '-' and '_'",
+  expected: "a name that contains only letters, digits, '.', '-' and '_'",
   accepts: (value) => !unsafeNameCharacter.test(value),
 };
 
@@ -55,7 +55,7 @@ const advertisedAddress: Rule = {
 };
 
 const dataPathAddress: Rule = {
-  expected: "an IP address that other nodes can reach, or an interface",
+  expected: "an IP address that other nodes can reach, or an interface name",
   accepts: (value) =>
     parseAddress(value) === undefined
       ? /^(?![\d.:]+$)[\w.@-]{1,15}(:\w+)?$/.test(value)
@@ -83,12 +83,12 @@ const engineAddress: Rule = {
 };
 
 const ticks: Rule = {
-  expected: "a whole number from 1 to 10000",
+  expected: "an integer from 1 to 10000",
   accepts: (value) => Number.isInteger(Number(value)) && Number(value) > 0 && Number(value) <= 1e4,
 };
 
 const unlockKey: Rule = {
-  expected: "the whole SWMKEY-1-... text",
+  expected: "a complete key that starts with SWMKEY-1-",
   accepts: (value) => /^SWMKEY-1-[A-Za-z0-9+/]{43}$/.test(value),
 };
 
@@ -151,16 +151,18 @@ const definitions: readonly Definition[] = [
 
 export const swarmdSettings: readonly KnownSetting[] = definitions;
 
-/** Why swarmd would refuse the line `name = value` on any host. Of an unknown name, only the line's form is checked. */
+/**
+ * Returns why swarmd would reject the line `name = value` on any host. For an unknown name, only the syntax is checked.
+ */
 export function findValueFault(name: string, value: string): string | undefined {
   const { kind, rule } = definitions.find((definition) => definition.name === name) ?? {};
   const fault = refuseValue(name, kind === "switch" ? value.toLowerCase() : value, kind ?? "value");
   if (fault !== undefined || kind === undefined || kind === "switch") return fault;
   if (rule?.accepts(value) === false) return `${name} must be ${rule.expected}`;
-  return value === "true" ? `${name} is not a switch: give it a value` : undefined;
+  return value === "true" ? `${name} is not a boolean setting: give it a value` : undefined;
 }
 
-/** Why swarmd would refuse these settings together. */
+/** Returns why swarmd would reject this combination of settings. */
 export function findSettingsConflict(
   settings: ReadonlyMap<string, readonly string[]>,
 ): string | undefined {
@@ -169,16 +171,17 @@ export function findSettingsConflict(
   if (repeated !== undefined) return `${repeated.name} can have only one value`;
   const [heartbeat = "1"] = all("heartbeat-tick");
   const [election = "10"] = all("election-tick");
-  if (Number(election) <= Number(heartbeat)) return "election-tick must be above heartbeat-tick";
+  if (Number(election) <= Number(heartbeat))
+    return "election-tick must be greater than heartbeat-tick";
   if (settings.has("unlock-key") && settings.has("unlock-key-file")) {
-    return "unlock-key and unlock-key-file exclude each other";
+    return "unlock-key and unlock-key-file are mutually exclusive";
   }
   if (settings.has("restore") && all("force-new-cluster")[0]?.toLowerCase() === "true") {
-    return "restore and force-new-cluster exclude each other";
+    return "restore and force-new-cluster are mutually exclusive";
   }
   const addresses = [...all("listen-docker-api"), ...all("listen-docker-api-readonly")];
   const files = ["docker-api-tls-cert", "docker-api-tls-key", "docker-api-tls-ca"];
   const missing = files.filter((name) => !settings.has(name));
   if (missing.length === 0 || !addresses.some((text) => text.startsWith("tcp:"))) return undefined;
-  return `the Docker API on TCP needs ${missing.join(", ")}`;
+  return `the Docker API over TCP requires ${missing.join(", ")}`;
 }

@@ -17,10 +17,10 @@ test("nothing gives nothing", () => {
 });
 
 test.each([
-  ["gpu", '"gpu" is not kind=value'],
-  ["gpu=1,", '"" is not kind=value'],
-  ["gpu=1,gpu=UUID1", '"gpu" has several values, so none may be a number'],
-  ["gpu=-1", '"gpu" has a count below 0'],
+  ["gpu", '"gpu" is not in the form kind=value'],
+  ["gpu=1,", '"" is not in the form kind=value'],
+  ["gpu=1,gpu=UUID1", '"gpu" has several values, so none of them may be a number'],
+  ["gpu=-1", '"gpu" has a negative count'],
   ["gpu=99999999999999999999", '"gpu" has a count that is too large'],
 ])("%s is refused", (text, message) => {
   expect(parseGenericResources(text)).toEqual({ ok: false, message });

@@ -5,16 +5,15 @@ export type GenericResourcesResult =
   | { readonly ok: false; readonly message: string };
 
 /**
- * Reads SwarmKit's notation: `kind=value` separated by commas. One whole number is a count; one or
- * more other values are a set of names; the two must not be mixed for a kind
- * (swarmkit api/genericresource/parse.go).
+ * Parses SwarmKit's syntax: comma-separated `kind=value` pairs. A single integer is a count, and other values form a
+ * set of names. A kind cannot mix the two (swarmkit api/genericresource/parse.go).
  */
 export function parseGenericResources(text: string): GenericResourcesResult {
   const values = new Map<string, string[]>();
   for (const part of text.split(",").map((item) => item.trim())) {
     if (part === "" && text.trim() === "") break;
     const match = /^([^=]+)=(.+)$/.exec(part);
-    if (match === null) return refuse(`"${part}" is not kind=value`);
+    if (match === null) return refuse(`"${part}" is not in the form kind=value`);
     const [, kind = "", value = ""] = match;
     values.set(kind, [...(values.get(kind) ?? []), value]);
   }
@@ -25,9 +24,10 @@ export function parseGenericResources(text: string): GenericResourcesResult {
       for (const value of list) resources.push({ namedResourceSpec: { kind, value } });
       continue;
     }
-    if (list.length > 1) return refuse(`"${kind}" has several values, so none may be a number`);
+    if (list.length > 1)
+      return refuse(`"${kind}" has several values, so none of them may be a number`);
     const count = Number(counts[0]);
-    if (count < 0) return refuse(`"${kind}" has a count below 0`);
+    if (count < 0) return refuse(`"${kind}" has a negative count`);
     if (!Number.isSafeInteger(count)) return refuse(`"${kind}" has a count that is too large`);
     resources.push({ discreteResourceSpec: { kind, value: count } });
   }

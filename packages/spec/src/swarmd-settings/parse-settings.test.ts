@@ -33,25 +33,31 @@ test("a line sets a flag; blanks, comments and the ends of lines do not matter",
 });
 
 test.each([
-  ["hostnam = a", 'there is no flag "hostnam": did you mean hostname?'],
-  ["join_addr = a", 'there is no flag "join_addr": did you mean join-addr?'],
-  ["weather = a", 'there is no flag "weather": see swarmd --help, and leave out the hyphens'],
+  ["hostnam = a", 'unknown flag "hostnam": did you mean hostname?'],
+  ["join_addr = a", 'unknown flag "join_addr": did you mean join-addr?'],
+  ["weather = a", 'unknown flag "weather": see swarmd --help, and omit the hyphens'],
   ["--join-addr = a", "write join-addr = VALUE, without hyphens"],
   ["--join-addr a", "write join-addr = VALUE, without hyphens"],
-  ["Join-Addr = a", "write join-addr = VALUE, in small letters"],
+  ["Join-Addr = a", "write join-addr = VALUE, in lowercase"],
   ["join-addr: a", "write join-addr = VALUE"],
   ["join-addr a:1", "write join-addr = VALUE"],
   ["join-addr", "join-addr has no value: write join-addr = VALUE"],
-  ["join-addr =", "join-addr has no value: write join-addr = VALUE, or leave the line out"],
-  ["[swarmd]", "this is no setting: write FLAG = VALUE, or # before a comment"],
+  ["join-addr =", "join-addr has no value: write join-addr = VALUE, or remove the line"],
+  ["[swarmd]", "invalid line: use FLAG = VALUE, or start a comment with #"],
   ["manager", "manager has no value: write manager = true"],
-  ["manager = yes", "manager is a switch: write manager = true, or leave the line out"],
+  ["manager = yes", "manager is a boolean setting: write manager = true, or remove the line"],
   ['hostname = "a"', "write the value of hostname without quotes"],
   ["hostname = “a”", "write the value of hostname without quotes"],
-  ["hostname = a # mine", "a comment is on a line of its own: take it out of hostname"],
-  ["hostname = a\u200bb", "the value of hostname has an invisible character: type it anew"],
-  ["hostname = a\nhostname = a", "hostname is on line 1 already: leave one out"],
-  ["join-addr = a\njoin-addr = b", "join-addr is on line 1 already: give all addresses on one"],
+  [
+    "hostname = a # mine",
+    "the value of hostname contains a comment: move the comment to its own line",
+  ],
+  ["hostname = a\u200bb", "the value of hostname contains an invisible character: retype it"],
+  ["hostname = a\nhostname = a", "hostname is already set on line 1: remove one of them"],
+  [
+    "join-addr = a\njoin-addr = b",
+    "join-addr is already set on line 1: list all addresses on one line",
+  ],
 ])("%j is refused", (text, why) => {
   expect(read(text)).toContain(`${text.split("\n").length}: ${why}`);
 });

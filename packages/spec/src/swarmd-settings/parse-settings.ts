@@ -1,20 +1,20 @@
-// The text of swarmd's settings file: a flag on each line, `NAME = VALUE`, and comments.
+// Parses swarmd's settings file, which contains comments and one `NAME = VALUE` flag per line.
 //
-// Refusals never repeat a value, and names only if they are short: a line may be a token that was pasted alone.
+// Error messages never include a value, and include a name only if it is short, because a line may be a pasted token.
 import { suggest } from "../words/index.ts";
 
-/** A flag that a line may set. */
+/** A flag that the file may set. */
 export interface KnownSetting {
-  /** Without hyphens in front. */
+  /** The flag name without leading hyphens. */
   readonly name: string;
   readonly kind: "value" | "values" | "switch";
 }
 
 export interface Setting {
   readonly name: string;
-  /** `true` or `false` for a switch. */
+  /** `true` or `false` for a boolean flag. */
   readonly value: string;
-  /** From 1. */
+  /** The line number, starting at 1. */
   readonly line: number;
 }
 
@@ -22,7 +22,7 @@ export type SettingsOutcome =
   | { readonly ok: true; readonly settings: readonly Setting[] }
   | { readonly ok: false; readonly line: number; readonly why: string };
 
-/** No flag's name is longer, and every token and key is. */
+/** Every flag name fits in this length, and every token and key exceeds it. */
 const nameCharactersMax = 30;
 
 export function parseSettings(content: string, known: readonly KnownSetting[]): SettingsOutcome {
@@ -54,18 +54,18 @@ function refuseName(name: string, value: string | undefined, names: readonly str
   const plain = word.replace(/^-+/, "").toLowerCase();
   if (names.includes(plain)) {
     const isLarge = word !== word.toLowerCase();
-    const how = isLarge ? ", in small letters" : word === plain ? "" : ", without hyphens";
+    const how = isLarge ? ", in lowercase" : word === plain ? "" : ", without hyphens";
     return `write ${plain} = VALUE${how}`;
   }
   const isShown = /^[\x21-\x7e]+$/.test(word) && word.length <= nameCharactersMax;
   const meant = isShown ? suggest(plain, names) : undefined;
-  if (meant !== undefined) return `there is no flag "${word}": did you mean ${meant}?`;
-  if (value === undefined) return "this is no setting: write FLAG = VALUE, or # before a comment";
-  const what = isShown ? `there is no flag "${word}"` : "there is no such flag";
-  return `${what}: see swarmd --help, and leave out the hyphens before the name`;
+  if (meant !== undefined) return `unknown flag "${word}": did you mean ${meant}?`;
+  if (value === undefined) return "invalid line: use FLAG = VALUE, or start a comment with #";
+  const what = isShown ? `unknown flag "${word}"` : "unknown flag";
+  return `${what}: see swarmd --help, and omit the hyphens before the name`;
 }
 
-/** Why a line cannot have this value, whatever the flag makes of it. */
+/** Checks the syntax of a value, independent of the flag's own validation. */
 export function refuseValue(
   name: string,
   value: string | undefined,
@@ -73,27 +73,31 @@ export function refuseValue(
 ): string | undefined {
   const form = `${name} = ${kind === "switch" ? "true" : "VALUE"}`;
   if (value === undefined) return `${name} has no value: write ${form}`;
-  if (value === "") return `${name} has no value: write ${form}, or leave the line out`;
+  if (value === "") return `${name} has no value: write ${form}, or remove the line`;
   if (kind === "switch" && value !== "true" && value !== "false") {
-    return `${name} is a switch: write ${name} = true, or leave the line out`;
+    return `${name} is a boolean setting: write ${name} = true, or remove the line`;
   }
-  // Typographic ones, too.
+  // Also matches typographic quotes.
   if (/^["'\u2018\u2019\u201c-\u201e]|["'\u2018\u2019\u201c-\u201e]$/.test(value))
     return `write the value of ${name} without quotes`;
-  if (/\s#/.test(value)) return `a comment is on a line of its own: take it out of ${name}`;
+  if (/\s#/.test(value))
+    return `the value of ${name} contains a comment: move the comment to its own line`;
   if (/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u.test(value)) {
-    return `the value of ${name} has an invisible character: type it anew`;
+    return `the value of ${name} contains an invisible character: retype it`;
   }
   return undefined;
 }
 
-/** The second would silently replace the first. */
+/** Rejects a repeated setting, which would otherwise silently replace the first. */
 function refuseSecond(
   name: string,
   kind: KnownSetting["kind"],
   before: number | undefined,
 ): string | undefined {
   if (kind === "values" || before === undefined) return undefined;
-  const remedy = name === "join-addr" ? "give all addresses on one, with commas" : "leave one out";
-  return `${name} is on line ${before} already: ${remedy}`;
+  const remedy =
+    name === "join-addr"
+      ? "list all addresses on one line, separated by commas"
+      : "remove one of them";
+  return `${name} is already set on line ${before}: ${remedy}`;
 }

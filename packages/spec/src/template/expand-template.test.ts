@@ -71,19 +71,25 @@ test.each([
 });
 
 test.each([
-  ["{{.Service.Nmae}}", /^line 1: can't evaluate field Nmae: there are ID, Name, Labels$/],
+  [
+    "{{.Service.Nmae}}",
+    /^line 1: can't evaluate field Nmae: the available fields are ID, Name, Labels$/,
+  ],
   ["\n\n{{.Service.Labels.none}}", /^line 3: map has no entry for key "none"$/],
   ["{{.Service.Name.First}}", /can't evaluate field First/],
-  ["{{.Service}}", /name one of the fields/],
-  ["{{.}}", /name one of the fields Service, Node, Task/],
-  ["{{printf 1}}", /printf: its first value is no text/],
-  ['{{printf "%d" "1"}}', /printf: %d does not fit its value/],
-  ['{{html "1"}}', /function "html" not defined: there are join, index/],
+  ["{{.Service}}", /select one of the fields/],
+  ["{{.}}", /select one of the fields Service, Node, Task/],
+  ["{{printf 1}}", /printf: the first argument must be a string/],
+  ['{{printf "%d" "1"}}', /printf: %d does not match its argument/],
+  ['{{html "1"}}', /function "html" not defined: the available functions are join, index/],
   ['{{env "A"}}', /function "env" not defined/],
-  ['a\n{{template "x"}}', /^line 2: there is no template of this name$/],
-  ["{{template x}}", /^line 1: \{\{template\}\} without a name in quotes$/],
+  ['a\n{{template "x"}}', /^line 2: no template with this name is defined$/],
+  ["{{template x}}", /^line 1: \{\{template\}\} requires a quoted name$/],
   ['{{template "x"}}{{define "x"}}{{.Service}}{{end}}', /^line 1: map has no entry/],
-  ['{{define "x"}}a{{end}}\n{{define "x"}}b{{end}}', /^line 2: there are two templates of this/],
+  [
+    '{{define "x"}}a{{end}}\n{{define "x"}}b{{end}}',
+    /^line 2: a template with this name is already/,
+  ],
   ['{{if 1}}{{define "x"}}a{{end}}{{end}}', /unexpected \{\{define\}\}/],
   ['{{define "x" .}}a{{end}}', /unexpected \{\{define\}\}/],
   ['{{define "x"}}a{{else}}{{end}}', /unexpected \{\{else\}\}/],
@@ -98,22 +104,22 @@ test.each([
   ["{{break}}", /\{\{break\}\} outside \{\{range\}\}/],
   ["{{if 0}}{{$y}}{{end}}", /undefined variable "\$y"/],
   ['{{if $z := "q"}}{{end}}{{$z}}', /undefined variable "\$z"/],
-  ["{{range .Service.Name}}{{end}}", /range can't iterate over a text/],
-  ['{{eq 1 "a"}}', /a number cannot be compared with a text/],
+  ["{{range .Service.Name}}{{end}}", /range can't iterate over a string/],
+  ['{{eq 1 "a"}}', /a number cannot be compared with a string/],
   ["{{.Service.Name", /^line 1: "\{\{" is not closed/],
-  ["{{ /* no */ }}", /not supported/],
+  ["{{ /* no */ }}", /unsupported syntax/],
   ["{{}}", /a value is missing/],
-  ['{{"a" | "b"}}', /a value is used like a function/],
-  ['{{.Service.Name "x"}}', /a value is used like a function/],
+  ['{{"a" | "b"}}', /cannot pass arguments to a value that is not a function/],
+  ['{{.Service.Name "x"}}', /cannot pass arguments to a value that is not a function/],
   ['{{("a"}}', /"\(" without "\)"/],
-  ["{{eq 1.5 1}}", /^line 1: a number has to be whole$/],
+  ["{{eq 1.5 1}}", /^line 1: numbers must be integers$/],
   ["{{eq 1 nil}}", /function "nil" not defined/],
-  ["{{(.Service).Name}}", /a value is used like a function/],
-  ['{{.Service.Name "a"}}', /a value is used like a function/],
+  ["{{(.Service).Name}}", /cannot pass arguments to a value that is not a function/],
+  ['{{.Service.Name "a"}}', /cannot pass arguments to a value that is not a function/],
   ['{{"a")}}', /"\)" without "\("/],
-  ["{{join}}", /^line 1: join: give a separator/],
-  ["{{join .Service.Labels}}", /join: one of its values is no text/],
-  ['{{index .Service.Name "x"}}', /index: give a map and a key/],
+  ["{{join}}", /^line 1: join: expected a separator/],
+  ["{{join .Service.Labels}}", /join: all arguments must be strings/],
+  ['{{index .Service.Name "x"}}', /index: expected a map and a key/],
   ["{{constructor}}", /function "constructor" not defined/],
   ["{{.constructor}}", /can't evaluate field constructor/],
 ])("%j is refused with the reason", (template, reason) => {
@@ -124,7 +130,7 @@ test.each([
 
 test("parentheses cannot exhaust the stack", () => {
   const template = `{{${"(".repeat(1e5)}"a"${")".repeat(1e5)}}}`;
-  const message = 'line 1: more than 100 "(" within each other';
+  const message = "line 1: parentheses are nested more than 100 deep";
   expect(expandTemplate(template, scope)).toEqual({ ok: false, message });
 });
 
@@ -132,12 +138,12 @@ test("neither can blocks, nor templates that run themselves", () => {
   const blocks = `${'{{block "x" 1}}'.repeat(1e4)}${"{{end}}".repeat(1e4)}`;
   expect(expandTemplate(blocks, scope)).toEqual({
     ok: false,
-    message: "line 1: more than 100 blocks within each other",
+    message: "line 1: blocks are nested more than 100 deep",
   });
   const deep = `${"{{if 1}}".repeat(90)}{{template "x"}}${"{{end}}".repeat(90)}`;
   expect(expandTemplate(`{{define "x"}}${deep}{{end}}{{template "x"}}`, scope)).toEqual({
     ok: false,
-    message: `line 1: it runs more than ${nestingMax} blocks within each other`,
+    message: `line 1: blocks and template calls are nested more than ${nestingMax} deep`,
   });
 });
 
@@ -145,7 +151,7 @@ test("loops within loops come to an end", () => {
   const labels = Object.fromEntries(Array.from({ length: 200 }, (_, key) => [`l${key}`, ""]));
   const dot = { fields: { Labels: { entries: labels } } };
   const template = `${"{{range $.Labels}}".repeat(4)}${"{{end}}".repeat(4)}`;
-  const message = `line 1: it takes more than ${stepsMax} steps`;
+  const message = `line 1: execution takes more than ${stepsMax} steps`;
   expect(expandTemplate(template, { dot })).toEqual({ ok: false, message });
 });
 

@@ -1,5 +1,5 @@
-// Go's text/template, as far as SwarmKit's templates can use it: fields, functions, pipes, variables, conditions and
-// loops. What is not known is refused, and never left standing.
+// The subset of Go's text/template that SwarmKit templates use: fields, functions, pipelines, variables, conditionals
+// and loops. Unsupported syntax is an error and is never left in the output.
 import { parseTemplate } from "./parse-template.ts";
 import { type Parsed, parsed } from "./parsed.ts";
 import { runTemplate } from "./run-template.ts";
@@ -9,16 +9,16 @@ import type { TemplateFields } from "./template-values.ts";
 
 export interface TemplateScope {
   readonly dot: TemplateFields;
-  /** Beside those that every template has. */
+  /** Functions available in addition to the built-in ones. */
   readonly functions?: Readonly<Record<string, TemplateFunction>>;
 }
 
-/** Whether a text has to be expanded at all. */
+/** Whether the text contains a template action. */
 export function isTemplate(text: string): boolean {
   return text.includes("{{");
 }
 
-/** The text with its actions replaced. A message names parts of actions, never their strings. */
+/** Expands the template. Error messages may name parts of an action, but never include its string literals. */
 export function expandTemplate(text: string, { dot, functions }: TemplateScope): Parsed<string> {
   if (!isTemplate(text)) return parsed(text);
   const pieces = scanTemplate(text);

@@ -1,10 +1,10 @@
 import { outputFunctions } from "./output-functions.ts";
 import type { TemplateFunction } from "./template-functions.ts";
 
-/** What changes a value leaves the heading above it as it is. `pad` is for both. */
+/** Functions that transform a value leave its column heading unchanged. `pad` applies to both. */
 const keepText: TemplateFunction = ([text = ""]) => ({ ok: true, value: text });
 
-/** The functions of `--format` for a table's headings, which are applied to their texts. */
+/** The `--format` functions used when rendering a table's headings. */
 export const headingFunctions: Readonly<Record<string, TemplateFunction>> = {
   ...outputFunctions,
   json: keepText,

@@ -1,4 +1,4 @@
-// What `--format` of Docker's commands takes: Go's text/template on an object, with Docker's functions.
+// Docker's `--format` templates: Go's text/template applied to an object, with Docker's extra functions.
 import { outputFunctions } from "./output-functions.ts";
 import { parseTemplate } from "./parse-template.ts";
 import { type Parsed, parsed } from "./parsed.ts";
@@ -6,12 +6,12 @@ import { runTemplate } from "./run-template.ts";
 import { scanTemplate } from "./scan-template.ts";
 import type { TemplateValue } from "./template-values.ts";
 
-/** Makes a text of one object, without a line's end. */
+/** Renders one object, without a trailing newline. */
 export type OutputFormat = (dot: TemplateValue) => Parsed<string>;
 
 const functionNames = [...Object.keys(outputFunctions), "and", "or"];
 
-/** Reads a template once, for any number of objects. Other functions have the same names. */
+/** Parses a template once, for use with any number of objects. Custom `functions` must have the same names. */
 export function parseOutputFormat(
   text: string,
   functions: typeof outputFunctions = outputFunctions,

@@ -1,5 +1,5 @@
-// The functions of Docker's `--format`. Where Go's own ones meet values that templates of services do not have, such as
-// lists, they are here too. What each gives was compared with Docker's.
+// The functions of Docker's `--format`. This includes versions of Go's built-in functions for values that service
+// templates never see, such as lists. Their results were compared with Docker's.
 import { countBytes } from "./count-bytes.ts";
 import { failed, type Parsed, parsed, parseEach } from "./parsed.ts";
 import {
@@ -25,7 +25,7 @@ import {
 import { cutBytes, decodeUtf8 } from "./utf8.ts";
 import { writeJson } from "./write-json.ts";
 
-/** `and` and `or` are the evaluation's own. */
+/** `and` and `or` are implemented by the evaluator. */
 export const outputFunctions: Readonly<Record<string, TemplateFunction>> = {
   ...templateFunctions,
   json: (args) => withOne("json", args, (value) => parsed(writeJson(value))),
@@ -40,12 +40,13 @@ export const outputFunctions: Readonly<Record<string, TemplateFunction>> = {
   slice: sliceValue,
   len: (args) => withOne("len", args, countAny),
   eq: ([first, ...others]) => {
-    if (first === undefined || others.length === 0) return failed("eq: give two values or more");
+    if (first === undefined || others.length === 0)
+      return failed("eq: expected at least two arguments");
     return isAnyEqual(first, others);
   },
   ne: ([left, right, ...more]) => {
     if (left === undefined || right === undefined || more.length > 0) {
-      return failed("ne: give two values");
+      return failed("ne: expected two arguments");
     }
     const equal = isAnyEqual(left, [right]);
     return equal.ok ? parsed(!equal.value) : equal;
@@ -53,12 +54,12 @@ export const outputFunctions: Readonly<Record<string, TemplateFunction>> = {
   printf: (args) => formatTexts(args, formatValue),
 };
 
-/** Letters at the beginning, or behind what is neither letter, digit nor underscore. */
+/** Matches a letter at the start of the text, or after a character that is not a letter, digit or underscore. */
 const firstLetters = /(?<=^|[^\p{L}\p{Nd}_\u{80}-\u{10ffff}]|\s)\p{L}/gu;
 
 function upper(character: string): string {
   const changed = character.toUpperCase();
-  // Go changes letter by letter, and leaves those that would become several.
+  // Go maps one character at a time, and leaves characters that would expand to several unchanged.
   return [...changed].length === 1 ? changed : character;
 }
 
@@ -74,47 +75,47 @@ function mapText(
   return withOne(name, args, (value) =>
     typeof value === "string"
       ? parsed(change(value))
-      : failed(`${name}: give a text, not a ${nameType(value)}`),
+      : failed(`${name}: expected a string, not a ${nameType(value)}`),
   );
 }
 
 function splitText([text, separator, ...more]: readonly TemplateValue[]): Parsed<TemplateValue> {
   if (typeof text !== "string" || typeof separator !== "string" || more.length > 0) {
-    return failed("split: give a text and a separator");
+    return failed("split: expected a string and a separator");
   }
   return parsed(separator === "" ? [...text] : text.split(separator));
 }
 
-/** Docker's takes the list first, where SwarmKit's takes the separator first. */
+/** Docker's `join` takes the list first, whereas SwarmKit's takes the separator first. */
 function joinItems([items, separator, ...more]: readonly TemplateValue[]): Parsed<string> {
   if (items === undefined || typeof separator !== "string" || more.length > 0) {
-    return failed("join: give a list and a separator");
+    return failed("join: expected a list and a separator");
   }
   if (items === null) return parsed("");
   if (!isList(items) && !isMap(items)) {
-    return failed(`join: give a list and a separator, not a ${nameType(items)}`);
+    return failed(`join: expected a list and a separator, not a ${nameType(items)}`);
   }
   const texts = parseEach(isList(items) ? items : Object.values(items.entries), print);
   if (!texts.ok) return texts;
   const inOrder = isList(items) ? texts.value : texts.value.toSorted();
   const length = inOrder.reduce((sum, text) => sum + text.length + separator.length, 0);
   if (length <= givenLengthMax) return parsed(inOrder.join(separator));
-  return failed(`join: it comes to more than ${givenLengthMax} characters`);
+  return failed(`join: the result is longer than ${givenLengthMax} characters`);
 }
 
 function truncateText([text, length, ...more]: readonly TemplateValue[]): Parsed<string> {
   if (typeof text !== "string" || !isCount(length) || more.length > 0) {
-    return failed("truncate: give a text and a number of bytes");
+    return failed("truncate: expected a string and a length in bytes");
   }
   return parsed(cutBytes(text, length));
 }
 
 function padText([text, before, after, ...more]: readonly TemplateValue[]): Parsed<string> {
   if (typeof text !== "string" || !isCount(before) || !isCount(after) || more.length > 0) {
-    return failed("pad: give a text, and how many blanks go before and behind it");
+    return failed("pad: expected a string and the numbers of spaces to add before and after it");
   }
   if (text === "") return parsed("");
-  if (before + after > givenLengthMax) return failed("pad: these are too many blanks");
+  if (before + after > givenLengthMax) return failed("pad: too many spaces");
   return parsed(" ".repeat(before) + text + " ".repeat(after));
 }
 
@@ -122,9 +123,10 @@ function isCount(value: TemplateValue | undefined): value is number {
   return typeof value === "number" && Number.isInteger(value) && value >= 0;
 }
 
-/** `index list 1 "key"` is what `list[1]["key"]` is elsewhere. */
+/** `index list 1 "key"` is equivalent to `list[1]["key"]`. */
 function indexValue([from, ...keys]: readonly TemplateValue[]): Parsed<TemplateValue> {
-  if (from === undefined) return failed("index: give a list or map, and what to look for in it");
+  if (from === undefined)
+    return failed("index: expected a list or map, followed by indexes or keys");
   let value = from;
   for (const key of keys) {
     const next = indexOnce(value, key);
@@ -136,19 +138,21 @@ function indexValue([from, ...keys]: readonly TemplateValue[]): Parsed<TemplateV
 
 function indexOnce(value: TemplateValue, key: TemplateValue): Parsed<TemplateValue> {
   if (isList(value)) {
-    if (!isCount(key)) return failed(`index: a list has numbers from 0, not a ${nameType(key)}`);
+    if (!isCount(key))
+      return failed(`index: a list index must be a non-negative integer, not a ${nameType(key)}`);
     const item = value[key];
     return item === undefined ? failed(`index out of range: ${key}`) : parsed(item);
   }
   if (!isMap(value) || value === noValue) {
-    return failed(`index: a ${nameType(value)} has nothing to look for`);
+    return failed(`index: cannot index a ${nameType(value)}`);
   }
-  if (typeof key !== "string") return failed(`index: a map has texts, not a ${nameType(key)}`);
+  if (typeof key !== "string")
+    return failed(`index: a map key must be a string, not a ${nameType(key)}`);
   const found = Object.hasOwn(value.entries, key) ? value.entries[key] : undefined;
   return parsed(found ?? (holdsTexts(value.entries) ? "" : noValue));
 }
 
-/** Go gives what is empty for the map's type. */
+/** For a missing key, Go returns the zero value of the map's element type. */
 function holdsTexts(entries: Readonly<Record<string, TemplateValue>>): boolean {
   return Object.values(entries).every((item) => typeof item === "string");
 }
@@ -156,11 +160,11 @@ function holdsTexts(entries: Readonly<Record<string, TemplateValue>>): boolean {
 function sliceValue([value, ...bounds]: readonly TemplateValue[]): Parsed<TemplateValue> {
   const isSliceable = typeof value === "string" || (value !== undefined && isList(value));
   if (!isSliceable || bounds.length > 2 || !bounds.every(isCount)) {
-    return failed("slice: give a text or a list, where to begin, and where to end");
+    return failed("slice: expected a string or list, a start index and an end index");
   }
   const length = typeof value === "string" ? countBytes(value) : value.length;
   const [start = 0, end = length] = bounds as readonly number[];
-  if (start > end || end > length) return failed(`slice: it has only ${length}`);
+  if (start > end || end > length) return failed(`slice: index out of range for length ${length}`);
   if (typeof value !== "string") return parsed(value.slice(start, end));
   return parsed(cutBytes(value, end).slice(cutBytes(value, start).length));
 }
@@ -171,7 +175,7 @@ function countAny(value: TemplateValue): Parsed<number> {
   return isBytes ? parsed(value.bytes.length) : countItems([value], countBytes);
 }
 
-/** What is not set equals only what is not set either. */
+/** An unset value equals only another unset value. */
 function isAnyEqual(first: TemplateValue, others: readonly TemplateValue[]): Parsed<boolean> {
   for (const other of others) {
     if (isUnset(first) || isUnset(other)) {
@@ -189,7 +193,7 @@ function isUnset(value: TemplateValue): boolean {
   return value === null || value === noValue;
 }
 
-/** Beside Go's common verbs `%f`, a precision, and `%s` for whatever is no number. */
+/** Adds `%f`, precision, and `%s` for non-numeric values to the basic verbs. */
 function formatValue({ letter, precision }: Verb, value: TemplateValue): string | undefined {
   if (letter === "f") {
     return typeof value === "number" ? value.toFixed(Math.min(precision ?? 6, 100)) : undefined;

@@ -1,11 +1,11 @@
-// The part of an action that has a value: constants, fields, functions and pipes.
+// Parses the expression in an action: constants, fields, function calls and pipelines.
 import { failed, type Parsed, parsed } from "./parsed.ts";
 import type { Token } from "./scan-template.ts";
 import type { TemplateValue } from "./template-values.ts";
 
 export type Expression =
   | { readonly kind: "constant"; readonly value: TemplateValue }
-  /** `.Service.Name`, or `$x.Name`; the variable is "" for the dot. */
+  /** `.Service.Name` or `$x.Name`. For the dot, `variable` is an empty string. */
   | { readonly kind: "fields"; readonly variable: string; readonly path: readonly string[] }
   | { readonly kind: "call"; readonly name: string; readonly args: readonly Expression[] }
   /** `(...).Name` */
@@ -13,13 +13,13 @@ export type Expression =
   /** `.Label "tier"` */
   | { readonly kind: "method"; readonly of: Expression; readonly args: readonly Expression[] };
 
-/** What a template may say. */
+/** The syntax and functions that a template may use. */
 export interface Language {
-  /** The names that may be called. */
+  /** The names of the callable functions. */
   readonly functions: readonly string[];
   /**
-   * Whether `(...).Name`, fields with arguments, fractions and `nil` are understood. Templates of services do without
-   * them: managers and nodes of all versions have to agree on these.
+   * Enables `(...).Name`, method calls, decimal numbers and `nil`. Service templates do not allow these, because
+   * managers and nodes of all versions must agree on their syntax.
    */
   readonly isWide: boolean;
 }
@@ -30,10 +30,10 @@ const constants: ReadonlyMap<string, TemplateValue> = new Map([
 ]);
 const wideConstants: typeof constants = new Map([...constants, ["nil", null]]);
 
-/** Parentheses within each other. */
+/** Maximum nesting of parentheses. */
 const depthMax = 100;
 
-/** One pipeline: commands joined by pipes, each a value or a function with its arguments. */
+/** Parses one pipeline: commands joined by `|`, each a value or a function call. */
 export class ExpressionParser {
   readonly #tokens: readonly Token[];
   readonly #language: Language;
@@ -61,7 +61,7 @@ export class ExpressionParser {
     return value;
   }
 
-  /** `piped` is the command before the pipe: the last argument of this one. */
+  /** `piped` is the previous command in the pipeline, which becomes this command's last argument. */
   #command(piped: readonly Expression[]): Parsed<Expression> {
     const name = this.#tokens[this.#position];
     if (name?.type !== "name" || this.#constants.has(name.text)) {
@@ -69,7 +69,7 @@ export class ExpressionParser {
       if (!value.ok || (piped.length === 0 && this.#isAtEnd())) return value;
       const isField = value.value.kind === "fields" || value.value.kind === "select";
       if (!isField || !this.#language.isWide) {
-        return failed("a value is used like a function");
+        return failed("cannot pass arguments to a value that is not a function");
       }
       const args = this.#arguments(piped);
       return args.ok ? parsed({ kind: "method", of: value.value, args: args.value }) : args;
@@ -79,7 +79,7 @@ export class ExpressionParser {
     return args.ok ? this.#call(name.text, args.value) : args;
   }
 
-  /** All that is left of a command, and what comes to it through a pipe. */
+  /** Parses the rest of a command as arguments, and appends the piped value. */
   #arguments(piped: readonly Expression[]): Parsed<readonly Expression[]> {
     const args: Expression[] = [];
     while (!this.#isAtEnd()) {
@@ -97,7 +97,7 @@ export class ExpressionParser {
       case "string":
         return parsed({ kind: "constant", value: token.text });
       case "number":
-        if (token.hasPoint && !this.#language.isWide) return failed("a number has to be whole");
+        if (token.hasPoint && !this.#language.isWide) return failed("numbers must be integers");
         return parsed({ kind: "constant", value: token.value });
       case "fields":
         return this.#fields(token);
@@ -117,7 +117,7 @@ export class ExpressionParser {
 
   #parenthesis(): Parsed<Expression> {
     this.#depth += 1;
-    if (this.#depth > depthMax) return failed(`more than ${depthMax} "(" within each other`);
+    if (this.#depth > depthMax) return failed(`parentheses are nested more than ${depthMax} deep`);
     const value = this.#pipeline();
     this.#depth -= 1;
     if (!value.ok) return value;
@@ -139,7 +139,7 @@ export class ExpressionParser {
   #call(name: string, args: readonly Expression[]): Parsed<Expression> {
     if (this.#language.functions.includes(name)) return parsed({ kind: "call", name, args });
     return failed(
-      `function "${name}" not defined: there are ${this.#language.functions.join(", ")}`,
+      `function "${name}" not defined: the available functions are ${this.#language.functions.join(", ")}`,
     );
   }
 

@@ -1,10 +1,10 @@
-// From a template's pieces to what is to be done, with all that is wrong in any of its branches.
+// Parses a scanned template into steps, reporting errors in every branch whether or not it would run.
 import { type Expression, ExpressionParser, type Language } from "./parse-expression.ts";
 import { failed, type Parsed, parsed } from "./parsed.ts";
 import type { Piece, Token } from "./scan-template.ts";
 import { noValue } from "./template-values.ts";
 
-/** `$x := value` or `$x = value`; without variables the value alone. */
+/** `$x := value`, `$x = value`, or just a value if there are no variables. */
 export interface Pipeline {
   readonly variables: readonly string[];
   readonly isDeclaration: boolean;
@@ -14,7 +14,7 @@ export interface Pipeline {
 export type Step =
   | { readonly kind: "text"; readonly text: string }
   | { readonly kind: "value"; readonly pipeline: Pipeline; readonly line: number }
-  /** Runs a template of that name, whose dot is the pipeline's value. */
+  /** Runs the named template, with the pipeline's value as its dot. */
   | {
       readonly kind: "template";
       readonly name: string;
@@ -33,18 +33,18 @@ export type Step =
 
 export interface Template {
   readonly steps: readonly Step[];
-  /** What `define` and `block` have made, by name. */
+  /** The templates created by `define` and `block`, by name. */
   readonly named: ReadonlyMap<string, readonly Step[]>;
 }
 
-/** Blocks within each other. */
+/** Maximum nesting of blocks. */
 const depthMax = 100;
 const variablesMax = 100;
 
 type Action = Extract<Piece, { readonly tokens: unknown }>;
 
-const tooDeep = failed(`more than ${depthMax} blocks within each other`);
-/** Of a template that is given nothing. */
+const tooDeep = failed(`blocks are nested more than ${depthMax} deep`);
+/** The pipeline of a `template` action that has no argument. */
 const noPipeline: Pipeline = {
   variables: [],
   isDeclaration: false,
@@ -53,11 +53,11 @@ const noPipeline: Pipeline = {
 
 interface Block {
   readonly steps: readonly Step[];
-  /** The `else` or `end` behind it; undefined at the template's end. */
+  /** The `else` or `end` that terminates the block, or undefined at the end of the template. */
   readonly stop: Action | undefined;
 }
 
-/** Reads all pieces. */
+/** Parses a complete template. */
 export function parseTemplate(pieces: readonly Piece[], language: Language): Parsed<Template> {
   const parser = new TemplateParser(pieces, language);
   const block = parser.block();
@@ -73,7 +73,7 @@ class TemplateParser {
   #position = 0;
   #depth = 0;
   #loopCount = 0;
-  /** Those that may be used here; `$` is the template's own dot. */
+  /** The variables in scope. `$` is the template's initial dot. */
   #variables: string[] = ["$"];
 
   constructor(pieces: readonly Piece[], language: Language) {
@@ -81,7 +81,7 @@ class TemplateParser {
     this.#language = language;
   }
 
-  /** Everything up to the end of a block; what it declares ends with it. */
+  /** Parses up to the end of a block. Variables declared in the block go out of scope there. */
   block(): Parsed<Block> {
     const outer = this.#variables;
     this.#variables = [...outer];
@@ -122,12 +122,12 @@ class TemplateParser {
     return this.#namedTemplate(kind, { tokens: rest, line });
   }
 
-  /** `define` makes a template, `template` runs one, and `block` does both. */
+  /** `define` defines a template, `template` runs one, and `block` does both. */
   #namedTemplate(
     kind: "define" | "template" | "block",
     { tokens: [name, ...rest], line }: Action,
   ): Parsed<Step> {
-    if (name?.type !== "string") return at(line, failed(`{{${kind}}} without a name in quotes`));
+    if (name?.type !== "string") return at(line, failed(`{{${kind}}} requires a quoted name`));
     const pipeline =
       rest.length === 0 && kind !== "block" ? parsed(noPipeline) : this.#pipeline(rest);
     if (!pipeline.ok) return at(line, pipeline);
@@ -136,16 +136,16 @@ class TemplateParser {
       if (!body.ok) return body;
       const known = this.named.get(name.text) ?? [];
       if (!isBlank(known) && !isBlank(body.value)) {
-        return at(line, failed("there are two templates of this name"));
+        return at(line, failed("a template with this name is already defined"));
       }
       if (isBlank(known)) this.named.set(name.text, body.value);
     }
-    // A definition leaves nothing where it stands.
+    // A definition produces no output.
     if (kind === "define") return parsed({ kind: "text", text: "" });
     return parsed({ kind: "template", name: name.text, pipeline: pipeline.value, line });
   }
 
-  /** A template within this one. It has variables of its own, and no part in loops around it. */
+  /** Parses a nested template, which has its own variables and is not part of any enclosing loop. */
   #bodyApart(kind: "define" | "block", line: number): Parsed<readonly Step[]> {
     const [variables, loopCount] = [this.#variables, this.#loopCount];
     [this.#variables, this.#loopCount] = [["$"], 0];
@@ -156,7 +156,7 @@ class TemplateParser {
     return body;
   }
 
-  /** A block that only an `end` may close. */
+  /** Parses a block that only `end` may close. */
   #untilEnd(kind: string): Parsed<readonly Step[]> {
     const block = this.block();
     if (!block.ok) return block;
@@ -165,7 +165,7 @@ class TemplateParser {
     return isEnd(stop) ? parsed(steps) : unexpected(stop);
   }
 
-  /** A condition or a loop with all its branches, up to its end. */
+  /** Parses a conditional or loop with all its branches, through its `end`. */
   #branch(kind: "if" | "with" | "range", { tokens, line }: Action): Parsed<Step> {
     this.#depth += 1;
     if (this.#depth > depthMax) return at(line, tooDeep);
@@ -190,7 +190,7 @@ class TemplateParser {
     });
   }
 
-  /** What follows an `else`: a block, or for `else if` another condition that shares this one's end. */
+  /** Parses what follows `else`: a block or, for `else if`, another conditional that shares the same `end`. */
   #otherwise(kind: "if" | "with" | "range", stop: Action | undefined): Parsed<readonly Step[]> {
     if (stop === undefined) return failed(`{{${kind}}} without {{end}}`);
     const [, next, ...rest] = stop.tokens;
@@ -215,7 +215,7 @@ class TemplateParser {
   }
 }
 
-/** Cuts `$k, $v :=` off. */
+/** Splits off a leading assignment, such as `$k, $v :=`. */
 function splitAssignment(tokens: readonly Token[], namesMax: number) {
   const end = tokens.findIndex(({ type }) => type === ":=" || type === "=");
   const names = tokens.slice(0, end).flatMap((token, position) => {
@@ -227,7 +227,7 @@ function splitAssignment(tokens: readonly Token[], namesMax: number) {
   return { variables: names, operator: tokens[end]?.type, rest: tokens.slice(end + 1) };
 }
 
-/** Such a template gives way to another of its name. */
+/** A blank template can be redefined. */
 function isBlank(steps: readonly Step[]): boolean {
   return steps.every((step) => step.kind === "text" && /^[ \t\r\n]*$/.test(step.text));
 }

@@ -1,4 +1,4 @@
-/** A value, or what is wrong in words for the user; the caller says where. */
+/** A value, or an error message for the user. The caller adds the location. */
 export type Parsed<T> =
   | { readonly ok: true; readonly value: T }
   | { readonly ok: false; readonly message: string };
@@ -11,7 +11,7 @@ export function failed(message: string): { readonly ok: false; readonly message:
   return { ok: false, message };
 }
 
-/** The values of all, or the first failure. */
+/** Returns all values, or the first failure. */
 export function parseEach<T, U>(
   items: readonly T[],
   parse: (item: T) => Parsed<U>,

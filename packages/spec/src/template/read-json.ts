@@ -1,6 +1,6 @@
 import { noValue, type TemplateValue } from "./template-values.ts";
 
-/** What `JSON.parse` gives, for templates. Other things that a program may hold count as nothing. */
+/** Converts a result of `JSON.parse` to a template value. Values that JSON cannot represent become `noValue`. */
 export function fromJson(value: unknown): TemplateValue {
   if (typeof value === "string" || typeof value === "number" || typeof value === "boolean") {
     return value;

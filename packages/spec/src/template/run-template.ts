@@ -1,4 +1,4 @@
-// Carries out a template that has been read. It comes to an end, and to a text of limited length, whatever it says.
+// Executes a parsed template. Execution always terminates and its output is bounded, whatever the template contains.
 import type { Expression } from "./parse-expression.ts";
 import type { Pipeline, Step, Template } from "./parse-template.ts";
 import { failed, type Parsed, parsed, parseEach } from "./parsed.ts";
@@ -18,37 +18,37 @@ import {
 export interface TemplateWorld {
   readonly dot: TemplateValue;
   readonly functions: Readonly<Record<string, TemplateFunction>>;
-  /** Whether a key that a map lacks is no error. */
+  /** Whether a missing map key is allowed, rather than an error. */
   readonly mayLack: boolean;
 }
 
 /**
- * Characters that a template may come to, and those that its functions may give on the way: a short one can
- * name a long config many times, and a manager has other things to do.
+ * The maximum length of a template's output, and of all its function results combined. A short template can reference a
+ * large config many times, which must not tie up a manager.
  */
 export const expandedLengthMax: number = 4 * 1024 * 1024;
 
-/** Steps that a template may take: loops within loops go on for long. */
+/** The maximum number of execution steps, since nested loops can run for a very long time. */
 export const stepsMax = 100_000;
-/** Characters that are read in one step. */
+/** Processing this many characters costs one step. */
 const charactersPerStep = 100;
-/** Blocks and templates that are being run within each other: a template may call itself. */
+/** The maximum nesting of blocks and template calls at run time, since a template can be recursive. */
 export const nestingMax = 300;
 
 export function runTemplate(template: Template, world: TemplateWorld): Parsed<string> {
   return new Expansion(template, world).expand();
 }
 
-const tooLong = failed(`it comes to more than ${expandedLengthMax} characters`);
-const tooManySteps = failed(`it takes more than ${stepsMax} steps`);
-const tooNested = failed(`it runs more than ${nestingMax} blocks within each other`);
+const tooLong = failed(`the output is longer than ${expandedLengthMax} characters`);
+const tooManySteps = failed(`execution takes more than ${stepsMax} steps`);
+const tooNested = failed(`blocks and template calls are nested more than ${nestingMax} deep`);
 
 interface Variable {
   readonly name: string;
   value: TemplateValue;
 }
 
-/** How a list of steps ended: at its end, or at a `break` or `continue` of the loop around it. */
+/** How a list of steps finished: normally, or at a `break` or `continue` of the enclosing loop. */
 type Ending = "end" | "break" | "continue";
 
 class Expansion {
@@ -59,7 +59,7 @@ class Expansion {
   #text = "";
   #stepsLeft = stepsMax;
   #nesting = 0;
-  /** What functions may still give. */
+  /** The remaining length budget for function results. */
   #lengthLeft = expandedLengthMax;
 
   constructor(template: Template, world: TemplateWorld) {
@@ -74,7 +74,7 @@ class Expansion {
     return ended.ok ? parsed(this.#text) : ended;
   }
 
-  /** Runs a block; its variables end with it. */
+  /** Runs a block. Its variables go out of scope afterwards. */
   #run(steps: readonly Step[]): Parsed<Ending> {
     if (this.#nesting === nestingMax) return tooNested;
     this.#nesting += 1;
@@ -97,7 +97,7 @@ class Expansion {
     if (step.kind === "continue") return parsed("continue");
     const value = this.#evaluate(step.pipeline.value);
     const done = value.ok ? this.#use(step, value.value) : value;
-    // What is inside has said its line already.
+    // An error from a nested step already has a line number.
     return done.ok || done.message.startsWith("line ")
       ? done
       : failed(`line ${step.line}: ${done.message}`);
@@ -129,7 +129,7 @@ class Expansion {
     return kind === "with" ? this.#runWith(value, body) : this.#run(body);
   }
 
-  /** Goes through a list, or a map in order of its keys. */
+  /** Iterates over a list, or over a map in key order. */
   #loop(
     { pipeline, body, otherwise }: Extract<Step, { readonly body: unknown }>,
     over: TemplateValue,
@@ -158,10 +158,10 @@ class Expansion {
     return ended;
   }
 
-  /** A template sees nothing of its caller's but the value. */
+  /** A named template sees only the value passed to it, not the caller's variables. */
   #runNamed(name: string, dot: TemplateValue): Parsed<Ending> {
     const steps = this.#template.named.get(name);
-    if (steps === undefined) return failed("there is no template of this name");
+    if (steps === undefined) return failed("no template with this name is defined");
     const outer = this.#variables;
     this.#variables = [{ name: "$", value: dot }];
     const ended = this.#runWith(dot, steps);
@@ -195,7 +195,7 @@ class Expansion {
     return from.ok ? selectFields(from.value, expression.path, this.#world.mayLack) : from;
   }
 
-  /** What a path of fields begins at. */
+  /** Evaluates the value that a field path starts from. */
   #start(expression: Extract<Expression, { readonly path: unknown }>): Parsed<TemplateValue> {
     if (expression.kind === "select") return this.#evaluate(expression.from);
     const { variable } = expression;
@@ -207,7 +207,7 @@ class Expansion {
     const found = this.#evaluate(field);
     if (!found.ok) return found;
     const { value } = found;
-    if (!isMethod(value)) return failed("a value is used like a function");
+    if (!isMethod(value)) return failed("cannot pass arguments to a value that is not a function");
     const values = parseEach(args, (arg) => this.#evaluate(arg));
     return values.ok ? value.call(values.value) : values;
   }
@@ -225,7 +225,7 @@ class Expansion {
     }
     const last = values.at(-1);
     if (name === "and" || name === "or") {
-      return last === undefined ? failed(`${name}: give a value`) : parsed(last);
+      return last === undefined ? failed(`${name}: expected at least one argument`) : parsed(last);
     }
     const given = this.#world.functions[name]?.(values) ?? failed(`function "${name}" not defined`);
     if (given.ok && typeof given.value === "string") this.#lengthLeft -= given.value.length;
@@ -233,14 +233,14 @@ class Expansion {
   }
 }
 
-/** Steps that it takes to look at all of a value. */
+/** The cost, in steps, of processing the whole value. */
 function effortOf(value: TemplateValue): number {
   if (typeof value === "string") return 1 + value.length / charactersPerStep;
   if (isList(value)) return value.length;
   return isMap(value) ? Object.keys(value.entries).length : 1;
 }
 
-/** Key and value of each item; undefined for what has none. */
+/** Returns the key and value of each item, or undefined if the value is not iterable. */
 function itemsOf(value: TemplateValue): readonly (readonly TemplateValue[])[] | undefined {
   if (isList(value)) return value.map((item, index) => [index, item]);
   return isMap(value) ? keysOf(value).map((key) => [key, value.entries[key] ?? null]) : undefined;

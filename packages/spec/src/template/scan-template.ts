@@ -3,25 +3,25 @@ import { failed, type Parsed, parsed } from "./parsed.ts";
 export type Token =
   | { readonly type: "string"; readonly text: string }
   | { readonly type: "number"; readonly value: number; readonly hasPoint: boolean }
-  /** `.Service.Name` or `$x.Name`; the path is empty for the dot or the variable alone. */
+  /** `.Service.Name` or `$x.Name`. The path is empty for a bare dot or variable. */
   | {
       readonly type: "fields";
       readonly variable: string;
       readonly path: readonly string[];
-      /** Whether nothing separates it from what is before it, as in `(index . 0).Name`. */
+      /** Whether the token directly follows the previous one, as in `(index . 0).Name`. */
       readonly isAttached: boolean;
     }
-  /** A function. */
+  /** A function name. */
   | { readonly type: "name"; readonly text: string }
   | { readonly type: "keyword"; readonly text: string }
   | { readonly type: "|" | "(" | ")" | "," | "=" | ":=" };
 
-/** Text to be kept, or an action to be evaluated. */
+/** Literal text, or an action to evaluate. */
 export type Piece =
   | { readonly text: string }
   | { readonly tokens: readonly Token[]; readonly line: number };
 
-// Go's white space, and no other: the text may hold bytes, of which some look like more of it.
+// Only Go's whitespace characters: the text may contain raw bytes, some of which `\s` would also match.
 const open = /\{\{(?:-[ \t\r\n])?/g;
 const comment = /\/\*[\s\S]*?\*\/(?<close>[ \t\r\n]-\}\}|\}\})/y;
 const close = /[ \t\r\n]-\}\}|[ \t\r\n]*\}\}/y;
@@ -33,7 +33,7 @@ const keywords: ReadonlySet<string> = new Set(
   "block break continue define else end if range template with".split(" "),
 );
 
-/** Cuts a template into text and actions, with Go's trim marks done. */
+/** Splits a template into text and actions, applying Go's trim markers. */
 export function scanTemplate(text: string): Parsed<readonly Piece[]> {
   const pieces: Piece[] = [];
   let position = 0;
@@ -77,7 +77,7 @@ function scanAction(text: string, start: number): Parsed<ScannedAction> {
       return parsed({ tokens, end: close.lastIndex, trimsNext: closing[0].includes("-") });
     }
     const match = matchAt(token, text, position);
-    if (match === null) return failed('"{{" is not closed, or holds what is not supported here');
+    if (match === null) return failed('"{{" is not closed, or contains unsupported syntax');
     const next = toToken(match.groups ?? {}, !isSpace(match[0][0]));
     if (!next.ok) return next;
     tokens.push(next.value);

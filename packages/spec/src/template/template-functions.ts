@@ -1,23 +1,24 @@
-// Functions that Go's text/template has by itself, and SwarmKit's `join`. What they give was compared with Go's.
+// The built-in functions of Go's text/template, plus SwarmKit's `join`. Their results were compared with Go's.
 import { countBytes } from "./count-bytes.ts";
 import { failed, type Parsed, parsed } from "./parsed.ts";
 import { isMap, isScalar, isTrue, nameType, print, type TemplateValue } from "./template-values.ts";
 
 export type TemplateFunction = (args: readonly TemplateValue[]) => Parsed<TemplateValue>;
 
-/** Characters that a function may give at once. */
+/** The maximum length of one function result. */
 export const givenLengthMax: number = 4 * 1024 * 1024;
-/** Characters that `printf` pads to. */
+/** The maximum field width in `printf`. */
 const widthMax = 1000;
 
-/** `and` and `or` look at no more arguments than they need, so they are the evaluation's own. */
+/** `and` and `or` short-circuit, so they are implemented by the evaluator. */
 export const templateFunctions: Readonly<Record<string, TemplateFunction>> = {
   join: joinTexts,
   index: indexMap,
   len: (args) => countItems(args, countBytes),
   not: (args) => withOne("not", args, (value) => parsed(!isTrue(value))),
   eq: ([first, ...others]) => {
-    if (first === undefined || others.length === 0) return failed("eq: give two values or more");
+    if (first === undefined || others.length === 0)
+      return failed("eq: expected at least two arguments");
     return compareAny(first, others);
   },
   ne: (args) => compareTwo("ne", args, (order) => order !== 0),
@@ -33,31 +34,31 @@ export const templateFunctions: Readonly<Record<string, TemplateFunction>> = {
     ),
 };
 
-/** The separator comes first. */
+/** The separator is the first argument. */
 function joinTexts(args: readonly TemplateValue[]): Parsed<string> {
   const [separator, ...items] = args;
-  if (separator === undefined) return failed("join: give a separator and what to join");
+  if (separator === undefined) return failed("join: expected a separator and the strings to join");
   let length = 0;
   for (const item of args) {
-    if (typeof item !== "string") return failed("join: one of its values is no text");
+    if (typeof item !== "string") return failed("join: all arguments must be strings");
     length += item.length;
   }
   if (length + String(separator).length * items.length > givenLengthMax) {
-    return failed(`join: it comes to more than ${givenLengthMax} characters`);
+    return failed(`join: the result is longer than ${givenLengthMax} characters`);
   }
   return parsed(items.join(String(separator)));
 }
 
-/** A key that is not there gives an empty text. */
+/** A missing key yields an empty string. */
 function indexMap(args: readonly TemplateValue[]): Parsed<TemplateValue> {
   const [map, key, ...more] = args;
   if (map === undefined || !isMap(map) || typeof key !== "string" || more.length > 0) {
-    return failed("index: give a map and a key");
+    return failed("index: expected a map and a key");
   }
   return parsed((Object.hasOwn(map.entries, key) && map.entries[key]) || "");
 }
 
-/** `len`; a text has as many as it has bytes. */
+/** Implements `len`. The length of a string is its number of bytes. */
 export function countItems(
   args: readonly TemplateValue[],
   lengthOf: (text: string) => number,
@@ -74,7 +75,9 @@ export function withOne<T extends TemplateValue>(
   [value, ...more]: readonly TemplateValue[],
   run: (value: TemplateValue) => Parsed<T>,
 ): Parsed<T> {
-  return value === undefined || more.length > 0 ? failed(`${name}: give one value`) : run(value);
+  return value === undefined || more.length > 0
+    ? failed(`${name}: expected one argument`)
+    : run(value);
 }
 
 function compareTwo(
@@ -83,14 +86,15 @@ function compareTwo(
   holds: (order: number) => boolean,
 ): Parsed<boolean> {
   if (left === undefined || right === undefined || more.length > 0) {
-    return failed(`${name}: give two values`);
+    return failed(`${name}: expected two arguments`);
   }
-  if (typeof left === "boolean" && name !== "ne") return failed(`${name}: give numbers or texts`);
+  if (typeof left === "boolean" && name !== "ne")
+    return failed(`${name}: expected numbers or strings`);
   const order = compare(left, right);
   return order.ok ? parsed(holds(order.value)) : order;
 }
 
-/** True when the first is one of the others. */
+/** Whether the first value equals any of the others. */
 function compareAny(first: TemplateValue, others: readonly TemplateValue[]): Parsed<boolean> {
   for (const other of others) {
     const order = compare(first, other);
@@ -99,7 +103,7 @@ function compareAny(first: TemplateValue, others: readonly TemplateValue[]): Par
   return parsed(false);
 }
 
-/** Negative when the left one comes first, and 0 when they are equal. */
+/** Returns a negative number if `left` sorts first, and 0 if the values are equal. */
 export function compare(left: TemplateValue, right: TemplateValue): Parsed<number> {
   const [one, other] = [toPlain(left), toPlain(right)];
   if (typeof one === "object" || typeof other === "object" || nameType(one) !== nameType(other)) {
@@ -112,7 +116,7 @@ function toPlain(value: TemplateValue): TemplateValue {
   return isScalar(value) ? value.json() : value;
 }
 
-/** Go's rule for blanks: between values of which neither is a text, or with `println` always. */
+/** Follows Go: `print` adds a space between operands when neither is a string, and `println` always does. */
 function printAll(args: readonly TemplateValue[], isLine: boolean): Parsed<string> {
   let text = "";
   for (const [position, value] of args.entries()) {
@@ -132,12 +136,12 @@ export interface Verb {
   readonly precision: number | undefined;
 }
 
-/** Puts values in place of verbs such as `%5s`; `formatValue` gives undefined for one that does not fit. */
+/** Substitutes values for verbs such as `%5s`. `formatValue` returns undefined if a value does not suit its verb. */
 export function formatTexts(
   [format, ...values]: readonly TemplateValue[],
   formatValue: (verb: Verb, value: TemplateValue) => string | undefined,
 ): Parsed<string> {
-  if (typeof format !== "string") return failed("printf: its first value is no text");
+  if (typeof format !== "string") return failed("printf: the first argument must be a string");
   let used = 0;
   let problem: string | undefined;
   const text = format.replace(verbs, (whole, flags: string, width: string, ...more: string[]) => {
@@ -150,8 +154,10 @@ export function formatTexts(
     if (printed === undefined || Number(width) > widthMax) problem ??= whole;
     return pad(printed ?? "", Number(width), flags);
   });
-  if (problem !== undefined) return failed(`printf: ${problem} does not fit its value`);
-  return used < values.length ? failed("printf: there are more values than verbs") : parsed(text);
+  if (problem !== undefined) return failed(`printf: ${problem} does not match its argument`);
+  return used < values.length
+    ? failed("printf: there are more arguments than format verbs")
+    : parsed(text);
 }
 
 function pad(text: string, width: number, flags: string): string {
@@ -161,11 +167,11 @@ function pad(text: string, width: number, flags: string): string {
   return sign + text.slice(sign.length).padStart(width - sign.length, "0");
 }
 
-/** `%s`, `%v`, `%d`, `%t` and `%q`. */
+/** Formats a value for `%s`, `%v`, `%d`, `%t` or `%q`. */
 export function formatOne(letter: string, value: TemplateValue): string | undefined {
   const type = { s: "string", q: "string", d: "number", t: "boolean" }[letter];
   if (letter !== "v" && typeof value !== type) return undefined;
-  // Go writes them its own way.
+  // Go escapes these control characters differently from JSON.
   if (letter === "q" && /[^\P{Cc}\t\n\r\x80-\x9f]/u.test(String(value))) return undefined;
   const printed = print(value);
   if (!printed.ok) return undefined;

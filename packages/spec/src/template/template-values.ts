@@ -1,12 +1,12 @@
 import { failed, type Parsed, parsed } from "./parsed.ts";
 
-/** What a template's dot, its parts and its functions can be. */
+/** Any value that a template can operate on. */
 export type TemplateValue =
   | string
   | number
   | bigint
   | boolean
-  /** A part that is known, and not there. */
+  /** A field that exists but is unset. */
   | null
   | readonly TemplateValue[]
   | TemplateFields
@@ -14,32 +14,32 @@ export type TemplateValue =
   | TemplateScalar
   | TemplateMethod;
 
-/** Fields that are known beforehand, such as those of `.Service`. */
+/** A struct with a fixed set of fields, such as `.Service`. */
 export interface TemplateFields {
   readonly fields: Readonly<Record<string, TemplateValue>>;
-  /** Fields whose own fields are this group's as well. */
+  /** Embedded structs, whose fields are promoted to this struct. */
   readonly embeds?: readonly string[];
-  /** How the group is written as a whole. Without it a template has to name a field. */
+  /** How to print the whole struct. If unset, a template must select one of its fields. */
   readonly form?: {
-    /** Fields that JSON has even when they are empty. */
+    /** Fields that are written to JSON even when empty. */
     readonly always: "all" | readonly string[];
-    /** Printed in place of the fields. */
+    /** Text that is printed instead of the fields. */
     readonly text?: string;
   };
 }
 
-/** Keys that are a user's own, such as labels. */
+/** A map with user-defined keys, such as labels. */
 export interface TemplateMap {
   readonly entries: Readonly<Record<string, TemplateValue>>;
 }
 
-/** A single value that a template prints in another way than JSON writes it, such as a time. */
+/** A scalar that templates print differently from its JSON form, such as a time. */
 export interface TemplateScalar {
-  /** For messages. */
+  /** The type name used in messages. */
   readonly type: string;
   readonly json: () => string | number | bigint | boolean;
   readonly print: () => string;
-  /** Whether it counts as nothing. */
+  /** Whether this is the type's zero value. */
   readonly isEmpty: boolean;
   readonly bytes?: Uint8Array;
 }
@@ -49,9 +49,9 @@ export interface TemplateMethod {
   readonly call: (args: readonly TemplateValue[]) => Parsed<TemplateValue>;
 }
 
-/** The dot of a template that is given nothing, and what a map has for a key that it lacks. */
+/** The dot of a template called without an argument, and the result of looking up a missing map key. */
 export const noValue: TemplateMap = { entries: {} };
-/** Empty ones that JSON writes as `null`. */
+/** An empty map and an empty list that are written to JSON as `null`, like Go's nil. */
 export const noMap: TemplateMap = { entries: {} };
 export const noList: readonly TemplateValue[] = [];
 
@@ -79,19 +79,19 @@ function isObject(value: TemplateValue): value is Extract<TemplateValue, object>
   return typeof value === "object" && value !== null;
 }
 
-/** What `if`, `with`, `and`, `or` and `not` go by: what is empty is false. */
+/** The truth value used by `if`, `with`, `and`, `or` and `not`: empty values are false. */
 export function isTrue(value: TemplateValue): boolean {
   if (isList(value)) return value.length > 0;
   if (isMap(value)) return Object.keys(value.entries).length > 0;
   return isScalar(value) ? !value.isEmpty : Boolean(value);
 }
 
-/** A map's keys in the order in which Go prints them and goes through them. */
+/** Returns a map's keys in the order in which Go prints and iterates over them. */
 export function keysOf({ entries }: TemplateMap): readonly string[] {
   return Object.keys(entries).sort();
 }
 
-/** As Go prints it. */
+/** Formats a value as Go prints it. */
 export function print(value: TemplateValue): Parsed<string> {
   if (value === noValue) return parsed("<no value>");
   if (value === null) return parsed("<nil>");
@@ -111,7 +111,7 @@ export function print(value: TemplateValue): Parsed<string> {
 
 function printGroup({ fields, form }: TemplateFields): Parsed<string> {
   if (form === undefined) {
-    return failed(`name one of the fields ${Object.keys(fields).join(", ")}`);
+    return failed(`select one of the fields ${Object.keys(fields).join(", ")}`);
   }
   if (form.text !== undefined) return parsed(form.text);
   return printAll(Object.values(fields), (texts) => `{${texts.join(" ")}}`);
@@ -130,7 +130,7 @@ function printAll(
   return parsed(join(texts));
 }
 
-/** Follows `.Service.Labels.tier` from a value. `mayLack` is for maps: what they lack is no error. */
+/** Resolves a field path such as `.Service.Labels.tier`. With `mayLack`, a missing map key is not an error. */
 export function selectFields(
   from: TemplateValue,
   path: readonly string[],
@@ -139,11 +139,11 @@ export function selectFields(
   let value = from;
   for (const [position, name] of path.entries()) {
     if (value === null) {
-      const owner = path[position - 1] ?? "the value before it";
+      const owner = path[position - 1] ?? "the preceding value";
       return failed(`can't evaluate field ${name}: ${owner} is not set`);
     }
     if (!isMap(value) && !isGroup(value)) {
-      return failed(`can't evaluate field ${name}: a ${nameType(value)} has none`);
+      return failed(`can't evaluate field ${name}: a ${nameType(value)} has no fields`);
     }
     const next = isMap(value) ? ownValue(value.entries, name) : findField(value, name);
     if (next === undefined && !(mayLack && isMap(value))) return failed(missing(value, name));
@@ -163,13 +163,13 @@ function findField(group: TemplateFields, name: string): TemplateValue | undefin
   return undefined;
 }
 
-/** Whether JSON has the field even if it is empty. */
+/** Whether the field is written to JSON even when it is empty. */
 export function keepsEmpty({ form }: TemplateFields, name: string): boolean {
   const always = form?.always ?? "all";
   return always === "all" || always.includes(name);
 }
 
-/** Docker's commands read the API's JSON, where a list or map that is empty was left out: to them it is none. */
+/** The Docker CLI formats the API's JSON, which omits empty lists and maps, so its templates see them as nil. */
 function asMissing(value: TemplateValue): TemplateValue {
   if (isList(value)) return value.length === 0 ? noList : value;
   return isMap(value) && Object.keys(value.entries).length === 0 ? noMap : value;
@@ -182,21 +182,21 @@ function ownValue(
   return Object.hasOwn(from, name) ? from[name] : undefined;
 }
 
-/** For messages. */
+/** Returns the name of a value's type, for messages. */
 export function nameType(value: TemplateValue): string {
-  if (value === null || value === noValue) return "value that is not set";
+  if (value === null || value === noValue) return "nil value";
   if (isList(value)) return "list";
   if (isMap(value)) return "map";
-  if (isGroup(value)) return "group of fields";
+  if (isGroup(value)) return "struct";
   if (isMethod(value)) return "function";
   if (isScalar(value)) return value.type;
   if (typeof value === "bigint") return "number";
-  return typeof value === "string" ? "text" : typeof value;
+  return typeof value;
 }
 
 function missing(value: TemplateFields | TemplateMap, name: string): string {
   if (isMap(value)) return `map has no entry for key "${name}"`;
-  return `can't evaluate field ${name}: there are ${namesOf(value).join(", ")}`;
+  return `can't evaluate field ${name}: the available fields are ${namesOf(value).join(", ")}`;
 }
 
 function namesOf({ fields, embeds = [] }: TemplateFields): readonly string[] {

@@ -1,4 +1,4 @@
-/** The text that bytes stand for; undefined when they are no UTF-8. */
+/** Decodes UTF-8, or returns undefined if the bytes are invalid. */
 export function decodeUtf8(bytes: Uint8Array): string | undefined {
   let escaped = "";
   for (const byte of bytes) escaped += escapes[byte];
@@ -18,7 +18,7 @@ export function encodeUtf8(text: string): Uint8Array {
   );
 }
 
-/** The beginning of a text, of so many bytes at most; a character is never cut. */
+/** Truncates a string to at most `bytesMax` bytes, without splitting a character. */
 export function cutBytes(text: string, bytesMax: number): string {
   let length = 0;
   let end = 0;

@@ -13,8 +13,8 @@ import {
 } from "./template-values.ts";
 
 /**
- * A value as JSON on one line, with what Go's `omitempty` leaves out left out, and every digit of large integers. Lists
- * of ten thousand tasks are written by this: it makes texts and nothing else.
+ * Serializes a value as single-line JSON, honoring Go's `omitempty` and keeping the full precision of large integers.
+ * It is used for lists of ten thousand tasks, so it builds only strings and no intermediate objects.
  */
 export function writeJson(value: TemplateValue): string {
   if (typeof value === "bigint") return String(value);
@@ -41,7 +41,7 @@ function writeFields(group: TemplateFields): string {
   return text;
 }
 
-/** Empty for one that is left out. Names of fields are Go's: nothing in them needs a backslash. */
+/** Returns an empty string for an omitted field. Field names are Go identifiers, so they need no escaping. */
 function writeField(
   group: TemplateFields,
   name: string,
@@ -53,7 +53,7 @@ function writeField(
   return isMethod(value) ? "" : `"${name}":${writeJson(value)}`;
 }
 
-/** Go never leaves out a group. */
+/** Go's `omitempty` never omits a struct. */
 function isEmpty(value: TemplateValue): boolean {
   if (typeof value !== "object" || value === null) return !value;
   if (isGroup(value)) return false;

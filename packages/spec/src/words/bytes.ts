@@ -1,6 +1,6 @@
 import { accept, type Parsed, refuse } from "./parsed.ts";
 
-const remedy = "give a size in bytes or with a unit, for example 512m or 1.5g";
+const remedy = "use a size in bytes or with a unit, for example 512m or 1.5g";
 
 const unitBytes: Readonly<Record<string, number>> = {
   "": 1,
@@ -11,11 +11,11 @@ const unitBytes: Readonly<Record<string, number>> = {
   p: 2 ** 50,
 };
 
-/** An amount of memory, `64m`, `1.5GiB` or plain bytes; units are powers of 1024, as Docker's. */
+/** Parses a size such as `64m`, `1.5GiB` or a plain byte count. Units are powers of 1024, as in Docker. */
 export function parseBytes(text: string): Parsed<number> {
   const match = /^([0-9]+(?:\.[0-9]+)?|\.[0-9]+) ?(?:([kmgtp])(?:i?b)?|b)?$/i.exec(text);
   if (match === null) {
-    return refuse(text.startsWith("-") ? "it is below 0" : "it is not a size", remedy);
+    return refuse(text.startsWith("-") ? "it is negative" : "it is not a valid size", remedy);
   }
   const [, amount = "", unit = ""] = match;
   const bytes = Math.floor(Number(amount) * (unitBytes[unit.toLowerCase()] ?? 1));

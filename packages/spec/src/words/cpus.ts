@@ -1,17 +1,17 @@
 import { accept, type Parsed, refuse } from "./parsed.ts";
 
-const remedy = "give a number of CPUs, for example 2, 0.5 or 1/4";
-/** Digits beyond these cannot matter, and would only cost time. */
+const remedy = "use a number of CPUs, for example 2, 0.5 or 1/4";
+/** Longer input cannot add precision, and would only be slow to parse. */
 const textCharactersMax = 40;
 const nanosPerCpu = 1_000_000_000n;
 
-/** A number of CPUs as a decimal or a fraction, exact to 9 decimals; gives billionths of a CPU. */
+/** Parses a number of CPUs, written as a decimal or a fraction with at most 9 decimal places. Returns nano-CPUs. */
 export function parseCpus(text: string): Parsed<number> {
-  if (/^-[0-9.]/.test(text)) return refuse("it is below 0", remedy);
+  if (/^-[0-9.]/.test(text)) return refuse("it is negative", remedy);
   const ratio = text.length <= textCharactersMax ? (decimal(text) ?? fraction(text)) : undefined;
   if (ratio === undefined) return refuse("it is not a number", remedy);
   const [numerator, denominator] = ratio;
-  if (denominator === 0n) return refuse("it divides by 0", remedy);
+  if (denominator === 0n) return refuse("it divides by zero", remedy);
   const scaled = numerator * nanosPerCpu;
   if (scaled % denominator !== 0n) {
     return refuse("it has more than 9 decimal places", "round it to 9 decimal places");

@@ -1,4 +1,4 @@
-// What people write for sizes, times and command lines, on command lines and in Compose files.
+// Parsers for the values that command lines and Compose files share, such as sizes, durations and commands.
 export { parseBytes } from "./bytes.ts";
 export { parseCapability } from "./capability.ts";
 export { parseCpus } from "./cpus.ts";

@@ -1,16 +1,16 @@
-/** What a parser makes of a word from the command line. */
+/** The result of parsing a value that the user supplied. */
 export type Parsed<T> =
   | {
       readonly ok: true;
       readonly value: T;
-      /** What the user should know about it, as a sentence's end after the flag's name. */
+      /** A warning for the user, phrased to follow the flag's name. */
       readonly note?: string;
     }
   | {
       readonly ok: false;
-      /** What is wrong with the text, as the end of "invalid value …:". */
+      /** What is wrong with the value, phrased to follow "invalid value …:". */
       readonly why: string;
-      /** What to give instead. */
+      /** What to use instead. */
       readonly remedy: string;
     };
 
@@ -22,7 +22,7 @@ export function refuse(why: string, remedy: string): Parsed<never> {
   return { ok: false, why, remedy };
 }
 
-/** Parses every item, or gives the first refusal. Of several notes the first is enough. */
+/** Parses every item, or returns the first error. Only the first note is kept. */
 export function parseEach<T>(
   items: readonly string[],
   parse: (item: string) => Parsed<T>,

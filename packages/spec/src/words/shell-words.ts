@@ -1,15 +1,15 @@
 import { accept, type Parsed, refuse } from "./parsed.ts";
 
-/** What stands between blanks: plain letters, quotes with anything in them, and letters behind a backslash. */
+/** Matches one word: unquoted characters, quoted strings and backslash escapes. */
 const wordPattern = /(?:[^\s"'\\]|"(?:[^"\\]|\\.)*"|'[^']*'|\\.)+/gsy;
 const partPattern = /"((?:[^"\\]|\\.)*)"|'([^']*)'|\\(.)|([^"'\\]+)/gs;
 
-/** What begins no word: blanks, and a comment where there are any. */
+/** Matches the whitespace and comments between words. */
 const gapPattern = /^(?:\s+|#[^\n]*)*/;
 
 /**
- * A command on one line, cut into words as Docker cuts those of `--entrypoint`: no variables, no patterns. In Compose
- * files a # is a word like others.
+ * Splits a command string into words as Docker does for `--entrypoint`, without expanding variables or globs. Compose
+ * files set `hasComments` to false, because a # does not start a comment there.
  */
 export function parseShellWords(
   text: string,
@@ -25,8 +25,8 @@ export function parseShellWords(
     const word = wordPattern.exec(text)?.[0] ?? "";
     const next = text.charAt(position + word.length);
     if (next !== "" && !/\s/.test(next)) {
-      const why = next === "\\" ? "nothing follows its last backslash" : `a ${next} is not closed`;
-      return refuse(why, "close it, or put a backslash before it");
+      const why = next === "\\" ? "it ends with a backslash" : `a ${next} is not closed`;
+      return refuse(why, "close it, or escape it with a backslash");
     }
     words.push(unquote(word));
     position += word.length;

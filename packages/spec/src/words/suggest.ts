@@ -1,7 +1,7 @@
-/** Words that differ in more than this share of their letters are not offered. */
+/** Candidates that differ in more than this fraction of their characters are not suggested. */
 const differenceMax = 0.4;
 
-/** The candidate most like a word that is none of them, if any is like it at all. */
+/** Returns the candidate closest to a misspelled word, if any is close enough. */
 export function suggest(word: string, candidates: readonly string[]): string | undefined {
   let best: string | undefined;
   let bestDistance = Number.POSITIVE_INFINITY;
@@ -15,7 +15,9 @@ export function suggest(word: string, candidates: readonly string[]): string | u
   return best;
 }
 
-/** How many letters must be put in, taken out, replaced, or swapped with their neighbour. */
+/**
+ * The number of insertions, deletions, substitutions and adjacent transpositions that turn one string into the other.
+ */
 export function editDistance(left: string, right: string): number {
   let beforePrevious: number[] = [];
   let previous = Array.from({ length: right.length + 1 }, (_, index) => index);

@@ -32,9 +32,9 @@ describe("lists", () => {
     ['""', [""]],
     ["a\nb,c", ["a\nb", "c"]],
     [" a , b ", [" a ", " b "]],
-    ['a"b', "refused: a quote stands inside a value that does not begin with one"],
+    ['a"b', "refused: an unquoted value contains a quote"],
     ['"a', "refused: a quote is not closed"],
-    ['"a"b', "refused: something follows a closing quote"],
+    ['"a"b', "refused: there is text after a closing quote"],
   ])("%j", (text, expected) => {
     expect(outcome(splitList(text))).toEqual(expected);
   });
@@ -54,14 +54,14 @@ describe("durations", () => {
     ["1s1s", { seconds: 2, nanos: 0 }],
     ["2562047h47m16.854775807s", { seconds: 9_223_372_036, nanos: 854_775_807 }],
     ["2562047h47m16.854775808s", "refused: it is too long"],
-    ["", "refused: it is not a duration"],
+    ["", "refused: it is not a valid duration"],
     ["10", "refused: it has no unit"],
-    ["-1s", "refused: it is below 0"],
-    ["1d", "refused: it is not a duration"],
-    ["s", "refused: it is not a duration"],
-    [".s", "refused: it is not a duration"],
-    ["1 s", "refused: it is not a duration"],
-    [`${"9".repeat(100)}s`, "refused: it is not a duration"],
+    ["-1s", "refused: it is negative"],
+    ["1d", "refused: it is not a valid duration"],
+    ["s", "refused: it is not a valid duration"],
+    [".s", "refused: it is not a valid duration"],
+    ["1 s", "refused: it is not a valid duration"],
+    [`${"9".repeat(100)}s`, "refused: it is not a valid duration"],
   ])("%s", (text, expected) => {
     expect(outcome(parseDuration(text))).toEqual(expected);
   });
@@ -78,7 +78,7 @@ describe("times to begin at", () => {
       { kind: "at", timestamp: { seconds: 1_767_225_600, nanos: 1 } },
     ],
     ["2026-01-01", { kind: "at", timestamp: { seconds: at("2026-01-01T00:00"), nanos: 0 } }],
-    ["2026-13-01", "refused: there is no such time"],
+    ["2026-13-01", "refused: it is not a valid time"],
     ["yesterday", "refused: it is neither a duration nor a time"],
     ["-5m", "refused: it is neither a duration nor a time"],
   ])("%s", (text, expected) => {
@@ -108,10 +108,10 @@ describe("sizes", () => {
     ["1 kb", 1024],
     ["32B", 32],
     ["2T", 2_199_023_255_552],
-    ["-1m", "refused: it is below 0"],
-    ["1e3", "refused: it is not a size"],
-    ["m", "refused: it is not a size"],
-    ["", "refused: it is not a size"],
+    ["-1m", "refused: it is negative"],
+    ["1e3", "refused: it is not a valid size"],
+    ["m", "refused: it is not a valid size"],
+    ["", "refused: it is not a valid size"],
     ["99999p", "refused: it is too large"],
   ])("%s", (text, expected) => {
     expect(outcome(parseBytes(text))).toBe(expected);
@@ -128,8 +128,8 @@ describe("CPUs", () => {
     ["0.1000000000", 100_000_000],
     ["0.0000000001", "refused: it has more than 9 decimal places"],
     ["1/3", "refused: it has more than 9 decimal places"],
-    ["1/0", "refused: it divides by 0"],
-    ["-1", "refused: it is below 0"],
+    ["1/0", "refused: it divides by zero"],
+    ["-1", "refused: it is negative"],
     [".", "refused: it is not a number"],
     ["", "refused: it is not a number"],
     ["two", "refused: it is not a number"],
@@ -147,12 +147,12 @@ describe("whole numbers", () => {
     ["1000000000", 1_000_000_000],
     ["9007199254740991", 9_007_199_254_740_991],
     ["9007199254740992", "refused: it is too large"],
-    ["-1", "refused: it is below 0"],
-    ["1e9", "refused: it is not a whole number"],
-    ["1.5", "refused: it is not a whole number"],
-    ["0x10", "refused: it is not a whole number"],
-    [" 1", "refused: it is not a whole number"],
-    ["", "refused: it is not a whole number"],
+    ["-1", "refused: it is negative"],
+    ["1e9", "refused: it is not an integer"],
+    ["1.5", "refused: it is not an integer"],
+    ["0x10", "refused: it is not an integer"],
+    [" 1", "refused: it is not an integer"],
+    ["", "refused: it is not an integer"],
   ])("%s", (text, expected) => {
     expect(outcome(parseWholeNumber(text))).toBe(expected);
   });
@@ -164,11 +164,11 @@ describe("shares", () => {
     ["1", 1],
     ["0.25", 0.25],
     [".5", 0.5],
-    ["1.01", "refused: it is above 1"],
-    ["-1", "refused: it is not such a number"],
-    ["1e-1", "refused: it is not such a number"],
-    ["25%", "refused: it is not such a number"],
-    ["", "refused: it is not such a number"],
+    ["1.01", "refused: it is greater than 1"],
+    ["-1", "refused: it is not a non-negative decimal number"],
+    ["1e-1", "refused: it is not a non-negative decimal number"],
+    ["25%", "refused: it is not a non-negative decimal number"],
+    ["", "refused: it is not a non-negative decimal number"],
   ])("%s", (text, expected) => {
     expect(outcome(parseShare(text))).toBe(expected);
   });
@@ -188,15 +188,15 @@ describe("ports", () => {
     ["web:80/UDP:8080/udp", { ...port, protocol: "UDP", publishedPort: 8080 }],
     [":80/sctp", { ...port, name: "", protocol: "SCTP" }],
     ["web:80:0", port],
-    ["80", "refused: the name and the port are not both there"],
-    ["web:0", "refused: port 0 cannot be listened on"],
+    ["80", "refused: it must specify both a name and a port"],
+    ["web:0", "refused: the container port cannot be 0"],
     ["web:65536", 'refused: "65536" is not a port from 0 to 65535'],
     ["web:http", 'refused: "http" is not a port from 0 to 65535'],
-    ["web:80/icmp", 'refused: "80/icmp" names no known protocol'],
-    ["web:80/tcp/udp", 'refused: "80/tcp/udp" names no known protocol'],
-    ["web:80/constructor", 'refused: "80/constructor" names no known protocol'],
+    ["web:80/icmp", 'refused: "80/icmp" has an unknown protocol'],
+    ["web:80/tcp/udp", 'refused: "80/tcp/udp" has an unknown protocol'],
+    ["web:80/constructor", 'refused: "80/constructor" has an unknown protocol'],
     ["web:80/udp:8080", "refused: the two protocols differ"],
-    ["web:80:80:80", "refused: it has too many parts"],
+    ["web:80:80:80", "refused: it has too many fields"],
   ])("%s", (text, expected) => {
     expect(outcome(parsePort(text))).toEqual(expected);
   });
@@ -226,9 +226,9 @@ describe("mounts in memory", () => {
     ],
     [["run"], 'refused: "run" is not an absolute path'],
     [["/run:a:b"], "refused: it has more than one colon"],
-    [["/run:size=1e3"], 'refused: "1e3" is not a size'],
+    [["/run:size=1e3"], 'refused: "1e3" is not a valid size'],
     [["/run:mode=9"], 'refused: "9" is not an octal mode'],
-    [["/run:sync"], 'refused: "sync" is not an option of tmpfs'],
+    [["/run:sync"], 'refused: "sync" is not a valid tmpfs option'],
   ])("%j", (items, expected) => {
     expect(outcome(parseTmpfsList(items))).toEqual(expected);
   });
@@ -239,11 +239,11 @@ describe("limits", () => {
     ["nofile=1024", { name: "nofile", soft: 1024, hard: 1024 }],
     ["nofile=1:2", { name: "nofile", soft: 1, hard: 2 }],
     ["core=5:-1", { name: "core", soft: 5, hard: -1 }],
-    ["core=-1:5", "refused: the soft limit is above the hard limit"],
-    ["nofile=2:1", "refused: the soft limit is above the hard limit"],
-    ["files=1", 'refused: "files" is no known limit'],
-    ["nofile", 'refused: "nofile" is not a limit'],
-    ["nofile=1:2:3", 'refused: "nofile=1:2:3" is not a limit'],
+    ["core=-1:5", "refused: the soft limit is greater than the hard limit"],
+    ["nofile=2:1", "refused: the soft limit is greater than the hard limit"],
+    ["files=1", 'refused: "files" is not a known ulimit'],
+    ["nofile", 'refused: "nofile" is not a valid ulimit'],
+    ["nofile=1:2:3", 'refused: "nofile=1:2:3" is not a valid ulimit'],
   ])("%s", (text, expected) => {
     expect(outcome(parseUlimit(text))).toEqual(expected);
   });
@@ -256,11 +256,11 @@ describe("other values", () => {
       d: "e",
       f: "",
     });
-    expect(outcome(parseKeyValues(["a"]))).toBe('refused: "a" is not key=value');
-    expect(outcome(parseKeyValues(["=a"]))).toBe('refused: "=a" is not key=value');
+    expect(outcome(parseKeyValues(["a"]))).toBe('refused: "a" is not in the form key=value');
+    expect(outcome(parseKeyValues(["=a"]))).toBe('refused: "=a" is not in the form key=value');
     expect(Object.keys(outcome(parseKeyValues(["__proto__=x"])))).toEqual(["__proto__"]);
     expect(outcome(parseLabels(["encrypted", "a=b"]))).toEqual({ encrypted: "", a: "b" });
-    expect(outcome(parseLabels([""]))).toBe('refused: "" is not key=value');
+    expect(outcome(parseLabels([""]))).toBe('refused: "" is not in the form key=value');
   });
 
   test("generic resources are counts, each kind once", () => {
@@ -269,7 +269,7 @@ describe("other values", () => {
       { discreteResourceSpec: { kind: "gpu", value: gpu } },
       { discreteResourceSpec: { kind: "fpga", value: fpga } },
     ]);
-    expect(outcome(parseGenericResources("gpu=2,gpu=1"))).toBe('refused: "gpu" is there twice');
+    expect(outcome(parseGenericResources("gpu=2,gpu=1"))).toBe('refused: "gpu" is specified twice');
   });
 
   test("a file reference has its own name inside when it is given", () => {
@@ -284,14 +284,14 @@ describe("other values", () => {
       { name: "site", target: "/etc/a=b", uid: "1000", gid: "33", mode: 0o400 },
     ]);
     for (const [text, why] of [
-      [":x", "not a name"],
-      ["key:", "not a name"],
-      ["a:b:c", "not a name"],
+      [":x", "not in the form NAME"],
+      ["key:", "not in the form NAME"],
+      ["a:b:c", "not in the form NAME"],
       ["target=x", "it has no source"],
       ["source=", "has no value"],
       ["source=a,uid=root", "not a number"],
       ["source=a,mode=0888", "not an octal mode"],
-      ["source=a,colour=red", "not a part of it"],
+      ["source=a,colour=red", "not a valid field"],
       ["source=a,b", "has no value"],
     ] as const) {
       expect(outcome(parseFileReferences([text]))).toContain(why);
@@ -302,8 +302,8 @@ describe("other values", () => {
     expect(outcome(parseSocketPath("/a.sock"))).toBe("/a.sock");
     expect(outcome(parseSocketPath("unix:///a.sock"))).toBe("/a.sock");
     expect(outcome(parseSocketPath("unix:a.sock"))).toBe("a.sock");
-    expect(outcome(parseSocketPath("http://a"))).toBe('refused: "http" sockets cannot be used');
-    expect(outcome(parseSocketPath("unix://"))).toBe("refused: it names no file");
+    expect(outcome(parseSocketPath("http://a"))).toBe('refused: "http" sockets are not supported');
+    expect(outcome(parseSocketPath("unix://"))).toBe("refused: the path is missing");
   });
 
   test("switches with values become switches, but values of flags stay as they are", () => {

@@ -1,10 +1,10 @@
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 
-/** A parser of one word out of a few, each with what it stands for. */
+/** Returns a parser that accepts one of the given keywords and yields its value. */
 export function parseChoice<T>(choices: Readonly<Record<string, T>>): (text: string) => Parsed<T> {
   return (text) => {
     if (Object.hasOwn(choices, text)) return accept(choices[text] as T);
     const words = Object.keys(choices);
-    return refuse("it is not one of the choices", `choose ${words.join(", ")}`);
+    return refuse("it is not a valid choice", `use one of ${words.join(", ")}`);
   };
 }

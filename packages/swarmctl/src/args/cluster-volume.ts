@@ -3,21 +3,24 @@ import { accept, type Parsed, parseEach, refuse } from "@swarmkit/spec/words";
 import { parseKeyValues } from "./key-values.ts";
 import { isAbsolute, newMount } from "./mount.ts";
 
-/** `VOLUME:TARGET` or `group:GROUP:TARGET`, with `:ro` for a volume that is only read. */
+/** Parses `VOLUME:TARGET` or `group:GROUP:TARGET`, with an optional `:ro` for read-only access. */
 export function parseClusterVolume(text: string): Parsed<Mount> {
   const match = /^((?:group:)?[^:]+):([^:]+)(?::(ro|rw))?$/.exec(text);
   const [, source, target, access] = match ?? [];
   if (source === undefined || target === undefined) {
-    const remedy = "write VOLUME:TARGET[:ro], for example data:/data, or group:GROUP:TARGET";
-    return refuse(`"${text}" does not name a volume and a target`, remedy);
+    const remedy = "use VOLUME:TARGET[:ro], for example data:/data, or group:GROUP:TARGET";
+    return refuse(`"${text}" must specify both a volume and a target`, remedy);
   }
   if (!isAbsolute(target)) {
-    return refuse(`"${target}" is not an absolute path`, "name a place in the container, as /data");
+    return refuse(
+      `"${target}" is not an absolute path`,
+      "use a path in the container, such as /data",
+    );
   }
   return accept({ ...newMount("CLUSTER", source, target), readonly: access === "ro" });
 }
 
-/** Places, each `key=value,key=value` as one time that the flag was given. */
+/** Parses one topology per use of the flag, each written as `key=value,key=value`. */
 export function parseTopologies(
   _items: readonly string[],
   given: readonly string[],

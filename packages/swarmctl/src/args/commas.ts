@@ -1,57 +1,59 @@
-// What a comma means in the value of a flag that makes a list: the one place for these rules.
+// The rules for what a comma means in the value of a list flag.
 //
-// Lists with commas came first, and scripts have them: `--env A=1,B=2` is two variables. Values with commas are as common:
-// `--env HOSTS=a:1,b:2`. So a comma separates where a value of the flag's kind begins behind it, and belongs to the
-// value elsewhere. What could be either is cut, as ever, and `doubt` has the user told.
+// Scripts rely on comma-separated lists: `--env A=1,B=2` is two variables. Values that contain commas are just as
+// common: `--env HOSTS=a:1,b:2`. A comma is therefore a separator only if a new value of the flag's type follows it.
+// Ambiguous input is split, for compatibility, and `doubt` is set so that the user can be warned.
 
 import { accept, type Parsed } from "@swarmkit/spec/words";
 import { splitList } from "./csv.ts";
 
-/** The values in a text. */
+/** The values found in a flag's argument. */
 export interface Separated {
   readonly values: readonly string[];
-  /** What the user may have meant otherwise: several values that could be one, or one that could be several. */
+  /**
+   * Set if the input was ambiguous: it was read as "several" values but could be one, or as "one" but could be several.
+   */
   readonly doubt?: "several" | "one";
 }
 
 export type CommaRule = (text: string) => Parsed<Separated>;
 
-/** Every comma separates, but for those in double quotes: for values that have no commas. */
+/** Every comma outside double quotes is a separator. For values that never contain commas. */
 export const everyComma: CommaRule = (text) => {
   const list = splitList(text);
   return list.ok ? accept({ values: list.value }) : list;
 };
 
-/** No comma separates: the text is the value, as with Docker's flags. */
+/** Commas are never separators, as with Docker's flags. */
 export const noComma: CommaRule = (text) => accept({ values: [text] });
 
-/** `NAME=VALUE`: a variable of an environment begins with a name that programs can ask for. */
+/** Splits before `NAME=VALUE`, where NAME looks like an environment variable name. */
 export const beforeVariables: CommaRule = separateBefore((piece) =>
   /^\s*[\p{L}_][\p{L}\p{N}_.-]*=/u.test(piece),
 );
 
-/** `KEY=VALUE`: labels and options, whose keys may look like paths. */
+/** Splits before `KEY=VALUE`, for labels and options, whose keys may contain slashes. */
 export const beforeKeys: CommaRule = separateBefore((piece) =>
   /^\s*[\p{L}\p{N}_][\p{L}\p{N}_./-]*\s*=/u.test(piece),
 );
 
-/** `KEY==VALUE` or `KEY!=VALUE`. No constraint has a comma, so that nothing is in doubt. */
+/** Splits before `KEY==VALUE` or `KEY!=VALUE`. Constraints never contain commas, so this is unambiguous. */
 export const beforeConstraints: CommaRule = sure(separateBefore((piece) => /[=!]=/.test(piece)));
 
-/** `SOURCE:TARGET[:OPTIONS]`, where options have commas too. */
+/** Splits before `SOURCE:TARGET[:OPTIONS]`, where the options may contain commas. */
 export const beforePairs: CommaRule = sure(
   separateBefore((piece, before) => piece.includes(":") && before.includes(":")),
 );
 
-/** The same, and paths by themselves. */
+/** Like `beforePairs`, but also splits before a bare path. */
 export const beforePlaces: CommaRule = sure(separateBefore((piece) => /^\/|:/.test(piece)));
 
-/** Words of a command. A comma before a space belongs to a text, but for what follows an option: `sh,-c, echo hi`. */
+/** Splits command arguments. A comma followed by a space is literal, except after an option: `sh,-c, echo hi`. */
 export const betweenWords: CommaRule = separateBefore(
   (piece, before) => !/^\s/.test(piece) || /^-\S*$/.test(before),
 );
 
-/** The same for a program with its arguments: `sh,-c` can be nothing else, for no program is called so. */
+/** Like `betweenWords`, for a program with its arguments. `sh,-c` is unambiguous, because no program has that name. */
 export const afterProgram: CommaRule = (text) => {
   const separated = betweenWords(text);
   return separated.ok && /^[^\s"]*$/.test(text)
@@ -59,7 +61,7 @@ export const afterProgram: CommaRule = (text) => {
     : separated;
 };
 
-/** Whether a value begins with the piece behind a comma. `before` is the value so far. */
+/** Whether the text after a comma starts a new value. `before` is the current value so far. */
 type Begins = (piece: string, before: string) => boolean;
 
 function separateBefore(begins: Begins): CommaRule {
@@ -68,7 +70,7 @@ function separateBefore(begins: Begins): CommaRule {
     const values = cut(text, begins);
     if (!text.includes('"'))
       return accept(values.length > 1 ? { values, doubt: "several" } : { values });
-    // Quotes that make a list are a list's. Others are part of what was typed: JSON, `-Dx="a b"`.
+    // Quotes that form a valid CSV list are list syntax. Other quotes are literal, as in JSON or `-Dx="a b"`.
     const list = splitList(text);
     if (!list.ok)
       return accept(values.length > 1 ? { values: [text], doubt: "one" } : { values: [text] });
@@ -106,7 +108,7 @@ const openers: Readonly<Record<string, string>> = {
   "`": "`",
 };
 
-/** Where commas stand that are in no brackets and no quotes. What is not closed holds none. */
+/** Returns the positions of commas outside brackets and quotes. An unclosed bracket or quote encloses nothing. */
 function freeCommas(text: string): readonly number[] {
   const commas: number[] = [];
   const open: { readonly sign: string; readonly at: number }[] = [];
@@ -115,7 +117,7 @@ function freeCommas(text: string): readonly number[] {
     if (sign === ",") commas.push(at);
     const opener = openers[sign];
     const isQuote = opener === sign;
-    // An apostrophe is no quote: it stands within a word.
+    // An apostrophe inside a word is not a quote.
     const canClose = opener !== undefined && !(isQuote && isLetter(text.charAt(at + 1)));
     const place = canClose ? open.findLastIndex((other) => other.sign === opener) : -1;
     const start = open[place]?.at;

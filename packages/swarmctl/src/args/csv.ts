@@ -1,11 +1,11 @@
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 
-const quotingRemedy = 'write "a,b" for a value with a comma and "" for a quote inside quotes';
+const quotingRemedy =
+  'use "a,b" for a value that contains a comma, and "" for a quote inside quotes';
 
 /**
- * Splits the value of a list flag at its commas, as Go's flags do: a field that begins with a quote
- * ends with one, may hold commas, and doubles the quotes inside. Unlike there, a line break is an
- * ordinary character: it does not end the list.
+ * Splits the value of a list flag at commas, like Go's CSV flags: a quoted field may contain commas, and a quote inside
+ * it is doubled. Unlike in Go, a line break is an ordinary character and does not end the list.
  */
 export function splitList(text: string): Parsed<readonly string[]> {
   if (text === "") return accept([]);
@@ -22,7 +22,7 @@ export function splitList(text: string): Parsed<readonly string[]> {
 
 interface Field {
   readonly text: string;
-  /** Where its comma stands, or the end of the text. */
+  /** The position of the comma after the field, or the end of the text. */
   readonly end: number;
 }
 
@@ -31,7 +31,7 @@ function plainField(text: string, start: number): Parsed<Field> {
   const end = comma === -1 ? text.length : comma;
   const field = text.slice(start, end);
   if (field.includes('"')) {
-    return refuse("a quote stands inside a value that does not begin with one", quotingRemedy);
+    return refuse("an unquoted value contains a quote", quotingRemedy);
   }
   return accept({ text: field, end });
 }
@@ -46,7 +46,7 @@ function quotedField(text: string, start: number): Parsed<Field> {
     if (text[quote + 1] !== '"') {
       const end = quote + 1;
       if (end < text.length && text[end] !== ",") {
-        return refuse("something follows a closing quote", quotingRemedy);
+        return refuse("there is text after a closing quote", quotingRemedy);
       }
       return accept({ text: field, end });
     }

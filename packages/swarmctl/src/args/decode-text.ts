@@ -1,4 +1,4 @@
-/** The text of a file as editors save it: UTF-8, or UTF-16 with its mark. Undefined for what is no text. */
+/** Decodes a text file in UTF-8, or in UTF-16 with a byte order mark. Returns undefined for anything else. */
 export function decodeText(bytes: Uint8Array): string | undefined {
   const [first, second] = bytes;
   const isLittle = first === 0xff && second === 0xfe;
@@ -13,8 +13,8 @@ export function decodeText(bytes: Uint8Array): string | undefined {
 }
 
 /**
- * Like `decodeText`, but a lone surrogate stands for each invalid byte, such as a Latin-1 letter. The reader of the text
- * can then ignore it in a comment, and refuse it with its line in a value (`String.isWellFormed`).
+ * Like `decodeText`, but replaces each invalid byte, such as a Latin-1 letter, with a lone surrogate. The parser can
+ * then ignore it in a comment, and reject it with a line number in a value (`String.isWellFormed`).
  */
 export function decodeLeniently(bytes: Uint8Array): string | undefined {
   const text = decodeText(bytes);
@@ -22,7 +22,7 @@ export function decodeLeniently(bytes: Uint8Array): string | undefined {
   return new TextDecoder().decode(bytes).replaceAll("\ufffd", "\udcff");
 }
 
-/** For a file that `decodeLeniently` cannot decode. */
+/** The error for a file that `decodeLeniently` cannot decode. */
 export const notText = {
   why: "it is not UTF-8 text, or UTF-16 text with a byte order mark",
   remedy: "save it as UTF-8",

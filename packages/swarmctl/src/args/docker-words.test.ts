@@ -27,7 +27,7 @@ test.each([
   ["{{.Node.ID}}\tü", ["{{.Node.ID}}", "ü"]],
   ['a "b', 'a " is not closed'],
   ["it's", "a ' is not closed"],
-  ["a b\\", "nothing follows its last backslash"],
+  ["a b\\", "it ends with a backslash"],
 ])("%j is cut as a shell cuts it", (text, expected) => {
   expect(read(parseShellWords(text))).toEqual(expected);
 });
@@ -45,7 +45,7 @@ test.each([
   ["gate:host-gateway", "host-gateway gate"],
   ["db", "it has no address"],
   [":10.0.0.5", "it has no name"],
-  ["a:b", '"b" is no address'],
+  ["a:b", '"b" is not a valid IP address'],
 ])("--host %s", (text, expected) => {
   expect(read(parseHostEntry(text))).toBe(expected);
 });
@@ -74,11 +74,11 @@ test.each([
     },
   ],
   ["", "it is empty"],
-  ["alias=db", "it names no network"],
-  ["name=front,ip=here", '"here" is no address'],
+  ["alias=db", "the network name is missing"],
+  ["name=front,ip=here", '"here" is not a valid IP address'],
   ["name=front,ip=10.0.0.5,ip6=fd00::5", "it has two addresses"],
-  ["name=front,mac-address=02:42:ac:11:00:02", "services have no mac-address"],
-  ["name=front,foo=bar", '"foo=bar" is not a part of it'],
+  ["name=front,mac-address=02:42:ac:11:00:02", "services do not support mac-address"],
+  ["name=front,foo=bar", '"foo=bar" is not a valid field'],
   ["name=", '"name" has no value'],
 ])("--network %s", (text, expected) => {
   expect(read(parseNetworkAttachment(text))).toEqual(expected);
@@ -88,21 +88,21 @@ test.each([
   [parseCapability("net_admin"), "CAP_NET_ADMIN"],
   [parseCapability(" CAP_CHOWN "), "CAP_CHOWN"],
   [parseCapability("all"), "ALL"],
-  [parseCapability("A,B"), '"A,B" is not a capability\'s name'],
+  [parseCapability("A,B"), '"A,B" is not a valid capability name'],
   [parseCredentialSpec("config://x"), { config: "x" }],
   [parseCredentialSpec("file://x.json"), { file: "x.json" }],
   [parseCredentialSpec("registry://x"), { registry: "x" }],
   [parseCredentialSpec(""), undefined],
-  [parseCredentialSpec("x"), "it does not say where the credentials are"],
+  [parseCredentialSpec("x"), "it does not specify a credential source"],
   [
     parsePlacementPreference("spread=node.labels.a"),
     { spread: { spreadDescriptor: "node.labels.a" } },
   ],
-  [parsePlacementPreference("pack=node.labels.a"), "it does not say what to spread over"],
+  [parsePlacementPreference("pack=node.labels.a"), "it does not specify a label to spread over"],
   [parseNameServer("fd00::1"), "fd00::1"],
-  [parseNameServer("1.1.1.1,2.2.2.2"), "it is no address"],
+  [parseNameServer("1.1.1.1,2.2.2.2"), "it is not a valid IP address"],
   [parseDomain("."), "."],
-  [parseDomain("a,b"), "it is no domain"],
+  [parseDomain("a,b"), "it is not a valid domain"],
   [
     parsePairs(["a= b=c ", "d"]),
     [
@@ -112,8 +112,8 @@ test.each([
   ],
   [parsePairs(["=b"]), "a key is missing"],
   [parseNumberWithin(-1000, 1000)("-0"), 0],
-  [parseNumberWithin(-1000, 1000)("1001"), "it is not such a number"],
-  [parseNumberWithin(-1000, 1000)("1e2"), "it is not such a number"],
+  [parseNumberWithin(-1000, 1000)("1001"), "it is not an integer in the allowed range"],
+  [parseNumberWithin(-1000, 1000)("1e2"), "it is not an integer in the allowed range"],
 ])("%j", (parsed, expected) => {
   expect(read<unknown>(parsed)).toEqual(expected);
 });

@@ -21,17 +21,17 @@ describe("a file", () => {
   });
 
   test.each([
-    ["A=1\n=2", "line 2 has no name before its ="],
-    ["export A=1", "line 1 begins with export"],
-    ["A B=1", "line 1 has a space in the variable's name"],
-    ["A =1", "line 1 has a space in the variable's name"],
-    ["some words", "line 1 has a space in the variable's name"],
+    ["A=1\n=2", "line 2 has no name before ="],
+    ["export A=1", "line 1 starts with export"],
+    ["A B=1", "line 1 has a space in the variable name"],
+    ["A =1", "line 1 has a space in the variable name"],
+    ["some words", "line 1 has a space in the variable name"],
   ])("%j is refused", (text, why) => {
     expect(parseEnvironmentFile(Buffer.from(text))).toMatchObject({ ok: false, why });
   });
 
   test("that is no text is refused", () => {
-    const why = "it is no text in UTF-8 or UTF-16";
+    const why = "it is not UTF-8 or UTF-16 text";
     for (const bytes of [Buffer.from("A=ü", "latin1"), Buffer.from("A=1\0")]) {
       expect(parseEnvironmentFile(bytes)).toMatchObject({ ok: false, why });
     }

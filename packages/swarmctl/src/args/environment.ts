@@ -1,29 +1,29 @@
-// Variables of a container: from flags, and from files in the form of `docker run --env-file`.
+// Container environment variables, from flags and from files in the format of `docker run --env-file`.
 import { accept, type Parsed, parseVariableLines, refuse } from "@swarmkit/spec/words";
 import { decodeText } from "./decode-text.ts";
 
-/** `NAME=VALUE`, or a name alone. */
+/** `NAME=VALUE`, or a bare name. */
 export type Variable = string;
 
-/** What a variable is called. */
+/** Returns the name of a variable. */
 export function variableName(variable: Variable): string {
   const equals = variable.indexOf("=");
   return equals === -1 ? variable : variable.slice(0, equals);
 }
 
 const bareNote =
-  "has a name without a value: the container will not have the variable, even if its image does; write NAME=VALUE";
+  "has a name without a value, so the variable is unset in the container even if the image sets it; use NAME=VALUE";
 
-/** Variables as the containers get them: values to the letter. */
+/** Parses environment variables, keeping their values verbatim. */
 export function parseVariables(items: readonly string[]): Parsed<readonly Variable[]> {
   const variables = items.map((item) => item.trimStart()).filter((item) => item !== "");
   const nameless = variables.find((variable) => variableName(variable) === "");
-  if (nameless !== undefined) return refuse("a variable has no name", "write NAME=VALUE");
+  if (nameless !== undefined) return refuse("a variable has no name", "use NAME=VALUE");
   const isBare = variables.some((variable) => !variable.includes("="));
   return accept(variables, isBare ? bareNote : undefined);
 }
 
-/** Gives names that stand alone their value in the user's shell, as Docker does. */
+/** Fills in bare names from the user's environment, as Docker does. */
 export function fillVariables(
   variables: readonly Variable[],
   environment: Readonly<Record<string, string | undefined>>,
@@ -34,9 +34,9 @@ export function fillVariables(
   });
 }
 
-/** The variables of a file, as `docker run --env-file` reads it. */
+/** Parses an env file the way `docker run --env-file` does. */
 export function parseEnvironmentFile(bytes: Uint8Array): Parsed<readonly Variable[]> {
   const text = decodeText(bytes);
-  if (text === undefined) return refuse("it is no text in UTF-8 or UTF-16", "save it as UTF-8");
+  if (text === undefined) return refuse("it is not UTF-8 or UTF-16 text", "save it as UTF-8");
   return parseVariableLines(text);
 }

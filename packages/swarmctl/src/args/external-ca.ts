@@ -1,16 +1,16 @@
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 
-/** An external certificate authority, as the command line names it. */
+/** An external CA, as specified on the command line. */
 export interface ExternalAuthority {
   readonly url: string;
-  /** PEM file with the root that it signs under; undefined for the swarm's current one. */
+  /** The PEM file with the root certificate that the CA signs under. Undefined means the swarm's current root. */
   readonly certificatePath: string | undefined;
   readonly options: Readonly<Record<string, string>>;
 }
 
-const form = "write it as protocol=cfssl,url=https://HOST:PORT/sign";
+const form = "use protocol=cfssl,url=https://HOST:PORT/sign";
 
-/** Fields `key=value`; a key that comes a second time begins the next authority. */
+/** Parses `key=value` fields. A repeated key starts the next CA. */
 export function parseExternalAuthorities(
   items: readonly string[],
 ): Parsed<readonly ExternalAuthority[]> {
@@ -32,7 +32,7 @@ export function parseExternalAuthorities(
       return refuse(`unrecognized external CA protocol ${protocol}`, form);
     }
     if (url === "") return refuse("the external-ca option needs a url= parameter", form);
-    if (!url.startsWith("https://")) return refuse(`${url} is no https URL`, form);
+    if (!url.startsWith("https://")) return refuse(`${url} is not an https URL`, form);
     parsed.push({ url, certificatePath: cacert, options });
   }
   return accept(parsed);

@@ -1,25 +1,25 @@
 import { accept, type Parsed, parseEach, refuse } from "@swarmkit/spec/words";
 import { splitList } from "./csv.ts";
 
-/** A secret or config, and the file that it is inside the container. */
+/** A secret or config, and the file that it is mounted as in the container. */
 export interface FileReference {
   readonly name: string;
   readonly target: string;
-  /** Numbers: a container's names of users are its own. */
+  /** Numeric IDs, because user and group names differ between containers. */
   readonly uid: string;
   readonly gid: string;
   readonly mode: number;
 }
 
-/** Anyone in the container may read such a file, nobody may write it (as SwarmKit's swarmctl has it). */
+/** By default the file is world-readable and not writable, as in SwarmKit's swarmctl. */
 const defaults = { uid: "0", gid: "0", mode: 0o444 };
 
 const remedy =
-  "write NAME[:TARGET], or source=NAME,target=PATH,uid=0,gid=0,mode=0444 without what is not needed";
+  "use NAME[:TARGET], or source=NAME,target=PATH,uid=0,gid=0,mode=0444, where only source is required";
 
 /**
- * Each text is what one flag was given: `NAME[:TARGET]`, several of them with commas between, or Docker's
- * `source=NAME,target=PATH,...` for one. Without a target the file is called as the object is.
+ * Each text is the value of one flag: a comma-separated list of `NAME[:TARGET]`, or a single reference in Docker's
+ * `source=NAME,target=PATH,...` syntax. The target defaults to the name of the secret or config.
  */
 export function parseFileReferences(texts: readonly string[]): Parsed<readonly FileReference[]> {
   const groups = parseEach(texts, parseGroup);
@@ -37,7 +37,7 @@ function parseGroup(text: string): Parsed<readonly FileReference[]> {
 function parseShort(text: string): Parsed<FileReference> {
   const [name = "", target = name, ...more] = text.split(":").map((part) => part.trim());
   if (name === "" || target === "" || more.length > 0) {
-    return refuse(`"${text}" is not a name with a file name`, remedy);
+    return refuse(`"${text}" is not in the form NAME[:TARGET]`, remedy);
   }
   return accept({ name, target, ...defaults });
 }
@@ -71,6 +71,6 @@ function parsePart(key: string, value: string): Parsed<Partial<FileReference>> {
       if (!/^0?[0-7]{1,3}$/.test(value)) return refuse(`"${value}" is not an octal mode`, remedy);
       return accept({ mode: Number.parseInt(value, 8) });
     default:
-      return refuse(`"${key}" is not a part of it`, remedy);
+      return refuse(`"${key}" is not a valid field`, remedy);
   }
 }

@@ -5,7 +5,7 @@ import { splitList } from "./csv.ts";
 import { isAbsolute, newMount } from "./mount.ts";
 import { consistencies, newBindOptions, newVolumeOptions, propagations } from "./mount-options.ts";
 
-const remedy = "write type=volume,source=NAME,target=PATH; type may also be bind, tmpfs or npipe";
+const remedy = "use type=volume,source=NAME,target=PATH; type can also be bind, tmpfs or npipe";
 
 const types: Readonly<Record<string, MountType>> = {
   bind: "BIND",
@@ -22,10 +22,10 @@ const aliases: Readonly<Record<string, string>> = {
   ro: "readonly",
 };
 
-/** Reads one setting into the mount; undefined for a value that it cannot have. */
+/** Applies one option to the mount. Returns undefined if the value is invalid. */
 type Setting = (mount: Mount, value: string) => Mount | undefined;
 
-/** Settings whose names begin with `bind-`, `volume-` or `tmpfs-` are for that type only. */
+/** Options that start with `bind-`, `volume-` or `tmpfs-` apply only to that mount type. */
 const settings: Readonly<Record<string, Setting>> = {
   source: (mount, source) => ({ ...mount, source }),
   target: (mount, target) => ({ ...mount, target }),
@@ -70,7 +70,7 @@ const recursions = {
   readonly: { readonlyforcerecursive: true },
 } as const;
 
-/** One mount in Docker's long notation. */
+/** Parses one mount in Docker's long syntax. */
 export function parseLongMount(text: string): Parsed<Mount> {
   const items = splitList(text);
   if (!items.ok) return items;
@@ -82,7 +82,7 @@ export function parseLongMount(text: string): Parsed<Mount> {
     const name = Object.hasOwn(aliases, word) ? (aliases[word] ?? word) : word;
     const value = equals === -1 ? undefined : item.slice(equals + 1);
     const next = readSetting(mount, name, value);
-    if (next === undefined) return refuse(`"${item}" is not a setting of a mount`, remedy);
+    if (next === undefined) return refuse(`"${item}" is not a valid mount option`, remedy);
     given.push(name);
     mount = next;
   }
@@ -107,24 +107,25 @@ function check(mount: Mount, given: readonly string[]): Parsed<Mount> {
   const kind = type.toLowerCase();
   if (target === "") return refuse("it has no target", remedy);
   if (type !== "NPIPE" && (!isAbsolute(target) || hasColon(target))) {
-    return refuse(`"${target}" is not an absolute path of the container`, remedy);
+    return refuse(`"${target}" is not an absolute path in the container`, remedy);
   }
   if (source === "" && !["VOLUME", "TMPFS"].includes(type)) {
     return refuse("it has no source", remedy);
   }
-  if (type === "TMPFS" && source !== "") return refuse("memory has no source", remedy);
+  if (type === "TMPFS" && source !== "")
+    return refuse("a tmpfs mount cannot have a source", remedy);
   if (type === "BIND" && !isAbsolute(source)) {
-    return refuse(`"${source}" is not an absolute path of the node`, remedy);
+    return refuse(`"${source}" is not an absolute path on the node`, remedy);
   }
   const foreign = given.find((name) => {
     const [owner = ""] = name.split("-", 1);
     return name.includes("-") && owner !== kind;
   });
-  if (foreign !== undefined) return refuse(`${foreign} is not for type=${kind}`, remedy);
+  if (foreign !== undefined) return refuse(`${foreign} is not valid with type=${kind}`, remedy);
   return accept(mount);
 }
 
-/** A colon is none of the path's where a template or a Windows drive has it. */
+/** Ignores colons inside templates and after a Windows drive letter. */
 function hasColon(path: string): boolean {
   return path.replace(/\{\{.*?\}\}|^[A-Za-z]:/gs, "").includes(":");
 }

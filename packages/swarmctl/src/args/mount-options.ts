@@ -1,4 +1,4 @@
-// What stands behind the second colon of `docker run -v`: `ro`, `rshared`, `ro,z`.
+// The options after the second colon in `docker run -v`: `ro`, `rshared`, `ro,z`.
 import type {
   Mount,
   MountBindOptions,
@@ -34,25 +34,28 @@ export const newBindOptions: MountBindOptions = {
 
 export const newVolumeOptions: MountVolumeOptions = { nocopy: false, labels: {}, subpath: "" };
 
-const remedy = "give ro, rw, z, Z, nocopy (volumes), or rshared, rslave and the like (directories)";
+const remedy =
+  "use ro, rw, z, Z, nocopy (volumes), or a propagation mode such as rshared or rslave (bind mounts)";
 
-/** The protocol has no place for it, so that Docker's services leave it out as well. */
+/** SwarmKit has no field for SELinux relabeling, so Docker's services ignore it too. */
 const relabelNote =
-  "has z or Z, which services do not have: on hosts with SELinux label the directory by hand (chcon -Rt container_file_t)";
+  "has z or Z, which services ignore: on SELinux hosts, label the directory manually (chcon -Rt container_file_t)";
 
-/** The kinds of option, of which each may be there once. */
+/** The kinds of option. Each kind may appear only once. */
 type OptionKind = "access" | "label" | "propagation" | "consistency" | "nocopy";
 
-/** The mount with options in words, commas between. */
+/** Applies comma-separated options to a mount. */
 export function parseMountOptions(mount: Mount, text: string): Parsed<Mount> {
   const seen = new Set<OptionKind>();
   let changed = mount;
   for (const given of text.split(",").map((word) => word.trim())) {
-    // z and Z differ, the others do not.
+    // Options are case-insensitive, except z and Z.
     const word = given.length === 1 ? given : given.toLowerCase();
     const option = readOption(changed, word);
-    if (option === undefined) return refuse(`"${given}" is not an option of such a mount`, remedy);
-    if (seen.has(option.kind)) return refuse(`"${given}" contradicts or repeats another`, remedy);
+    if (option === undefined)
+      return refuse(`"${given}" is not a valid option for this type of mount`, remedy);
+    if (seen.has(option.kind))
+      return refuse(`"${given}" repeats or conflicts with another option`, remedy);
     seen.add(option.kind);
     changed = option.mount;
   }

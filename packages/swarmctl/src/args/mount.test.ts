@@ -32,16 +32,16 @@ describe("directories", () => {
   });
 
   test.each([
-    ["/srv", /does not name a source and a target/],
-    [":/data", /does not name a source and a target/],
-    ["/srv:", /does not name a source and a target/],
-    ["/srv:data", /"data" is not an absolute path of the container/],
-    ["/srv:/", /its image's/],
-    ["srv:/data", /"srv" is not an absolute path of the node.*--volume/],
-    ["/srv:/data:", /"" is not an option/],
-    ["/srv:/data:readonly", /"readonly" is not an option/],
-    ["/srv:/data:ro,rw", /"rw" contradicts/],
-    ["/srv:/data:nocopy", /"nocopy" is not an option/],
+    ["/srv", /must specify both a source and a target/],
+    [":/data", /must specify both a source and a target/],
+    ["/srv:", /must specify both a source and a target/],
+    ["/srv:data", /"data" is not an absolute path in the container/],
+    ["/srv:/", /root directory/],
+    ["srv:/data", /"srv" is not an absolute path on the node.*--volume/],
+    ["/srv:/data:", /"" is not a valid option/],
+    ["/srv:/data:readonly", /"readonly" is not a valid option/],
+    ["/srv:/data:ro,rw", /"rw" repeats or conflicts/],
+    ["/srv:/data:nocopy", /"nocopy" is not a valid option/],
     ["/srv:/data:ro:z", /too many colons/],
   ])("%s is refused", (text, why) => {
     expect(read(parseBind(text))).toMatch(why);
@@ -76,10 +76,10 @@ describe("volumes", () => {
     ["", /path is missing/],
     ["data", /"data" is not an absolute path/],
     ["/data:ro", /"ro" is not an absolute path/],
-    ["./x:/data", /"\.\/x" is not a volume's name/],
-    ["a:/data", /two at least/],
+    ["./x:/data", /"\.\/x" is not a valid volume name/],
+    ["a:/data", /at least two characters/],
     ["pgdata:data", /"data" is not an absolute path/],
-    ["pgdata:/data:rshared", /"rshared" is not an option/],
+    ["pgdata:/data:rshared", /"rshared" is not a valid option/],
   ])("%j is refused", (text, why) => {
     expect(read(parseVolume(text))).toMatch(why);
   });
@@ -88,7 +88,7 @@ describe("volumes", () => {
 test("a named pipe has a source and a target only", () => {
   const pipe = { source: "\\\\.\\pipe\\a", target: "\\\\.\\pipe\\b" };
   expect(read(parseNpipe("\\\\.\\pipe\\a:\\\\.\\pipe\\b"))).toMatchObject(pipe);
-  expect(read(parseNpipe("a:b:ro"))).toMatch(/too many parts/);
+  expect(read(parseNpipe("a:b:ro"))).toMatch(/too many fields/);
 });
 
 describe("Docker's long notation", () => {
@@ -120,16 +120,16 @@ describe("Docker's long notation", () => {
 
   test.each([
     ["", /has no target/],
-    ["type=disk,target=/data", /"type=disk" is not a setting/],
+    ["type=disk,target=/data", /"type=disk" is not a valid mount option/],
     ["source=a,target=data", /"data" is not an absolute path/],
     ["source=a,target=/data:ro", /"\/data:ro" is not an absolute path/],
     ["type=bind,target=/data", /has no source/],
-    ["type=bind,source=a,target=/data", /"a" is not an absolute path of the node/],
-    ["type=tmpfs,source=/a,target=/data", /memory has no source/],
-    ["type=bind,source=/a,target=/data,volume-nocopy", /volume-nocopy is not for type=bind/],
-    ["target=/data,constructor=x", /"constructor=x" is not a setting/],
-    ["target=/data,readonly=perhaps", /"readonly=perhaps" is not a setting/],
-    ["pgdata:/data", /"pgdata:\/data" is not a setting/],
+    ["type=bind,source=a,target=/data", /"a" is not an absolute path on the node/],
+    ["type=tmpfs,source=/a,target=/data", /a tmpfs mount cannot have a source/],
+    ["type=bind,source=/a,target=/data,volume-nocopy", /volume-nocopy is not valid with type=bind/],
+    ["target=/data,constructor=x", /"constructor=x" is not a valid mount option/],
+    ["target=/data,readonly=perhaps", /"readonly=perhaps" is not a valid mount option/],
+    ["pgdata:/data", /"pgdata:\/data" is not a valid mount option/],
   ])("%j is refused", (text, why) => {
     expect(read(parseLongMount(text))).toMatch(why);
   });

@@ -3,7 +3,7 @@ import { parseAddress } from "@swarmkit/spec";
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 import { splitList } from "./csv.ts";
 
-/** A network by the name that the user gave, and what the service's tasks are on it. */
+/** A network as named by the user, with the service's settings for it. */
 export interface WantedNetwork {
   readonly name: string;
   readonly aliases: readonly string[];
@@ -11,11 +11,11 @@ export interface WantedNetwork {
   readonly driverAttachmentOpts: Readonly<Record<string, string>>;
 }
 
-const remedy = "write a network's name, or name=NETWORK,alias=NAME,driver-opt=KEY=VALUE,ip=ADDRESS";
+const remedy = "use a network name, or name=NETWORK,alias=NAME,driver-opt=KEY=VALUE,ip=ADDRESS";
 
 export function parseNetworkAttachment(text: string): Parsed<WantedNetwork> {
   const none: WantedNetwork = { name: "", aliases: [], addresses: [], driverAttachmentOpts: {} };
-  if (text.trim() === "") return refuse("it is empty", "give a name");
+  if (text.trim() === "") return refuse("it is empty", "specify a name");
   if (!text.includes("=")) return accept({ ...none, name: text.trim() });
   const items = splitList(text);
   if (!items.ok) return items;
@@ -25,7 +25,7 @@ export function parseNetworkAttachment(text: string): Parsed<WantedNetwork> {
     if (!next.ok) return next;
     network = next.value;
   }
-  return network.name === "" ? refuse("it names no network", remedy) : accept(network);
+  return network.name === "" ? refuse("the network name is missing", remedy) : accept(network);
 }
 
 function addPart(network: WantedNetwork, item: string): Parsed<WantedNetwork> {
@@ -40,9 +40,10 @@ function addPart(network: WantedNetwork, item: string): Parsed<WantedNetwork> {
       return accept({ ...network, aliases: [...network.aliases, value] });
     case "ip":
     case "ip6":
-      if (parseAddress(value) === undefined) return refuse(`"${value}" is no address`, remedy);
+      if (parseAddress(value) === undefined)
+        return refuse(`"${value}" is not a valid IP address`, remedy);
       if (network.addresses.length > 0) {
-        return refuse("it has two addresses", "choose one: managers give out the other");
+        return refuse("it has two addresses", "specify only one: managers assign the other");
       }
       return accept({ ...network, addresses: [value] });
     case "driver-opt": {
@@ -53,8 +54,11 @@ function addPart(network: WantedNetwork, item: string): Parsed<WantedNetwork> {
     case "mac-address":
     case "link-local-ip":
     case "gw-priority":
-      return refuse(`services have no ${key}`, "leave it out: only single containers have one");
+      return refuse(
+        `services do not support ${key}`,
+        "remove it: it applies only to standalone containers",
+      );
     default:
-      return refuse(`"${item}" is not a part of it`, remedy);
+      return refuse(`"${item}" is not a valid field`, remedy);
   }
 }

@@ -1,14 +1,14 @@
-// Addresses as Docker's `swarm init` and `swarm join` take them, `HOST[:PORT]`.
+// Node addresses in the form that `docker swarm init` and `docker swarm join` accept: `HOST[:PORT]`.
 
-/** The port for other nodes unless swarmd's flags say otherwise. */
+/** swarmd's default port for connections from other nodes. */
 export const defaultPort = "4242";
 
-/** The port of an address that has one. IPv6 addresses have theirs behind brackets. */
+/** Returns the address's port, if it has one. An IPv6 address with a port must be in brackets. */
 export function portOf(address: string): string | undefined {
   return /^(?:\[.*\]|[^:]*):(\d+)$/.exec(address)?.[1];
 }
 
-/** The address with a port, as swarmd wants it. */
+/** Adds the port if the address has none, because swarmd requires one. */
 export function withPort(address: string, port: string): string {
   if (portOf(address) !== undefined) return address;
   const isBareIpv6 = address.includes(":") && !address.startsWith("[");

@@ -2,7 +2,7 @@ import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 
 export type Pair = readonly [key: string, value: string];
 
-/** Items `key=value` or `key` as Docker reads them: the value to the letter, and none is an empty one. */
+/** Parses `key=value` or `key` items as Docker does: the value is kept verbatim, and a missing value is empty. */
 export function parsePairs(items: readonly string[]): Parsed<readonly Pair[]> {
   const pairs = items.map((item): Pair => {
     const equals = item.indexOf("=");
@@ -10,5 +10,5 @@ export function parsePairs(items: readonly string[]): Parsed<readonly Pair[]> {
     return [key.trim(), equals === -1 ? "" : item.slice(equals + 1)];
   });
   const isNameless = pairs.some(([key]) => key === "");
-  return isNameless ? refuse("a key is missing", "write it as key=value") : accept(pairs);
+  return isNameless ? refuse("a key is missing", "use key=value") : accept(pairs);
 }

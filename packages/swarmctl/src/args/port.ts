@@ -1,7 +1,7 @@
 import type { PortConfig, PortConfigProtocol } from "@swarmkit/proto/types";
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 
-const remedy = "write NAME:PORT[/PROTOCOL][:PUBLISHED[/PROTOCOL]], for example web:80:8080";
+const remedy = "use NAME:PORT[/PROTOCOL][:PUBLISHED[/PROTOCOL]], for example web:80:8080";
 const portMax = 65_535;
 
 const protocols: Readonly<Record<string, PortConfigProtocol>> = {
@@ -15,19 +15,20 @@ interface PortNumber {
   readonly protocol: PortConfigProtocol;
 }
 
-/** One port of a service in SwarmKit's notation. It is published on the hosts of its tasks. */
+/** Parses a service port in SwarmKit's syntax. The port is published in host mode. */
 export function parsePort(text: string): Parsed<PortConfig> {
   const [name = "", targetText, publishedText, ...more] = text.split(":");
-  if (targetText === undefined) return refuse("the name and the port are not both there", remedy);
-  if (more.length > 0) return refuse("it has too many parts", remedy);
-  if (/^[0-9.-]+$/.test(name)) return refuse(`"${name}" is no name of a port`, explainDocker(text));
+  if (targetText === undefined) return refuse("it must specify both a name and a port", remedy);
+  if (more.length > 0) return refuse("it has too many fields", remedy);
+  if (/^[0-9.-]+$/.test(name))
+    return refuse(`"${name}" is not a valid port name`, explainDocker(text));
   const target = parseNumber(targetText);
   if (!target.ok) return target;
-  if (target.value.port === 0) return refuse("port 0 cannot be listened on", remedy);
+  if (target.value.port === 0) return refuse("the container port cannot be 0", remedy);
   const published = publishedText === undefined ? undefined : parseNumber(publishedText);
   if (published?.ok === false) return published;
   if (published !== undefined && published.value.protocol !== target.value.protocol) {
-    return refuse("the two protocols differ", "give the same protocol on both sides");
+    return refuse("the two protocols differ", "use the same protocol on both sides");
   }
   return accept({
     name,
@@ -45,12 +46,12 @@ function parseNumber(text: string): Parsed<PortNumber> {
   const key = protocolText.toLowerCase();
   const protocol = Object.hasOwn(protocols, key) ? protocols[key] : undefined;
   if (protocol === undefined || more.length > 0) {
-    return refuse(`"${text}" names no known protocol`, "choose tcp, udp or sctp");
+    return refuse(`"${text}" has an unknown protocol`, "use tcp, udp or sctp");
   }
   return accept({ port, protocol });
 }
 
-/** Docker's order is the other one: who writes 8080:80 would get port 8080 of the container. */
+/** Docker's syntax has the opposite order, so 8080:80 would otherwise be misread as container port 8080. */
 function explainDocker(text: string): string {
-  return `for Docker's order write --publish ${text} (--publish-add for a service that exists), or ${remedy.replace("write ", "")}`;
+  return `for Docker's syntax, use --publish ${text} (--publish-add for an existing service); otherwise ${remedy}`;
 }

@@ -29,19 +29,19 @@ test.each([
 });
 
 test.each([
-  ["", /names no port/],
+  ["", /target port is missing or invalid/],
   ["web:80", /"web" is not a port/],
-  ["80:web", /names no port/],
-  ["8080:0", /names no port/],
-  ["65536", /names no port/],
-  ["80/icmp", /no known protocol/],
-  ["127.0.0.1:8080:80", /names an address/],
-  ["[::1]:8080:80", /names an address/],
+  ["80:web", /target port is missing or invalid/],
+  ["8080:0", /target port is missing or invalid/],
+  ["65536", /target port is missing or invalid/],
+  ["80/icmp", /unknown protocol/],
+  ["127.0.0.1:8080:80", /includes an IP address/],
+  ["[::1]:8080:80", /includes an IP address/],
   ["8000-8002:80-81", /different lengths/],
-  ["8080:80,8081:81", /a flag of its own/],
+  ["8080:80,8081:81", /repeat the flag/],
   ["published=8080", /no target/],
-  ["target=80,mode=mesh", /"mode=mesh" is not a part of it/],
-  ["target=80=81", /two equals signs/],
+  ["target=80,mode=mesh", /"mode=mesh" is not a valid field/],
+  ["target=80=81", /more than one equals sign/],
 ])("%j is refused", (text, why) => {
   expect(read(text)).toMatch(why);
 });

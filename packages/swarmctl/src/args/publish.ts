@@ -2,13 +2,13 @@
 import type { PortConfig, PortConfigProtocol, PortConfigPublishMode } from "@swarmkit/proto/types";
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 
-/** A port whose user may have left open how it is published. */
+/** A port whose publish mode may be unspecified. */
 export interface WantedPort extends Omit<PortConfig, "publishMode"> {
   readonly publishMode: PortConfigPublishMode | undefined;
 }
 
 const remedy =
-  "write [PUBLISHED:]TARGET[/PROTOCOL], for example 8080:80, or published=8080,target=80,mode=host";
+  "use [PUBLISHED:]TARGET[/PROTOCOL], for example 8080:80, or published=8080,target=80,mode=host";
 const portMax = 65_535;
 
 const protocols: Readonly<Record<string, PortConfigProtocol>> = {
@@ -18,25 +18,28 @@ const protocols: Readonly<Record<string, PortConfigProtocol>> = {
 };
 const modes: Readonly<Record<string, PortConfigPublishMode>> = { ingress: "INGRESS", host: "HOST" };
 
-/** The ports that one text stands for: several where it has a range. */
+/** Parses one flag value. A range yields several ports. */
 export function parsePublish(given: string): Parsed<readonly WantedPort[]> {
   const text = given.trim();
   return text.includes("=") ? parseLong(text) : parseShort(text);
 }
 
 function parseShort(text: string): Parsed<readonly WantedPort[]> {
-  if (text.includes(",")) return refuse("it has a comma", "give each port a flag of its own");
+  if (text.includes(",")) return refuse("it contains a comma", "repeat the flag for each port");
   const slash = text.indexOf("/");
   const protocol = slash === -1 ? "TCP" : pick(protocols, text.slice(slash + 1));
-  if (protocol === undefined)
-    return refuse("it names no known protocol", "choose tcp, udp or sctp");
+  if (protocol === undefined) return refuse("it has an unknown protocol", "use tcp, udp or sctp");
   const parts = (slash === -1 ? text : text.slice(0, slash)).split(":");
   const targets = parseRange(parts.at(-1) ?? "");
   const published = parts.length === 1 ? undefined : parseRange(parts.at(-2) ?? "");
   if (parts.length > 2) {
-    return refuse("it names an address", "leave that out: services publish on all of a node's");
+    return refuse(
+      "it includes an IP address",
+      "remove the address: services publish on every address of a node",
+    );
   }
-  if (targets === undefined || targets.first === 0) return refuse("it names no port", remedy);
+  if (targets === undefined || targets.first === 0)
+    return refuse("the target port is missing or invalid", remedy);
   if (parts.length > 1 && parts[0] !== "" && published === undefined) {
     return refuse(`"${parts[0]}" is not a port from 0 to ${portMax}`, remedy);
   }
@@ -55,12 +58,12 @@ function parseLong(text: string): Parsed<readonly WantedPort[]> {
     const protocol = key === "protocol" ? pick(protocols, value) : undefined;
     const publishMode = key === "mode" ? pick(modes, value) : undefined;
     const range = parseRange(value);
-    if (more.length > 0) return refuse(`"${item}" has two equals signs`, remedy);
+    if (more.length > 0) return refuse(`"${item}" has more than one equals sign`, remedy);
     if (protocol !== undefined) port = { ...port, protocol };
     else if (publishMode !== undefined) port = { ...port, publishMode };
     else if (key === "target" && range !== undefined && range.first > 0) targets = range;
     else if (key === "published" && range !== undefined) published = range;
-    else return refuse(`"${item}" is not a part of it`, remedy);
+    else return refuse(`"${item}" is not a valid field`, remedy);
   }
   if (targets === undefined) return refuse("it has no target", remedy);
   return pair(targets, published, port);
@@ -79,7 +82,7 @@ function parseRange(text: string): Range | undefined {
   return first <= last && last <= portMax ? { first, last } : undefined;
 }
 
-/** One port for each of a range. A single target may be published several times. */
+/** Expands ranges to individual ports. A single target may be published on several ports. */
 function pair(
   targets: Range,
   published: Range | undefined,

@@ -6,11 +6,14 @@ export interface ServiceSize {
   readonly replicas: number;
 }
 
-/** `NAME=COUNT`. */
+/** Parses `NAME=COUNT`. */
 export function parseServiceSize(text: string): Parsed<ServiceSize> {
   const [, name = "", count = ""] = /^([^=]+)=(.*)$/.exec(text) ?? [];
   if (name === "")
-    return refuse("it is no size of a service", "give a name and a count, for example web=5");
+    return refuse(
+      "it is not in the form NAME=COUNT",
+      "specify a service and a replica count, for example web=5",
+    );
   const replicas = parseWholeNumber(count);
   return replicas.ok ? accept({ name, replicas: replicas.value }) : replicas;
 }

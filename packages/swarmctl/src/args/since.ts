@@ -1,14 +1,14 @@
 import type { Duration, Timestamp } from "@swarmkit/proto/types";
 import { accept, type Parsed, parseDuration, refuse } from "@swarmkit/spec/words";
 
-/** A moment, or how long ago it was. */
+/** An absolute time, or a duration before now. */
 export type Since =
   | { readonly kind: "at"; readonly timestamp: Timestamp }
   | { readonly kind: "ago"; readonly duration: Duration };
 
-const remedy = "give how long ago, such as 10m, or a time, such as 2026-01-02T15:04:05Z";
+const remedy = "use a duration such as 10m, or a time such as 2026-01-02T15:04:05Z";
 
-/** As Docker takes it: a duration, a date with or without a time and a zone, or seconds since 1970. */
+/** Accepts the same forms as Docker: a duration, a date with an optional time and zone, or a Unix timestamp. */
 export function parseSince(text: string): Parsed<Since> {
   const duration = parseDuration(text);
   if (duration.ok) return accept({ kind: "ago", duration: duration.value });
@@ -20,13 +20,13 @@ export function parseSince(text: string): Parsed<Since> {
     );
   if (date === null) return refuse("it is neither a duration nor a time", remedy);
   const [, day, time = "00:00", fraction, zone = ""] = date;
-  // Without a zone it is the local time.
+  // Without a zone, the time is local.
   const moment = Date.parse(`${day}T${time}${zone}`) / 1000;
-  if (Number.isNaN(moment)) return refuse("there is no such time", remedy);
+  if (Number.isNaN(moment)) return refuse("it is not a valid time", remedy);
   return accept(at(moment, fraction));
 }
 
-/** The moment that is meant. */
+/** Resolves the value to an absolute time. */
 export function toTimestamp(since: Since, nowMs: number): Timestamp {
   if (since.kind === "at") return since.timestamp;
   const { seconds, nanos } = since.duration;

@@ -3,7 +3,9 @@ import { parseAddressBlock } from "@swarmkit/spec/addresses";
 import { accept, type Parsed, parseEach, refuse } from "@swarmkit/spec/words";
 import { parseKeyValues } from "./key-values.ts";
 
-/** A subnet, or one address, as it was given and as the numbers of its ends. IPv4 is a part of IPv6 there. */
+/**
+ * A subnet or single address: the original text, and its first and last address. IPv4 uses the IPv4-mapped IPv6 form.
+ */
 export interface Subnet {
   readonly text: string;
   readonly first: bigint;
@@ -12,7 +14,7 @@ export interface Subnet {
 
 const addressBits = 128;
 
-/** Subnets such as `10.1.0.0/24`. */
+/** Parses subnets such as `10.1.0.0/24`. */
 export function parseSubnets(items: readonly string[]): Parsed<readonly Subnet[]> {
   return parseEach(items, (text) => {
     const block = parseAddressBlock(text);
@@ -23,12 +25,12 @@ export function parseSubnets(items: readonly string[]): Parsed<readonly Subnet[]
   });
 }
 
-/** Addresses such as `10.1.0.1`. */
+/** Parses addresses such as `10.1.0.1`. */
 export function parseAddresses(items: readonly string[]): Parsed<readonly Subnet[]> {
   return parseEach(items, parseAddress);
 }
 
-/** Addresses by what they are for, such as `router=10.1.0.5`. */
+/** Parses named addresses such as `router=10.1.0.5`. */
 export function parseNamedAddresses(
   items: readonly string[],
 ): Parsed<Readonly<Record<string, Subnet>>> {
@@ -52,6 +54,6 @@ export function isInSubnet(subnet: Subnet, part: Subnet): boolean {
 
 function refuseText(text: string, what: string, example: string): Parsed<never> {
   const cause = findLeadingZero(text);
-  const why = `"${text}" is no ${what}${cause === undefined ? "" : `: ${cause}`}`;
-  return refuse(why, `write it as ${example}`);
+  const why = `"${text}" is not a valid ${what}${cause === undefined ? "" : `: ${cause}`}`;
+  return refuse(why, `use a value such as ${example}`);
 }

@@ -1,10 +1,13 @@
-/** The flags that there are, dashes included. */
+/** The known flags, including their leading dashes. */
 export interface KnownFlags {
-  /** Flags that are followed by a value. */
+  /** Flags that take a value. */
   readonly valued: ReadonlySet<string>;
-  /** Flags that are there or not. */
+  /** Boolean flags. */
   readonly switches: ReadonlySet<string>;
-  /** After so many words that are no flags, none is ours: they are those of a command to run elsewhere. */
+  /**
+   * Flag parsing stops after this many positional arguments. The remaining words belong to a command that runs
+   * elsewhere.
+   */
   readonly wordsMax?: number | undefined;
 }
 
@@ -36,7 +39,7 @@ export function expandSwitches(words: readonly string[], known: KnownFlags): rea
   return expanded;
 }
 
-/** Letters may stand together, `-dp 80:80`: the first that takes a value has what follows. */
+/** Short flags can be combined, as in `-dp 80:80`. The first one that takes a value consumes what follows. */
 function takesValue(word: string, { valued }: KnownFlags): boolean {
   if (valued.has(word)) return true;
   if (!/^-[^-]/.test(word)) return false;

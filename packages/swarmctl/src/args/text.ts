@@ -1,22 +1,22 @@
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 
-/** Any text at all. */
+/** Accepts any string. */
 export function parseText(text: string): Parsed<string> {
   return accept(text);
 }
 
-/** Any text but none. */
+/** Accepts any non-blank string. */
 export function parseName(text: string): Parsed<string> {
-  return text.trim() === "" ? refuse("it is empty", "give a name") : accept(text);
+  return text.trim() === "" ? refuse("it is empty", "specify a name") : accept(text);
 }
 
-/** A list as it is: what is in it is for the manager to judge. */
+/** Accepts any list. The manager validates the items. */
 export function parseTexts(items: readonly string[]): Parsed<readonly string[]> {
   return accept(items);
 }
 
-/** Names of what has a name and a value; a value that was given too is of no account. */
+/** Returns the names from `NAME[=VALUE]` items, ignoring any values. */
 export function parseNames(items: readonly string[]): Parsed<readonly string[]> {
   const names = items.map((item) => item.replace(/=.*$/s, "").trim());
-  return names.includes("") ? refuse("a name is missing", "give the name alone") : accept(names);
+  return names.includes("") ? refuse("a name is missing", "specify just the name") : accept(names);
 }

@@ -3,11 +3,11 @@ import { formatTmpfsOptions } from "@swarmkit/spec";
 import { accept, type Parsed, parseEach, refuse } from "@swarmkit/spec/words";
 import { newMount } from "./mount.ts";
 
-const remedy = "write PATH[:OPTION,…] with size=64m, mode=755, ro, rw, exec or noexec";
+const remedy = "use PATH[:OPTION,…] with size=64m, mode=755, ro, rw, exec or noexec";
 
 /**
- * Mounts in memory: `/run:size=64m,mode=755,ro`. Since these come from a list that was split at its
- * commas, an item that is no absolute path goes on with the options of the one before.
+ * Parses tmpfs mounts such as `/run:size=64m,mode=755,ro`. The input was already split at commas, so an item that is
+ * not an absolute path continues the options of the previous mount.
  */
 export function parseTmpfsList(items: readonly string[]): Parsed<readonly Mount[]> {
   const mounts: string[] = [];
@@ -52,14 +52,14 @@ function addOption(options: Options, word: string): Parsed<Options> {
   const [key, value = ""] = word.split("=", 2);
   if (key === "size") {
     const sizeBytes = parseSize(value);
-    if (sizeBytes === undefined) return refuse(`"${value}" is not a size`, remedy);
+    if (sizeBytes === undefined) return refuse(`"${value}" is not a valid size`, remedy);
     return accept({ ...options, tmpfs: { ...tmpfs, sizeBytes } });
   }
   if (key === "mode") {
     if (!/^[0-7]{1,5}$/.test(value)) return refuse(`"${value}" is not an octal mode`, remedy);
     return accept({ ...options, tmpfs: { ...tmpfs, mode: Number.parseInt(value, 8) } });
   }
-  return refuse(`"${word}" is not an option of tmpfs`, remedy);
+  return refuse(`"${word}" is not a valid tmpfs option`, remedy);
 }
 
 function parseSize(text: string): number | undefined {

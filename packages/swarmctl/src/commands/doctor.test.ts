@@ -42,7 +42,7 @@ test("a swarmd that is gone, and one that somebody else than systemd has started
   const unit = ["LoadState=not-found", "ActiveState=inactive"];
   expect(await diagnose({}, { facts: { unit } })).toEqual({
     exitCode: 1,
-    texts: ["swarmd blocks: swarmd does not run"],
+    texts: ["swarmd blocks: swarmd is not running"],
   });
   expect((await diagnose({ status: worker }, { facts: { unit } })).texts).toEqual([]);
 });
@@ -53,11 +53,11 @@ test("another host is looked at by a doctor of its own", async () => {
   expect(run.stderr).toContain("run 'ssh -l anna -- db-1 swarmctl doctor'");
 });
 
-test("a host that is well has one line, and --quiet none", async () => {
+test("a host that is healthy has one line, and --quiet none", async () => {
   const handlers = { status: manager, ...aSwarmOf(aManager("m1", "REACHABLE")) };
   const run = await runSwarmctl("doctor", { handlers });
   expect(run).toMatchObject({ exitCode: 0, stderr: "" });
-  expect(run.stdout).toBe("manager-1 is well: swarmd 0.1.0, Docker 20.10.24+dfsg1\n");
+  expect(run.stdout).toBe("manager-1 is healthy: swarmd 0.1.0, Docker 20.10.24+dfsg1\n");
   expect(await runSwarmctl("doctor --quiet", { handlers })).toMatchObject({ stdout: "" });
 });
 
@@ -68,17 +68,17 @@ test("what is wrong comes in order, with lines to paste that are never broken", 
   const run = await runSwarmctl("doctor", { host: { facts }, isTerminal: true, columns: 40 });
   expect(run).toMatchObject({ exitCode: 1, stderr: "" });
   expect(run.stdout).toMatchInlineSnapshot(`
-    "1. there is no Docker engine (blocks)
-       Why: without one no containers run on
-            this node
-       Do:  apt-get install --yes docker.io
-    2. swarmd does not run (blocks)
+    "1. Docker Engine is not installed (blocks)
+       Why: this node cannot run containers
+            without it
+       Fix: apt-get install --yes docker.io
+    2. swarmd is not running (blocks)
        Why: no key [node-locked]
-       Do:  systemctl restart swarmd   # once that is put right
-    3. programs are missing: ip, nft (limits)
-       Why: without them this node carries
-            no networks between hosts
-       Do:  apt-get install --yes iproute2 nftables
+       Fix: systemctl restart swarmd   # after fixing the error
+    3. required programs are missing: ip, nft (limits)
+       Why: overlay networks are unavailable
+            on this node without them
+       Fix: apt-get install --yes iproute2 nftables
     "
   `);
   const quiet = await runSwarmctl("doctor -q", { host: { facts } });
@@ -99,8 +99,8 @@ test("who is not root is told what he does not see", async () => {
   const run = await runSwarmctl("doctor", { handlers, host: { facts } });
   expect(run.exitCode).toBe(0);
   expect(run.stdout).toMatchInlineSnapshot(`
-    "manager-1 is well, as far as you may see: swarmd 0.1.0
-    Not seen: whether the engine answers, the node's certificate, what the swarm says of this node. 'sudo swarmctl doctor' sees it
+    "manager-1 is healthy, as far as this user can check: swarmd 0.1.0
+    Not checked: whether Docker Engine responds, the node's certificate, the node's status in the swarm. Run 'sudo swarmctl doctor' for a full check
     "
   `);
 });
@@ -113,7 +113,7 @@ test.each<readonly [string, NodeStatus, NonNullable<FakeHostOptions["managers"]>
       "10.0.0.1:4242": { isReached: true, clockMs: testNowMs + 120_000 },
       "10.0.0.2:4242": { isReached: true, clockMs: testNowMs + 121_000 },
     },
-    "clock limits: this host's clock is 120 s behind that of manager 10.0.0.1:4242",
+    "clock limits: this host's clock is 120 s behind the clock of manager 10.0.0.1:4242",
   ],
   [
     "cannot take a certificate",
@@ -122,13 +122,13 @@ test.each<readonly [string, NodeStatus, NonNullable<FakeHostOptions["managers"]>
       "10.0.0.1:4242": { isReached: true, clockMs: testNowMs + 3_600_000 },
       "10.0.0.2:4242": { isReached: true },
     },
-    "clock blocks: this host's clock is 3600 s behind that of manager 10.0.0.1:4242",
+    "clock blocks: this host's clock is 3600 s behind the clock of manager 10.0.0.1:4242",
   ],
   [
     "waits to be accepted",
     { state: "joining", managers: ["10.0.0.1:4242"] },
     {},
-    "node blocks: this node waits to be let into the swarm",
+    "node blocks: this node is waiting for approval to join the swarm",
   ],
   [
     "reaches no manager",
@@ -137,19 +137,19 @@ test.each<readonly [string, NodeStatus, NonNullable<FakeHostOptions["managers"]>
       "10.0.0.1:4242": { isReached: false, why: "refused" },
       "10.0.0.2:4242": { isReached: false, why: "refused" },
     },
-    "node blocks: this node reaches no manager: 10.0.0.1:4242, 10.0.0.2:4242",
+    "node blocks: this node cannot reach any manager: 10.0.0.1:4242, 10.0.0.2:4242",
   ],
   [
     "reaches one of two managers",
     worker,
-    { "10.0.0.2:4242": { isReached: false, why: "no answer within 5 s" } },
-    "managers limits: managers are not reached: 10.0.0.2:4242",
+    { "10.0.0.2:4242": { isReached: false, why: "no response within 5 s" } },
+    "managers limits: some managers are unreachable: 10.0.0.2:4242",
   ],
   [
     "is turned away by its managers",
     { ...worker, isRegistered: false },
     {},
-    "node blocks: no manager has a session with this node",
+    "node blocks: this node has no session with a manager",
   ],
   [
     "starts again and again",
@@ -177,7 +177,7 @@ test("a manager tells of the others, and of what the swarm has decided for its n
   );
   expect(await diagnose({ status: manager, ...three })).toEqual({
     exitCode: 0,
-    texts: ["node note: this node is drained", "managers limits: manager m2 is not reached"],
+    texts: ["node note: this node is drained", "managers limits: manager m2 is unreachable"],
   });
   const two = aSwarmOf(aManager("m1", "REACHABLE"), aManager("m2", "REACHABLE"));
   expect(await diagnose({ status: manager, ...two })).toEqual({
@@ -198,7 +198,7 @@ test("a manager without a leader, and one that has failed again", async () => {
   const { nodeId, ...starting } = manager;
   expect(await diagnose({ status: starting }, { facts: { failure } })).toEqual({
     exitCode: 1,
-    texts: ["swarmd blocks: swarmd does not run"],
+    texts: ["swarmd blocks: swarmd is not running"],
   });
 });
 
@@ -209,6 +209,6 @@ test("networks are the swarm's to judge once the host has what they need", async
     "networks limits: m1 does not support overlay networks, and reports no reason",
   ]);
   expect((await diagnose(handlers, { facts: { "missing-programs": "nft" } })).texts).toEqual([
-    "kernel limits: programs are missing: nft",
+    "kernel limits: required programs are missing: nft",
   ]);
 });

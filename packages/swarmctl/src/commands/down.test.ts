@@ -25,7 +25,7 @@ test("a manager that the quorum needs is not even drained", async () => {
   const swarm = new FakeSwarmHosts(3, 0);
   swarm.member("m3").state = "DOWN";
   const { exitCode, stderr } = await runSwarmctl("down m1 --yes", { hosts: swarm.access });
-  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("manager m3 does not answer")]);
+  expect([exitCode, stderr]).toEqual([1, expect.stringContaining("manager m3 is unreachable")]);
   expect(listChanges(swarm)).toEqual([]);
 });
 

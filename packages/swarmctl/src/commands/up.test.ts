@@ -23,13 +23,13 @@ describe("invalid settings", () => {
 
   test.each([
     ["log-levle=debug", 'no setting "log-levle" (did you mean log-level?)'],
-    ["autolock=yes", "autolock is a switch"],
+    ["autolock=yes", "autolock is a boolean setting"],
     ["log-level=loud", "log-level must be one of: debug, info"],
     ["listen-metrics=9323", "listen-metrics must be host:port"],
-    ["hostname", "hostname is not a switch"],
+    ["hostname", "hostname is not a boolean setting"],
     ["hostname=", "hostname has no value"],
     ["'hostname=a\nrestore = /x'", "more than one line"],
-    ["unlock-key=SWMKEY-1-secret", "unlock-key must be the whole"],
+    ["unlock-key=SWMKEY-1-secret", "unlock-key must be a complete key"],
     ["join-token=SWMTKN-1-secret", "'swarmctl up' sets join-token itself"],
     ["log-level=info --setting-rm log-level", "--setting sets log-level"],
   ])("--setting %j is refused before any host is contacted", async (item, text) => {
@@ -45,7 +45,7 @@ describe("invalid settings", () => {
     const text = "hosts:\n  h:\n    settings: {autolock: yes, log-levle: debug}\n";
     const files = new Map([["swarm.yaml", Buffer.from(text)]]);
     const { stderr } = await runSwarmctl("up -i swarm.yaml", { hosts: untouchable, files });
-    expect(stderr).toMatch(/swarm.yaml:3.*autolock is a switch/);
+    expect(stderr).toMatch(/swarm.yaml:3.*autolock is a boolean setting/);
     expect(stderr).toMatch(/swarm.yaml:3.*did you mean log-level/);
   });
 
@@ -55,11 +55,11 @@ describe("invalid settings", () => {
     [
       "--setting data-path-addr=eth0",
       { "up-flag": "log-level" },
-      "does not have data-path-addr yet",
+      "does not support data-path-addr",
     ],
     [`${debug} --setting log-level=info`, {}, "log-level can have only one value"],
-    ["--setting heartbeat-tick=10", {}, "election-tick must be above heartbeat-tick"],
-    ["--setting listen-docker-api=tcp://a:2376", {}, "needs docker-api-tls-cert"],
+    ["--setting heartbeat-tick=10", {}, "election-tick must be greater than heartbeat-tick"],
+    ["--setting listen-docker-api=tcp://a:2376", {}, "requires docker-api-tls-cert"],
     ["--setting state-dir=/data", {}, "would lose the node's identity"],
     ["--setting force-new-cluster", {}, "removes the other managers"],
     [debug, { "up-locked": "yes" }, "this manager is locked"],
@@ -73,7 +73,7 @@ describe("invalid settings", () => {
 
   test.each([
     ["log-levle = info", "did you mean log-level?"],
-    ["autolock = yes", "autolock is a switch"],
+    ["autolock = yes", "autolock is a boolean setting"],
     ["a pasted word", "swarmd has no setting"],
   ])("the line %j, added by hand since swarmd started, changes no host", async (line, text) => {
     const swarm = new FakeSwarmHosts(3, 0);
@@ -96,13 +96,13 @@ test("the plan shows the lines that change, without secrets", async () => {
   swarm.member("m1").settings += "log-level = info\nunlock-key = anything\nlog-levle = x\n";
   const flags = `${debug} --setting-rm unlock-key --setting-rm log-levle --dry-run`;
   const { stdout } = await up(swarm, flags);
-  expect(stdout.slice(stdout.indexOf("Settings of")).split("\n")).toEqual([
-    "Settings of m1:",
+  expect(stdout.slice(stdout.indexOf("Settings for")).split("\n")).toEqual([
+    "Settings for m1:",
     "  - log-level = info",
     "  - unlock-key = (hidden)",
     "  - log-levle = x",
     "  + log-level = debug",
-    "Settings of w1:",
+    "Settings for w1:",
     "  + log-level = debug",
     "",
   ]);
@@ -164,7 +164,7 @@ describe("a change of settings", () => {
       if (swarm.restarts.length === 2) swarm.member("m2").pid = 0;
       return undefined;
     };
-    expect((await up(swarm, debug)).stderr).toContain("m2: swarmd does not keep running");
+    expect((await up(swarm, debug)).stderr).toContain("m2: swarmd did not stay running");
     expect(swarm.restarts).toEqual(["m2", "m3", "m2", "m3"]);
     expect(settingsOf(swarm)).toEqual(before);
   });
@@ -173,7 +173,7 @@ describe("a change of settings", () => {
     const swarm = new FakeSwarmHosts(3, 0);
     swarm.member("m3").pid = 0;
     const { exitCode, stderr } = await runSwarmctl(`up m1 m2 ${debug}`, { hosts: swarm.access });
-    expect(stderr).toContain("manager m3 does not answer");
+    expect(stderr).toContain("manager m3 is unreachable");
     expect([exitCode, swarm.restarts]).toEqual([1, []]);
   });
 
@@ -200,7 +200,7 @@ describe("up fails", () => {
     let count = 0;
     swarm.canListNodes = () => ++count <= times;
     const { exitCode, stderr, stdout } = await up(swarm);
-    expect(stderr).toContain("m1: cannot read the nodes: no leader");
+    expect(stderr).toContain("m1: cannot list nodes: no leader");
     expect(stdout).not.toMatch(/READY|no node/);
     expect(exitCode).toBe(1);
   });
@@ -228,10 +228,14 @@ function freshHosts(facts: Readonly<Record<string, string>> = {}): HostAccess {
 
 test.each<readonly [string, Readonly<Record<string, string>>, string]>([
   ["deb", { dpkg: "no" }, "the host has no dpkg"],
-  ["tar.gz", { "up-missing": "tar" }, "the host lacks tar"],
-  ["tar.gz", { "up-libc": "glibc 2.27" }, "needs glibc 2.28 or later, and the host has glibc 2.27"],
+  ["tar.gz", { "up-missing": "tar" }, "the host does not have tar"],
+  [
+    "tar.gz",
+    { "up-libc": "glibc 2.27" },
+    "requires glibc 2.28 or later, and the host has glibc 2.27",
+  ],
   ["tar.gz", { "up-libc": "/lib/ld-musl-x86_64.so.1" }, "the host has musl"],
-  ["tar.gz", { machine: "aarch64", "word-bits": "32" }, "swarmd is not made for armhf"],
+  ["tar.gz", { machine: "aarch64", "word-bits": "32" }, "swarmd does not support armhf"],
 ])("a %s for a host with %j is refused in the plan", async (format, facts, text) => {
   const readPackage: HostAccess["readPackage"] = async (name) => ({
     ...(await noHosts.readPackage(name)),
@@ -298,7 +302,7 @@ describe("with a context in use", () => {
       hosts,
       environment: { SWARM_HOST: "ssh://other" },
     });
-    expect(stdout).toContain("Swarm swarm is there");
+    expect(stdout).toContain("Swarm swarm already exists");
     expect(calls).toEqual([]);
   });
 });

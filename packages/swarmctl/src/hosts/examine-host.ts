@@ -1,4 +1,4 @@
-// Asks all that can tell how this host is: its shell, its swarmd, the managers that this knows, and the swarm.
+// Diagnoses this host for `doctor`, using its shell, its swarmd, the managers that swarmd knows, and the swarm state.
 import type { NodeStatus } from "../client/node-status.ts";
 import { RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../context.ts";
@@ -13,9 +13,9 @@ import { judgeHost } from "./judge-host.ts";
 import { judgeNode, type SwarmSight } from "./judge-node.ts";
 import { hasJustFailed } from "./judge-swarmd.ts";
 
-/** Managers that are looked at, of those that swarmd knows. */
+/** The most managers to probe. */
 const managersMax = 7;
-/** A manager without a leader waits for one; an election takes a second or two. */
+/** How long a manager without a leader may take to respond. An election takes a second or two. */
 const leaderMsMax = 10_000;
 
 export interface Examination {
@@ -37,9 +37,9 @@ export async function examineHost(context: Examiner): Promise<Examination> {
     status === undefined ? [[], false] : await examineNode(context, { facts, status });
   const unseen = [
     ...findUnseen(facts),
-    ...(isSwarmHidden ? ["what the swarm says of this node"] : []),
+    ...(isSwarmHidden ? ["the node's status in the swarm"] : []),
   ];
-  // What networks lack is told by the host itself, and in more detail.
+  // The host's own findings describe missing network support in more detail.
   const isLacking = ofHost.some(({ subject }) => subject === "kernel");
   const findings = sortFindings([
     ...ofHost,
@@ -52,7 +52,7 @@ export async function examineHost(context: Examiner): Promise<Examination> {
   };
 }
 
-/** Whoever is in its swarm runs, whatever has started it. One that ends again and again is `active` now and then. */
+/** A swarmd that is in a swarm is running, however it was started. One in a crash loop is only briefly `active`. */
 function correctState(facts: HostFacts, status: NodeStatus | undefined): HostFacts {
   const isJoining = status?.state === "joining" && !hasJustFailed(facts);
   if (status?.nodeId !== undefined || isJoining) {

@@ -1,11 +1,11 @@
 import { factMark } from "./facts-script.ts";
 
-/** The texts that the host has told under a key, in order. */
+/** Returns the values that the host reported for a key, in order. */
 export type FindLines = (key: string) => readonly string[];
 
 const factLine = new RegExp(`^${factMark}([a-z0-9-]+) (.*?)\\r?$`);
 
-/** Whatever else is in the output is passed over. */
+/** Other lines in the output are ignored. */
 export function readFactLines(output: string): FindLines {
   const texts = new Map<string, string[]>();
   for (const line of output.split("\n")) {

@@ -1,16 +1,17 @@
-// What any host can be asked with the few programs that it has. It tells raw lines; `host-facts.ts` reads them.
+// A script that collects facts using only programs that any host has. It prints raw lines, which `host-facts.ts`
+// parses.
 import { neededPrograms } from "@swarmkit/spec/overlay";
 
-/** Before each line that counts: a login may print lines of its own. */
+/** The prefix of every fact line, to tell it from other output such as login messages. */
 export const factMark = "swarmkit-fact:";
-/** Modules without which there are no networks between hosts. */
+/** The kernel modules that overlay networks require. */
 const neededModules = ["vxlan", "bridge", "br_netfilter", "nf_tables"];
-/** Seconds for each program that might hang. */
+/** The timeout in seconds for each program that might hang. */
 const patience = 8;
 
 /**
- * POSIX sh for `sh`, which may read it from standard input. It changes nothing and needs no root, but root sees more. All of
- * it is in a function: else programs in it would read the rest of the script.
+ * A POSIX sh script that can be piped to `sh`. It changes nothing and does not need root, although root sees more. The
+ * whole script is in functions, so that the programs it runs cannot consume the rest of it from stdin.
  */
 export const hostFactsScript: string = `LC_ALL=C
 PATH="$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -35,7 +36,7 @@ has() {
   command -v "$1" >/dev/null 2>&1
 }
 
-# Without the program that ends what hangs, nothing is asked that may hang.
+# Runs a program that may hang, but only if timeout is available.
 bounded() {
   has timeout && has "$1" && timeout ${patience} "$@" 2>/dev/null
 }
@@ -59,7 +60,7 @@ tell_system() {
     [ "$name" = MemTotal: ] && tell memory "$size"
   done </proc/meminfo
   [ -d /run/systemd/system ] && systemctl --version 2>/dev/null | tell_lines systemd
-  # Busybox has a dpkg on hosts that have none.
+  # BusyBox provides a dpkg even on hosts that do not use it.
   has dpkg && [ -d /var/lib/dpkg/info ] && tell dpkg yes || tell dpkg no
   for program in apt-get dnf yum zypper apk pacman; do
     has "$program" && tell installer "$program" && break
@@ -137,7 +138,7 @@ tell_networks() {
   fi
 }
 
-# 4242, 4789, 7946 and 51821, as the kernel writes them: sockets that listen, and all of UDP.
+# Finds listening TCP and all UDP sockets on 4242, 4789, 7946 and 51821, which the kernel lists in hex.
 tell_ports() {
   has grep || return 0
   inodes=
@@ -172,7 +173,7 @@ tell_firewall() {
   done
 }
 
-# Only the name: command lines may have secrets.
+# Reports only the program name, because command lines may contain secrets.
 tell_owner() {
   name=$(readlink "$2/exe") || return 0
   name=\${name##*/}
@@ -187,7 +188,7 @@ tell_all() {
   tell_unit
   tell_networks
   tell_ports
-  # Last, so that it is the time at which whoever asked has it.
+  # Read the clock last, as close as possible to when the caller receives the output.
   has date && tell clock "$(date +%s)"
   return 0
 }
@@ -195,5 +196,8 @@ tell_all() {
 tell_all </dev/null 2>/dev/null
 `;
 
-/** The same for who installs nothing: hosts report it to their administrator when a user tries sudo in vain. */
+/**
+ * A variant that never tries sudo, for commands that install nothing. Hosts report failed sudo attempts to their
+ * administrator.
+ */
 export const ownFactsScript: string = `keeps_user=yes\n${hostFactsScript}`;

@@ -1,6 +1,6 @@
 import type { HostFacts } from "./host-facts.ts";
 
-/** What only root could have seen of a host, each as the rest of a sentence. */
+/** Lists the checks that were skipped because they need root, each as a phrase for the report. */
 export function findUnseen(facts: HostFacts): readonly string[] {
   if (facts.userId === 0) return [];
   const { certificate, engineAnswers, hasIdentity, needsNoEngine, swarmdFailure, swarmdState } =
@@ -8,12 +8,12 @@ export function findUnseen(facts: HostFacts): readonly string[] {
   const isDown = swarmdState === "failed" || swarmdState === "activating";
   return [
     ...(engineAnswers === undefined && needsNoEngine !== true
-      ? ["whether the engine answers"]
+      ? ["whether Docker Engine responds"]
       : []),
-    ...(isDown && swarmdFailure === undefined ? ["why swarmd ended"] : []),
+    ...(isDown && swarmdFailure === undefined ? ["why swarmd exited"] : []),
     ...(hasIdentity !== false && certificate === undefined ? ["the node's certificate"] : []),
     ...(facts.takenPorts?.some(({ program }) => program === undefined)
-      ? ["which programs have its ports"]
+      ? ["which programs use the swarm's ports"]
       : []),
   ];
 }

@@ -1,6 +1,6 @@
-/** What findings are about, in the order in which to mend them: what comes later often needs what is before it. */
+/** The subjects of findings, in the order in which to fix them: later ones often depend on earlier ones. */
 export const subjects = [
-  /** Matters to who installs a swarmd, and not to one that runs. */
+  /** Relevant only when installing swarmd, not when it is already running. */
   "installation",
   "engine",
   "swarmd",
@@ -18,15 +18,15 @@ export type Subject = (typeof subjects)[number];
 
 export interface Finding {
   readonly subject: Subject;
-  /** `blocks`: without it the host is of no use to a swarm. `limits`: it does less, or soon will. */
+  /** `blocks`: the host cannot work as a node. `limits`: it works with reduced functionality, now or soon. */
   readonly weight: "blocks" | "limits" | "note";
   readonly what: string;
   readonly why: string;
-  /** A line for the host's shell wherever one mends it, else what to do in words. */
+  /** A shell command for the host if one can fix the problem, otherwise instructions. */
   readonly remedy: string;
 }
 
-/** Those of one subject stay as they are. */
+/** Sorts by subject, keeping the order within each subject. */
 export function sortFindings(findings: readonly Finding[]): readonly Finding[] {
   return findings.toSorted(
     (left, right) => subjects.indexOf(left.subject) - subjects.indexOf(right.subject),

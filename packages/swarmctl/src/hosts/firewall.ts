@@ -1,4 +1,5 @@
-// Ports that a host's firewall closes, as far as its own program tells it. What a provider closes only other hosts can see.
+// Finds the swarm ports that a host's firewall blocks. A cloud provider's firewall can be detected only from other
+// hosts.
 import type { FindLines } from "./fact-lines.ts";
 import { readFirewalld } from "./firewall/firewalld.ts";
 import { isOpen, type RuleSet, readInterfaces } from "./firewall/rules.ts";
@@ -6,7 +7,7 @@ import { readUfw } from "./firewall/ufw.ts";
 
 export interface Firewall {
   readonly program: "ufw" | "firewalld";
-  /** Of those that nodes reach each other by, as `4242/tcp`. */
+  /** The blocked ports among those that nodes need, such as `4242/tcp`. */
   readonly closedPorts: readonly string[];
   /** The firewalld zone to open them in, unless it is the default zone. */
   readonly zone?: string | undefined;
@@ -14,7 +15,7 @@ export interface Firewall {
 
 const neededPorts = ["4242/tcp", "4789/udp"] as const;
 
-/** Undefined where neither restricts incoming traffic, or this user may not ask it. */
+/** Returns undefined if neither ufw nor firewalld restricts incoming traffic, or if this user may not query them. */
 export function readFirewall(all: FindLines): Firewall | undefined {
   const interfaces = readInterfaces(all("address"));
   const ufw = interfaces.flatMap((local) => readUfw(all("ufw"), local) ?? []);
@@ -25,7 +26,7 @@ export function readFirewall(all: FindLines): Firewall | undefined {
   return found.find(({ closedPorts }) => closedPorts.length > 0) ?? found[0];
 }
 
-/** Which address the nodes use is not known, so a port counts as closed only if it is closed on all. */
+/** The address that nodes will use is unknown, so a port counts as closed only if it is closed on every address. */
 function judge(program: Firewall["program"], ruleSets: readonly RuleSet[]): Firewall | undefined {
   const closedPorts = neededPorts.filter((port) => !ruleSets.some((set) => isOpen(set, port)));
   const isPermissive = closedPorts.length === 0 && ruleSets.some((set) => set.allowsByDefault);

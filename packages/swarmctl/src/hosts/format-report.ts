@@ -5,19 +5,19 @@ import type { HostFacts } from "./host-facts.ts";
 
 export interface HostReport {
   readonly hostname: string;
-  /** It is of no use to a swarm before something is mended. */
+  /** Whether a problem prevents the host from working as a node. */
   readonly isBlocked: boolean;
-  /** In the order in which to mend them. */
+  /** In the order in which to fix them. */
   readonly findings: readonly Finding[];
-  /** What this user may not see. */
+  /** The checks that this user lacks permission for. */
   readonly unseen: readonly string[];
 }
 
-/** Below the number of a finding, and behind the word that begins the line. */
+/** Indentation that aligns text after a finding's number, and after the `Why:` label. */
 const indent = " ".repeat(3);
 const hangingIndent = " ".repeat(8);
 
-/** What is to be done stays on one line: it is there to be copied. */
+/** The remedy is never wrapped, so that it can be copied. */
 export function formatReport(report: HostReport, facts: HostFacts, widthMax: number): string {
   const { findings, hostname, unseen } = report;
   const entries = findings.map(({ remedy, weight, what, why }, index) => {
@@ -25,15 +25,15 @@ export function formatReport(report: HostReport, facts: HostFacts, widthMax: num
     return [
       `${index + 1}. ${toPrintable(what)} (${weight})`,
       `${indent}Why: ${lines.join(`\n${hangingIndent}`)}`,
-      `${indent}Do:  ${toPrintable(remedy)}`,
+      `${indent}Fix: ${toPrintable(remedy)}`,
     ].join("\n");
   });
   if (findings.length === 0) {
-    const limit = unseen.length === 0 ? "" : ", as far as you may see";
-    entries.push(describeHealth(`${hostname} is well${limit}`, facts));
+    const limit = unseen.length === 0 ? "" : ", as far as this user can check";
+    entries.push(describeHealth(`${hostname} is healthy${limit}`, facts));
   }
   if (unseen.length > 0) {
-    const text = `Not seen: ${unseen.join(", ")}. 'sudo swarmctl doctor' sees it`;
+    const text = `Not checked: ${unseen.join(", ")}. Run 'sudo swarmctl doctor' for a full check`;
     entries.push(...breakLines(text, widthMax));
   }
   return `${entries.join("\n")}\n`;

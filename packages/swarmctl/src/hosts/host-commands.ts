@@ -1,4 +1,4 @@
-// Lines for the shell of a host, as that host has them.
+// Builds shell commands for remedies, adapted to the host's distribution.
 import { type NetworkProgram, packagesOf } from "@swarmkit/spec/overlay";
 import type { HostFacts } from "./host-facts.ts";
 
@@ -6,9 +6,9 @@ type Names = Readonly<Record<string, string>>;
 
 interface Installer {
   readonly words: string;
-  /** Packages that are called otherwise than Debian's. */
+  /** Package names that differ from Debian's. */
   readonly names: Names;
-  /** The package of Docker's engine, where the system has one of its own. */
+  /** The distribution's own Docker Engine package, if it has one. */
   readonly engine?: string;
 }
 
@@ -22,7 +22,7 @@ const installers: ReadonlyMap<string, Installer> = new Map([
   ["pacman", { words: "pacman -S --noconfirm", names: { procps: "procps-ng" }, engine: "docker" }],
 ]);
 
-/** A line that only root may run, for the user of these facts. */
+/** Prefixes a command with sudo unless the user is root. */
 export function asRoot({ userId }: HostFacts, line: string): string {
   return userId === 0 || userId === undefined ? line : `sudo ${line}`;
 }
@@ -38,19 +38,22 @@ export function installPrograms(facts: HostFacts, programs: readonly string[]): 
 export function installEngine(facts: HostFacts): string {
   const installer = installers.get(facts.installer ?? "");
   if (installer?.engine === undefined) {
-    return "install Docker's engine as https://docs.docker.com/engine/install/ has it for this system";
+    return "install Docker Engine: see https://docs.docker.com/engine/install/";
   }
   return asRoot(facts, `${installer.words} ${installer.engine}`);
 }
 
-/** Has the host follow the clocks of the internet, by what is there for it or by what can be installed. */
+/** Enables NTP time synchronization, installing chrony if necessary. */
 export function setClock(facts: HostFacts): string {
   const set = asRoot(facts, "timedatectl set-ntp true");
   const installer = installers.get(facts.installer ?? "");
   return installer === undefined ? set : `${set} || ${asRoot(facts, `${installer.words} chrony`)}`;
 }
 
-/** Managers are reached by certificate only, but whoever reaches port 4789 is in the networks: it is opened to nodes alone. */
+/**
+ * Managers require a certificate, but anyone who reaches port 4789 can enter the overlay networks, so it is opened only
+ * to nodes.
+ */
 export function openPorts(
   facts: HostFacts,
   program: "ufw" | "firewalld",
@@ -69,15 +72,15 @@ export function openPorts(
   });
   if (program === "firewalld") lines.push("firewall-cmd --reload");
   const line = lines.map((text) => asRoot(facts, text)).join(" && ");
-  return isForNodes ? `${line}   # NETWORK: that of the nodes, as 10.0.0.0/24` : line;
+  return isForNodes ? `${line}   # NETWORK is the nodes' subnet, such as 10.0.0.0/24` : line;
 }
 
-/** What swarmd has said last. */
+/** Shows the last lines of swarmd's log. */
 export function showLog(facts: HostFacts): string {
   return asRoot(facts, "journalctl --unit=swarmd --lines=20 --no-pager");
 }
 
-/** Starts a unit of systemd, and has it start with the host. */
+/** Starts a service and, with systemd, enables it at boot. */
 export function startUnit(facts: HostFacts, name: string): string {
   if (facts.systemdVersion === undefined) return asRoot(facts, `service ${name} start`);
   return asRoot(facts, `systemctl enable --now ${name}`);

@@ -1,4 +1,4 @@
-// What a host says of itself, before there is a swarmd on it as well as later.
+// Facts that a host reports about itself, both before and after swarmd is installed.
 import { type FindLines, readFactLines } from "./fact-lines.ts";
 import { type Firewall, readFirewall } from "./firewall.ts";
 import { type HostCertificate, readCertificate } from "./read-certificate.ts";
@@ -7,9 +7,9 @@ import { readTakenPorts, type TakenPort } from "./taken-ports.ts";
 export { hostFactsScript } from "./facts-script.ts";
 
 export interface HostAddress {
-  /** Without the length of its network. */
+  /** Without a prefix length. */
   readonly address: string;
-  /** Undefined on a host that has no `ip`. */
+  /** Undefined if the host has no `ip` program. */
   readonly interface?: string | undefined;
 }
 
@@ -19,66 +19,66 @@ export interface SwarmdFailure {
   readonly timeMs: number;
 }
 
-/** Undefined is what could not be found out, be it for want of a program or of a right. */
+/** A field is undefined if it could not be determined, because a program or a permission was missing. */
 export interface HostFacts {
   readonly hostname?: string | undefined;
-  /** `amd64`, `arm64`, or what the kernel calls any other. */
+  /** `amd64`, `arm64`, or the kernel's name for any other architecture. */
   readonly architecture?: string | undefined;
-  /** As `Debian GNU/Linux 12 (bookworm)`. */
+  /** For example, `Debian GNU/Linux 12 (bookworm)`. */
   readonly systemName?: string | undefined;
   readonly kernel?: string | undefined;
-  /** Its clock when it had answered, in whole seconds. */
+  /** The host's time when it responded, with a resolution of one second. */
   readonly clockMs?: number | undefined;
   readonly userId?: number | undefined;
-  /** Whether the user is root, or `sudo` makes him root without a password. */
+  /** Whether the user is root or can use `sudo` without a password. */
   readonly canBeRoot?: boolean | undefined;
-  /** Undefined too where another program is the host's first process. */
+  /** Also undefined if systemd is not the host's init system. */
   readonly systemdVersion?: number | undefined;
   readonly hasDpkg?: boolean | undefined;
-  /** The program that installs packages: `apt-get`, `dnf`, `yum`, `zypper`, `apk` or `pacman`. */
+  /** The package manager: `apt-get`, `dnf`, `yum`, `zypper`, `apk` or `pacman`. */
   readonly installer?: string | undefined;
-  /** Of the engine that answers, else of the one that is installed. */
+  /** The version of the running engine, or else of the installed one. */
   readonly engineVersion?: string | undefined;
   readonly engineAnswers?: boolean | undefined;
-  /** Whether its tasks are to be processes of the host, which need no engine. */
+  /** Whether the node uses an executor that does not need Docker Engine. */
   readonly needsNoEngine?: boolean | undefined;
-  /** Empty for one that does not say it. */
+  /** Empty if swarmd does not report its version. */
   readonly swarmdVersion?: string | undefined;
-  /** `missing` without a unit; else as systemd has it: `active`, `activating`, `inactive`, `failed`. */
+  /** `missing` if there is no unit. Otherwise the systemd state: `active`, `activating`, `inactive` or `failed`. */
   readonly swarmdState?: string | undefined;
-  /** Whether it starts with the host. */
+  /** Whether the unit is enabled. */
   readonly swarmdStartsAtBoot?: boolean | undefined;
-  /** The last error with which it ended; it may run again since. */
+  /** The last error that swarmd exited with. It may have restarted since. */
   readonly swarmdFailure?: SwarmdFailure | undefined;
-  /** Where its settings have the state of swarmd. */
+  /** swarmd's state directory, according to its settings. */
   readonly stateFolder?: string | undefined;
-  /** Whether there is a node's identity. */
+  /** Whether the host has a node certificate. */
   readonly hasIdentity?: boolean | undefined;
   readonly certificate?: HostCertificate | undefined;
-  /** Where the state is, or will be. */
+  /** Free space on the file system of the state directory, even if that directory does not exist yet. */
   readonly freeBytes?: number | undefined;
-  /** Where the file system begins that has it. */
+  /** The mount point of that file system. */
   readonly mountPoint?: string | undefined;
   readonly totalBytes?: number | undefined;
   readonly memoryBytes?: number | undefined;
-  /** Those that networks between hosts need. */
+  /** Missing programs that overlay networks require. */
   readonly missingPrograms?: readonly string[] | undefined;
-  /** Modules of the kernel that they need, and that cannot be loaded. */
+  /** Kernel modules that overlay networks require and that are not installed. */
   readonly missingModules?: readonly string[] | undefined;
-  /** Needed modules that are installed, but that the host's configuration forbids to load. */
+  /** Required modules that are installed, but that the host's configuration prevents from loading. */
   readonly blockedModules?: readonly string[] | undefined;
-  /** Of 4242, 4789, 7946 and 51821. */
+  /** Which of the ports 4242, 4789, 7946 and 51821 are in use. */
   readonly takenPorts?: readonly TakenPort[] | undefined;
   /** Whether swarmd's network namespaces exist. They outlive swarmd and its state directory. */
   readonly hasOwnNetworks?: boolean | undefined;
-  /** Of a firewall that is on. */
+  /** Set only if a firewall is active. */
   readonly firewall?: Firewall | undefined;
   readonly addresses?: readonly HostAddress[] | undefined;
 }
 
 const kibibyte = 1024;
 
-/** From what `hostFactsScript` has written, with anything in between; never throws. */
+/** Parses the output of `hostFactsScript`, ignoring unrelated lines. Never throws. */
 export function readHostFacts(output: string): HostFacts {
   const all = readFactLines(output);
   const userId = toNumber(all("user")[0]);
@@ -113,7 +113,7 @@ function readEngine(all: FindLines): Pick<HostFacts, "engineVersion" | "engineAn
   if (told === undefined || told === "forbidden") return { engineVersion: installed };
   if (told === "missing") return { engineVersion: installed, engineAnswers: false };
   const answer = all("engine-answer").join(" ");
-  // The engine's own answer has versions of its components as well.
+  // The engine's API response also contains the versions of its components.
   const answered = findVersion(/"Version":"([^"]*)","ApiVersion"/.exec(answer)?.[1] ?? answer);
   return { engineVersion: answered ?? installed, engineAnswers: answered !== undefined };
 }
@@ -147,13 +147,13 @@ function readSwarmd(all: FindLines): SwarmdFacts {
   };
 }
 
-/** A line of the journal, which begins with its time in seconds. */
+/** Parses a journal line, which starts with a Unix timestamp. */
 function readFailure(line: string | undefined): SwarmdFailure | undefined {
   const [, seconds, text] = /^(\d{1,12})(?:\.\d+)? .*?swarmd: error: (.+)/.exec(line ?? "") ?? [];
   return text === undefined ? undefined : { text, timeMs: Number(seconds) * 1000 };
 }
 
-/** A line of `df -P -k`; the name of a file system may have spaces. */
+/** Parses a line of `df -P -k`. The file system name may contain spaces. */
 function readDisk(
   line: string | undefined,
 ): Pick<HostFacts, "freeBytes" | "mountPoint" | "totalBytes"> {
@@ -161,7 +161,7 @@ function readDisk(
     /\s(\d+)\s+\d+\s+(-?\d+)\s+(?:\d+%|-)\s+(.+)$/.exec(line ?? "") ?? [];
   return {
     mountPoint,
-    // What is left for root alone counts as less than nothing.
+    // The value is negative when only the space reserved for root is left.
     freeBytes: free?.startsWith("-") ? 0 : toNumber(free, kibibyte),
     totalBytes: toNumber(total, kibibyte),
   };
@@ -176,7 +176,7 @@ function readAddresses(all: FindLines): readonly HostAddress[] | undefined {
   return toWords(all("addresses")[0])?.map((address) => ({ address }));
 }
 
-/** Of lines `NAME=value` as shells and systemd write them. */
+/** Reads a value from `NAME=value` lines in shell or systemd syntax. */
 function readSetting(lines: readonly string[], name: string): string | undefined {
   const value = lines.find((line) => line.startsWith(`${name}=`))?.slice(name.length + 1);
   return value?.replace(/^(["'])(.*)\1$/, "$2") || undefined;
@@ -189,7 +189,7 @@ function toArchitecture(machine: string | undefined, bits: string | undefined): 
   return machine || undefined;
 }
 
-/** The first thing in a text that is a version, with what it has behind its numbers. */
+/** Returns the first version number in the text, including any suffix. */
 function findVersion(text: string | undefined): string | undefined {
   return /(?:^|[\sv])(\d+\.\d+[\w.+~-]*)/.exec(text ?? "")?.[1];
 }

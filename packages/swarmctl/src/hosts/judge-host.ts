@@ -1,4 +1,4 @@
-// What is wrong with a host by its facts alone. Pure, as the facts have the host's clock.
+// Checks a host using only its facts. These functions are pure, because the facts include the host's time.
 import { formatShellLine } from "../format/shell-line.ts";
 import { type Finding, sortFindings } from "./finding.ts";
 import {
@@ -14,19 +14,19 @@ import { judgeSwarmd } from "./judge-swarmd.ts";
 
 export type { Finding, Subject } from "./finding.ts";
 
-/** Docker's first engine that swarmd works with. */
+/** The oldest Docker Engine that swarmd supports. */
 const engineVersionMin = [20, 10] as const;
 const mebibyte = 1024 * 1024;
-/** Below the first, logs and state cannot be written for long; below the second, images hardly fit. */
+/** Below the first limit, logs and state soon cannot be written. Below the second, images barely fit. */
 const freeBytesMin = 200 * mebibyte;
 const freeBytesScarce = 2048 * mebibyte;
 const memoryBytesMin = 400 * mebibyte;
-/** A node renews its certificate after 80 % of its time at the latest. */
+/** A node renews its certificate no later than 80% into its lifetime. */
 const renewedShare = 0.85;
 
 /**
- * In the order in which to mend them. Who installs an engine or swarmd himself passes over those subjects; what could not
- * be found out is no finding.
+ * Returns findings in the order in which to fix them. A caller that installs the engine or swarmd itself ignores those
+ * subjects. Facts that could not be determined produce no finding.
  */
 export function judgeHost(facts: HostFacts): readonly Finding[] {
   return sortFindings([
@@ -47,31 +47,31 @@ function judgeInstallation(facts: HostFacts): readonly Finding[] {
   const subject = "installation";
   if (architecture !== undefined && architecture !== "amd64" && architecture !== "arm64") {
     findings.push({
-      ...{ subject, weight: "blocks", what: `swarmd is not made for ${architecture}` },
-      why: "there are programs for amd64 and arm64",
-      remedy: "take another host",
+      ...{ subject, weight: "blocks", what: `swarmd does not support ${architecture}` },
+      why: "releases are available only for amd64 and arm64",
+      remedy: "use another host",
     });
   }
   if (canBeRoot === false) {
     findings.push({
-      ...{ subject, weight: "blocks", what: "this user may not install anything" },
-      why: "he is not root, and sudo asks for his password",
-      remedy: "log in as root, or as a user whom sudo asks for no password",
+      ...{ subject, weight: "blocks", what: "this user cannot install software" },
+      why: "the user is not root, and sudo requires a password",
+      remedy: "log in as root, or as a user with passwordless sudo",
     });
   }
   if (systemName !== undefined && systemdVersion === undefined) {
     findings.push({
-      ...{ subject, weight: "limits", what: "nothing starts swarmd with this host" },
-      why: "systemd is not its first process",
-      remedy: "have its own init system start 'swarmd --config-file /etc/swarmkit/swarmd.conf'",
+      ...{ subject, weight: "limits", what: "swarmd will not start at boot" },
+      why: "the init system is not systemd",
+      remedy: "configure the init system to run 'swarmd --config-file /etc/swarmkit/swarmd.conf'",
     });
   }
   if (memoryBytes !== undefined && memoryBytes < memoryBytesMin) {
     const size = Math.round(memoryBytes / mebibyte);
     findings.push({
-      ...{ subject, weight: "limits", what: `this host has ${size} MiB of memory` },
-      why: "swarmd and an engine take some 300 MiB before there is any task",
-      remedy: "give it more, or take another host",
+      ...{ subject, weight: "limits", what: `this host has only ${size} MiB of memory` },
+      why: "swarmd and Docker Engine use about 300 MiB before any task runs",
+      remedy: "add memory, or use another host",
     });
   }
   return findings;
@@ -86,8 +86,8 @@ function judgeEngine(facts: HostFacts): readonly Finding[] {
     return [
       {
         ...{ subject, weight: "blocks" },
-        what: isThere ? "the Docker engine does not answer" : "there is no Docker engine",
-        why: "without one no containers run on this node",
+        what: isThere ? "Docker Engine is not responding" : "Docker Engine is not installed",
+        why: "this node cannot run containers without it",
         remedy: isThere ? startUnit(facts, "docker") : installEngine(facts),
       },
     ];
@@ -98,8 +98,8 @@ function judgeEngine(facts: HostFacts): readonly Finding[] {
   if (engineVersion === undefined || !isOld) return [];
   return [
     {
-      ...{ subject, weight: "blocks", what: `the Docker engine is too old: ${engineVersion}` },
-      why: `swarmd needs ${engineVersionMin.join(".")} or later`,
+      ...{ subject, weight: "blocks", what: `Docker Engine is too old: ${engineVersion}` },
+      why: `swarmd requires ${engineVersionMin.join(".")} or later`,
       remedy: installEngine(facts),
     },
   ];
@@ -109,14 +109,14 @@ function judgeDisk(facts: HostFacts): readonly Finding[] {
   const { freeBytes, mountPoint = "/", stateFolder = "/var/lib" } = facts;
   if (freeBytes === undefined || freeBytes >= freeBytesScarce) return [];
   const isFull = freeBytes < freeBytesMin;
-  const left = `${Math.floor(freeBytes / mebibyte)} MiB are free`;
+  const left = `${Math.floor(freeBytes / mebibyte)} MiB free`;
   return [
     {
       subject: "disk",
       weight: isFull ? "blocks" : "limits",
-      what: `the disk of ${stateFolder} is ${isFull ? "full" : "nearly full"}: ${left}`,
-      why: "swarmd ends when it cannot write its state, and images need room",
-      remedy: `${asRoot(facts, formatShellLine(["du", "-xh", "-d", "3", mountPoint]))} | sort -h | tail -n 20   # what takes it`,
+      what: `the disk that holds ${stateFolder} is ${isFull ? "full" : "nearly full"}: ${left}`,
+      why: "swarmd exits if it cannot write its state, and images need space",
+      remedy: `${asRoot(facts, formatShellLine(["du", "-xh", "-d", "3", mountPoint]))} | sort -h | tail -n 20   # shows the largest directories`,
     },
   ];
 }
@@ -129,20 +129,21 @@ function judgeCertificate(facts: HostFacts): readonly Finding[] {
     return [
       {
         ...{ subject: "clock", weight: "blocks", what: "this host's clock is behind" },
-        why: `it is before ${formatDay(startsMs)}, when the node's certificate begins`,
+        why: `it is earlier than ${formatDay(startsMs)}, when the node's certificate becomes valid`,
         remedy: setClock(facts),
       },
     ];
   }
   const subject = "certificate";
-  const why = "a node that runs and reaches a manager has a new one long before";
+  const why =
+    "a running node that can reach a manager renews its certificate well before it expires";
   const remedy = asRoot(facts, "systemctl restart swarmd");
   if (clockMs >= endsMs) {
-    const what = `the node's certificate ended on ${formatDay(endsMs)}`;
+    const what = `the node's certificate expired on ${formatDay(endsMs)}`;
     return [{ subject, weight: "blocks", what, why, remedy }];
   }
   if (clockMs < startsMs + (endsMs - startsMs) * renewedShare) return [];
-  const what = `the node's certificate ends on ${formatDay(endsMs)}`;
+  const what = `the node's certificate expires on ${formatDay(endsMs)}`;
   return [{ subject, weight: "limits", what, why, remedy }];
 }
 
@@ -151,15 +152,15 @@ function formatDay(timeMs: number): string {
 }
 
 const portUses: ReadonlyMap<string, string> = new Map([
-  ["4242/tcp", "managers are reached by it"],
-  ["4789/udp", "networks between hosts need it"],
-  ["7946/tcp", "networks that Docker's nodes are in as well need it"],
-  ["7946/udp", "networks that Docker's nodes are in as well need it"],
-  ["51821/udp", "encrypted networks need it"],
+  ["4242/tcp", "nodes connect to managers on port 4242"],
+  ["4789/udp", "overlay networks use port 4789"],
+  ["7946/tcp", "overlay networks shared with Docker nodes use port 7946"],
+  ["7946/udp", "overlay networks shared with Docker nodes use port 7946"],
+  ["51821/udp", "encrypted networks use port 51821"],
 ]);
 
 function judgePorts(facts: HostFacts): readonly Finding[] {
-  // Without a name it may be swarmd's own, or the kernel's on its behalf.
+  // A port with an unknown owner may belong to swarmd, or to the kernel on swarmd's behalf.
   const isOurs = facts.hasIdentity !== false || facts.swarmdState === "active";
   return (facts.takenPorts ?? []).flatMap(({ port, program, protocol }) => {
     const use = portUses.get(`${port}/${protocol}`);
@@ -171,11 +172,11 @@ function judgePorts(facts: HostFacts): readonly Finding[] {
       {
         subject: "ports",
         weight: port === 4242 ? "blocks" : "limits",
-        what: `port ${port}/${protocol} is taken by ${program ?? "the kernel or another user's program"}`,
+        what: `port ${port}/${protocol} is in use by ${program ?? "the kernel or another user's program"}`,
         why: use,
         remedy: asRoot(
           facts,
-          `ss -Hlnp${protocol === "tcp" ? "t" : "u"} sport = :${port}   # end that program`,
+          `ss -Hlnp${protocol === "tcp" ? "t" : "u"} sport = :${port}   # then stop that program`,
         ),
       },
     ] satisfies readonly Finding[];
@@ -191,7 +192,7 @@ function judgeFirewall(facts: HostFacts): readonly Finding[] {
   return [
     {
       ...{ subject: "ports", weight: "limits" },
-      what: `${firewall.program} closes ${closed.join(" and ")}`,
+      what: `${firewall.program} blocks ${closed.join(" and ")}`,
       why: closed.map((port) => portUses.get(port)).join(", "),
       remedy: openPorts(facts, firewall.program, closed),
     },
@@ -201,21 +202,21 @@ function judgeFirewall(facts: HostFacts): readonly Finding[] {
 function judgeKernel(facts: HostFacts): readonly Finding[] {
   const { blockedModules = [], missingModules = [], missingPrograms = [] } = facts;
   const findings: Finding[] = [];
-  const why = "without them this node carries no networks between hosts";
+  const why = "overlay networks are unavailable on this node without them";
   if (missingPrograms.length > 0) {
     findings.push({
       ...{ subject: "kernel", weight: "limits" },
-      ...{ what: `programs are missing: ${missingPrograms.join(", ")}`, why },
+      ...{ what: `required programs are missing: ${missingPrograms.join(", ")}`, why },
       remedy: installPrograms(facts, missingPrograms),
     });
   }
   if (missingModules.length > 0) {
     findings.push({
       ...{ subject: "kernel", weight: "limits" },
-      ...{ what: `the kernel lacks modules: ${missingModules.join(", ")}`, why },
+      ...{ what: `kernel modules are missing: ${missingModules.join(", ")}`, why },
       remedy: facts.systemName?.startsWith("Ubuntu")
         ? asRoot(facts, "apt-get install --yes linux-modules-extra-$(uname -r)")
-        : "start this host with the full kernel of its distribution",
+        : "boot this host with its distribution's full kernel",
     });
   }
   if (blockedModules.length > 0) {

@@ -1,4 +1,5 @@
-// What is wrong with a host as a node of its swarm: what only its swarmd, other managers and the swarm itself know. Pure.
+// Checks a host as a swarm node, using what its swarmd, other managers and the swarm state report. These functions are
+// pure.
 import type { Node, Service } from "@swarmkit/proto/types";
 import type { NodeStatus } from "../client/node-status.ts";
 import { nameSome, nodeName } from "../format/names.ts";
@@ -8,31 +9,31 @@ import type { Finding } from "./finding.ts";
 import { setClock, showLog } from "./host-commands.ts";
 import type { HostFacts } from "./host-facts.ts";
 
-/** What a manager on this host says of the swarm. */
+/** The swarm state as reported by a manager on this host. */
 export type SwarmSight =
   | {
       readonly kind: "seen";
       readonly nodes: readonly Node[];
       readonly services: readonly Service[];
     }
-  /** It cannot say, for most managers are needed for that. */
+  /** The manager cannot answer without a quorum. */
   | { readonly kind: "leaderless" }
-  /** There is no manager here, or `denied`: this user may not ask it. */
+  /** There is no manager on this host, or (`denied`) this user may not query it. */
   | { readonly kind: "unseen" | "denied" };
 
 export interface NodeSight {
   readonly facts: HostFacts;
   readonly status: NodeStatus;
-  /** Other managers, by address. */
+  /** The probe results of other managers, by address. */
   readonly managers: ReadonlyMap<string, ManagerSight>;
   readonly swarm: SwarmSight;
-  /** This host's clock when it had looked at them. */
+  /** This host's time when the probes finished. */
   readonly nowMs: number;
 }
 
-/** Who is this far off has wrong times in all that he reads. */
+/** A larger clock skew makes every displayed time misleading. */
 const skewMsMax = 30_000;
-/** Certificates are dated back by an hour: whose clock is further behind takes none. */
+/** Certificates are backdated by an hour, so a host whose clock is further behind rejects new ones. */
 const skewMsFatal = 50 * 60_000;
 
 export function judgeNode(sight: NodeSight): readonly Finding[] {
@@ -52,7 +53,7 @@ function judgeClock({ facts, managers, nowMs }: NodeSight): readonly Finding[] {
       ? [{ address, skewMs: nowMs - manager.clockMs }]
       : [],
   );
-  // One of several may be wrong itself.
+  // Require a majority, because a single manager's clock may be the wrong one.
   const wrong = skews.filter(({ skewMs }) => Math.abs(skewMs) > skewMsMax);
   const [first] = wrong;
   if (first === undefined || wrong.length * 2 <= skews.length) return [];
@@ -62,8 +63,8 @@ function judgeClock({ facts, managers, nowMs }: NodeSight): readonly Finding[] {
     {
       subject: "clock",
       weight: Math.abs(first.skewMs) > skewMsFatal ? "blocks" : "limits",
-      what: `this host's clock is ${seconds} s ${side} that of manager ${first.address}`,
-      why: "certificates hold from one time to another, and hosts have to agree on it",
+      what: `this host's clock is ${seconds} s ${side} the clock of manager ${first.address}`,
+      why: "certificates are valid for a fixed period, so hosts must agree on the time",
       remedy: setClock(facts),
     },
   ];
@@ -79,28 +80,32 @@ function judgeSession({ facts, managers, status, swarm }: NodeSight): readonly F
     if (!isAnyReached) return [];
     return [
       {
-        ...{ subject, weight: "blocks", what: "this node waits to be let into the swarm" },
-        why: "it has joined without a token, and nobody has accepted it",
+        ...{
+          subject,
+          weight: "blocks",
+          what: "this node is waiting for approval to join the swarm",
+        },
+        why: "it joined without a token and has not been accepted yet",
         remedy: `swarmctl node ls; swarmctl node accept ID   # on a manager (${hosts})`,
       },
     ];
   }
   const isWorker = status.state === "worker";
-  // These are told of as the reason.
+  // These causes are reported as findings of their own.
   const hasReason = isWorker ? !isAnyReached : swarm.kind === "leaderless";
   if (status.isRegistered !== false || hasReason) return [];
   return [
     {
-      ...{ subject, weight: "blocks", what: "no manager has a session with this node" },
-      why: "for the swarm it is DOWN, or soon will be, and its tasks start elsewhere",
+      ...{ subject, weight: "blocks", what: "this node has no session with a manager" },
+      why: "the swarm has marked it DOWN, or soon will, and reschedules its tasks on other nodes",
       remedy: isWorker
-        ? `swarmctl doctor   # on a manager (${hosts}), which may have no leader`
+        ? `swarmctl doctor   # on a manager (${hosts}), as there may be no leader`
         : showLog(facts),
     },
   ];
 }
 
-/** A manager that others do not reach is told of by the swarm, too, but a worker has only this. */
+/** The swarm state also reports unreachable managers, but a worker has only these probes. */
 function judgeReach({ managers, status, swarm }: NodeSight): readonly Finding[] {
   const silent = [...managers].flatMap(([address, manager]) =>
     manager.isReached ? [] : [{ address, why: manager.why }],
@@ -113,10 +118,10 @@ function judgeReach({ managers, status, swarm }: NodeSight): readonly Finding[] 
       subject: isCutOff ? "node" : "managers",
       weight: isCutOff ? "blocks" : "limits",
       what: isCutOff
-        ? `this node reaches no manager: ${nameSome(silent.map(({ address }) => address))}`
-        : `managers are not reached: ${nameSome(silent.map(({ address }) => address))}`,
+        ? `this node cannot reach any manager: ${nameSome(silent.map(({ address }) => address))}`
+        : `some managers are unreachable: ${nameSome(silent.map(({ address }) => address))}`,
       why: first.why,
-      remedy: `swarmctl doctor   # there; if all is well there, a firewall closes TCP port ${portOf(first.address)}`,
+      remedy: `swarmctl doctor   # on that manager; if it is healthy, a firewall is blocking TCP port ${portOf(first.address)}`,
     },
   ];
 }
@@ -127,9 +132,9 @@ function portOf(address: string): string {
 
 const lostQuorum: Finding = {
   ...{ subject: "managers", weight: "blocks", what: "the managers have no leader" },
-  why: "more than half of them have to be up, and reach each other",
+  why: "a majority of managers must be running and able to reach each other",
   remedy:
-    "start swarmd on the other managers; if they are gone for good, see 'Recover from quorum loss' in docs/how-to/recover-quorum.md",
+    "start swarmd on the other managers; if they are permanently lost, see 'Recover from quorum loss' in docs/how-to/recover-quorum.md",
 };
 
 function judgeSwarm(
@@ -154,10 +159,10 @@ function judgeSwarm(
   ];
 }
 
-/** What stands before the colon is what is wrong. */
+/** The text before the colon is the problem, and the rest is its cause. */
 function splitReason(text: string): Pick<Finding, "what" | "why"> {
   const index = text.indexOf(": ");
-  if (index < 0) return { what: text, why: "swarmctl network doctor has found it" };
+  if (index < 0) return { what: text, why: "reported by swarmctl network doctor" };
   return { what: text.slice(0, index), why: text.slice(index + 2) };
 }
 
@@ -169,7 +174,9 @@ function judgeAvailability(node: Node): readonly Finding[] {
     {
       ...{ subject: "node", weight: "note" },
       what: isDrained ? "this node is drained" : "this node is paused",
-      why: isDrained ? "somebody wants no tasks on it" : "somebody wants no new tasks on it",
+      why: isDrained
+        ? "its availability is drain, so it runs no tasks"
+        : "its availability is pause, so it gets no new tasks",
       remedy: `swarmctl node activate ${nodeName(node)}`,
     },
   ];
@@ -182,16 +189,16 @@ function judgeManagers(nodes: readonly Node[]): readonly Finding[] {
   const findings = lost.map((node): Finding => {
     const name = nodeName(node);
     return {
-      ...{ subject, weight: "limits", what: `manager ${name} is not reached` },
-      why: `of ${managers.length} managers ${Math.ceil(managers.length / 2) - 1} may be lost before nothing can be changed any more`,
-      remedy: `swarmctl node demote ${name}   # if it is gone for good; else start swarmd there`,
+      ...{ subject, weight: "limits", what: `manager ${name} is unreachable` },
+      why: `a swarm with ${managers.length} managers can lose ${Math.ceil(managers.length / 2) - 1} and still keep its quorum`,
+      remedy: `swarmctl node demote ${name}   # if it is permanently lost; otherwise start swarmd on it`,
     };
   });
   if (lost.length > 0 || managers.length % 2 === 1 || managers.length === 0) return findings;
   return [
     {
       ...{ subject, weight: "note", what: `there are ${managers.length} managers` },
-      why: "an even number bears no more losses than one less",
+      why: "an even number of managers tolerates no more failures than one manager fewer",
       remedy: "swarmctl node promote NAME   # or demote one",
     },
   ];

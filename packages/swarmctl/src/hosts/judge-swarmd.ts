@@ -3,38 +3,38 @@ import { asRoot, showLog, startUnit } from "./host-commands.ts";
 import type { HostFacts } from "./host-facts.ts";
 
 const subject = "swarmd";
-const installPackage = "install the package of swarmkit that the other hosts have";
-/** systemd starts a unit that failed again sooner than that. */
+const installPackage = "install the same swarmkit package as on the other hosts";
+/** systemd restarts a failed unit within this time. */
 const restartMsMax = 60_000;
 
-/** Whether it is there and runs; if not, why it ended. */
+/** Checks that swarmd is installed and running, and reports why it exited if it is not. */
 export function judgeSwarmd(facts: HostFacts): readonly Finding[] {
   const { swarmdFailure, swarmdState, swarmdVersion } = facts;
   if (swarmdState === "active") return judgeBoot(facts);
   if (swarmdVersion === undefined) {
-    const why = "it is what makes a host a node";
+    const why = "a host needs swarmd to be a node";
     return [blocking("swarmd is not installed", why, installPackage)];
   }
-  const what = "swarmd does not run";
+  const what = "swarmd is not running";
   if (swarmdState === "missing") {
-    return [blocking(what, "systemd has no unit for it", installPackage)];
+    return [blocking(what, "its systemd unit is missing", installPackage)];
   }
   if (swarmdState === "failed" || hasJustFailed(facts)) {
     if (swarmdFailure === undefined) {
-      return [blocking(what, "it ended with an error, which its log has", showLog(facts))];
+      return [blocking(what, "it exited with an error; see its log", showLog(facts))];
     }
-    const remedy = asRoot(facts, "systemctl restart swarmd   # once that is put right");
+    const remedy = asRoot(facts, "systemctl restart swarmd   # after fixing the error");
     return [blocking(what, swarmdFailure.text, remedy)];
   }
   if (swarmdState === "activating") {
-    const why = "it has just started, or it ends and is started again and again";
+    const why = "it has just started, or it is in a crash loop";
     const remedy = showLog(facts);
     return [{ subject, weight: "limits", what: "swarmd is not ready yet", why, remedy }];
   }
-  return [blocking(what, "nobody has started it", startUnit(facts, "swarmd"))];
+  return [blocking(what, "it has not been started", startUnit(facts, "swarmd"))];
 }
 
-/** So that it may be between two starts. */
+/** Whether swarmd failed so recently that it may be between restarts. */
 export function hasJustFailed({ clockMs, swarmdFailure, swarmdState }: HostFacts): boolean {
   if (clockMs === undefined || swarmdFailure === undefined) return false;
   return swarmdState !== "inactive" && clockMs - swarmdFailure.timeMs < restartMsMax;
@@ -44,8 +44,8 @@ function judgeBoot(facts: HostFacts): readonly Finding[] {
   if (facts.swarmdStartsAtBoot !== false) return [];
   return [
     {
-      ...{ subject, weight: "limits", what: "swarmd does not start with this host" },
-      why: "its unit is not enabled",
+      ...{ subject, weight: "limits", what: "swarmd will not start at boot" },
+      why: "its systemd unit is not enabled",
       remedy: asRoot(facts, "systemctl enable swarmd"),
     },
   ];

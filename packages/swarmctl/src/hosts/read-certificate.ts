@@ -1,16 +1,16 @@
 import { X509Certificate } from "node:crypto";
 
-/** Who a node is by its certificate. */
+/** A node's identity, as stated in its certificate. */
 export interface HostCertificate {
   readonly nodeId: string;
-  /** Undefined where a certificate authority of others has left it out. */
+  /** Undefined if an external CA omitted it. */
   readonly swarmId?: string | undefined;
   readonly role: "manager" | "worker";
   readonly startsMs: number;
   readonly endsMs: number;
 }
 
-/** The first of a file of PEM; undefined for what is none of a node. */
+/** Parses the first certificate of a PEM file. Returns undefined if it is not a node certificate. */
 export function readCertificate(lines: readonly string[]): HostCertificate | undefined {
   if (lines.length === 0) return undefined;
   try {

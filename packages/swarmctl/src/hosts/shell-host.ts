@@ -1,10 +1,10 @@
-// This host through its own shell, and managers as it reaches them.
+// Runs scripts in the local host's shell, and probes managers from this host.
 import { spawn } from "node:child_process";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { CliError } from "../errors.ts";
 import type { ManagerSight, ThisHost } from "../world.ts";
 
-/** A host that is this slow says enough by what it has said until then. */
+/** After this timeout, the script's partial output is used. */
 const scriptMsMax = 60_000;
 const outputBytesMax = 4 * 1024 * 1024;
 const managerMsMax = 5000;
@@ -12,7 +12,7 @@ const managerMsMax = 5000;
 export class ShellHost implements ThisHost {
   readonly #signal: AbortSignal;
 
-  /** `signal` gives up what is under way. */
+  /** `signal` aborts any running script. */
   constructor(signal: AbortSignal) {
     this.#signal = signal;
   }
@@ -31,18 +31,21 @@ export class ShellHost implements ThisHost {
         if (output.length > outputBytesMax) child.kill();
       });
       child.once("error", (error) => reject(noShell(error)));
-      // What it has started and left behind may keep the output open.
+      // Do not wait for stdout to close, because a leftover child process may keep it open.
       child.once("exit", () => setImmediate(resolve, output));
       child.once("close", () => resolve(output));
-      // It may end before it has read all.
+      // The shell may exit before it has read the whole script.
       child.stdin.on("error", () => undefined);
       child.stdin.end(script);
     });
   }
 
-  /** Managers take a stranger's call, and the head of any answer has the time. Nothing that they say is trusted. */
+  /**
+   * Managers accept an unauthenticated request, and any response has a Date header. Nothing in the response is trusted.
+   */
   async lookAtManager(address: string): Promise<ManagerSight> {
-    if (!URL.canParse(`https://${address}`)) return { isReached: false, why: "it is no address" };
+    if (!URL.canParse(`https://${address}`))
+      return { isReached: false, why: "the address is invalid" };
     return await new Promise((resolve) => {
       const session = openSession(address);
       const finish = (sight: ManagerSight): void => {
@@ -51,7 +54,7 @@ export class ShellHost implements ThisHost {
         resolve(sight);
       };
       const timer = setTimeout(() => {
-        finish({ isReached: false, why: `no answer within ${managerMsMax / 1000} s` });
+        finish({ isReached: false, why: `no response within ${managerMsMax / 1000} s` });
       }, managerMsMax);
       let hasSpoken = false;
       session.once("remoteSettings", () => {
@@ -60,9 +63,9 @@ export class ShellHost implements ThisHost {
       const fail = (why: string): void =>
         finish(hasSpoken ? { isReached: true } : { isReached: false, why });
       session.on("error", (error) => fail(error.message));
-      session.once("close", () => fail("it ended the connection"));
+      session.once("close", () => fail("it closed the connection"));
       const request = session.request(strangersCall);
-      // A call that never began says so, and its cause says why.
+      // If the request never started, the underlying reason is in `cause`.
       request.on("error", ({ cause, message }) => {
         fail(cause instanceof Error ? cause.message : message);
       });
@@ -75,7 +78,7 @@ export class ShellHost implements ThisHost {
   }
 }
 
-/** The one call that machines make that have no certificate yet. */
+/** The RPC that a machine without a certificate calls. */
 const strangersCall = {
   ":method": "POST",
   ":path": "/docker.swarmkit.v1.CA/GetRootCACertificate",
@@ -87,16 +90,16 @@ function openSession(address: string): ClientHttp2Session {
   return connect(`https://${address}`, {
     rejectUnauthorized: false,
     servername: "swarm-manager",
-    // Nothing is verified, and parsing Node's own list takes milliseconds.
+    // Nothing is verified, so skip the milliseconds that parsing Node's CA list takes.
     ca: [],
   });
 }
 
 function noShell(error: Error): CliError {
   const parts = {
-    what: "cannot look at this host",
-    why: `its shell does not start (${error.message})`,
-    remedy: "have a program 'sh' in $PATH",
+    what: "cannot check this host",
+    why: `the shell failed to start (${error.message})`,
+    remedy: "make sure that 'sh' is in $PATH",
   };
   return new CliError("failed", parts, { cause: error });
 }

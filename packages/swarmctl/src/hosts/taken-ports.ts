@@ -1,14 +1,14 @@
-// Ports of a host that are in use, from the kernel's own tables: `ss` is not on every host.
+// Finds the ports in use on a host from the kernel's tables in /proc, because not every host has `ss`.
 import type { FindLines } from "./fact-lines.ts";
 
 export interface TakenPort {
   readonly port: number;
   readonly protocol: "tcp" | "udp";
-  /** Undefined for what the kernel has itself, and for what only root could see. */
+  /** Undefined if the kernel owns the socket, or if only root could see its owner. */
   readonly program?: string | undefined;
 }
 
-/** Each port once, in order. */
+/** Returns the ports sorted and without duplicates. */
 export function readTakenPorts(all: FindLines): readonly TakenPort[] {
   const owners = new Map(
     all("owner").flatMap((line) => {

@@ -7,7 +7,9 @@ import { explainSshEnd } from "./explain-ssh.ts";
 import type { Tunnel } from "./open-tunnel.ts";
 import { describeTarget } from "./target.ts";
 
-/** A client of the manager behind a tunnel, which ends with it. Throws CliError when ssh does not get there. */
+/**
+ * Creates a client for the manager behind a tunnel. Closing the client closes the tunnel. Throws CliError if ssh fails.
+ */
 export async function connectOverSsh(
   tunnel: Tunnel,
   options: Omit<ConnectOptions, "place">,
@@ -20,7 +22,7 @@ export async function connectOverSsh(
   }
   const explain = async (error: CliError): Promise<CliError> => {
     if (error.kind !== "unavailable") return error;
-    // The local socket is ssh's own: without ssh nobody listens.
+    // ssh owns the local socket, so a refused connection means that ssh has exited.
     if (error.background !== "ECONNREFUSED") return await explainRefusal(tunnel);
     options.onLost();
     tunnel.close();
@@ -35,7 +37,7 @@ export async function connectOverSsh(
   return { ...client, close };
 }
 
-/** A passphrase may take its time, and ssh has limits of its own. */
+/** There is no timeout here: the user may be typing a passphrase, and ssh has its own timeouts. */
 async function untilOpen(tunnel: Tunnel, signal: AbortSignal): Promise<void> {
   const { promise, reject } = Promise.withResolvers<never>();
   const interrupt = (): void => reject(interrupted(tunnel));
@@ -49,15 +51,15 @@ async function untilOpen(tunnel: Tunnel, signal: AbortSignal): Promise<void> {
 function interrupted({ place }: Tunnel): CliError {
   return new CliError("interrupted", {
     what: "interrupted",
-    why: `ssh was on its way to ${describeTarget(place.ssh)}, and nothing was asked of the manager`,
-    remedy: "run it again",
+    why: `ssh was still connecting to ${describeTarget(place.ssh)}, so no request was sent to the manager`,
+    remedy: "run the command again",
   });
 }
 
 function connectionEnded({ place }: Tunnel): CliError {
   return new CliError("unavailable", {
     what: `cannot reach swarmd on ${describeTarget(place.ssh)}`,
-    why: "the connection by ssh has ended",
+    why: "the ssh connection was closed",
     remedy: "try again",
   });
 }

@@ -5,10 +5,14 @@ const denied = "srw-rw---- 1 root swarm 0 Dec  1 10:00 /run/s.sock\nheard\ndone\
 const place = { socketPath: "/run/s.sock", ssh: { host: "manager", user: "me" } };
 
 test.each([
-  ["missing\nls: cannot access\ndone\n", "missing", "there is no such socket; is swarmd running"],
-  [denied, "denied", "join it there: sudo usermod -aG swarm me"],
-  [denied.replace("swarm", "root"), "denied", "start swarmd there with --control-socket-group"],
-  ["done\n", "silent", "nobody listens there"],
+  ["missing\nls: cannot access\ndone\n", "missing", "the socket does not exist; start swarmd"],
+  [denied, "denied", "to the group on that host: sudo usermod -aG swarm me"],
+  [
+    denied.replace("swarm", "root"),
+    "denied",
+    "start swarmd on that host with --control-socket-group",
+  ],
+  ["done\n", "silent", "nothing is listening on the socket"],
   ["heard\ndone\n", "heard", "set 'AllowStreamLocalForwarding yes'"],
   ["This account is for forwarding only.\n", "unknown", "see with 'ssh -l me manager' whether"],
 ])("what the host says of its socket, %j, means %s", (output, state, line) => {

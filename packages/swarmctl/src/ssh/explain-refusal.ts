@@ -1,4 +1,4 @@
-// ssh is there, but swarmd's socket on the other host is not: why, as far as that host says it.
+// Diagnoses why swarmd's socket on a remote host is unreachable although ssh has connected.
 import { execFile } from "node:child_process";
 import { basename } from "node:path";
 import { noManager } from "../client/call-errors.ts";
@@ -10,13 +10,13 @@ import { toRemoteCommand } from "./remote-command.ts";
 import { commandOptions, toOptionArguments } from "./ssh-options.ts";
 import { describeTarget, sshArguments } from "./target.ts";
 
-/** A host that answered a moment ago. */
+/** Short, because the host responded a moment ago. */
 const askTimeoutMs = 15_000;
 
-/** What the socket is to the user there. */
+/** The state of the socket, as seen by the remote user. */
 export type SocketState = "missing" | "denied" | "silent" | "heard" | "unknown";
 
-/** Why nobody has answered behind the tunnel. */
+/** Explains why a connection through the tunnel failed. */
 export async function explainRefusal(tunnel: Tunnel): Promise<CliError> {
   const { place } = tunnel;
   const name = `${place.socketPath} on ${describeTarget(place.ssh)}`;
@@ -27,7 +27,7 @@ export async function explainRefusal(tunnel: Tunnel): Promise<CliError> {
   return explainSocket(answer, place);
 }
 
-/** `group` is the one whose members may use the socket. */
+/** `group` is the group that may use the socket. */
 export function explainSocket(
   { state, group }: { readonly state: SocketState; readonly group: string },
   { socketPath, ssh }: FarPlace,
@@ -35,28 +35,27 @@ export function explainSocket(
   const command = describeSshCommand(ssh);
   const parts = {
     missing: {
-      why: "there is no such socket",
-      remedy:
-        "is swarmd running there? start it, or name its socket as in ssh://HOST/run/swarmd.sock",
+      why: "the socket does not exist",
+      remedy: "start swarmd on that host, or specify its socket, as in ssh://HOST/run/swarmd.sock",
     },
     denied: {
-      why: `only its owner and the group ${group} may use it`,
+      why: `only the socket's owner and the group ${group} may use it`,
       remedy:
         group === "root"
-          ? "log in as root, or start swarmd there with --control-socket-group"
-          : `log in as root, or have your user join it there: sudo usermod -aG ${group} ${ssh.user ?? "USER"}`,
+          ? "log in as root, or start swarmd on that host with --control-socket-group"
+          : `log in as root, or add your user to the group on that host: sudo usermod -aG ${group} ${ssh.user ?? "USER"}`,
     },
     silent: {
-      why: "nobody listens there",
-      remedy: "is swarmd running there? start it, then try again",
+      why: "nothing is listening on the socket",
+      remedy: "start swarmd on that host, then try again",
     },
     heard: {
-      why: "sshd there does not let you forward to sockets",
-      remedy: `set 'AllowStreamLocalForwarding yes' in its sshd_config, or run swarmctl there, with '${command}'`,
+      why: "sshd on that host does not allow forwarding to Unix sockets",
+      remedy: `set 'AllowStreamLocalForwarding yes' in its sshd_config, or log in with '${command}' and run swarmctl there`,
     },
     unknown: {
-      why: "nobody answers there",
-      remedy: `see with '${command}' whether swarmd runs, and whether you may use its socket`,
+      why: "the socket does not respond",
+      remedy: `log in with '${command}', and check that swarmd is running and that you may use its socket`,
     },
   }[state];
   const kind = state === "denied" || state === "heard" ? "auth" : "unavailable";
@@ -64,12 +63,12 @@ export function explainSocket(
   return new CliError(kind, { what, ...parts });
 }
 
-/** Asks the host itself, which needs another login: the user is not asked anything for it. */
+/** Inspects the socket on the host. This needs a second ssh login, which never prompts the user. */
 async function askForSocket({ ssh, socketPath }: FarPlace): Promise<ReturnType<typeof readAnswer>> {
   const tests = [
     `test -e ${socketPath} || echo missing`,
     `test -w ${socketPath} || ls -ld ${socketPath}`,
-    // The kernel has the path as swarmd gave it, which may lead through a link.
+    // Match only the file name: the kernel lists the path that swarmd bound, which may go through a symlink.
     `grep -q "/${basename(socketPath)}$" /proc/net/unix && echo heard`,
     "echo done",
   ];
@@ -81,7 +80,7 @@ async function askForSocket({ ssh, socketPath }: FarPlace): Promise<ReturnType<t
   return readAnswer(await promise);
 }
 
-/** From what the tests have printed. */
+/** Parses the output of the socket checks. */
 export function readAnswer(answer: string): {
   readonly state: SocketState;
   readonly group: string;

@@ -6,27 +6,27 @@ const target = { host: "manager", user: "me", port: 2222 };
 test.each([
   [
     "ssh: Could not resolve hostname manager: Name or service not known\r\n",
-    "no host has that name",
+    "the hostname cannot be resolved",
   ],
   [
     "ssh: connect to host manager port 2222: Connection refused\r\n",
-    "no sshd answers at that port",
+    "sshd is not listening on that port",
   ],
-  ["ssh: connect to host manager port 2222: Connection timed out\r\n", "the host does not answer"],
+  ["ssh: connect to host manager port 2222: Connection timed out\r\n", "the host does not respond"],
   [
     "me@manager: Permission denied (publickey).\r\n",
     "see whether 'ssh -p 2222 -l me manager' lets",
   ],
-  ["Host key verification failed.\r\n", "ssh does not know its host key"],
+  ["Host key verification failed.\r\n", "its host key is unknown to ssh"],
   [
     "@ WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED! @\r\nHost key verification failed.\r\n",
     "'ssh-keygen -R manager' forgets the old key",
   ],
-  ["ssh: not found\n", "there is no ssh on this machine"],
+  ["ssh: not found\n", "ssh is not installed on this machine"],
   ["Bad configuration option: x\r\n", "Bad configuration option: x; see whether 'ssh -p 2222"],
-  ["", "ssh has ended without a word"],
+  ["", "ssh exited without a message"],
 ])("%j is told in our words", (log, line) => {
   const { message } = explainSshEnd(log, target);
-  expect(message).toContain("cannot reach me@manager:2222 by ssh: ");
+  expect(message).toContain("cannot reach me@manager:2222 over ssh: ");
   expect(message).toContain(line);
 });

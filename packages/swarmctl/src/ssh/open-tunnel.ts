@@ -1,5 +1,6 @@
-// ssh leads local sockets to those of a manager's swarmd. One ssh does for all of them, so that its user is asked once,
-// and the other host needs no program for it. Commands start it before all else: this file loads nothing that is slow.
+// Forwards local sockets to a manager's swarmd with ssh. A single ssh process forwards all of them, so the user is
+// prompted only once and the remote host needs no extra program. Commands start the tunnel first, so this file imports
+// nothing slow.
 import type { ChildProcess } from "node:child_process";
 import { existsSync, type FSWatcher, readFileSync, watch } from "node:fs";
 import { join } from "node:path";
@@ -7,13 +8,14 @@ import type { ManagerPlace } from "./manager-place.ts";
 import { createSocketDirectory, toOptionArguments, unattendedOptions } from "./ssh-options.ts";
 import { type SshTarget, sshArguments } from "./target.ts";
 
-/** A manager on another host. */
+/** A manager on a remote host. */
 export type FarPlace = ManagerPlace & { readonly ssh: SshTarget };
 
 /**
- * Its standard input ends with swarmctl, however that ends, and then nothing is left behind. Its standard output ends with
- * ssh. Ctrl-C is swarmctl's to hear, which ends in order; a signal that ends them all together leaves it to tidy up. An ssh that has left its sockets to a shared connection of the
- * user's (ControlMaster) has ended by itself, and they are taken back there.
+ * Runs ssh and cleans up after it. The script's stdin closes when swarmctl exits for any reason, and it then removes
+ * everything. Its stdout closes when ssh exits. It ignores Ctrl-C, so that swarmctl can shut down gracefully, and it
+ * still cleans up after a signal to the whole process group. If ssh handed the forwards to the user's shared connection
+ * (ControlMaster) and exited, they are canceled there.
  */
 const script = `trap "" HUP INT QUIT
 trap : TERM
@@ -27,22 +29,22 @@ kill $! 2>&1 || ssh -O cancel "$@" 2>&1
 wait
 rm -rf "$folder"`;
 
-/** Beside a control socket swarmd has these. */
+/** Suffixes of the sockets that swarmd creates next to its control socket. */
 const besides = [".status", ".node"];
 
 export interface Tunnel {
   readonly place: FarPlace;
-  /** Leads to the control socket; those beside it are beside this one. */
+  /** The local end of the control socket. The other sockets are forwarded next to it, with the same suffixes. */
   readonly socketPath: string;
-  /** Whether the sockets are there: false when ssh has ended before. */
+  /** Resolves to true when the sockets exist, or to false if ssh exits first. */
   readonly isOpen: Promise<boolean>;
-  /** What ssh has written so far. */
+  /** Returns ssh's log so far. */
   readLog(): string;
   close(): void;
 }
 
 export interface TunnelOptions {
-  /** Whether ssh may ask the user for a passphrase and the like. */
+  /** Whether ssh may prompt the user, for example for a passphrase. */
   readonly mayAsk: boolean;
 }
 
@@ -51,7 +53,7 @@ export function openTunnel(place: FarPlace, { mayAsk }: TunnelOptions): Tunnel {
   const socketPath = join(folder, "swarmd.sock");
   const marker = join(folder, "ready");
   const forwards = ["", ...besides].map((end) => `${socketPath}${end}:${place.socketPath}${end}`);
-  // ssh makes the sockets one after the other: when this one is there, the others take connections.
+  // ssh creates the sockets in order, so the others accept connections once this one exists.
   forwards.push(`${marker}:${place.socketPath}`);
   const settings = [
     ...unattendedOptions,
@@ -68,7 +70,8 @@ export function openTunnel(place: FarPlace, { mayAsk }: TunnelOptions): Tunnel {
     ...sshArguments(place.ssh),
   ];
   const watcher = watch(folder);
-  // At once, yet only where ssh is needed: it takes as long to load as a short command's own modules.
+  // Loaded synchronously but only when ssh is needed, because it takes as long to load as a short command's own
+  // modules.
   const { spawn } = process.getBuiltinModule("node:child_process");
   const child = spawn("/bin/sh", ["-c", script, "swarmctl", folder, ...words], {
     stdio: ["pipe", "pipe", "inherit"],

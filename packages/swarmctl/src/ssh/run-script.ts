@@ -1,4 +1,4 @@
-// Runs scripts on other hosts by the system's ssh, with the user's own configuration.
+// Runs scripts on remote hosts with the system's ssh and the user's ssh configuration.
 import { spawn } from "node:child_process";
 import { toRemoteCommand } from "./remote-command.ts";
 import { SharedConnections } from "./shared-connections.ts";
@@ -6,15 +6,15 @@ import { commandOptions, toOptionArguments } from "./ssh-options.ts";
 import { type SshTarget, sshArguments } from "./target.ts";
 
 export interface SshAnswer {
-  /** 255 when ssh itself has failed, by its own convention. */
+  /** By ssh's convention, 255 means that ssh itself failed. */
   readonly exitCode: number;
   readonly output: string;
-  /** What was written to standard error, its end only. */
+  /** The tail of standard error. */
   readonly errors: string;
 }
 
 export interface HostScript {
-  /** For `sh`. Lists of processes show it: it has no secrets. */
+  /** A script for `sh`. It is visible in process lists, so it must not contain secrets. */
   readonly script: string;
   readonly input?: Uint8Array | undefined;
 }
@@ -26,7 +26,7 @@ const errorsCharactersMax = 4000;
 
 const connections = new SharedConnections();
 
-/** Runs it as root where that needs no password. A failure of ssh or of the script is in the answer. */
+/** Runs a script, as root if that needs no password. Failures of ssh or the script are returned, not thrown. */
 export async function runScript(
   target: SshTarget,
   { script, input }: HostScript,
@@ -46,7 +46,7 @@ export async function runScript(
   child.stderr.setEncoding("utf8").on("data", (text: string) => {
     errors = (errors + text).slice(-errorsCharactersMax);
   });
-  // A host that goes away while it is written to is told by the exit code.
+  // If the host disconnects during the write, the exit code reports it.
   child.stdin.on("error", () => undefined);
   child.stdin.end(input);
   return await new Promise((resolve) => {

@@ -1,22 +1,23 @@
-// One ssh connection per host for all scripts of a command: firewalls such as `ufw limit` refuse the sixth in 30 s.
+// All scripts of a command share one ssh connection per host, because firewalls such as `ufw limit` reject the sixth
+// connection within 30 s.
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { createSocketDirectory, toOptionArguments, unattendedOptions } from "./ssh-options.ts";
 import { describeTarget, type SshTarget, sshArguments } from "./target.ts";
 
-/** Its standard input ends when swarmctl exits, even by SIGKILL. */
+/** The script's stdin closes when swarmctl exits, even on SIGKILL. */
 const cleanUpScript = `cat
 for socket in "$1"/*; do ssh -F /dev/null -S "$socket" -O exit host; done
 rm -rf "$1"`;
 
-/** Closes an idle connection if the clean-up was killed as well. */
+/** Closes an idle connection in case the cleanup script was killed too. */
 const idleSecondsMax = 1800;
 
 export class SharedConnections {
   readonly #options = new Map<string, Promise<readonly string[]>>();
   #directory: string | undefined;
 
-  /** The ssh options that share the connection to `target`. The first ssh that has them opens it. */
+  /** Returns the ssh options for sharing the connection to `target`. The first ssh that uses them opens it. */
   optionsFor(target: SshTarget): Promise<readonly string[]> {
     const key = describeTarget(target);
     const options = this.#options.get(key) ?? this.#choose(target, this.#options.size);
@@ -25,7 +26,7 @@ export class SharedConnections {
   }
 
   async #choose(target: SshTarget, index: number): Promise<readonly string[]> {
-    // It may be the only way in, as on hosts that ask for a second factor.
+    // The user's own connection may be the only way in, for example on hosts that require a second factor.
     if (await hasUserConnection(target)) return [];
     this.#directory ??= createDirectory();
     const path = join(this.#directory, String(index));
@@ -33,7 +34,7 @@ export class SharedConnections {
   }
 }
 
-/** Whether a shared connection of the user's own is open. Does not contact the host. */
+/** Whether the user already has a shared connection open. Does not contact the host. */
 function hasUserConnection(target: SshTarget): Promise<boolean> {
   const words = ["-O", "check", ...toOptionArguments(unattendedOptions), ...sshArguments(target)];
   return new Promise((resolve) => {

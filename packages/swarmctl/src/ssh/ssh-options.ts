@@ -1,9 +1,11 @@
-// What every ssh that swarmctl starts has in common. Commands load this file before all else: it imports nothing slow.
+// Options common to every ssh that swarmctl starts. Commands load this file first, so it imports nothing slow.
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** Overrides what ~/.ssh/config may say for interactive logins. Clients before OpenSSH 8.7 do not know all of these. */
+/**
+ * Overrides settings that ~/.ssh/config may have for interactive logins. OpenSSH before 8.7 does not know all of them.
+ */
 export const unattendedOptions: readonly string[] = [
   "IgnoreUnknown=*",
   "RemoteCommand=none",
@@ -11,11 +13,11 @@ export const unattendedOptions: readonly string[] = [
   "ForkAfterAuthentication=no",
   "PermitLocalCommand=no",
   "ForwardX11=no",
-  // With QUIET there is no reason to show when ssh fails.
+  // With QUIET, ssh would log no reason for a failure.
   "LogLevel=INFO",
 ];
 
-/** For an ssh that runs a command: it forwards nothing, and asks no questions. */
+/** Options for running a remote command: no forwarding and no prompts. */
 export const commandOptions: readonly string[] = [
   ...unattendedOptions,
   "SessionType=default",
@@ -30,9 +32,9 @@ export function toOptionArguments(options: readonly string[]): readonly string[]
   return options.flatMap((option) => ["-o", option]);
 }
 
-/** Creates a directory for sockets that only this user can enter. */
+/** Creates a directory for sockets that only this user can access. */
 export function createSocketDirectory(): string {
-  // A socket's path has at most 103 bytes on macOS, and ssh gives `%`, `:`, `$` and spaces a meaning.
+  // Socket paths are limited to 103 bytes on macOS, and ssh treats `%`, `:`, `$` and spaces specially.
   const parent = /^\/[\w./+-]{1,63}$/.test(tmpdir()) ? tmpdir() : "/tmp";
   return mkdtempSync(join(parent, "swarmctl-"));
 }

@@ -1,12 +1,12 @@
-// ssh takes longer than all the rest of a short command. Where it is clear from the first words that it is needed, it
-// starts before the command's own modules are loaded. What is decided here is a guess: the command line is read later.
+// Connecting with ssh takes longer than the rest of a short command. If the first arguments show that ssh is needed, it
+// is started before the command's modules are loaded. This is only a guess: the command line is parsed properly later.
 
 import type { ContextStore } from "../contexts/context-store.ts";
 import { findPlace, type PlaceFlags } from "../contexts/find-place.ts";
 import { parseManagerPlace } from "./manager-place.ts";
 import { openTunnel, type Tunnel } from "./open-tunnel.ts";
 
-/** Flags before the command that say which manager is meant, or that have a value. */
+/** Global flags that select the manager, or that take a value. */
 const placeFlags: Readonly<Record<string, keyof PlaceFlags | "timeout">> = {
   "--host": "host",
   "-H": "host",
@@ -16,11 +16,11 @@ const placeFlags: Readonly<Record<string, keyof PlaceFlags | "timeout">> = {
   "--timeout": "timeout",
 };
 
-/** These have no manager to ask, or seldom. */
+/** Commands that never or rarely contact a manager. */
 const commandsAlone =
   /^(?:__complete|completion|context|help|version|up|down|stack config|(?:cluster|swarm) (?:init|join|unlock))\b/;
 
-/** The tunnel that the command will want; undefined where that is not clear, or where it wants none. */
+/** Opens the tunnel that the command will need. Returns undefined if it needs none, or if that is unclear. */
 export function startEarly(
   words: readonly string[],
   environment: Readonly<Record<string, string | undefined>>,
@@ -32,12 +32,12 @@ export function startEarly(
     const { ssh, ...rest } = findPlace(flags, { environment, contexts });
     return ssh === undefined ? undefined : openTunnel({ ...rest, ssh }, { mayAsk: true });
   } catch {
-    // Whoever reads the whole command line says what is wrong.
+    // The full command-line parser reports the error later.
     return undefined;
   }
 }
 
-/** Undefined where the words behind the command may say something else, or no manager is asked. */
+/** Returns undefined if later arguments could select a different manager, or if the command contacts none. */
 export function guessFlags(words: readonly string[]): PlaceFlags | undefined {
   const flags: { -readonly [Key in keyof PlaceFlags]: PlaceFlags[Key] } = {};
   let index = 0;

@@ -14,12 +14,12 @@ test.each([
 });
 
 test.each([
-  ["host", "it names no host"],
-  ["ssh://", "it names no host"],
-  ["ssh://me:secret@host", "ssh asks for a password itself"],
-  ["ssh://host?a=b", "it has more than a path"],
-  ["ssh://-oProxyCommand=x/", '"-oProxyCommand=x" is no host\'s name'],
-  ["ssh://%2Dl@host", '"-l" is no user\'s name'],
+  ["host", "the host is missing"],
+  ["ssh://", "the host is missing"],
+  ["ssh://me:secret@host", "it contains a password, which ssh must prompt for instead"],
+  ["ssh://host?a=b", "it contains a query or fragment"],
+  ["ssh://-oProxyCommand=x/", '"-oProxyCommand=x" is not a valid hostname'],
+  ["ssh://%2Dl@host", '"-l" is not a valid user name'],
 ])("%s is refused", (text, why) => {
   expect(parseSshUrl(text)).toMatchObject({ ok: false, why });
 });

@@ -53,11 +53,11 @@ test("thirty services with the same fault are one line", () => {
   const problems = new Problems();
   for (let line = 1; line <= 30; line += 1) {
     const place = { file: "compose.yaml", line, column: 5 };
-    problems.warn(place, { ...text, what: `services.web${line}.build is not carried out` });
+    problems.warn(place, { ...text, what: `services.web${line}.build is ignored` });
   }
   const lines: string[] = [];
   reportProblems({ tell: (told) => lines.push(told) }, problems);
   expect(lines).toEqual([
-    "Warning: compose.yaml:1:5: services.web1.build is not carried out (and 29 more like it): it is so; change it\n",
+    "Warning: compose.yaml:1:5: services.web1.build is ignored (and 29 more like it): it is so; change it\n",
   ]);
 });

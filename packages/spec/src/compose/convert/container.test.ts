@@ -60,8 +60,8 @@ describe("a container", () => {
   test("cannot be told to drop the image's arguments alone", () => {
     expect(convertService("command: []").messages).toEqual([
       "unsupported: compose.yaml:4:5: services.web.command cannot be used: " +
-        "an empty command cannot be told from none, and the image's would run; " +
-        "set entrypoint, too: that takes the image's command away",
+        "an empty command is treated as unset, so the image's command would run; " +
+        "also set entrypoint, which clears the image's command",
     ]);
   });
 });
@@ -124,7 +124,7 @@ describe("a health check", () => {
     const { messages } = convertService("healthcheck: {test: a, disable: true}");
     expect(messages).toEqual([
       "error: compose.yaml:4:28: services.web.healthcheck cannot be used: " +
-        "it says how to check, and that nothing is checked; leave test or disable out",
+        "it sets both test and disable; remove test or disable",
     ]);
   });
 });

@@ -60,15 +60,15 @@ export function convertContainer(
   };
 }
 
-/** The wire cannot say that an image's arguments are to go, but that its program is. */
+/** A container spec can clear the image's entrypoint, but cannot clear only the image's command. */
 function convertCommand(
   { command, entrypoint }: ComposeService,
   report: ServiceReport,
 ): Pick<DeepPartial<ContainerSpec>, "command" | "args"> {
   const clears = entrypoint?.length === 0;
   if (command?.length === 0 && (entrypoint ?? null) === null) {
-    const why = "an empty command cannot be told from none, and the image's would run";
-    report.cannot("command", [why, "set entrypoint, too: that takes the image's command away"]);
+    const why = "an empty command is treated as unset, so the image's command would run";
+    report.cannot("command", [why, "also set entrypoint, which clears the image's command"]);
   }
   return { command: clears ? [""] : (entrypoint ?? []), args: command ?? [] };
 }
@@ -79,7 +79,7 @@ function convertEnvironment({ environment }: ComposeService): readonly string[] 
     .sort();
 }
 
-/** A line of a hosts file has the address first. */
+/** Converts to the /etc/hosts format, which puts the address first. */
 function convertHosts({ extra_hosts = [] }: ComposeService): readonly string[] {
   return extra_hosts.map((entry) => {
     const [name = "", ...address] = entry.split("=");
@@ -110,7 +110,7 @@ interface ConvertedFile {
   };
 }
 
-/** `folder` is where files are whose target begins nowhere else: containers add it by themselves. */
+/** `folder` is the default directory for relative targets. It is stripped because the container runtime adds it. */
 function convertFiles(
   references: readonly FileReference[] = [],
   data: ReadonlyMap<string, ComposeData>,
@@ -140,12 +140,8 @@ function convertHealth(
   const { test = [], disable = false, retries = 0, ...times } = healthcheck;
   if (disable) {
     if (test.length === 0) return { test: ["NONE"] };
-    const why = "it says how to check, and that nothing is checked";
-    report.refuse(
-      "healthcheck",
-      [why, "leave test or disable out"],
-      placeOf(healthcheck, "disable"),
-    );
+    const why = "it sets both test and disable";
+    report.refuse("healthcheck", [why, "remove test or disable"], placeOf(healthcheck, "disable"));
   }
   return {
     test,

@@ -1,4 +1,4 @@
-// Secrets and configs of a stack.
+// Converts the secrets and configs of a stack.
 import type { ConfigSpec, DeepPartial, SecretSpec } from "@swarmkit/proto/types";
 import type { LoadedProject } from "../load/project.ts";
 import type { ComposeData } from "../model/storage.ts";
@@ -42,7 +42,8 @@ function findSource(
   if (content !== undefined) return { kind: "text", text: content };
   if (environment === undefined) return { kind: "elsewhere" };
   const text = lookupAt(placeOf(data, "environment"), environment);
-  if (text === undefined) refuse(`variable ${environment} is not set`, "set it, or name a file");
+  if (text === undefined)
+    refuse(`variable ${environment} is not set`, "set it, or use file instead");
   return { kind: "text", text: text ?? "" };
 }
 

@@ -1,4 +1,4 @@
-// What the containers of a running service see of volumes and nodes, as a Compose file would have it.
+// Converts the mounts of a running service back to Compose syntax.
 import type { Mount, MountBindOptions, MountTmpfsOptions } from "@swarmkit/proto/types";
 import { parseTmpfsOptions } from "../../tmpfs-options.ts";
 import { formatMode } from "../model/common.ts";
@@ -8,7 +8,7 @@ import type { ComposeVolume } from "../model/storage.ts";
 import { withoutStackLabel } from "./names.ts";
 import type { UsedParts } from "./used-parts.ts";
 
-/** Files have memory after all other mounts, in a form of its own: only that has words for all its options. */
+/** Trailing tmpfs mounts, and those with extra options, go under `tmpfs`: only that key can express every option. */
 export function describeMounts(
   mounts: readonly Mount[],
   used: UsedParts,
@@ -59,7 +59,7 @@ function describeMount(mount: Mount, used: UsedParts): ComposeMount {
   return { ...common, source: key, volume: { nocopy, subpath } };
 }
 
-/** A mount that does not say how to make its volume is for one that exists. */
+/** A mount with no driver or labels is assumed to refer to an external volume. */
 function describeVolume({ volumeOptions }: Mount): ComposeVolume {
   const { driverConfig: driver, labels = {} } = volumeOptions ?? {};
   if (driver === undefined && Object.keys(labels).length === 0) return { external: true };
@@ -81,7 +81,7 @@ function describeBind(options: MountBindOptions | undefined): BindOptions {
   };
 }
 
-/** Undefined for the usual: what is mounted below the path is there too, read-only where that is possible. */
+/** Returns undefined for the default: submounts are included, and are read-only where supported. */
 function recursionOf(options: MountBindOptions): BindOptions["recursive"] {
   if (options.nonrecursive) return "disabled";
   if (options.readonlynonrecursive) return "writable";

@@ -1,4 +1,4 @@
-// A running service as a Compose file would have it.
+// Converts a running service back to a Compose service definition.
 import type {
   ContainerSpec,
   Duration,
@@ -160,13 +160,13 @@ function describeHealth(
 
 type Times = Readonly<Record<string, string>>;
 
-/** For times of which 0 says nothing. */
+/** For durations where 0 means unset. */
 function timeOf(key: string, duration: Duration | undefined): Times {
   const isSet = duration !== undefined && duration.seconds + duration.nanos > 0;
   return isSet ? { [key]: formatDuration(duration) } : {};
 }
 
-/** For times of which 0 is something else than silence. */
+/** For durations where 0 differs from unset. */
 function exactTimeOf(key: string, duration: Duration | undefined): Times {
   return duration === undefined ? {} : { [key]: formatDuration(duration) };
 }
@@ -239,7 +239,7 @@ function describeDeploy(spec: ServiceSpec): ComposeDeploy {
   };
 }
 
-/** Files count memory and swap together. */
+/** In Compose, `memswap_limit` is memory plus swap. */
 function describeSwap(
   resources: ResourceRequirements | undefined,
 ): Pick<ComposeService, "memswap_limit" | "mem_swappiness"> {

@@ -2,11 +2,14 @@ import { expect, test } from "vitest";
 import { convertService } from "../testing/convert-text.ts";
 
 test.each([
-  ["cap_add: [NET_ADMN]", /^error: .*Linux has no capability NET_ADMN; did you mean NET_ADMIN/],
-  ["cap_drop: [cap_nothing]", /^error: .*Linux has no capability cap_nothing/],
-  ["stop_signal: SIGTREM", /^error: .*Linux has no signal SIGTREM; did you mean SIGTERM/],
-  ["ulimits: {nofiles: 100}", /^error: .*"nofiles" is no known limit/],
-  ["ulimits: {nofile: {soft: 2, hard: 1}}", /^error: .*the soft limit is above the hard limit/],
+  ["cap_add: [NET_ADMN]", /^error: .*NET_ADMN is not a Linux capability; did you mean NET_ADMIN/],
+  ["cap_drop: [cap_nothing]", /^error: .*cap_nothing is not a Linux capability/],
+  ["stop_signal: SIGTREM", /^error: .*SIGTREM is not a Linux signal; did you mean SIGTERM/],
+  ["ulimits: {nofiles: 100}", /^error: .*"nofiles" is not a known ulimit/],
+  [
+    "ulimits: {nofile: {soft: 2, hard: 1}}",
+    /^error: .*the soft limit is greater than the hard limit/,
+  ],
   ["extra_hosts: ['1.2.3.4:db']", /^error: .*"db" is not an IP address/],
   ["dns: 8.8.8", /^warning: .*"8.8.8" is not an IP address/],
 ])("%s is reported with its line", (line, message) => {

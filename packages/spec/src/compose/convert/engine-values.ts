@@ -1,4 +1,4 @@
-// Values that managers accept and every engine rejects. By then a rolling update has already stopped the old task.
+// Catches values that managers accept but Docker Engine rejects, after a rolling update has stopped the old task.
 import { parseAddress } from "../../ip-address.ts";
 import { parseCapability, parseUlimit, suggest } from "../../words/index.ts";
 import type { ComposeService } from "../model/service.ts";
@@ -31,7 +31,11 @@ function checkCapabilities(service: ComposeService, report: ServiceReport): void
       const name = parsed.ok ? parsed.value.replace(/^CAP_/, "") : undefined;
       if (name === undefined || capabilities.includes(name)) continue;
       const remedy = offer(name, capabilities, "NET_ADMIN");
-      report.refuse(key, [`Linux has no capability ${text}`, remedy], placeOf(service[key], index));
+      report.refuse(
+        key,
+        [`${text} is not a Linux capability`, remedy],
+        placeOf(service[key], index),
+      );
     }
   }
 }
@@ -41,16 +45,16 @@ function checkStopSignal({ stop_signal = "" }: ComposeService, report: ServiceRe
   if (/^(?:|\d+|RTMIN(?:\+\d+)?|RTMAX(?:-\d+)?)$/.test(name) || signals.includes(name)) return;
   const names = signals.map((signal) => `SIG${signal}`);
   const remedy = offer(`SIG${name}`, names, "SIGTERM");
-  report.refuse("stop_signal", [`Linux has no signal ${stop_signal}`, remedy]);
+  report.refuse("stop_signal", [`${stop_signal} is not a Linux signal`, remedy]);
 }
 
 function checkUlimits({ ulimits }: ComposeService, report: ServiceReport): void {
   for (const [name, limit] of ulimits ?? []) {
     const { soft, hard } = typeof limit === "number" ? { soft: limit, hard: limit } : limit;
     const parsed = parseUlimit(`${name.toLowerCase()}=${soft}:${hard}`);
-    // Engines accept a limit on the address space, although Docker's command line does not.
+    // Docker Engine accepts the address space limit, although the Docker CLI does not.
     if (parsed.ok || name === "as") continue;
-    const remedy = "write a limit such as 'nofile: {soft: 1024, hard: 4096}'";
+    const remedy = "use a limit such as 'nofile: {soft: 1024, hard: 4096}'";
     report.refuse("ulimits", [parsed.why, remedy], placeOf(ulimits, name));
   }
 }
@@ -63,10 +67,10 @@ function checkAddresses(
   for (const entry of extra_hosts) {
     const address = entry.slice(entry.indexOf("=") + 1);
     if (address === "host-gateway" || isAddress(address)) continue;
-    const remedy = "write NAME=ADDRESS, for example db=10.0.0.5";
+    const remedy = "use NAME=ADDRESS, for example db=10.0.0.5";
     report.refuse("extra_hosts", [`"${address}" is not an IP address`, remedy]);
   }
-  // Older engines start the container all the same.
+  // Only a warning, because older engines still start the container.
   for (const server of dns.filter((text) => text !== "" && !isAddress(text))) {
     report.warn("dns", "is invalid", [`"${server}" is not an IP address`, "correct it"]);
   }
@@ -74,5 +78,5 @@ function checkAddresses(
 
 function offer(name: string, known: readonly string[], example: string): string {
   const similar = suggest(name, known);
-  return similar === undefined ? `name one such as ${example}` : `did you mean ${similar}?`;
+  return similar === undefined ? `use a name such as ${example}` : `did you mean ${similar}?`;
 }

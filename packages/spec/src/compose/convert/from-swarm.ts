@@ -1,10 +1,10 @@
-// The other way round: a project that describes what runs, for whoever has lost the file, or never had one.
+// The reverse conversion: builds a Compose project from a running stack, for users who have no Compose file.
 import type { ComposeProject } from "../load/project.ts";
 import type { ComposeService } from "../model/service.ts";
 import { describeService } from "./describe-service.ts";
 import { type RunningStack, UsedParts } from "./used-parts.ts";
 
-/** Names of the stack's own things without the stack's name, as files have them. */
+/** Strips the stack prefix from the names of the stack's own objects, as in a Compose file. */
 export function fromSwarm(running: RunningStack): ComposeProject {
   const { name } = running;
   const keyOf = (full: string): string =>

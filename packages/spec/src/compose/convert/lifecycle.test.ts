@@ -42,7 +42,7 @@ services:
   test("global has no number of tasks", () => {
     expect(convertService("deploy: {mode: global, replicas: 2}").messages).toEqual([
       "error: compose.yaml:4:5: services.web.deploy.replicas cannot be used: " +
-        "a global service has one task on each node; leave replicas out",
+        "a global service runs one task on each node; remove replicas",
     ]);
   });
 });
@@ -77,7 +77,7 @@ describe("after a task that ended", () => {
     const { spec, messages } = convertService(lines);
     expect(spec.task?.restart).toMatchObject({ condition: "NONE" });
     expect(messages).toEqual([
-      expect.stringMatching(/^warning: compose.yaml:4:5: services.web.restart does nothing: /),
+      expect.stringMatching(/^warning: compose\.yaml:4:5: services.web.restart is ignored: /),
     ]);
   });
 });

@@ -1,4 +1,4 @@
-// How many tasks a service has, what follows one that ended, and how a new version replaces the old.
+// Converts a service's mode, restart policy, and update and rollback configs.
 import type {
   DeepPartial,
   Duration,
@@ -11,7 +11,7 @@ import type { ComposeRollout } from "../model/deploy.ts";
 import type { ComposeService } from "../model/service.ts";
 import type { ServiceReport } from "./service-report.ts";
 
-/** A duration as the files' model has it. */
+/** Converts a duration string from the Compose model. */
 export function toWireDuration(text: string): Duration {
   const parsed = parseDuration(text);
   return parsed.ok ? parsed.value : { seconds: 0, nanos: 0 };
@@ -19,15 +19,15 @@ export function toWireDuration(text: string): Duration {
 
 type Mode = Pick<DeepPartial<ServiceSpec>, "replicated" | "global" | "replicatedJob" | "globalJob">;
 
-/** A service whose work others wait for is a job, unless its file says what it is. */
+/** A service that others wait on to complete becomes a job, unless the file sets its mode. */
 export function convertMode(service: ComposeService, isJob: boolean, report: ServiceReport): Mode {
   const { deploy, scale } = service;
   const mode = deploy?.mode ?? (isJob ? "replicated-job" : "replicated");
   const replicas = deploy?.replicas ?? scale;
   if (mode.startsWith("global")) {
     if (replicas !== undefined) {
-      const why = `a ${mode === "global" ? "global service" : "global job"} has one task on each node`;
-      report.refuse("deploy.replicas", [why, "leave replicas out"]);
+      const why = `a ${mode === "global" ? "global service" : "global job"} runs one task on each node`;
+      report.refuse("deploy.replicas", [why, "remove replicas"]);
     }
     return mode === "global" ? { global: {} } : { globalJob: {} };
   }
@@ -39,7 +39,7 @@ export function convertMode(service: ComposeService, isJob: boolean, report: Ser
 
 const conditions = { any: "ANY", "on-failure": "ON_FAILURE", none: "NONE" } as const;
 
-/** Undefined for what a swarm does by itself: a new task after each that ended. */
+/** Returns undefined for the swarm default, which restarts every task that exits. */
 export function convertRestart(
   { deploy, restart }: ComposeService,
   report: ServiceReport,
@@ -47,8 +47,8 @@ export function convertRestart(
   const policy = deploy?.restart_policy;
   if (policy === undefined) return convertOldRestart(restart);
   if (restart !== undefined) {
-    const why = "deploy.restart_policy says it, too, and counts";
-    report.warn("restart", "does nothing", [why, "leave one of the two out"]);
+    const why = "deploy.restart_policy takes precedence";
+    report.warn("restart", "is ignored", [why, "remove one of the two"]);
   }
   const { condition = "any", delay, max_attempts = 0, window } = policy;
   return {

@@ -92,13 +92,17 @@ describe("memory that is a folder", () => {
 
 describe("is refused, with its place", () => {
   test.each([
-    ["{type: image, source: web, target: /d}", "unsupported", "a swarm's tasks mount no images"],
-    ["'C:\\data:/d'", "unsupported", "it is a path of Windows"],
-    ["{type: cluster, target: /d}", "unsupported", "it names no volume; add source"],
+    [
+      "{type: image, source: web, target: /d}",
+      "unsupported",
+      "swarm tasks do not support image mounts",
+    ],
+    ["'C:\\data:/d'", "unsupported", "it is a Windows path"],
+    ["{type: cluster, target: /d}", "unsupported", "the volume name is missing; add source"],
     [
       "{type: volume, target: /d, tmpfs: {size: 1m}}",
       "unsupported",
-      "it is a volume, and has options of a tmpfs; leave tmpfs out",
+      "it is a volume mount but has tmpfs options; remove tmpfs",
     ],
   ])("%s", (mount, kind, why) => {
     const { mounts, messages } = mountsOf(`volumes: ['data:/data', ${mount}]`);
@@ -112,8 +116,8 @@ describe("is refused, with its place", () => {
 
   test("a size that is none", () => {
     expect(mountsOf("tmpfs: ['/run:size=lots']").messages).toEqual([
-      'error: compose.yaml:4:13: services.web.tmpfs cannot be used: "/run:size=lots" has a size or mode that is none; ' +
-        "write size=64m,mode=1777",
+      'error: compose.yaml:4:13: services.web.tmpfs cannot be used: "/run:size=lots" has an invalid size or mode; ' +
+        "use values such as size=64m,mode=1777",
     ]);
   });
 });

@@ -1,4 +1,4 @@
-// Volumes, folders of nodes, and memory that containers see as files.
+// Converts volumes, bind mounts and tmpfs mounts.
 import type { DeepPartial, Mount, MountConsistency } from "@swarmkit/proto/types";
 import { formatTmpfsOptions } from "../../tmpfs-options.ts";
 import { parseBytes } from "../../words/index.ts";
@@ -45,7 +45,7 @@ export function convertMounts(
     const mount = convertTmpfs(text, report, placeOf(tmpfs, index));
     if (mount !== undefined) mounts.push(mount);
   }
-  // What the engine makes larger is such a mount, too.
+  // Docker Engine also implements `shm_size` as a tmpfs mount.
   if (shm_size !== undefined && !mounts.some(({ target }) => target === sharedMemory)) {
     const tmpfsOptions = { sizeBytes: Number(shm_size), mode: 0o1777 };
     mounts.push({ type: "TMPFS", target: sharedMemory, tmpfsOptions });
@@ -60,20 +60,20 @@ function findHindrance({
   ...options
 }: ComposeMount): Reason | undefined {
   if (type === "image")
-    return ["a swarm's tasks mount no images", "copy the files into your own image"];
+    return ["swarm tasks do not support image mounts", "copy the files into your own image"];
   if (type === "npipe" || isWindowsPath(source) || isWindowsPath(target)) {
-    return ["it is a path of Windows", "name a path of the nodes"];
+    return ["it is a Windows path", "use a Linux path on the nodes"];
   }
-  if (type === "cluster" && source === "") return ["it names no volume", "add source"];
+  if (type === "cluster" && source === "") return ["the volume name is missing", "add source"];
   const other = (["bind", "volume", "tmpfs"] as const).find(
     (key) => key !== type && options[key] !== undefined && !isOnlySelinux(key, options[key]),
   );
   return other === undefined
     ? undefined
-    : [`it is a ${type}, and has options of a ${other}`, `leave ${other} out`];
+    : [`it is a ${type} mount but has ${other} options`, `remove ${other}`];
 }
 
-/** Docker writes this option there for volumes, too. */
+/** Docker puts the `selinux` option under `bind` even for volumes. */
 function isOnlySelinux(key: string, options: object): boolean {
   return key === "bind" && Object.keys(options).every((name) => name === "selinux");
 }
@@ -129,7 +129,7 @@ function convertMemory({ tmpfs }: ComposeMount): Pick<DeepPartial<Mount>, "tmpfs
   return { tmpfsOptions: { sizeBytes: Number(tmpfs.size ?? 0), mode: tmpfs.mode ?? 0 } };
 }
 
-/** Nodes make a volume when a task comes that wants it, from what its mount says. */
+/** A node creates the volume from the mount's options when a task first needs it. */
 function convertVolume(
   { source = "", volume = {} }: ComposeMount,
   project: ComposeProject,
@@ -149,7 +149,7 @@ function convertVolume(
   };
 }
 
-/** `PATH[:OPTIONS]`, the options as mount(8) has them. */
+/** Parses `PATH[:OPTIONS]`, with options in mount(8) syntax. */
 function convertTmpfs(
   text: string,
   report: ServiceReport,
@@ -169,7 +169,7 @@ function convertTmpfs(
   if (others.some((word) => word.startsWith("size=") || word.startsWith("mode="))) {
     report.refuse(
       "tmpfs",
-      [`"${text}" has a size or mode that is none`, "write size=64m,mode=1777"],
+      [`"${text}" has an invalid size or mode`, "use values such as size=64m,mode=1777"],
       place,
     );
     return undefined;

@@ -1,13 +1,13 @@
-// How tools know what belongs to a stack.
+// The names and labels that identify the objects of a stack.
 
 import { stackLabel } from "../../stack/labels.ts";
 
-/** What a service, network or volume of a stack is called in the swarm. */
+/** The name of a stack's service, network or volume in the swarm. */
 export function scopedName(stack: string, key: string): string {
   return `${stack}_${key}`;
 }
 
-/** With the label that says to which stack something belongs, whatever the file says of that label. */
+/** Adds the stack label, overriding any value that the file sets for it. */
 export function withStackLabel(
   stack: string,
   labels: ReadonlyMap<string, string> = new Map(),
@@ -15,12 +15,12 @@ export function withStackLabel(
   return Object.fromEntries([...labels, [stackLabel, stack]]);
 }
 
-/** Names of services have no dots; those of files may. */
+/** Compose service names may contain dots, but swarm service names may not. */
 export function toServiceName(stack: string, key: string): string {
   return scopedName(stack, key.replaceAll(".", "-"));
 }
 
-/** The labels that the file has, too. */
+/** Removes the stack label, leaving the labels that a Compose file would contain. */
 export function withoutStackLabel(
   labels: Readonly<Record<string, string>>,
 ): ReadonlyMap<string, string> {

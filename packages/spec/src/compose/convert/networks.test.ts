@@ -61,16 +61,16 @@ describe("a network", () => {
   test.each([
     [
       "{driver: bridge}",
-      "warning: compose.yaml:3:11: networks.front becomes an overlay: a bridge is each node's own",
+      "warning: compose.yaml:3:11: networks.front is created as an overlay network: a bridge network is local to one node",
     ],
     [
       "{driver_opts: {com.docker.network.bridge.name: br0}}",
       "unsupported: compose.yaml:3:11: networks.front.driver_opts cannot be used: " +
-        "com.docker.network.bridge.name is for bridges",
+        "com.docker.network.bridge.name is a bridge option",
     ],
     [
       "{ipam: {options: {a: b}}}",
-      "unsupported: compose.yaml:3:11: networks.front.ipam cannot be used: its options mean nothing",
+      "unsupported: compose.yaml:3:11: networks.front.ipam cannot be used: IPAM options are not supported",
     ],
   ])("%s is told", (network, message) => {
     const { network: converted, messages } = convertNetwork(network);
@@ -117,12 +117,12 @@ networks: {front: , back: , node: {external: true, name: host}}
   });
 
   test.each([
-    ["network_mode: none", "network_mode", '"none" is no choice'],
-    ["network_mode: 'service:proxy'", "network_mode", '"service:proxy" is no choice'],
+    ["network_mode: none", "network_mode", '"none" is not supported'],
+    ["network_mode: 'service:proxy'", "network_mode", '"service:proxy" is not supported'],
     [
       "networks: {front: {mac_address: '02:42:ac:11:00:02'}}",
       "networks.front.mac_address",
-      "managers give out what tasks have on a network",
+      "managers assign the network settings of tasks",
     ],
   ])("%s is refused", (lines, key, why) => {
     const { messages } = convertService(lines, "  proxy: {image: proxy}\nnetworks: {front: }\n");

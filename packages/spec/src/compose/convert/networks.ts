@@ -1,4 +1,4 @@
-// Networks of a stack, and how its services are on them.
+// Converts a stack's networks and the network attachments of its services.
 import type { DeepPartial, NetworkAttachmentConfig, NetworkSpec } from "@swarmkit/proto/types";
 import { overlayDriver } from "../../networks.ts";
 import { version4Option } from "../../overlay/options.ts";
@@ -12,10 +12,10 @@ import { withStackLabel } from "./names.ts";
 import type { ServiceReport } from "./service-report.ts";
 import type { ServiceInput, StackNetwork } from "./types.ts";
 
-/** Networks that every engine has by itself, and that know no names of services. */
+/** Docker Engine's predefined networks, which have no service discovery. */
 const nodeNetworks: ReadonlySet<string> = new Set(["host", "bridge", "none", "default", "nat"]);
 
-/** Those that a service uses; others are not made. */
+/** Converts the networks that a service uses. Unused networks are not created. */
 export function convertNetworks(
   project: ComposeProject,
   problems: Problems,
@@ -37,9 +37,9 @@ export function convertNetworks(
     const spec = isExternal ? undefined : toNetworkSpec(network, project.name, report);
     if (!isExternal && network.driver === "bridge") {
       problems.warn(placeOf(network, "driver") ?? place, {
-        what: `networks.${key} becomes an overlay`,
-        why: "a bridge is each node's own, and services on two nodes would not find each other",
-        remedy: "leave driver out",
+        what: `networks.${key} is created as an overlay network`,
+        why: "a bridge network is local to one node, so services on different nodes could not reach each other",
+        remedy: "remove driver",
       });
     }
     return [{ key, name: network.name ?? key, spec, place }];
@@ -67,14 +67,13 @@ function toNetworkSpec(
     if (!isOverlay || !option.startsWith("com.docker.network.bridge.")) continue;
     report(
       "driver_opts",
-      `${option} is for bridges, and the network is an overlay`,
-      "leave it out",
+      `${option} is a bridge option, but this is an overlay network`,
+      "remove it",
     );
     options.delete(option);
   }
   if (!enable_ipv4) options.set(version4Option, "false");
-  if (ipam?.options !== undefined)
-    report("ipam", "its options mean nothing here", "leave them out");
+  if (ipam?.options !== undefined) report("ipam", "IPAM options are not supported", "remove them");
   const pools = ipam?.config ?? [];
   return {
     annotations: { name, labels: withStackLabel(stack, labels) },
@@ -98,7 +97,7 @@ function toPool({ subnet = "", ip_range = "", gateway = "", aux_addresses }: Com
   };
 }
 
-/** The network of the node that a service's containers use in place of others. */
+/** The node-local network that the service uses instead of swarm networks, if any. */
 function nodeNetworkOf(
   { network_mode, networks }: ComposeService,
   project: ComposeProject,
@@ -114,7 +113,7 @@ function nodeNetworkOf(
   return names.find((name) => nodeNetworks.has(name));
 }
 
-/** Whether a service's containers have no network of the swarm. */
+/** Whether the service uses a node-local network instead of swarm networks. */
 export function isOfNode(service: ComposeService, project: ComposeProject): boolean {
   return nodeNetworkOf(service, project) !== undefined;
 }
@@ -126,9 +125,8 @@ export function convertAttachments(
   const { network_mode, networks, container_name } = service;
   const nodeNetwork = nodeNetworkOf(service, project);
   if (network_mode !== undefined && (nodeNetwork === undefined || nodeNetwork === "none")) {
-    const why = `"${network_mode}" is no choice: containers of a swarm have networks of their own`;
-    const remedy =
-      "leave it out, or write host; for a container without networks use an internal one";
+    const why = `"${network_mode}" is not supported: each swarm task has its own network namespace`;
+    const remedy = "remove it, or use host; to isolate a container, use an internal network";
     report.cannot("network_mode", [why, remedy]);
     return [];
   }
@@ -163,12 +161,12 @@ function reportAttachment(
 ): void {
   for (const key of ["mac_address", "interface_name", "gw_priority", "link_local_ips"] as const) {
     if (attachment[key] === undefined) continue;
-    const why = "managers give out what tasks have on a network";
-    report.cannot(`networks.${name}.${key}`, [why, "leave it out"], placeOf(attachment, key));
+    const why = "managers assign the network settings of tasks";
+    report.cannot(`networks.${name}.${key}`, [why, "remove it"], placeOf(attachment, key));
   }
 }
 
-/** Names that other services have given to this one: on a network of a swarm all know them. */
+/** Aliases that other services give this service in `links`. On a swarm network, every service can resolve them. */
 function findLinkNames(key: string, project: ComposeProject): readonly string[] {
   return [...project.services.values()].flatMap(({ links = [] }) =>
     links.flatMap((link) => {

@@ -40,7 +40,7 @@ describe("a port that would be open to more than the file says is left out", () 
     expect(messages).toEqual([
       expect.stringContaining(
         "unsupported: compose.yaml:4:24: services.web.ports cannot be used: " +
-          `the port would be open on all addresses of the nodes, not only on ${address}; `,
+          `the port would be published on every address of the nodes, not only on ${address}; `,
       ),
     ]);
   });
@@ -58,7 +58,7 @@ test("any port of a range is more choice than a swarm has", () => {
   expect(spec.endpoint?.ports).toEqual([]);
   expect(messages).toEqual([
     "unsupported: compose.yaml:4:13: services.web.ports cannot be used: " +
-      "a swarm cannot choose one of a range; name one port, or none for any that is free",
+      "a swarm cannot pick a port from a range; specify one port, or omit it to get a free port",
   ]);
 });
 
@@ -66,6 +66,6 @@ test("ports mean nothing on the node's own network", () => {
   const { spec, messages } = convertService("network_mode: host\nports: ['80:80']");
   expect(spec.endpoint?.ports).toEqual([]);
   expect(messages).toEqual([
-    expect.stringMatching(/^warning: compose.yaml:5:5: services.web.ports does nothing: /),
+    expect.stringMatching(/^warning: compose\.yaml:5:5: services.web.ports is ignored: /),
   ]);
 });

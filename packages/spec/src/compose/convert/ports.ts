@@ -6,7 +6,7 @@ import type { ServiceReport } from "./service-report.ts";
 
 const protocols = { tcp: "TCP", udp: "UDP", sctp: "SCTP" } as const;
 
-/** `isOnNode`: the containers use their node's own network, where ports are open anyway. */
+/** `isOnNode` means that the containers use a node-local network, where ports are not published. */
 export function convertPorts(
   { ports = [] }: ComposeService,
   isOnNode: boolean,
@@ -14,8 +14,8 @@ export function convertPorts(
 ): readonly DeepPartial<PortConfig>[] {
   if (isOnNode) {
     if (ports.length === 0) return [];
-    const why = "the containers have their node's own network, and their ports are open there";
-    report.warn("ports", "does nothing", [why, "leave it out"]);
+    const why = "the containers use the node's network, so their ports are already open there";
+    report.warn("ports", "is ignored", [why, "remove it"]);
     return [];
   }
   const usable = ports.filter((port, index) => {
@@ -27,19 +27,25 @@ export function convertPorts(
   return usable.map(convertPort).sort(comparePorts);
 }
 
-/** Every address of every node: whoever asked for less must not get more. */
+/** A swarm publishes on every address of every node, so a port bound to one address is rejected, not widened. */
 function findHindrance({
   host_ip,
   published,
   mode,
 }: ComposePort): readonly [string, string] | undefined {
   if (host_ip !== undefined && !["0.0.0.0", "::"].includes(host_ip)) {
-    const why = `the port would be open on all addresses of the nodes, not only on ${host_ip}`;
-    const inside = "leave the port out: services reach each other by name without it";
-    return [why, `${inside}; for others write mode: host, and let a firewall guard it`];
+    const why = `the port would be published on every address of the nodes, not only on ${host_ip}`;
+    const inside = "remove the port, since services reach each other by name without it";
+    return [
+      why,
+      `${inside}; for external clients, use mode: host and restrict access with a firewall`,
+    ];
   }
   if (published?.includes("-") === true && mode !== undefined) {
-    return ["a swarm cannot choose one of a range", "name one port, or none for any that is free"];
+    return [
+      "a swarm cannot pick a port from a range",
+      "specify one port, or omit it to get a free port",
+    ];
   }
   return undefined;
 }
@@ -56,7 +62,7 @@ function convertPort({ name, protocol = "tcp", target, published = "0", mode }: 
 
 type Converted = ReturnType<typeof convertPort>;
 
-/** In one order, whatever the file's: another would replace all tasks. */
+/** Sorts ports so that reordering them in the file does not replace every task. */
 function comparePorts(left: Converted, right: Converted): number {
   return (
     left.publishedPort - right.publishedPort ||

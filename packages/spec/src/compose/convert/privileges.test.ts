@@ -32,7 +32,7 @@ describe("security_opt", () => {
       const { messages } = convertService(`security_opt: [label=disable, '${option}']`);
       expect(messages).toEqual([
         "unsupported: compose.yaml:4:35: services.web.security_opt cannot be used: " +
-          `"${option}" is nothing that a swarm can give to its tasks; leave it out, or set it up on the nodes`,
+          `"${option}" is not supported for swarm tasks; remove it, or configure it on the nodes`,
       ]);
     },
   );
@@ -51,8 +51,8 @@ describe("capabilities", () => {
 
   test("that have no such name are refused", () => {
     expect(convertService("cap_add: [KILL, net-admin]").messages).toEqual([
-      'error: compose.yaml:4:21: services.web.cap_add cannot be used: "net-admin" is not a capability\'s name; ' +
-        "name one, for example NET_ADMIN",
+      'error: compose.yaml:4:21: services.web.cap_add cannot be used: "net-admin" is not a valid capability name; ' +
+        "use a capability such as NET_ADMIN",
     ]);
   });
 });

@@ -1,4 +1,4 @@
-// What a service's processes may do.
+// Converts security options and Linux capabilities.
 import type {
   ContainerSpec,
   DeepPartial,
@@ -31,9 +31,9 @@ export function convertPrivileges(
     } else if (key === "apparmor" && value === "unconfined") {
       privileges = { ...privileges, apparmor: { mode: "DISABLED" } };
     } else {
-      const why = `"${option}" is nothing that a swarm can give to its tasks`;
+      const why = `"${option}" is not supported for swarm tasks`;
       const place = placeOf(security_opt, index);
-      report.cannot("security_opt", [why, "leave it out, or set it up on the nodes"], place);
+      report.cannot("security_opt", [why, "remove it, or configure it on the nodes"], place);
     }
   }
   return { ...privileges, ...(selinux === undefined ? {} : { selinuxContext: selinux }) };
@@ -46,7 +46,7 @@ function readContext(value: string): DeepPartial<PrivilegesSELinuxContext> | und
   return known === undefined ? undefined : { [known]: rest.join(":") };
 }
 
-/** The file with rules for system calls that `seccomp=FILE` names. */
+/** The path of the seccomp profile in `seccomp=FILE`. */
 export function findSeccompPath(
   { security_opt = [] }: ComposeService,
   folder: string,
@@ -55,7 +55,7 @@ export function findSeccompPath(
   return path === undefined || path === "unconfined" ? undefined : resolvePath(folder, path);
 }
 
-/** What is in both lists is added, as engines have it; ALL stands for all others. */
+/** As in Docker Engine, a capability in both lists is added, and ALL subsumes the others. */
 export function convertCapabilities(
   { cap_add = [], cap_drop = [] }: ComposeService,
   report: ServiceReport,
@@ -64,7 +64,7 @@ export function convertCapabilities(
     const found = names.flatMap((name, index) => {
       const parsed = parseCapability(name);
       if (parsed.ok) return [parsed.value];
-      report.refuse(key, [parsed.why, "name one, for example NET_ADMIN"], placeOf(names, index));
+      report.refuse(key, [parsed.why, "use a capability such as NET_ADMIN"], placeOf(names, index));
       return [];
     });
     return found.includes("ALL") ? ["ALL"] : [...new Set(found)].sort();

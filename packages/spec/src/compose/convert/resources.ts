@@ -1,4 +1,4 @@
-// What a service's tasks may use at most, and what nodes keep for them.
+// Converts resource limits and reservations.
 import type { DeepPartial, GenericResource, ResourceRequirements } from "@swarmkit/proto/types";
 import type { DeviceRequest } from "../model/devices.ts";
 import type { ComposeService } from "../model/service.ts";
@@ -25,7 +25,7 @@ export function convertResources(
   return {
     ...(hasLimits ? { limits: { nanoCpus, memoryBytes } } : {}),
     ...(keeps ? { reservations: kept } : {}),
-    // As engines have it, 0 says nothing.
+    // As in Docker Engine, 0 means unset.
     ...(memswap_limit === undefined || memswap_limit === "0"
       ? {}
       : { swapBytes: { value: toSwap(memswap_limit, memoryBytes) } }),
@@ -33,7 +33,7 @@ export function convertResources(
   };
 }
 
-/** Of processes; 0 is without limit. */
+/** The maximum number of processes; 0 means unlimited. */
 export function findPidsLimit({ deploy, pids_limit }: ComposeService): number {
   return Math.max(deploy?.resources?.limits?.pids ?? pids_limit ?? 0, 0);
 }
@@ -50,7 +50,7 @@ function toBytes(text = "0"): number {
   return Math.max(Number(text), 0);
 }
 
-/** Files say memory and swap together. */
+/** In Compose, `memswap_limit` is memory plus swap. */
 function toSwap(total: string, memoryBytes: number): number {
   return total === "-1" ? -1 : Math.max(Number(total) - memoryBytes, 0);
 }
@@ -62,7 +62,7 @@ function findGeneric({ deploy }: ComposeService): readonly DeepPartial<GenericRe
   }));
 }
 
-/** Nodes offer GPUs as a resource of that kind, and tasks ask for a number of them. */
+/** Nodes advertise GPUs as a generic resource of kind `gpu`, and tasks request a count. */
 function findGpus(
   { deploy, gpus = [] }: ComposeService,
   report: ServiceReport,
@@ -75,10 +75,10 @@ function findGpus(
   return requests.flatMap(([key, request]) => {
     const count = countGpus(request);
     if (count !== undefined) return [{ discreteResourceSpec: { kind: "gpu", value: count } }];
-    const why = "a swarm's tasks ask for a number of GPUs that nodes offer";
+    const why = "swarm tasks can only request a number of the GPUs that nodes advertise";
     report.cannot(key, [
       why,
-      "write count: 1, and start the nodes with --generic-node-resources gpu=…",
+      "use count: 1, and start the nodes with --generic-node-resources gpu=…",
     ]);
     return [];
   });

@@ -3,10 +3,10 @@ import { placeOf } from "../shape/origin.ts";
 import type { Place } from "../source/place.ts";
 import type { Problems } from "../source/problems.ts";
 
-/** Why something cannot be used, and what to do instead. */
+/** Why a setting cannot be used, and what to do instead. */
 export type Reason = readonly [why: string, remedy: string];
 
-/** Says where in a service something is that a swarm cannot do. */
+/** Reports problems in a service definition, with their position in the file. */
 export class ServiceReport {
   readonly #problems: Problems;
   readonly #path: string;
@@ -20,7 +20,7 @@ export class ServiceReport {
     this.#place = place;
   }
 
-  /** `place` is for parts of what the key has. */
+  /** Pass `place` to point to a specific part of the key's value. */
   cannot(key: string, [why, remedy]: Reason, place?: Place): void {
     const text = { what: `${this.#path}.${key} cannot be used`, why, remedy };
     this.#problems.cannot(this.#placeOf(key, place), text);

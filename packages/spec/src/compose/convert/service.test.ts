@@ -72,16 +72,16 @@ describe("depends_on", () => {
 
 describe("is told", () => {
   test.each([
-    ["build: .", "warning: compose.yaml:4:5: services.web.build is not carried out: "],
+    ["build: .", "warning: compose.yaml:4:5: services.web.build is ignored: "],
     [
       "platform: linux/arm/v7",
-      "warning: compose.yaml:4:5: services.web.platform is not exact: " +
-        "nodes do not tell the variant of their processors, so v7 is not looked at",
+      "warning: compose.yaml:4:5: services.web.platform is only partly applied: " +
+        "nodes do not report their CPU variant, so v7 is ignored",
     ],
     [
       "labels: {a: b, traefik.enable: 'true'}",
       "warning: compose.yaml:4:20: services.web.labels has traefik.enable: " +
-        "in a swarm proxies read the labels of services",
+        "these are container labels, but in a swarm, proxies read service labels",
     ],
     [
       "pull_policy: never",
@@ -101,15 +101,15 @@ describe("is told", () => {
     const { stack, messages } = convertText("services:\n  web:\n    build: .\n");
     expect(stack.services).toEqual([]);
     expect(messages).toEqual([
-      "error: compose.yaml:3:5: services.web.build cannot be used: a swarm builds no images, and the service names none; " +
-        "add image: NAME, and bring the image to a registry: docker compose build --push",
+      "error: compose.yaml:3:5: services.web.build cannot be used: a swarm does not build images, and the service has no image; " +
+        "add image: NAME, and push the image to a registry: docker compose build --push",
     ]);
   });
 
   test("a name that is too long for DNS", () => {
     const { messages } = convertText(`services:\n  ${"a".repeat(60)}: {image: web}\n`);
     expect(messages).toEqual([
-      expect.stringMatching(/^error: compose.yaml:2:3: .* a name has 63 characters at most; /),
+      expect.stringMatching(/^error: compose.yaml:2:3: .* is longer than 63 characters; /),
     ]);
   });
 });

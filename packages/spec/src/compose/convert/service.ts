@@ -1,5 +1,5 @@
-// From a service of a file to the spec of one in the swarm. Where Docker's own client says something that follows from
-// the rest, this says it too, in its order: so either can go on with what the other has deployed.
+// Converts a Compose service to a service spec. Derived values and their order match the Docker CLI's output, so that
+// either client can update a stack that the other deployed.
 import type { DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
 import { dependenciesLabel, formatDependencies } from "../../dependencies.ts";
 import { imageLabel } from "../../stack/labels.ts";
@@ -19,7 +19,7 @@ import { ServiceReport } from "./service-report.ts";
 import type { ServiceInput, StackDependency, StackService } from "./types.ts";
 import { reportUnsupported } from "./unsupported.ts";
 
-/** Characters of a service's name: it is one label of a DNS name. */
+/** Maximum length of a service name, which must fit in one DNS label. */
 const nameLengthMax = 63;
 
 export function convertService(input: ServiceInput): StackService | undefined {
@@ -32,7 +32,7 @@ export function convertService(input: ServiceInput): StackService | undefined {
   checkEngineValues(service, report);
   const name = toServiceName(project.name, key);
   if (name.length > nameLengthMax) {
-    const why = `the service would be called ${name}, and a name has ${nameLengthMax} characters at most`;
+    const why = `the service name ${name} is longer than ${nameLengthMax} characters`;
     report.refuse("image", [why, "choose a shorter name for the stack or the service"], place);
   }
   const dependencies = findDependencies(project.name, service);
@@ -110,32 +110,31 @@ function checkImage(
   report: ServiceReport,
 ): boolean {
   if (image === "" && build !== undefined) {
-    const remedy =
-      "add image: NAME, and bring the image to a registry: docker compose build --push";
-    report.refuse("build", ["a swarm builds no images, and the service names none", remedy]);
+    const remedy = "add image: NAME, and push the image to a registry: docker compose build --push";
+    report.refuse("build", ["a swarm does not build images, and the service has no image", remedy]);
     return false;
   }
   if (build !== undefined) {
-    const why = "a swarm builds no images: nodes pull the one that is named";
-    report.warn("build", "is not carried out", [
+    const why = "a swarm does not build images; nodes pull the specified image";
+    report.warn("build", "is ignored", [
       why,
-      "bring it to a registry: docker compose build --push",
+      "push the image to a registry: docker compose build --push",
     ]);
   }
   if (!["", "always", "missing"].includes(pull_policy)) {
-    const why = `nodes pull images that they do not have, and "${pull_policy}" is no choice`;
-    report.cannot("pull_policy", [why, "leave it out, or write always"]);
+    const why = `"${pull_policy}" is not supported: nodes pull any image that they do not have`;
+    report.cannot("pull_policy", [why, "remove it, or use always"]);
   }
   return image !== "";
 }
 
-/** Proxies that find services by labels read those of services. */
+/** In a swarm, reverse proxies that discover services by label read service labels, not container labels. */
 function checkLabels({ labels = new Map(), deploy }: ComposeService, report: ServiceReport): void {
   const isProxys = (label: string): boolean => /^(?:traefik|caddy)(?:\.|$|_)/.test(label);
   const own = [...labels.keys()].find(isProxys);
   if (own === undefined || [...(deploy?.labels?.keys() ?? [])].some(isProxys)) return;
-  const why = "in a swarm proxies read the labels of services, and these are the containers'";
-  report.warn("labels", `has ${own}`, [why, "write the labels below deploy"], placeOf(labels, own));
+  const why = "these are container labels, but in a swarm, proxies read service labels";
+  report.warn("labels", `has ${own}`, [why, "move the labels under deploy"], placeOf(labels, own));
 }
 
 const conditions = {
@@ -163,10 +162,10 @@ function convertPlacement(
   const { constraints = [], preferences = [], max_replicas_per_node = 0 } = deploy?.placement ?? {};
   const [os = "", architecture = "", variant] = (platform ?? "").split("/");
   if (variant !== undefined) {
-    const why = `nodes do not tell the variant of their processors, so ${variant} is not looked at`;
-    report.warn("platform", "is not exact", [
+    const why = `nodes do not report their CPU variant, so ${variant} is ignored`;
+    report.warn("platform", "is only partly applied", [
       why,
-      "leave it out, or use a constraint with a label",
+      "remove the variant, or use a constraint on a node label",
     ]);
   }
   return {

@@ -1,4 +1,4 @@
-// From a project to all that a swarm has to have for it.
+// Converts a Compose project to the swarm objects that make up its stack.
 import type { ConfigSpec, SecretSpec } from "@swarmkit/proto/types";
 import type { LoadedProject } from "../load/project.ts";
 import type { Problems } from "../source/problems.ts";

@@ -1,4 +1,4 @@
-// What a project is in a swarm: specs of its services and of all that they use.
+// A Compose project as a stack: the specs of its services and of the objects that they use.
 import type {
   ConfigSpec,
   DeepPartial,
@@ -17,9 +17,9 @@ export interface Stack {
   readonly networks: readonly StackNetwork[];
   readonly secrets: readonly StackData<SecretSpec>[];
   readonly configs: readonly StackData<ConfigSpec>[];
-  /** Those that a storage plug-in provides; all others are made by the nodes. */
+  /** Cluster volumes, provided by a CSI plugin. Nodes create all other volumes locally. */
   readonly volumes: readonly DeepPartial<VolumeSpec>[];
-  /** Every volume that the files declare, of either kind. */
+  /** Every declared volume, whether cluster or local. */
   readonly declaredVolumes: readonly StackVolume[];
   readonly services: readonly StackService[];
 }
@@ -32,20 +32,20 @@ export interface StackVolume {
 }
 
 export interface StackNetwork {
-  /** In the files. */
+  /** The key in the Compose file. */
   readonly key: string;
-  /** In the swarm. */
+  /** The name in the swarm. */
   readonly name: string;
-  /** Undefined for one that exists, and that nobody here describes. */
+  /** Undefined for an external network. */
   readonly spec: DeepPartial<NetworkSpec> | undefined;
   readonly place: Place | undefined;
 }
 
-/** A secret or config. Its data is read by whoever can read files. */
+/** A secret or config. The caller reads its data, because this package does no I/O. */
 export interface StackData<Spec> {
   readonly key: string;
   readonly name: string;
-  /** The files give the name: it stays, whatever the data. */
+  /** Whether the file sets the name explicitly. Such a name stays the same when the data changes. */
   readonly isNamed: boolean;
   readonly spec: DeepPartial<Spec> | undefined;
   readonly source: DataSource;
@@ -55,33 +55,33 @@ export interface StackData<Spec> {
 export type DataSource =
   | { readonly kind: "file"; readonly path: string }
   | { readonly kind: "text"; readonly text: string }
-  /** A driver has it, or the swarm. */
+  /** The data comes from a driver, or already exists in the swarm. */
   | { readonly kind: "elsewhere" };
 
 export interface StackService {
   readonly key: string;
   readonly name: string;
-  /** Networks, secrets and configs are named in it, and have no ids yet. */
+  /** Refers to networks, secrets and configs by name; their IDs are not resolved yet. */
   readonly spec: DeepPartial<ServiceSpec>;
-  /** By the names of other services. */
+  /** Keyed by service name. */
   readonly dependencies: ReadonlyMap<string, StackDependency>;
-  /** A file with rules for system calls, as its privileges ask for. */
+  /** The path of the seccomp profile, if `security_opt` sets one. */
   readonly seccompPath: string | undefined;
-  /** Others wait until it has done its work. */
+  /** Whether other services wait for this one to complete. */
   readonly isAwaited: boolean;
-  /** The tag is looked up at each deploy, whatever the user says of images. */
+  /** Whether the tag is resolved on every deploy, regardless of the user's image resolution option. */
   readonly isAlwaysPulled: boolean;
-  /** Folders and files of the node that its containers see. */
+  /** The source paths of the service's bind mounts. */
   readonly bindSources: readonly BindSource[];
   readonly place: Place | undefined;
-  /** Where its keys are, such as `ports` and `deploy.placement`. */
+  /** The position of each key in the file, such as `ports` and `deploy.placement`. */
   readonly keyPlaces: ReadonlyMap<string, Place>;
 }
 
 export interface BindSource {
-  /** Absolute. */
+  /** The absolute path. */
   readonly path: string;
-  /** As the file has it: relative to it, or not. */
+  /** The path as written in the file, possibly relative. */
   readonly written: string;
   readonly place: Place | undefined;
 }
@@ -89,18 +89,18 @@ export interface BindSource {
 export interface StackDependency {
   readonly condition: "started" | "healthy" | "completed";
   readonly isRequired: boolean;
-  /** Its tasks are replaced when the other service is changed. */
+  /** Whether the service's tasks are replaced when the dependency is updated. */
   readonly restarts: boolean;
 }
 
-/** A service that is to be converted. */
+/** The input for converting one service. */
 export interface ServiceInput {
   readonly key: string;
   readonly service: ComposeService;
-  /** Others wait until it has done its work. */
+  /** Whether other services wait for this one to complete. */
   readonly isJob: boolean;
   readonly project: ComposeProject;
-  /** Where relative paths of the project begin. */
+  /** The base directory for the project's relative paths. */
   readonly folder: string;
   readonly problems: Problems;
 }

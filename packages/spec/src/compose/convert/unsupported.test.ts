@@ -2,18 +2,24 @@ import { expect, test } from "vitest";
 import { convertService } from "../testing/convert-text.ts";
 
 test.each([
-  ["privileged: true", "a swarm runs no privileged containers; name what the service needs with"],
-  ["devices: ['/dev/kvm']", "a swarm's tasks get no devices of their node"],
-  ["domainname: example.com", "a swarm's tasks have no such setting; write it into hostname"],
-  ["mac_address: '02:42:ac:11:00:02'", "a swarm's tasks have no such setting"],
-  ["cpuset: 0-1", "a swarm's tasks have no such setting; use deploy.resources.limits.cpus"],
-  ["external_links: [db]", "containers outside of the stack are on no network of its"],
-  ["volumes_from: ['container:db']", "another service's containers may be on another node"],
-  ["post_start: [{command: a}]", "a swarm runs nothing beside a container's own command"],
-  ["runtime: runsc", "nodes have one runtime for all tasks"],
-  ["pid: host", '"host" is no choice: containers of a swarm have their own'],
-  ["ipc: host", '"host" is no choice'],
-  ["userns_mode: host", '"host" is no choice'],
+  [
+    "privileged: true",
+    "a swarm does not run privileged containers; grant the capabilities that the service needs",
+  ],
+  ["devices: ['/dev/kvm']", "swarm tasks cannot access host devices"],
+  [
+    "domainname: example.com",
+    "swarm tasks do not support this setting; include the domain in hostname",
+  ],
+  ["mac_address: '02:42:ac:11:00:02'", "swarm tasks do not support this setting"],
+  ["cpuset: 0-1", "swarm tasks do not support this setting; use deploy.resources.limits.cpus"],
+  ["external_links: [db]", "containers outside the stack are not attached to its networks"],
+  ["volumes_from: ['container:db']", "the other service's containers may run on a different node"],
+  ["post_start: [{command: a}]", "a swarm does not run lifecycle hooks"],
+  ["runtime: runsc", "each node uses the same runtime for all tasks"],
+  ["pid: host", '"host" is not supported: swarm tasks cannot share this namespace'],
+  ["ipc: host", '"host" is not supported'],
+  ["userns_mode: host", '"host" is not supported'],
 ])("%s is refused with a remedy", (line, why) => {
   const { service, messages } = convertService(line);
   const [key] = line.split(":");

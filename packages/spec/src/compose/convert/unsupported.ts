@@ -1,10 +1,10 @@
-// Keys for which a swarm has nothing: each with the reason, and with what to do instead.
+// Compose keys that a swarm does not support, each with a reason and an alternative.
 import type { ComposeService } from "../model/service.ts";
 import type { Reason, ServiceReport } from "./service-report.ts";
 
-const noField = "a swarm's tasks have no such setting";
-const leaveOut = "leave it out";
-const oneHost = "containers of a swarm have their own on whichever node they run";
+const noField = "swarm tasks do not support this setting";
+const leaveOut = "remove it";
+const oneHost = "swarm tasks cannot share this namespace";
 
 type Keys = keyof ComposeService;
 
@@ -12,51 +12,54 @@ const reasons: { readonly [Key in Keys]?: Reason } = {
   annotations: [noField, "use labels"],
   blkio_config: [noField, leaveOut],
   cgroup_parent: [noField, leaveOut],
-  cpu_count: ["it is for Windows", "use deploy.resources.limits.cpus"],
-  cpu_percent: ["it is for Windows", "use deploy.resources.limits.cpus"],
+  cpu_count: ["it applies only to Windows", "use deploy.resources.limits.cpus"],
+  cpu_percent: ["it applies only to Windows", "use deploy.resources.limits.cpus"],
   cpu_rt_period: [noField, leaveOut],
   cpu_rt_runtime: [noField, leaveOut],
   cpu_shares: [noField, "use deploy.resources.reservations.cpus"],
   cpuset: [noField, "use deploy.resources.limits.cpus"],
-  credential_spec: ["it is for Windows", leaveOut],
-  device_cgroup_rules: [noField, "run such a service beside the swarm"],
+  credential_spec: ["it applies only to Windows", leaveOut],
+  device_cgroup_rules: [noField, "run the container outside the swarm"],
   devices: [
-    "a swarm's tasks get no devices of their node",
-    "run the service beside the swarm, or let the nodes offer the device as a generic resource",
+    "swarm tasks cannot access host devices",
+    "run the container outside the swarm, or advertise the device as a generic resource on the nodes",
   ],
-  domainname: [noField, "write it into hostname, as in hostname: web.example.com"],
+  domainname: [noField, "include the domain in hostname, as in hostname: web.example.com"],
   external_links: [
-    "containers outside of the stack are on no network of its",
-    "put both on an external network",
+    "containers outside the stack are not attached to its networks",
+    "attach both to an external network",
   ],
-  isolation: ["it is for Windows", leaveOut],
+  isolation: ["it applies only to Windows", leaveOut],
   mac_address: [noField, leaveOut],
-  models: ["a swarm runs no models", "run the model as a service"],
+  models: ["a swarm does not run models", "run the model as a service"],
   oom_kill_disable: [noField, "use oom_score_adj"],
-  post_start: ["a swarm runs nothing beside a container's own command", "do it in the command"],
+  post_start: [
+    "a swarm does not run lifecycle hooks",
+    "move the step into the container's command",
+  ],
   pre_start: [
-    "a swarm runs nothing before a container's own command",
-    "make it a service of its own, and depend on it with service_completed_successfully",
+    "a swarm does not run lifecycle hooks",
+    "make the step a separate service, and depend on it with service_completed_successfully",
   ],
-  pre_stop: ["a swarm runs nothing beside a container's own command", "do it on the stop signal"],
+  pre_stop: ["a swarm does not run lifecycle hooks", "handle the stop signal in the container"],
   privileged: [
-    "a swarm runs no privileged containers",
-    "name what the service needs with cap_add, for example NET_ADMIN",
+    "a swarm does not run privileged containers",
+    "grant the capabilities that the service needs with cap_add, for example NET_ADMIN",
   ],
-  provider: ["another program provides the service, and a swarm has only containers", leaveOut],
+  provider: ["a swarm runs only containers, not services from external providers", leaveOut],
   runtime: [
-    "nodes have one runtime for all tasks",
-    "set it in the nodes' engines, and use a constraint",
+    "each node uses the same runtime for all tasks",
+    "set the default runtime in Docker Engine on the nodes, and use a constraint",
   ],
   storage_opt: [noField, leaveOut],
-  use_api_socket: [noField, "mount the socket of the engine, with a constraint to a manager"],
+  use_api_socket: [noField, "mount the Docker socket, and constrain the service to managers"],
   volumes_from: [
-    "another service's containers may be on another node",
-    "name the volume in both services",
+    "the other service's containers may run on a different node",
+    "mount the volume in both services",
   ],
 };
 
-/** Keys that may say what holds anyway. */
+/** Values that are accepted because they match what a swarm does anyway. */
 const harmless: { readonly [Key in Keys]?: readonly string[] } = {
   cgroup: ["private"],
   cgroupns_mode: ["private"],
@@ -73,7 +76,7 @@ export function reportUnsupported(service: ComposeService, report: ServiceReport
   for (const [key, accepted] of Object.entries(harmless)) {
     const value = service[key as Keys];
     if (typeof value !== "string" || accepted.includes(value)) continue;
-    report.cannot(key, [`"${value}" is no choice: ${oneHost}`, leaveOut]);
+    report.cannot(key, [`"${value}" is not supported: ${oneHost}`, leaveOut]);
   }
 }
 

@@ -1,4 +1,4 @@
-// What the services of a running stack refer to, as a file has it.
+// Converts the networks, volumes, secrets and configs of a running stack back to Compose definitions.
 import type { Config, Network, Secret, Service } from "@swarmkit/proto/types";
 import { driverOf, overlayDriver } from "../../networks.ts";
 import { stackOf } from "../../stack/labels.ts";
@@ -14,7 +14,7 @@ export interface RunningStack {
   readonly configs: readonly Config[];
 }
 
-/** Collected while the services are described. */
+/** Collects the objects that services refer to while the services are being converted. */
 export class UsedParts {
   readonly networks: Map<string, ComposeNetwork> = new Map();
   readonly volumes: Map<string, ComposeVolume> = new Map();
@@ -32,7 +32,7 @@ export class UsedParts {
     return this.#running.name;
   }
 
-  /** Gives the key by which services name it. `target` is an id or a name. */
+  /** Returns the network's key in the Compose file. `target` is an ID or a name. */
   useNetwork(target: string): string {
     const found = this.#running.networks.find(
       ({ id, spec }) => id === target || spec.annotations.name === target,
@@ -50,7 +50,7 @@ export class UsedParts {
     return key;
   }
 
-  /** Nobody can read a secret: the file says that it is there. */
+  /** Secret data cannot be read back, so secrets are declared as external. */
   useSecret(name: string): string {
     this.secrets.set(name, { name, external: true });
     return name;
@@ -66,7 +66,7 @@ export class UsedParts {
   }
 }
 
-/** The stack's `front` and another one that is called just so are two things. */
+/** Picks a unique key: the stack's own `front` and an external object named `front` must not collide. */
 function findKey(
   known: ReadonlyMap<string, { readonly name?: string }>,
   name: string,
@@ -77,14 +77,14 @@ function findKey(
   return key;
 }
 
-/** Undefined for what is no text: a file cannot hold it. */
+/** Returns undefined for binary data, which a Compose file cannot contain. */
 function toText(data: Uint8Array): string | undefined {
   const escaped = Array.from(data, (byte) => `%${byte.toString(16).padStart(2, "0")}`);
   try {
     const text = decodeURIComponent(escaped.join(""));
     return /(?![\t\n\r])\p{Cc}/u.test(text) ? undefined : text;
   } catch {
-    // Bytes that are no UTF-8.
+    // The data is not valid UTF-8.
     return undefined;
   }
 }

@@ -62,7 +62,7 @@ test("a specification that is none is refused with its place", () => {
   const { messages } = convertText(`${service}volumes: {data: {x-cluster-spec: fast}}`);
   expect(messages).toEqual([
     expect.stringMatching(
-      /^error: compose.yaml:2:\d+: volumes.data.x-cluster-spec cannot be used: it is no mapping; /,
+      /^error: compose.yaml:2:\d+: volumes.data.x-cluster-spec cannot be used: it is not a mapping; /,
     ),
   ]);
 });

@@ -1,4 +1,4 @@
-// Volumes that a storage plug-in provides to the whole cluster: those with `x-cluster-spec`, as Docker's files have it.
+// Converts cluster (CSI) volumes, which are marked with `x-cluster-spec` as in Docker.
 import type { DeepPartial, VolumeSpec } from "@swarmkit/proto/types";
 import { parseBytes } from "../../words/index.ts";
 import type { ComposeProject } from "../load/project.ts";
@@ -39,9 +39,12 @@ export function convertClusterVolumes(
       const place = placeOf(volume, clusterSpec) ?? placeOf(project.volumes, key);
       const text = {
         what: `volumes.${key}.${clusterSpec} cannot be used`,
-        why: "it is no mapping",
+        why: "it is not a mapping",
       };
-      problems.refuse(place, { ...text, remedy: "write access_mode and others below it" });
+      problems.refuse(place, {
+        ...text,
+        remedy: "put access_mode and the other settings under it",
+      });
       return [];
     }
     return [toVolumeSpec(volume, spec, project.name)];

@@ -1,9 +1,9 @@
-// Docker's old bundles (.dab): JSON with few settings, whose keys may be written in any case. What one says is said as a
-// Compose file would say it; all else is checked there.
+// Docker's legacy bundle format (.dab): JSON with a few settings and case-insensitive keys. A bundle is translated to a
+// Compose document, which is then validated as usual.
 import type { Place } from "../source/place.ts";
 import type { Entry, MappingNode, Tree } from "../source/tree.ts";
 
-/** Whether a document is a bundle and no Compose file. */
+/** Whether the document is a bundle rather than a Compose file. */
 export function isBundle(tree: Tree): tree is MappingNode {
   if (tree.kind !== "mapping") return false;
   return !tree.entries.has("services") && findEntry(tree, "Services") !== undefined;
@@ -30,7 +30,7 @@ export function toCompose(bundle: MappingNode): Tree {
   });
 }
 
-/** The keys of a bundle's service, and those of a Compose file's. */
+/** Maps the keys of a bundle service to Compose keys. */
 const keys = {
   Image: "image",
   Command: "entrypoint",
@@ -48,7 +48,7 @@ function convertService(service: MappingNode): Tree {
   const ports = findEntry(service, "Ports")?.value;
   return mapping(place, {
     ...Object.fromEntries(known),
-    // They are the service's, not its containers'.
+    // Bundle labels are service labels, not container labels.
     deploy: labels === undefined ? undefined : mapping(labels.place, { labels }),
     ports: ports?.kind === "list" ? { ...ports, items: ports.items.map(convertPort) } : ports,
   });

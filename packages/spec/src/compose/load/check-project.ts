@@ -1,4 +1,4 @@
-// Whether the parts of a project go together: what they name must be there.
+// Checks a project for consistency, for example that every referenced object is declared.
 import { suggest } from "../../words/index.ts";
 import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
@@ -9,11 +9,11 @@ import type { ComposeProject } from "./project.ts";
 
 export function checkProject(project: ComposeProject, problems: Problems): void {
   if (project.services.size === 0 && problems.count("error") === 0) {
-    const why = "the files have no services";
+    const why = "the files define no services";
     problems.refuse(undefined, {
       what: "there is nothing to run",
       why,
-      remedy: "name a Compose file",
+      remedy: "specify a Compose file that defines a service",
     });
   }
   for (const [name, service] of project.services) {
@@ -27,8 +27,8 @@ export function checkProject(project: ComposeProject, problems: Problems): void 
       if (sources.some((source) => source !== undefined)) continue;
       problems.refuse(placeOf(project[section], key), {
         what: `${section}.${key} cannot be used`,
-        why: "nothing says where its data is",
-        remedy: "add file, environment or content, or say external: true if it exists",
+        why: "it has no data source",
+        remedy: "add file, environment or content, or set external: true if it already exists",
       });
     }
   }
@@ -73,12 +73,12 @@ class ServiceChecker {
     }
     if (network_mode !== undefined && networks !== undefined) {
       const place = placeOf(this.#service, "network_mode");
-      const why = "the service has networks too, and can have only one of both";
-      this.#refuse(place, "network_mode", why, "leave one of the two out");
+      const why = "network_mode and networks are mutually exclusive";
+      this.#refuse(place, "network_mode", why, "remove one of the two");
     }
   }
 
-  /** What the service names in other parts of the files. */
+  /** Checks the service's references to other sections of the project. */
   #checkNames(): void {
     const { networks, secrets = [], configs = [], volumes = [], depends_on } = this.#service;
     const project = this.#project;
@@ -101,12 +101,12 @@ class ServiceChecker {
     }
     for (const [other, { required }] of depends_on ?? []) {
       if (project.services.has(other) || !required) continue;
-      const why = `there is no service ${other}`;
+      const why = `service ${other} is not defined`;
       this.#refuse(
         placeOf(depends_on, other),
         "depends_on",
         why,
-        `add ${other}, or take it out here`,
+        `define ${other}, or remove the dependency`,
       );
     }
   }
@@ -117,17 +117,17 @@ class ServiceChecker {
     place: Place | undefined,
   ): void {
     if (this.#project[section].has(name)) return;
-    const why = `"${name}" is not among the ${section} of the file`;
-    // Declaring a mistyped name would give the service an empty volume, or a network of its own.
+    const why = `"${name}" is not declared in the top-level ${section} section`;
+    // Suggest a similar name first: declaring a mistyped name would create an empty volume or a separate network.
     const similar = suggest(name, [...this.#project[section].keys()]);
     const declare =
-      similar === undefined ? `add ${name} below ${section}:` : `did you mean ${similar}?`;
-    // Without a dot before it a path is the name of a volume.
-    const remedy = name.includes("/") ? `write ./${name} for a folder` : declare;
+      similar === undefined ? `add ${name} under ${section}:` : `did you mean ${similar}?`;
+    // A path that does not start with a dot is parsed as a volume name.
+    const remedy = name.includes("/") ? `use ./${name} to mount a directory` : declare;
     this.#refuse(place, section, why, remedy);
   }
 
-  /** Old files have some settings at the service, new ones below deploy. */
+  /** Rejects conflicts between legacy service-level settings and their equivalents under `deploy`. */
   #checkTwice(): void {
     const { deploy, scale, cpus, mem_limit, mem_reservation, pids_limit } = this.#service;
     const { limits, reservations } = deploy?.resources ?? {};
@@ -145,8 +145,8 @@ class ServiceChecker {
     ] as const;
     for (const [key, old, present, path] of both) {
       if (old === undefined || present === undefined || old === present) continue;
-      const why = `it says ${old}, and ${path} says ${present}`;
-      this.#refuse(placeOf(this.#service, key), key, why, "leave one of the two out");
+      const why = `it is ${old}, but ${path} is ${present}`;
+      this.#refuse(placeOf(this.#service, key), key, why, "remove one of the two");
     }
   }
 
@@ -156,7 +156,7 @@ class ServiceChecker {
     for (const [index, mount] of tmpfs.entries()) {
       const [target = ""] = mount.split(":");
       if (known.has(target)) {
-        const why = `something else is at ${target} already`;
+        const why = `another mount already uses ${target}`;
         this.#refuse(placeOf(tmpfs, index), "tmpfs", why, "choose another path");
       }
       known.add(target);
@@ -164,12 +164,12 @@ class ServiceChecker {
   }
 }
 
-/** A depth-first search with its own stack: a chain may be as long as there are services. */
+/** Depth-first search with an explicit stack, because a dependency chain can include every service. */
 function checkCycles({ services }: ComposeProject, problems: Problems): void {
   const chain: string[] = [];
-  /** For each service of the chain, the dependencies that are left. The first iterator has all services. */
+  /** The unvisited dependencies of each service in the chain. The first iterator covers all services. */
   const left: Iterator<string>[] = [services.keys()];
-  /** The index in the chain, or "done". */
+  /** Each visited service's index in the chain, or "done". */
   const states = new Map<string, number | "done">();
   while (left.length > 0) {
     const name: string | undefined = left.at(-1)?.next().value;
@@ -186,7 +186,7 @@ function checkCycles({ services }: ComposeProject, problems: Problems): void {
     } else if (state !== "done") {
       problems.refuse(placeOf(services.get(name)?.depends_on, chain[state + 1] ?? name), {
         what: `services.${name}.depends_on cannot be used`,
-        why: `the services wait for each other: ${formatCycle(chain, state)}`,
+        why: `the services form a dependency cycle: ${formatCycle(chain, state)}`,
         remedy: "remove one of these dependencies",
       });
     }

@@ -1,4 +1,4 @@
-// Which files a project is made of when nobody names them.
+// Finds a project's Compose files when the user specifies none.
 import { folderOf } from "../source/paths.ts";
 import type { Problems } from "../source/problems.ts";
 import type { Loading } from "./files.ts";
@@ -11,7 +11,7 @@ const overrides = [
   "docker-compose.override.yaml",
 ] as const;
 
-/** Looks in the folder and in those above it. Empty when there is none. */
+/** Searches the directory and its parents. Returns an empty list if no file is found. */
 export function* discoverFiles(folder: string, problems: Problems): Loading<readonly string[]> {
   for (let place = folder; ; place = folderOf(place)) {
     const found = yield* findAll(place, names);
@@ -19,9 +19,9 @@ export function* discoverFiles(folder: string, problems: Problems): Loading<read
     if (first !== undefined) {
       if (second !== undefined) {
         problems.warn(undefined, {
-          what: `${second} is not read`,
-          why: `${first} is there too`,
-          remedy: "name both with -f if they belong together",
+          what: `${second} is ignored`,
+          why: `${first} takes precedence`,
+          remedy: "pass both with -f to merge them",
         });
       }
       const [override] = yield* findAll(place, overrides);

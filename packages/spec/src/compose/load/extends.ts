@@ -1,4 +1,4 @@
-// Resolves `extends`. Each service is resolved once, and chains are followed in a loop, so their length is no limit.
+// Resolves `extends`. Each service is resolved once, and chains are followed iteratively, so they can be any length.
 import type { ComposeFile } from "../model/file.ts";
 import { type ComposeService, service as serviceShape } from "../model/service.ts";
 import { keepOrigin, placeOf } from "../shape/origin.ts";
@@ -16,7 +16,7 @@ interface Context {
   readonly readBase: (path: string) => Loading<ComposeFile>;
 }
 
-/** A service, and the file in which its base is looked up unless it names another. */
+/** A service, and the file in which its base is looked up unless `extends.file` is set. */
 interface Link {
   readonly name: string;
   readonly service: ComposeService;
@@ -24,10 +24,10 @@ interface Link {
   readonly file: ComposeFile;
 }
 
-/** Undefined for a service whose chain is broken. */
+/** Maps a service to undefined if its `extends` chain is broken. */
 type Resolved = Map<ComposeService, ComposeService | undefined>;
 
-/** The file with every service merged onto its base. Throws LimitExceeded. */
+/** Returns the file with every service merged onto its base. Throws LimitExceeded. */
 export function* resolveExtends(
   file: ComposeFile,
   path: string,
@@ -79,7 +79,7 @@ function* findBase(link: Link, context: Context): Loading<Link | undefined> {
   const file = other === undefined ? link.file : yield* context.readBase(other);
   const service = file.services?.get(name);
   if (service !== undefined) return { name, service, path, file };
-  refuseBase(link, `there is no service ${name} in ${context.showPath(path)}`, context);
+  refuseBase(link, `service ${name} is not defined in ${context.showPath(path)}`, context);
   return undefined;
 }
 

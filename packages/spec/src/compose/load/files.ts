@@ -1,4 +1,4 @@
-// The loader reads no file itself: it names the files that it wants, one by one, and goes on with what is in them.
+// The loader does no I/O. It is a generator that yields each path it needs and is resumed with the file's content.
 import type { Problems } from "../source/problems.ts";
 
 export type FileAnswer =
@@ -11,10 +11,10 @@ export type FileAnswer =
       readonly remedy?: string;
     };
 
-/** Gives the absolute path of each wanted file, `-` for standard input, and takes its text. */
+/** Yields the absolute path of each required file (`-` for standard input) and receives its content. */
 export type Loading<T> = Generator<string, T, FileAnswer>;
 
-/** Asks for each file only once, however often `loading` wants it. */
+/** Caches file contents, so that each file is requested only once. */
 export function* readingOnce<T>(loading: Loading<T>): Loading<T> {
   const answers = new Map<string, FileAnswer>();
   let step = loading.next();
@@ -26,7 +26,7 @@ export function* readingOnce<T>(loading: Loading<T>): Loading<T> {
   return step.value;
 }
 
-/** The text of a file that must be there; undefined after a problem has been noted. */
+/** Reads a required file. Reports a problem and returns undefined if that fails. */
 export function* readNeeded(
   path: string,
   { problems, what }: { readonly problems: Problems; readonly what: string },
@@ -36,12 +36,12 @@ export function* readNeeded(
   problems.refuse(undefined, {
     what,
     why: answer.why,
-    remedy: answer.remedy ?? "name a file that you may read",
+    remedy: answer.remedy ?? "specify a readable file",
   });
   return undefined;
 }
 
-/** The text of a file that may be missing. A directory counts as missing: `.env` is often a Python environment. */
+/** Reads an optional file. A directory is treated as missing, because `.env` is often a Python virtual environment. */
 export function* readIfThere(path: string, problems: Problems): Loading<string | undefined> {
   const answer = yield path;
   if (answer.ok) return answer.text;
@@ -50,7 +50,7 @@ export function* readIfThere(path: string, problems: Problems): Loading<string |
   problems.refuse(undefined, {
     what,
     why: answer.why,
-    remedy: answer.remedy ?? "make it a file that you may read",
+    remedy: answer.remedy ?? "make the file readable",
   });
   return undefined;
 }

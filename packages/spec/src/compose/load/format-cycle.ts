@@ -1,7 +1,7 @@
-/** Links shown at each end of a long cycle. */
+/** How many links are shown at each end of a long cycle. */
 const shownMax = 5;
 
-/** `a → b → a`, for the cycle that begins at index `start` of a chain and returns there from its end. */
+/** Formats the cycle that starts at index `start` of the chain, as `a → b → a`. */
 export function formatCycle(chain: readonly string[], start: number): string {
   const hidden = chain.length - start - 2 * shownMax;
   const links =

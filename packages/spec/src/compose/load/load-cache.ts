@@ -1,16 +1,16 @@
-// Keeps loaded files, so that a file is loaded once however many others include or extend it.
+// Caches loaded files, so that a file is loaded once no matter how many others include or extend it.
 import type { Loading } from "./files.ts";
 import { Variables } from "./variables.ts";
 
 interface Result<T> {
   readonly value: T;
-  /** The variables that were looked up while it was loaded. */
+  /** The variables that were looked up while loading the file. */
   readonly used: ReadonlyMap<string, string | undefined>;
 }
 
 /**
- * Every route to a file can bring other variables, from the `.env` files along the way. A result is reused whenever the
- * variables that it actually used have the same values.
+ * Each include path to a file can supply different variables, from the `.env` files along that path. A cached result is
+ * reused if the variables that it actually used have the same values.
  */
 export class LoadCache<T> {
   readonly #results = new Map<string, Result<T>[]>();

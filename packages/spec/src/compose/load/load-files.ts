@@ -1,4 +1,4 @@
-// Files of one project, each with its documents, merged in order: includes first, then what a service extends.
+// Loads a project's files and merges their YAML documents in order, resolving `include` first and then `extends`.
 import type { ComposeFile, ComposeInclude } from "../model/file.ts";
 import { file as fileShape } from "../model/file.ts";
 import { keepOrigin, placeOf } from "../shape/origin.ts";
@@ -17,14 +17,14 @@ import { LoadCache } from "./load-cache.ts";
 import { readDotEnv, readVariableFiles, type Variables } from "./variables.ts";
 
 const filesMax = 500;
-/** Includes within includes. Loading recurses, and Node's stack holds about 500 levels. */
+/** Maximum nesting of includes. Loading is recursive, and Node's stack allows about 500 levels. */
 const includeDepthMax = 200;
-/** A document counts again when it is read with other variables or from another directory. */
+/** A document is counted again each time it is read with different variables or from another directory. */
 const documentsMax = 2000;
 const includesMax = 10_000;
 
 export interface FileScope {
-  /** Where relative paths begin. */
+  /** The base directory for relative paths. */
   readonly folder: string;
   readonly variables: Variables;
 }
@@ -32,22 +32,22 @@ export interface FileScope {
 export interface LoaderOptions {
   readonly problems: Problems;
   readonly budget: Budget;
-  /** The user's, for `~`. */
+  /** The user's home directory, for expanding `~`. */
   readonly home: string | undefined;
-  /** How messages name a file. */
+  /** Formats a path for messages. */
   readonly showPath: (path: string) => string;
-  /** Leaves variables as they are written. */
+  /** Disables variable interpolation. */
   readonly keepsVariables: boolean;
 }
 
 export class FileLoader {
   readonly #options: LoaderOptions;
   readonly #documents = new Map<string, readonly Tree[]>();
-  /** The variables that hold within a file, by the name that places have. */
+  /** The variables in scope in each file, keyed by `Place.file`. */
   readonly #scopes = new Map<string, Variables>();
   readonly #loaded = new LoadCache<ComposeFile>();
   readonly #sizes = new Sizes();
-  /** The files that are being loaded, each included by the one before. */
+  /** The stack of files being loaded; each is included by the previous one. */
   readonly #open: string[] = [];
   #documentsRead = 0;
   #includes = 0;
@@ -56,19 +56,19 @@ export class FileLoader {
     this.#options = options;
   }
 
-  /** The variables where something stands. */
+  /** The variables in scope at a position. */
   variablesAt(place: Place | undefined): Variables | undefined {
     return place === undefined ? undefined : this.#scopes.get(place.file);
   }
 
-  /** The documents of a file as they were written. */
+  /** Reads a file's YAML documents, without interpolation. */
   *readDocuments(path: string): Loading<readonly Tree[]> {
     const known = this.#documents.get(path);
     if (known !== undefined) return known;
     const { problems } = this.#options;
     const name = this.#nameOf(path);
     if (this.#documents.size >= filesMax) {
-      throw new LimitExceeded(undefined, `with ${name} it has more than ${filesMax} files`);
+      throw new LimitExceeded(undefined, `including ${name}, it has more than ${filesMax} files`);
     }
     const text = yield* readNeeded(path, { problems, what: `${name} cannot be read` });
     const read = text === undefined ? [] : readYaml({ name, text }, problems);
@@ -113,7 +113,7 @@ export class FileLoader {
     return path === "-" ? "standard input" : this.#options.showPath(path);
   }
 
-  /** Merging concatenates lists, so a file that arrives on many routes can multiply them. */
+  /** Merging concatenates lists, so a file included through many paths can multiply their size. */
   #merge(earlier: ComposeFile, later: ComposeFile, place: Place | undefined): ComposeFile {
     const merged = fileShape.merge(earlier, later);
     checkSize(this.#sizes.of(merged), place);
@@ -133,7 +133,7 @@ export class FileLoader {
       const included = yield* this.#loadIncluded(entry, place, scope);
       if (included === undefined || merged.has(included)) continue;
       merged.add(included);
-      // The including file wins where both set something, and its name is the project's.
+      // The including file takes precedence, and supplies the project name.
       const { name, version, ...parts } = included;
       model = this.#merge(keepOrigin(included, parts), model, place);
     }
@@ -192,7 +192,7 @@ export class FileLoader {
     return yield* this.load(paths, { folder, variables: variables.with(more) });
   }
 
-  /** A file that `extends` names. Its own includes do not count. */
+  /** Reads a file named by `extends`, ignoring its includes. */
   #readBase(path: string, variables: Variables): Loading<ComposeFile> {
     return this.#loaded.get(path, variables, (inner) => this.#mergeDocuments(path, inner));
   }

@@ -1,4 +1,4 @@
-// What holds where the files are silent, written out as Compose writes it.
+// Fills in defaults the way Docker Compose does.
 import type { ComposeBuild } from "../model/build.ts";
 import type { ComposeDependency } from "../model/dependencies.ts";
 import type { ComposeFile } from "../model/file.ts";
@@ -75,12 +75,12 @@ function normalizeBuild(build: ComposeBuild): ComposeBuild {
   };
 }
 
-/** Who names no network is on the project's own. */
+/** A service that lists no networks is attached to the project's default network. */
 function findNetworks({ networks }: ComposeService): Attachments {
   return networks === undefined || networks.size === 0 ? new Map([["default", null]]) : networks;
 }
 
-/** Those of `depends_on`, and services whose parts this one uses. */
+/** Returns the `depends_on` entries plus the dependencies implied by keys such as `links` and `volumes_from`. */
 function findDependencies(service: ComposeService): ReadonlyMap<string, ComposeDependency> {
   const { depends_on, links = [], volumes_from = [] } = service;
   const found = new Map(depends_on);

@@ -1,10 +1,10 @@
-// Services that are there only when somebody asks for their profile.
+// Compose profiles: services that are enabled only when one of their profiles is active.
 import type { ComposeService } from "../model/service.ts";
 import { keepOrigin, placeOf } from "../shape/origin.ts";
 import type { Problems } from "../source/problems.ts";
 import type { ComposeProject } from "./project.ts";
 
-/** The project without services of other profiles. */
+/** Returns the project without the services of inactive profiles. */
 export function selectServices(
   project: ComposeProject,
   profiles: readonly string[],
@@ -16,9 +16,10 @@ export function selectServices(
   const known = new Set([...all.values()].flatMap(({ profiles: own = [] }) => own));
   for (const profile of profiles.filter((one) => one !== "" && one !== "*" && !known.has(one))) {
     problems.warn(undefined, {
-      what: `profile ${profile} selects nothing`,
-      why: "no service has it",
-      remedy: known.size === 0 ? "leave it out" : `the files have ${[...known].join(", ")}`,
+      what: `profile ${profile} has no effect`,
+      why: "no service uses it",
+      remedy:
+        known.size === 0 ? "remove it" : `the available profiles are ${[...known].join(", ")}`,
     });
   }
   const active = new Map([...all].filter(([, service]) => isActive(service)));
@@ -31,8 +32,8 @@ export function selectServices(
       const own = all.get(other)?.profiles ?? [];
       problems.refuse(placeOf(depends_on, other) ?? placeOf(service, "depends_on"), {
         what: `services.${name} cannot be used`,
-        why: `it depends on ${other}, which is left out without profile ${own.join(" or ")}`,
-        remedy: `ask for it with --profile ${own[0]}, or say required: false`,
+        why: `it depends on ${other}, which is enabled only with profile ${own.join(" or ")}`,
+        remedy: `enable it with --profile ${own[0]}, or set required: false`,
       });
     }
     if (left.length === 0 || depends_on === undefined) services.set(name, service);

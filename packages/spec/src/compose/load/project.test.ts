@@ -262,32 +262,35 @@ describe("what is wrong with a file is told with its place", () => {
     ],
     [
       "services:\n  web:\n    image: x\n    ports: [99999]\n",
-      '4:13: services.web.ports[0] cannot be used: "99999" is no port of a container',
+      '4:13: services.web.ports[0] cannot be used: "99999" is not a valid container port',
     ],
     [
       "services:\n  web:\n    command: ls\n",
       "2:3: services.web cannot be used: it has no image; add image: NAME",
     ],
-    ["services:\n  web:\n    image: x\n    volumes: ['a/b:/c']\n", "write ./a/b for a folder"],
+    [
+      "services:\n  web:\n    image: x\n    volumes: ['a/b:/c']\n",
+      "use ./a/b to mount a directory",
+    ],
     [
       "services:\n  web:\n    image: x\n    command: a && b\n",
-      'no shell reads it, so "&" does nothing there',
+      'the command is not run by a shell, so "&" has no special meaning',
     ],
     [
       "services:\n  web:\n    image: x\n    environment:\n      - A: 1\n",
-      "leave out the dash before KEY: VALUE",
+      "remove the dash before KEY: VALUE",
     ],
     [
       "services:\n  a: {image: x, depends_on: [b]}\n  b: {image: x, depends_on: [a]}\n",
-      "the services wait for each other: a → b → a",
+      "the services form a dependency cycle: a → b → a",
     ],
     ["services:\n  web:\n    extends: web\n", "it extends itself"],
     [
       '{"Services": {"web": {"Image": 1, "Ports": 5}}}',
-      "services.web.ports cannot be used: it is a text",
+      "services.web.ports cannot be used: it is a string",
     ],
     ["web:\n  image: x\n", '1:1: "web" cannot be used: a Compose file has no such key'],
-    ["apiVersion: v1\nkind: Pod\n", "this is a file for Kubernetes"],
+    ["apiVersion: v1\nkind: Pod\n", "this is a Kubernetes manifest"],
     ["- a\n- b\n", "the file cannot be used: it is a list"],
   ])("%j", (file, message) => {
     expect(load({ "compose.yaml": file }).messages.join("\n")).toContain(message);
@@ -295,11 +298,11 @@ describe("what is wrong with a file is told with its place", () => {
 
   test("a missing file, and one that is empty", () => {
     expect(load({}, { files: ["lost.yml"] }).messages).toEqual([
-      "lost.yml cannot be read: it does not exist; name a file that you may read",
+      "lost.yml cannot be read: it does not exist; specify a readable file",
     ]);
     expect(load({ "compose.yaml": "" }).messages).toEqual([
-      "there is nothing to run: the files have no services; name a Compose file",
+      "there is nothing to run: the files define no services; specify a Compose file that defines a service",
     ]);
-    expect(load({}).messages[0]).toContain("there is no Compose file");
+    expect(load({}).messages[0]).toContain("no Compose file was found");
   });
 });

@@ -1,4 +1,4 @@
-// From the user's options and files to a project that can be shown and deployed.
+// Loads a project from the user's options and files, ready to be printed or deployed.
 import type { ComposeFile } from "../model/file.ts";
 import type { ComposeNetwork } from "../model/networks.ts";
 import type { ComposeService } from "../model/service.ts";
@@ -18,17 +18,17 @@ import { readServiceFiles } from "./service-files.ts";
 import { readDotEnv, readVariableFiles, Variables } from "./variables.ts";
 
 export interface ProjectOptions {
-  /** As the user named them; `-` is standard input. Without any they are looked for. */
+  /** The paths as the user gave them; `-` is standard input. If empty, the files are discovered. */
   readonly files: readonly string[];
-  /** Where the user is. An absolute path. */
+  /** The working directory, as an absolute path. */
   readonly folder: string;
   readonly projectFolder?: string | undefined;
   readonly name?: string | undefined;
   readonly envFiles?: readonly string[];
   readonly profiles?: readonly string[];
-  /** Leaves variables as they are written: for `config`, since nothing can be deployed so. */
+  /** Disables variable interpolation. Only for `config`, because the result cannot be deployed. */
   readonly keepsVariables?: boolean;
-  /** The variables of the user's shell. */
+  /** The user's environment variables. */
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
@@ -43,13 +43,13 @@ export interface ComposeProject extends ComposeFile {
 
 export interface LoadedProject {
   readonly project: ComposeProject;
-  /** Where its relative paths begin. */
+  /** The base directory for the project's relative paths. */
   readonly folder: string;
-  /** A variable where a file stands: what it includes may have some of its own. */
+  /** Looks up a variable at a position, since an included file can have its own variables. */
   readonly lookupAt: (place: Place | undefined, name: string) => string | undefined;
 }
 
-/** Undefined when there are no files, or none that can be used; problems say why. */
+/** Returns undefined if there are no usable files. The reasons are reported to `problems`. */
 export function* loadProject(
   options: ProjectOptions,
   problems: Problems,
@@ -92,7 +92,7 @@ interface Settled {
   readonly loader: FileLoader;
 }
 
-/** Finds the files, the project's folder and its variables: each may depend on the one before. */
+/** Determines the files, the project directory and the variables. Each can depend on the previous one. */
 function* settle(
   options: ProjectOptions,
   problems: Problems,
@@ -150,9 +150,9 @@ function* findFiles(
   const found = yield* discoverFiles(folder, problems);
   if (found.length === 0) {
     problems.refuse(undefined, {
-      what: "there is no Compose file",
-      why: `neither ${folder} nor a folder above it has a compose.yaml`,
-      remedy: "name one with -f",
+      what: "no Compose file was found",
+      why: `there is no compose.yaml in ${folder} or any parent directory`,
+      remedy: "specify one with -f",
     });
   }
   return found;
@@ -162,7 +162,7 @@ function split(text: string | undefined, separator = ","): readonly string[] {
   return (text ?? "").split(separator).filter((part) => part.trim() !== "");
 }
 
-/** The name comes from the options, else from the variables, the files, or the folder. */
+/** Takes the project name from the options, the variables, the files or the directory name, in that order. */
 function* findName(
   { name }: ProjectOptions,
   { files, folder, variables, loader, problems }: Settled & { readonly problems: Problems },
@@ -176,13 +176,13 @@ function* findName(
       if (value?.kind !== "text") continue;
       const text = interpolate(value.text, variables.lookup);
       if (text.ok) inFiles = text.text;
-      else problems.refuse(value.place, { what: "the name cannot be used", ...text });
+      else problems.refuse(value.place, { what: "the project name cannot be used", ...text });
     }
   }
   return toName(inFiles ?? "") || toName(lastPart(folder)) || "default";
 }
 
-/** Only what a project's name can have. */
+/** Removes the characters that a project name may not contain. */
 function toName(text: string): string {
   return text
     .toLowerCase()

@@ -1,4 +1,4 @@
-// The files that services have their variables and labels from.
+// Reads the `env_file` and `label_file` files of services.
 import { parseVariableLines } from "../../words/index.ts";
 import type { EnvFileReference } from "../model/files.ts";
 import type { ComposeService } from "../model/service.ts";
@@ -45,7 +45,7 @@ function* readFilesOf(service: ComposeService, context: Context): Loading<Compos
   return keepOrigin(service, changed);
 }
 
-/** What the service itself says counts. */
+/** Values set in the service definition override those from files. */
 function join<T>(
   fromFiles: ReadonlyMap<string, string>,
   own: Pairs<T> | undefined,
@@ -79,15 +79,15 @@ function* readAll(
       budget.spend({ values: read.names.length + 1, characters }, place);
     } else if (required || !answer.isMissing) {
       const remedy = answer.isMissing
-        ? "make the file, or write required: false below it"
-        : (answer.remedy ?? "make it a file that you may read");
+        ? "create the file, or set required: false for it"
+        : (answer.remedy ?? "make the file readable");
       problems.refuse(place, { what: `${path} cannot be read`, why: answer.why, remedy });
     }
   }
   return found;
 }
 
-/** Lines as of `docker run --env-file`: quotes belong to the value. */
+/** Parses the format of `docker run --env-file`, in which quotes are part of the value. */
 function readRaw(
   { path, text }: { readonly path: string; readonly text: string },
   outer: Lookup,

@@ -1,4 +1,4 @@
-// The variables of a project: those of the user's shell, then those of files such as `.env`.
+// A project's variables, which come from the user's environment and then from files such as `.env`.
 import { invalidEncoding } from "../source/encoding.ts";
 import { parseEnvFile } from "../source/env-file.ts";
 import type { Lookup } from "../source/interpolate.ts";
@@ -13,12 +13,12 @@ export class Variables {
     this.lookup = lookup;
   }
 
-  /** These and others. Where both have a variable, these win. */
+  /** Adds fallback variables. Existing variables take precedence. */
   with(others: Lookup): Variables {
     return new Variables((name) => this.lookup(name) ?? others(name));
   }
 
-  /** These and one more, which wins. */
+  /** Sets one variable, overriding any existing value. */
   set(name: string, value: string): Variables {
     return new Variables((wanted) => (wanted === name ? value : this.lookup(wanted)));
   }
@@ -29,7 +29,7 @@ interface Context {
   readonly problems: Problems;
 }
 
-/** The variables of some files. Where two have the same variable, the later file wins. */
+/** Reads variables from several files. Later files take precedence. */
 export function* readVariableFiles(
   paths: readonly string[],
   { variables, problems }: Context,
@@ -37,7 +37,7 @@ export function* readVariableFiles(
   const files = new Map<string, VariableFile>();
   const found: Lookup = (name) => files.get(name)?.lookup(name);
   for (const path of paths) {
-    const what = `${path} cannot be used for variables`;
+    const what = `${path} cannot be used as an env file`;
     const text = yield* readNeeded(path, { problems, what });
     if (text === undefined) continue;
     const file = parseVariables({ path, text }, variables.with(found).lookup, problems);
@@ -46,7 +46,7 @@ export function* readVariableFiles(
   return found;
 }
 
-/** The variables of `.env` in a folder, if there is one. */
+/** Reads the `.env` file in a directory, if it exists. */
 export function* readDotEnv(folder: string, { variables, problems }: Context): Loading<Lookup> {
   const path = `${folder === "/" ? "" : folder}/.env`;
   const text = (yield* readIfThere(path, problems)) ?? "";
@@ -55,7 +55,7 @@ export function* readDotEnv(folder: string, { variables, problems }: Context): L
 
 export interface VariableFile {
   readonly names: readonly string[];
-  /** Reports a value that is not valid UTF-8. A variable that nothing uses may have one. */
+  /** Reports an error if the value is not valid UTF-8. Unused variables are not checked. */
   readonly lookup: Lookup;
 }
 
@@ -68,15 +68,15 @@ export function parseVariables(
   const placeAt = (line = 1) => ({ file: path, line, column: 1 });
   if (!parsed.ok) {
     const { line, why, remedy } = parsed;
-    problems.refuse(placeAt(line), { what: "the file's variables cannot be used", why, remedy });
+    problems.refuse(placeAt(line), { what: "the env file cannot be used", why, remedy });
     return { names: [], lookup: () => undefined };
   }
   const { variables, lines, unset } = parsed;
   for (const { name, line } of unset) {
     problems.warn(placeAt(line), {
       what: `variable ${name} is not set`,
-      why: "nothing stands in its place",
-      remedy: `set it, or write $$${name} for the text`,
+      why: "it defaults to an empty string",
+      remedy: `set it, or use $$${name} for a literal dollar sign`,
     });
   }
   const hasInvalidBytes = !text.isWellFormed();

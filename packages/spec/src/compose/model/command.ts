@@ -1,9 +1,9 @@
-// Command lines: a list of words, or one line that is cut into words as a shell would cut it, but by no shell.
+// Commands: either a list of arguments, or a string that is split with shell quoting rules but not run by a shell.
 import { type Parsed, parseShellWords, refuse } from "../../words/index.ts";
 import { replaced, texts } from "../shape/list.ts";
 import { type Shape, take, takeLater } from "../shape/shape.ts";
 
-/** Null takes away what an earlier file says; an empty one takes away what the image says. */
+/** Null clears the value from an earlier file. An empty list clears the image's value. */
 export type Command = readonly string[] | null;
 
 export const command: Shape<Command> = {
@@ -17,19 +17,19 @@ export const command: Shape<Command> = {
   },
 };
 
-/** What quotes and backslashes keep from meaning anything, and what is a text without a shell. */
+/** Matches the parts in which shell operators are literal: `$(...)`, quoted strings and escaped characters. */
 const quoted = /\$\([^)]*\)|"(?:[^"\\]|\\.)*"|'[^']*'|\\./gs;
 
 function parseLine(line: string): Parsed<readonly string[]> {
   const sign = /[|&;<>()]/.exec(line.replace(quoted, ""))?.[0];
   if (sign !== undefined) {
-    const why = `no shell reads it, so "${sign}" does nothing there`;
-    return refuse(why, `write ["sh", "-c", "…"] for a shell, or put the word into quotes`);
+    const why = `the command is not run by a shell, so "${sign}" has no special meaning`;
+    return refuse(why, `use ["sh", "-c", "…"] to run a shell, or quote the argument`);
   }
   return parseShellWords(line, { hasComments: false });
 }
 
-/** How a container's health is asked: `NONE`, `CMD` and words, or `CMD-SHELL` and a line for a shell. */
+/** A health check test: `NONE`, `CMD` with arguments, or `CMD-SHELL` with a shell command. */
 export const healthTest: Shape<readonly string[]> = {
   ...replaced(texts),
   read: (tree, reading) => {
@@ -39,8 +39,8 @@ export const healthTest: Shape<readonly string[]> = {
     if (isKnown) return words;
     reading.problems.refuse(tree.place, {
       what: `${reading.path} cannot be used`,
-      why: `it begins with "${words?.[0]}"`,
-      remedy: 'begin it with "CMD", "CMD-SHELL" or "NONE"',
+      why: `it starts with "${words?.[0]}"`,
+      remedy: 'start it with "CMD", "CMD-SHELL" or "NONE"',
     });
     return undefined;
   },

@@ -1,26 +1,26 @@
-// Shapes that several parts of a Compose file have.
+// Shapes shared by several sections of a Compose file.
 import { accept, refuse } from "../../words/index.ts";
 import type { Pairs } from "../shape/dictionary.ts";
 import { type Reading, type Shape, scalar, takeLater } from "../shape/shape.ts";
 import { isAbsolute, resolvePath } from "../source/paths.ts";
 import type { Tree } from "../source/tree.ts";
 
-/** A path on the user's machine, made absolute. */
+/** A path on the user's machine, resolved to an absolute path. */
 export const path: Shape<string> = scalar((written, reading) => {
-  if (written === "") return refuse("it is empty", "name a file or folder");
+  if (written === "") return refuse("it is empty", "specify a file or directory");
   if (/^~[^/]/.test(written)) {
-    return refuse(`"${written}" is in another user's home`, "write the path from / on");
+    return refuse(`"${written}" is in another user's home directory`, "use an absolute path");
   }
   return accept(resolvePath(reading.folder, written, reading.home));
 });
 
-/** The same, but for what is fetched from elsewhere: a web address, a repository. */
+/** Like `path`, but leaves URLs and Git repository addresses unchanged. */
 export const pathOrAddress: Shape<string> = scalar((written, reading) => {
   const isElsewhere = /^(?:[a-z][a-z0-9+.-]*:|git@)/i.test(written) && !isAbsolute(written);
   return accept(isElsewhere ? written : resolvePath(reading.folder, written, reading.home));
 });
 
-/** Permission bits. Quoted, or with a 0 before them, the digits are octal, as YAML has it. */
+/** Reads a file mode. The digits are octal if they are quoted or have a leading 0, as in YAML. */
 export function readMode(tree: Tree, { problems, path: where }: Reading): number | undefined {
   if (tree.kind === "text") {
     const { text, isPlain, place } = tree;
@@ -30,8 +30,8 @@ export function readMode(tree: Tree, { problems, path: where }: Reading): number
       if (/^(?:[4-7][0-7]0|[4-7]([4-7])\1)$/.test(text) && mode !== 0o644 && mode !== 0o640) {
         problems.warn(place, {
           what: `${where} is ${formatMode(mode)}`,
-          why: `${text} without a 0 before it is a decimal number`,
-          remedy: `write 0${text} if you mean that`,
+          why: `${text} without a leading 0 is a decimal number`,
+          remedy: `use 0${text} if you meant octal`,
         });
       }
       if (mode <= 0o7777) return mode;
@@ -41,8 +41,8 @@ export function readMode(tree: Tree, { problems, path: where }: Reading): number
   }
   problems.refuse(tree.place, {
     what: `${where} cannot be used`,
-    why: "it is no mode of a file",
-    remedy: "write an octal number, as 0440",
+    why: "it is not a valid file mode",
+    remedy: "use an octal number, such as 0440",
   });
   return undefined;
 }
@@ -51,7 +51,7 @@ export function formatMode(mode: number): string {
   return `0${mode.toString(8)}`;
 }
 
-/** As a text, `0440`. */
+/** A file mode as a string, such as `0440`. */
 export const mode: Shape<string> = {
   merge: takeLater,
   read: (tree, reading) => {
@@ -62,7 +62,7 @@ export const mode: Shape<string> = {
 
 export const modeNumber: Shape<number> = { merge: takeLater, read: readMode };
 
-/** `external: true`, or the old `external: {name: NAME}`. */
+/** `external: true`, or the legacy form `external: {name: NAME}`. */
 export interface MaybeExternal {
   readonly name?: string;
   readonly external?: boolean;

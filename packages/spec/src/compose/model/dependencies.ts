@@ -5,7 +5,7 @@ import type { Shape } from "../shape/shape.ts";
 
 export interface ComposeDependency {
   readonly condition: "service_started" | "service_healthy" | "service_completed_successfully";
-  /** Replace the tasks of the one that depends when the other is changed. */
+  /** Whether to replace the dependent service's tasks when the dependency is updated. */
   readonly restart?: boolean;
   readonly required: boolean;
 }

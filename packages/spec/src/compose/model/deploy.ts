@@ -1,4 +1,4 @@
-// How a service runs in a swarm.
+// The `deploy` section, which controls how a service runs in a swarm.
 import { type Pairs, pairs } from "../shape/dictionary.ts";
 import { list, texts } from "../shape/list.ts";
 import { record } from "../shape/record.ts";

@@ -1,4 +1,4 @@
-// Devices of nodes: files below /dev, and what drivers hand out, as GPUs.
+// Host devices: mappings of files under /dev, and requests for driver-managed devices such as GPUs.
 import { accept, refuse } from "../../words/index.ts";
 import { type Pairs, pairs } from "../shape/dictionary.ts";
 import { list, uniqueTexts } from "../shape/list.ts";
@@ -9,7 +9,7 @@ import { type Shape, scalar, takeLater } from "../shape/shape.ts";
 export interface DeviceRequest {
   readonly capabilities?: readonly string[];
   readonly driver?: string;
-  /** -1 is all of them. */
+  /** -1 means all devices. */
   readonly count?: number;
   readonly device_ids?: readonly string[];
   readonly options?: Pairs;
@@ -19,7 +19,7 @@ const deviceCount: Shape<number> = scalar((written) => {
   if (written.toLowerCase() === "all") return accept(-1);
   return /^-?[0-9]{1,9}$/.test(written)
     ? accept(Number(written))
-    : refuse(`"${written}" is no count`, "write a number, or all");
+    : refuse(`"${written}" is not a valid count`, "use an integer, or all");
 });
 
 const deviceRequest: Shape<DeviceRequest> = record<DeviceRequest>(
@@ -40,7 +40,7 @@ const deviceRequest: Shape<DeviceRequest> = record<DeviceRequest>(
 
 export const deviceRequests: Shape<readonly DeviceRequest[]> = list(deviceRequest);
 
-/** `all`, or a list of requests. */
+/** `all`, or a list of device requests. */
 export const gpus: Shape<readonly DeviceRequest[]> = {
   merge: takeLater,
   read: (tree, reading) =>

@@ -3,7 +3,7 @@ import { text } from "../shape/scalars.ts";
 import type { Shape } from "../shape/shape.ts";
 import { path } from "./common.ts";
 
-/** A service that this one begins as: of the same file, or of another. */
+/** The base service, defined in the same file or in another one. */
 export interface ComposeExtends {
   readonly file?: string;
   readonly service: string;

@@ -1,4 +1,4 @@
-// Things that exist already, and that no file describes.
+// External objects, which already exist and are not defined by the Compose file.
 import { placeOf } from "../shape/origin.ts";
 import { truth } from "../shape/scalars.ts";
 import type { Reading, Shape } from "../shape/shape.ts";
@@ -7,7 +7,7 @@ import type { MaybeExternal } from "./common.ts";
 
 export type External = boolean | { readonly name: string };
 
-/** The old form has the name in it. */
+/** The legacy form is a mapping that contains the name. */
 export const external: Shape<External> = {
   merge: (_, later) => later,
   read: (tree, reading) => {
@@ -17,7 +17,7 @@ export const external: Shape<External> = {
   },
 };
 
-/** Moves the name of the old form to where it belongs, and says what of an external thing counts for nothing. */
+/** Moves a legacy `external.name` to `name`, and warns about settings that are ignored on an external object. */
 export function finishExternal<T extends object>(
   value: T & { readonly name?: string; readonly external?: External },
   _tree: Tree,
@@ -28,9 +28,9 @@ export function finishExternal<T extends object>(
   const other = Object.keys(rest).find((key) => key !== "name" && !key.startsWith("x-"));
   if (other !== undefined) {
     problems.warn(placeOf(value, other), {
-      what: `${path}.${other} does nothing`,
-      why: `${path} is external, so it is as it was made`,
-      remedy: "leave one of the two out",
+      what: `${path}.${other} is ignored`,
+      why: `${path} is external, so it keeps its existing settings`,
+      remedy: "remove one of the two",
     });
   }
   if (given === true) return value as T & MaybeExternal;

@@ -1,4 +1,4 @@
-// Secrets and configs that a service uses, and the files that they are in its containers.
+// A service's references to secrets and configs, and the files that they are mounted as.
 import { accept, refuse } from "../../words/index.ts";
 import { list } from "../shape/list.ts";
 import { record } from "../shape/record.ts";
@@ -11,17 +11,20 @@ export interface FileReference {
   readonly target?: string;
   readonly uid?: string;
   readonly gid?: string;
-  /** Octal, as `0440`. */
+  /** An octal string, such as `0440`. */
   readonly mode?: string;
 }
 
 const id: Shape<string> = scalar((written) =>
   /^[0-9]+$/.test(written)
     ? accept(written)
-    : refuse(`"${written}" is no number`, "containers have users of their own: give a number"),
+    : refuse(
+        `"${written}" is not a number`,
+        "use a numeric ID, since names differ between containers",
+      ),
 );
 
-/** `folder` is where a file is that has no target; undefined when only nodes know. */
+/** `folder` is the directory for references without a target. If it is undefined, the node applies the default. */
 export function fileReferences(folder?: string): Shape<readonly FileReference[]> {
   const complete = (reference: FileReference): FileReference => {
     const { source, target, ...rest } = reference;

@@ -1,4 +1,4 @@
-// A Compose file as a whole.
+// The top level of a Compose file.
 import { dictionary } from "../shape/dictionary.ts";
 import { list, textOrTexts } from "../shape/list.ts";
 import { lastOfAnything, type Raw } from "../shape/raw.ts";
@@ -21,7 +21,7 @@ export interface ComposeFile {
   readonly models?: ReadonlyMap<string, Raw>;
 }
 
-/** Files that are loaded as a project of their own, and then belong to this one. Paths as they were written. */
+/** Files that are loaded as a separate project and then merged into this one. Paths are not yet resolved. */
 export interface ComposeInclude {
   readonly path: readonly string[];
   readonly project_directory?: string;
@@ -52,9 +52,9 @@ export const file: Shape<ComposeFile> = record<ComposeFile>(
   },
   {
     hints: {
-      apiVersion: "this is a file for Kubernetes: name a Compose file",
-      kind: "this is a file for Kubernetes: name a Compose file",
-      Services: "this is a bundle: its name ends in .dab",
+      apiVersion: "this is a Kubernetes manifest: specify a Compose file",
+      kind: "this is a Kubernetes manifest: specify a Compose file",
+      Services: "this is a bundle: give it the extension .dab",
       service: 'did you mean "services"?',
     },
   },

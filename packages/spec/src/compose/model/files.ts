@@ -1,4 +1,4 @@
-// Files that a service's variables and labels come from.
+// The `env_file` and `label_file` keys of a service.
 import { accept, refuse } from "../../words/index.ts";
 import { list, listOf } from "../shape/list.ts";
 import { record } from "../shape/record.ts";
@@ -8,16 +8,16 @@ import { path } from "./common.ts";
 
 export interface EnvFileReference {
   readonly path: string;
-  /** A file that is not there is an error unless this says no. */
+  /** Unless this is false, a missing file is an error. */
   readonly required?: boolean;
-  /** `raw`: lines as of `docker run --env-file`, in which quotes belong to the value. */
+  /** `raw` is the format of `docker run --env-file`, in which quotes are part of the value. */
   readonly format?: "raw";
 }
 
 const format: Shape<"raw"> = scalar((written) =>
   written === "raw"
     ? accept("raw")
-    : refuse(`"${written}" is no format`, "write raw, or leave it out"),
+    : refuse(`"${written}" is not a valid format`, "use raw, or remove format"),
 );
 
 const reference: Shape<EnvFileReference> = record<EnvFileReference>(

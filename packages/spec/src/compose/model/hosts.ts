@@ -1,4 +1,4 @@
-// Names that containers know with their addresses: `NAME=ADDRESS`, `NAME:ADDRESS`, or a mapping.
+// The `extra_hosts` key, which adds /etc/hosts entries: `NAME=ADDRESS`, `NAME:ADDRESS`, or a mapping.
 import { accept, type Parsed, parseEach, refuse } from "../../words/index.ts";
 import { listOf } from "../shape/list.ts";
 import { below, type Reading, refuseKind, type Shape, take } from "../shape/shape.ts";
@@ -12,7 +12,7 @@ const entries: Shape<readonly string[]> = listOf(
   { keyOf: (entry) => entry },
 );
 
-/** Each as `NAME=ADDRESS`, in one order. */
+/** Normalizes every entry to `NAME=ADDRESS`. */
 export const extraHosts: Shape<readonly string[]> = {
   read: (tree, reading) => {
     const read = tree.kind === "mapping" ? readMapping(tree, reading) : entries.read(tree, reading);
@@ -42,8 +42,9 @@ function parseEntry(entry: string): Parsed<readonly string[]> {
 }
 
 function parseAddresses(name: string, addresses: string): Parsed<readonly string[]> {
-  const remedy = "write NAME=ADDRESS, for example db=10.0.0.5";
-  if (name === "" || /[\s:=]/.test(name)) return refuse(`"${name}" is no host's name`, remedy);
+  const remedy = "use NAME=ADDRESS, for example db=10.0.0.5";
+  if (name === "" || /[\s:=]/.test(name))
+    return refuse(`"${name}" is not a valid hostname`, remedy);
   return parseEach(addresses.split(","), (address) => {
     const bare = address.trim().replace(/^\[(.*)\]$/, "$1");
     return bare === "" ? refuse(`${name} has no address`, remedy) : accept(`${name}=${bare}`);

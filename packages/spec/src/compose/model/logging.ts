@@ -10,7 +10,7 @@ export interface ComposeLogging {
 
 const fields: Shape<ComposeLogging> = record<ComposeLogging>({ driver: text, options: pairs });
 
-/** The options of one driver mean nothing to another. */
+/** When a later file changes the driver, the earlier driver's options are dropped. */
 export const logging: Shape<ComposeLogging> = {
   read: fields.read,
   merge: (earlier, later) => {

@@ -1,4 +1,4 @@
-// What a service's containers see of volumes and of their node: `[SOURCE:]TARGET[:OPTIONS]`, or a mapping.
+// The `volumes` key of a service: `[SOURCE:]TARGET[:OPTIONS]`, or a mapping.
 import { accept, type Parsed, refuse } from "../../words/index.ts";
 import { pairs } from "../shape/dictionary.ts";
 import { list } from "../shape/list.ts";
@@ -26,7 +26,7 @@ export interface ComposeMount {
 export interface BindOptions {
   readonly selinux?: string;
   readonly propagation?: string;
-  /** The path is made on the node unless this says no. */
+  /** Unless this is false, the source path is created on the node. */
   readonly create_host_path?: boolean;
   readonly recursive?: "enabled" | "disabled" | "writable" | "readonly";
 }
@@ -74,8 +74,12 @@ function finishMount(mount: ComposeMount, tree: Tree, reading: Reading): Compose
   const target = cleanTarget(mount.target);
   if (type !== "bind") return { ...mount, target };
   if (source === undefined) {
-    const remedy = "name a path of the node with source";
-    const parts = { what: `${reading.path} cannot be used`, why: "a bind needs a source", remedy };
+    const remedy = "set source to a path on the node";
+    const parts = {
+      what: `${reading.path} cannot be used`,
+      why: "a bind mount requires a source",
+      remedy,
+    };
     reading.problems.refuse(tree.place, parts);
     return undefined;
   }
@@ -87,16 +91,16 @@ function cleanTarget(target: string): string {
   return isWindowsPath(target) ? target : cleanPath(target);
 }
 
-const example = "write [SOURCE:]TARGET[:ro], for example data:/var/lib/data";
+const example = "use [SOURCE:]TARGET[:ro], for example data:/var/lib/data";
 
 function parseShort(given: string, reading: Reading): Parsed<ComposeMount> {
   const parts = splitMount(given);
-  if (parts.some((part) => part === "")) return refuse("a part of it is empty", example);
+  if (parts.some((part) => part === "")) return refuse("it has an empty field", example);
   if (parts.length > 3) return refuse("it has too many colons", example);
   const [first = "", second, options = ""] = parts;
   const [source, target] = second === undefined ? [undefined, first] : [first, second];
   if (!target.startsWith("/") && !isWindowsPath(target)) {
-    return refuse(`"${target}" is no path in a container`, example);
+    return refuse(`"${target}" is not an absolute path in the container`, example);
   }
   const mount =
     source !== undefined && isPath(source)
@@ -112,11 +116,11 @@ function parseShort(given: string, reading: Reading): Parsed<ComposeMount> {
   return accept(withWritten({}, complete.value, ["source", source]));
 }
 
-/** At its colons, but for that of a drive, as in `C:\data:/data`. */
+/** Splits at colons, except the colon of a Windows drive letter, as in `C:\data:/data`. */
 function splitMount(given: string): readonly string[] {
   const [drive = ""] = /^[a-zA-Z]:[\\/][^:]*/.exec(given) ?? [];
   const rest = given.slice(drive.length);
-  // `v:/data` is a volume called v; only with a second path is it a drive.
+  // `v:/data` mounts a volume named v. The letter is a drive only if a backslash or a second path follows.
   const isDrive = drive !== "" && (drive[2] === "\\" || /^:(?:\/|[a-zA-Z]:[\\/])/.test(rest));
   if (!isDrive) return given.startsWith("\\\\") ? splitPipes(given) : given.split(":");
   const inner = /^:([a-zA-Z]:[\\/][^:]*)(?::(.*))?$/.exec(rest);
@@ -136,19 +140,19 @@ type Source = Pick<ComposeMount, "type" | "source" | "bind" | "volume">;
 
 function parseBind(source: string, { folder, home }: Reading): Parsed<Source> {
   if (/^~[^/]/.test(source)) {
-    return refuse(`"${source}" is in another user's home`, "write the path from / on");
+    return refuse(`"${source}" is in another user's home directory`, "use an absolute path");
   }
   return accept({ type: "bind", source: resolvePath(folder, source, home), bind: {} });
 }
 
-/** Says how files are kept the same on a Mac: engines on Linux need no such thing. */
+/** Consistency options for Docker on macOS. They have no effect on Linux. */
 const consistencies: ReadonlySet<string> = new Set(["cached", "delegated", "consistent"]);
 
 function addOptions(mount: ComposeMount, options: string): Parsed<ComposeMount> {
   let result = mount;
   for (const option of options === "" ? [] : options.split(",")) {
     const { bind, volume } = result;
-    // Zabbix' own files have both in one word.
+    // Zabbix's official Compose files combine both in one option, as in `roz`.
     const [, access = option, selinux] = /^(ro|rw)?([zZ])$/.exec(option) ?? [];
     if (selinux !== undefined) result = { ...result, bind: { ...bind, selinux } };
     if (access === "ro") result = { ...result, read_only: true };
@@ -157,7 +161,7 @@ function addOptions(mount: ComposeMount, options: string): Parsed<ComposeMount> 
     } else if (propagations.some((known) => known === option) && bind !== undefined) {
       result = { ...result, bind: { ...bind, propagation: option } };
     } else if (access !== "rw" && selinux === undefined && !consistencies.has(option)) {
-      return refuse(`"${option}" is none of its options`, "write ro, or leave it out");
+      return refuse(`"${option}" is not a valid mount option`, "use ro, or remove it");
     }
   }
   return accept(result);

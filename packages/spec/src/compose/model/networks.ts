@@ -1,4 +1,4 @@
-// Networks of a file, and how a service is on them.
+// Network definitions, and the network attachments of services.
 import { dictionary, type Pairs, pairs } from "../shape/dictionary.ts";
 import { list, uniqueTexts } from "../shape/list.ts";
 import { record } from "../shape/record.ts";
@@ -7,7 +7,7 @@ import type { Shape } from "../shape/shape.ts";
 import { type External, external, finishExternal } from "./external.ts";
 
 export interface ComposeNetwork {
-  /** As the swarm knows it. */
+  /** The name in the swarm. */
   readonly name?: string;
   readonly driver?: string;
   readonly driver_opts?: Pairs;
@@ -60,7 +60,7 @@ export const network: Shape<ComposeNetwork> = record<ComposeNetwork>(
   { finish: finishExternal },
 );
 
-/** How a service is on a network. */
+/** A service's settings for one network. */
 export interface ComposeAttachment {
   readonly aliases?: readonly string[];
   readonly driver_opts?: Pairs;
@@ -85,7 +85,7 @@ const attachment: Shape<ComposeAttachment> = record<ComposeAttachment>({
   priority: integer,
 });
 
-/** Null for a service that is there like any other. */
+/** Null means an attachment with default settings. */
 export type Attachments = ReadonlyMap<string, ComposeAttachment | null>;
 
 export const attachments: Shape<Attachments> = dictionary<ComposeAttachment | null>(

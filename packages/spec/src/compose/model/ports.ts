@@ -12,7 +12,7 @@ export interface ComposePort {
   readonly mode?: "ingress" | "host";
   readonly host_ip?: string;
   readonly target: number;
-  /** A port, or a range of which any free one will do. Without it a free one is taken. */
+  /** A port, or a range from which any free port may be used. If unset, a free port is assigned. */
   readonly published?: string;
   readonly protocol?: Protocol;
   readonly app_protocol?: string;
@@ -22,26 +22,26 @@ type Protocol = "tcp" | "udp" | "sctp";
 
 const protocols: readonly Protocol[] = ["tcp", "udp", "sctp"];
 const portMax = 65_535;
-const example = "write [PUBLISHED:]TARGET[/PROTOCOL], for example 8080:80";
+const example = "use [PUBLISHED:]TARGET[/PROTOCOL], for example 8080:80";
 
 const target: Shape<number> = scalar((written) => {
   const range = parseRange(written);
   return range === undefined || range.first === 0 || range.first !== range.last
-    ? refuse(`"${written}" is no port`, `write a number from 1 to ${portMax}`)
+    ? refuse(`"${written}" is not a valid port`, `use a number from 1 to ${portMax}`)
     : accept(range.first);
 });
 
 const published: Shape<string> = scalar((written) => {
   const range = parseRange(written);
   return range === undefined
-    ? refuse(`"${written}" is no port`, `write a number from 0 to ${portMax}, or a range`)
+    ? refuse(`"${written}" is not a valid port`, `use a number from 0 to ${portMax}, or a range`)
     : accept(formatRange(range));
 });
 
 const address: Shape<string> = scalar((written) => {
   const bare = written.replace(/^\[(.*)\]$/, "$1");
   return parseAddress(bare) === undefined
-    ? refuse(`"${written}" is no address`, "write one as 10.0.0.5")
+    ? refuse(`"${written}" is not a valid IP address`, "use an address such as 10.0.0.5")
     : accept(bare);
 });
 
@@ -75,19 +75,20 @@ function readPorts(tree: Tree, reading: Reading): readonly ComposePort[] | undef
 function parseShort(given: string): Parsed<readonly ComposePort[]> {
   const [, body = "", word = "tcp"] = /^([^/]*)(?:\/(.*))?$/s.exec(given) ?? [];
   const protocol = protocols.find((known) => known === word.toLowerCase());
-  if (protocol === undefined) return refuse(`"${word}" is no protocol`, "choose tcp, udp or sctp");
+  if (protocol === undefined)
+    return refuse(`"${word}" is not a valid protocol`, "use tcp, udp or sctp");
   const [, before, inside = ""] = /^(?:(.*):)?([^:]*)$/s.exec(body) ?? [];
   const [, host, open = ""] = /^(?:(.*):)?([^:]*)$/s.exec(before ?? "") ?? [];
   const targets = parseRange(inside);
   if (targets === undefined || targets.first === 0) {
-    return refuse(`"${inside}" is no port of a container`, example);
+    return refuse(`"${inside}" is not a valid container port`, example);
   }
   const opened = open === "" ? undefined : parseRange(open);
   if (open !== "" && opened === undefined)
-    return refuse(`"${open}" is no port to publish`, example);
+    return refuse(`"${open}" is not a valid published port`, example);
   const hostIp = (host ?? "").replace(/^\[(.*)\]$/, "$1");
   if (hostIp !== "" && parseAddress(hostIp) === undefined) {
-    return refuse(`"${hostIp}" is no address`, example);
+    return refuse(`"${hostIp}" is not a valid IP address`, example);
   }
   return pair(targets, opened, { ...(hostIp === "" ? {} : { host_ip: hostIp }), protocol });
 }
@@ -109,7 +110,7 @@ function formatRange({ first, last }: Range): string {
   return first === last ? String(first) : `${first}-${last}`;
 }
 
-/** A range for one target means any free port of it; two ranges are paired one by one. */
+/** With a single target, a range means any free port in it. Two ranges are paired port by port. */
 function pair(
   targets: Range,
   opened: Range | undefined,
@@ -118,7 +119,7 @@ function pair(
   const count = targets.last - targets.first + 1;
   const isAny = count === 1 && opened !== undefined;
   if (opened !== undefined && !isAny && opened.last - opened.first + 1 !== count) {
-    return refuse("its two ranges have different lengths", "give both the same length");
+    return refuse("the two port ranges differ in length", "use ranges of the same length");
   }
   return accept(
     Array.from({ length: count }, (_, index) => ({

@@ -1,4 +1,4 @@
-// Parts of a service that a swarm has no use for. They are read so that `config` shows them as Compose does.
+// Service settings that a swarm does not use. They are parsed so that `config` prints them as Compose does.
 import { type Pairs, pairs, variables } from "../shape/dictionary.ts";
 import { list, textOrTexts } from "../shape/list.ts";
 import { lastOfAnything, type Raw } from "../shape/raw.ts";

@@ -1,5 +1,4 @@
-// A service of a Compose file, in the one form that the program has of it. Keys are the file's own, in the order in
-// which `config` prints them.
+// The normalized form of a Compose service. Keys use the file's own names, in the order that `config` prints them.
 
 import { accept, refuse } from "../../words/index.ts";
 import { dictionary, type Pairs, pairs, variables } from "../shape/dictionary.ts";
@@ -149,29 +148,35 @@ const pullPolicy: Shape<string> = scalar((written) => {
   const isKnown =
     /^(?:always|never|build|if_not_present|missing|refresh|daily|weekly|every_(?:[0-9]+[wdhms])+)$/;
   if (!isKnown.test(written)) {
-    return refuse(`"${written}" is no policy`, "write always, missing or never");
+    return refuse(`"${written}" is not a valid pull policy`, "use always, missing or never");
   }
   return accept(written === "if_not_present" ? "missing" : written);
 });
 
 const restart: Shape<string> = scalar((written) => {
-  // Without quotes `no` is false to older readers of YAML, and some write that.
+  // YAML 1.1 parsers read an unquoted `no` as false, and some tools write it back that way.
   if (written === "false") return accept("no");
   return /^(?:no|always|unless-stopped|on-failure(?::[0-9]+)?)$/.test(written)
     ? accept(written)
-    : refuse(`"${written}" is no policy`, "write no, always, unless-stopped or on-failure[:COUNT]");
+    : refuse(
+        `"${written}" is not a valid restart policy`,
+        "use no, always, unless-stopped or on-failure[:COUNT]",
+      );
 });
 
 const profile: Shape<string> = scalar((written) =>
   /^[a-zA-Z0-9][a-zA-Z0-9_.-]*$/.test(written)
     ? accept(written)
-    : refuse(`"${written}" is no profile's name`, "use letters, digits, and the signs . _ -"),
+    : refuse(
+        `"${written}" is not a valid profile name`,
+        "use letters, digits, and the characters . _ -",
+      ),
 );
 
 const exposed: Shape<string> = scalar((written) =>
   /^[0-9]{1,5}(?:-[0-9]{1,5})?(?:\/(?:tcp|udp|sctp))?$/i.test(written)
     ? accept(written)
-    : refuse(`"${written}" is no port`, "write one as 80 or 53/udp"),
+    : refuse(`"${written}" is not a valid port`, "use a port such as 80 or 53/udp"),
 );
 
 const models: Shape<ReadonlyMap<string, Raw>> = dictionary<Raw>(lastOfAnything, {
@@ -278,16 +283,16 @@ export const service: Shape<ComposeService> = record<ComposeService>(
   },
   {
     hints: {
-      name: "a service is named by its key",
-      replicas: "write it below deploy",
-      placement: "write it below deploy",
-      resources: "write it below deploy",
-      restart_policy: "write it below deploy, or use restart",
+      name: "a service's name is its key under services",
+      replicas: "move it under deploy",
+      placement: "move it under deploy",
+      resources: "move it under deploy",
+      restart_policy: "move it under deploy, or use restart",
       env: 'did you mean "environment"?',
       volume: 'did you mean "volumes"?',
       cmd: 'did you mean "command"?',
-      log_driver: "write it below logging, as driver",
-      log_opt: "write it below logging, as options",
+      log_driver: "use logging.driver",
+      log_opt: "use logging.options",
       net: 'did you mean "network_mode"?',
     },
   },

@@ -1,4 +1,4 @@
-// Volumes, secrets and configs of a file.
+// The top-level volumes, secrets and configs of a Compose file.
 import { type Pairs, pairs } from "../shape/dictionary.ts";
 import { record } from "../shape/record.ts";
 import { text } from "../shape/scalars.ts";
@@ -9,7 +9,7 @@ import { path } from "./common.ts";
 import { type External, external, finishExternal } from "./external.ts";
 
 export interface ComposeVolume {
-  /** As the swarm or the nodes know it. */
+  /** The name in the swarm or on the nodes. */
   readonly name?: string;
   readonly driver?: string;
   readonly driver_opts?: Pairs;
@@ -24,7 +24,7 @@ export const volume: Shape<ComposeVolume> = record<ComposeVolume>(
   },
 );
 
-/** What the local driver binds is a path like others. */
+/** Resolves the `device` of a local-driver bind volume like any other path. */
 function resolveDevice(value: ComposeVolume, { folder, home }: Reading): ComposeVolume {
   const { driver = "local", driver_opts: options } = value;
   const device = options?.get("device");
@@ -38,10 +38,10 @@ function resolveDevice(value: ComposeVolume, { folder, home }: Reading): Compose
 
 /** A secret or a config. */
 export interface ComposeData {
-  /** As the swarm knows it. */
+  /** The name in the swarm. */
   readonly name?: string;
   readonly file?: string;
-  /** The variable that has it. */
+  /** The name of the environment variable that contains the data. */
   readonly environment?: string;
   readonly content?: string;
   readonly external?: External;
@@ -74,8 +74,8 @@ function finishData(value: ComposeData, tree: Tree, reading: Reading): ComposeDa
   if (sources.length > 1) {
     reading.problems.refuse(tree.place, {
       what: `${reading.path} cannot be used`,
-      why: `it has ${sources.join(" and ")}, and its data comes from one place`,
-      remedy: "leave all but one out",
+      why: `it sets ${sources.join(" and ")}, but only one data source is allowed`,
+      remedy: "remove all but one",
     });
     return undefined;
   }

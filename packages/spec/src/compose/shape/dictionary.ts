@@ -1,4 +1,4 @@
-// Mappings whose keys are names that the user gives.
+// Mappings with user-defined keys.
 import type { Place } from "../source/place.ts";
 import type { Mark, Tree } from "../source/tree.ts";
 import { joinOrigins, markOf, withOrigin } from "./origin.ts";
@@ -6,11 +6,11 @@ import { textOf } from "./scalars.ts";
 import { below, type Reading, refuseKind, type Shape } from "./shape.ts";
 
 export interface DictionaryRules<T> {
-  /** What a name may be. */
+  /** The pattern that keys must match. */
   readonly names?: RegExp;
-  /** What a name without anything below it stands for; without this it is passed over. */
+  /** The value for a key that has none. If unset, such keys are ignored. */
   readonly nothing?: T;
-  /** What each item of a list stands for, as in `networks: [front, back]`. */
+  /** The value for each name given in list form, as in `networks: [front, back]`. */
   readonly listed?: T;
 }
 
@@ -44,11 +44,11 @@ function readEntries<T>(
   const marks = new Map<string, Mark>();
   for (const [name, { place, value, mark }] of tree.entries) {
     if (rules.names?.test(name) === false) {
-      const why = "a name has letters, digits, and the signs . _ -";
+      const why = "a name may contain only letters, digits, and the characters . _ -";
       reading.problems.refuse(place, {
-        what: `"${name}" is no name`,
+        what: `"${name}" is not a valid name`,
         why,
-        remedy: "choose another",
+        remedy: "choose another name",
       });
       continue;
     }
@@ -76,7 +76,9 @@ function readNames<T>(items: readonly Tree[], reading: Reading, value: T): Reado
   return withOrigin(values, { places });
 }
 
-/** A value that is in both, from a file included twice, is not merged with itself: its lists would double. */
+/**
+ * A value present in both maps (from a file included twice) is not merged with itself, which would duplicate its lists.
+ */
 function mergeMaps<T>(
   earlier: ReadonlyMap<string, T>,
   later: ReadonlyMap<string, T>,
@@ -98,7 +100,7 @@ function mergeMaps<T>(
 export type Pairs<T = string> = ReadonlyMap<string, T>;
 
 interface PairRules<T> {
-  /** What a key without a value comes to. */
+  /** Returns the value for a key that has none. */
   readonly alone: (key: string, reading: Reading) => T;
 }
 
@@ -119,7 +121,7 @@ function pairsOf<T>({ alone }: PairRules<T>): Shape<Pairs<T | string>> {
           if (mark === "reset") continue;
           if (value.kind === "text") put(key, place, textOf(value));
           else if (value.kind === "nothing") put(key, place, undefined);
-          else refuseKind(value, below(reading, key), "one value");
+          else refuseKind(value, below(reading, key), "a single value");
         }
       } else return refuseKind(tree, reading, "KEY: VALUE, or a list of KEY=VALUE");
       return withOrigin(values, { places, marks });
@@ -139,14 +141,14 @@ function readPairs(
       if (equals === -1) put(item.text, item.place, undefined);
       else put(item.text.slice(0, equals), item.place, item.text.slice(equals + 1));
     } else
-      refuseKind(item, below(reading, index), "KEY=VALUE, or leave out the dash before KEY: VALUE");
+      refuseKind(item, below(reading, index), "KEY=VALUE, or remove the dash before KEY: VALUE");
   }
 }
 
-/** A key without a value has an empty one. */
+/** A key without a value gets an empty string. */
 export const pairs: Shape<Pairs> = pairsOf({ alone: () => "" });
 
-/** A key without a value has the project's variable of that name, or null when there is none. */
+/** A key without a value takes the project variable of the same name, or null if that is unset. */
 export const variables: Shape<Pairs<string | null>> = pairsOf<string | null>({
   alone: (key, { lookup }) => lookup(key) ?? null,
 });

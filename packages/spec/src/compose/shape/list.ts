@@ -5,15 +5,15 @@ import { text } from "./scalars.ts";
 import { below, type Reading, refuseKind, type Shape, takeLater } from "./shape.ts";
 
 export interface ListRules<T> {
-  /** Of two items with one key the later stands, in the place of the earlier. Without it all stay. */
+  /** Deduplicates by key: a later item replaces an earlier one in place. If unset, duplicates are kept. */
   readonly keyOf?: (item: T) => string;
-  /** Of two items with one key the later does not replace the earlier, but is merged onto it. */
+  /** Merges a later item onto an earlier one with the same key, instead of replacing it. */
   readonly mergesEqual?: boolean;
-  /** One item may stand without a list around it. */
+  /** Accepts a single item in place of a list. */
   readonly takesOne?: boolean;
 }
 
-/** A list in which one item may stand for several, as a range of ports does. */
+/** A list in which one item can expand to several, as a port range does. */
 export function listOf<T>(
   readItem: (tree: Tree, reading: Reading) => readonly T[] | undefined,
   { keyOf, takesOne = false }: ListRules<T> = {},
@@ -74,24 +74,24 @@ function toList<T>(placed: readonly Placed<T>[], keyOf?: (item: T) => string): r
   );
 }
 
-/** An item that has a variable in it is a text still. */
+/** An item that contains an uninterpolated variable is still a string. */
 function findKey<T>(item: T, keyOf: (item: T) => string): string {
   return typeof item === "string" ? item : keyOf(item);
 }
 
-/** Texts, of which several that are equal stay. */
+/** A list of strings that keeps duplicates. */
 export const texts: Shape<readonly string[]> = list(text);
 
-/** Texts, each of them once. */
+/** A list of strings without duplicates. */
 export const uniqueTexts: Shape<readonly string[]> = list(text, { keyOf: (item) => item });
 
-/** The same, or one text without a list. */
+/** Like `uniqueTexts`, but also accepts a single string. */
 export const textOrTexts: Shape<readonly string[]> = list(text, {
   keyOf: (item) => item,
   takesOne: true,
 });
 
-/** For lists that a later file replaces as a whole. */
+/** For lists that a later file replaces instead of extending. */
 export function replaced<T>(shape: Shape<T>): Shape<T> {
   return { ...shape, merge: takeLater };
 }

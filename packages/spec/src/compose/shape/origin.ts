@@ -1,15 +1,15 @@
-// Where the parts of a value stand in the user's files. A value carries it along, unseen by whoever only reads it.
+// Tracks where each part of a value appears in the user's files, in a hidden property of the value.
 import type { Place } from "../source/place.ts";
 import type { Mark } from "../source/tree.ts";
 
 const origin = Symbol("origin");
 
 interface Origin {
-  /** By key, or by the index in a list. */
+  /** Positions by mapping key or list index. */
   readonly places: ReadonlyMap<string | number, Place>;
-  /** What the value does to those of earlier files. */
+  /** The `!reset` and `!override` tags, by key. */
   readonly marks: ReadonlyMap<string, Mark>;
-  /** What stood there where the value is something else, as a relative path. */
+  /** The original text of values that were transformed, such as relative paths. */
   readonly written: ReadonlyMap<string, string>;
 }
 
@@ -23,7 +23,7 @@ function originOf(value: object): Origin {
   return (value as { readonly [origin]?: Origin })[origin] ?? nowhere;
 }
 
-/** Undefined for what no file says. */
+/** Returns undefined for a value that does not come from a file. */
 export function placeOf(owner: object | null | undefined, key: string | number): Place | undefined {
   return owner === null || owner === undefined ? undefined : originOf(owner).places.get(key);
 }
@@ -32,12 +32,12 @@ export function markOf(owner: object, key: string): Mark | undefined {
   return originOf(owner).marks.get(key);
 }
 
-/** What the user wrote, where that is not the value. */
+/** Returns the text that the user wrote, if it differs from the value. */
 export function writtenAs(owner: object, key: string): string | undefined {
   return originOf(owner).written.get(key);
 }
 
-/** The places and marks of both, for what the second has been merged onto. */
+/** Combines the origins of two values when `later` is merged onto `earlier`. */
 export function joinOrigins(earlier: object, later: object): Origin {
   const [first, second] = [originOf(earlier), originOf(later)];
   return {
@@ -47,12 +47,12 @@ export function joinOrigins(earlier: object, later: object): Origin {
   };
 }
 
-/** For a value that was made from another: it stands where that one stood. */
+/** Gives a derived value the origin of the value that it was derived from. */
 export function keepOrigin<T extends object>(from: object, value: T): T {
   return origin in value ? value : withOrigin(value, originOf(from));
 }
 
-/** Notes what the user wrote for a key of a value that was made from another. */
+/** Records the original text for one key of a derived value. */
 export function withWritten<T extends object>(
   from: object,
   value: T,

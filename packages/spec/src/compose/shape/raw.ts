@@ -1,4 +1,4 @@
-// What only passes through: everything below a key that begins with x-.
+// Values that are passed through uninterpreted, such as everything under an `x-` key.
 import type { Tree } from "../source/tree.ts";
 import { type Shape, takeLater } from "./shape.ts";
 
@@ -18,7 +18,7 @@ export function toRaw(tree: Tree): Raw {
   }
 }
 
-/** What YAML takes a text without quotes for. */
+/** Converts an unquoted scalar to its YAML type. */
 function toValue(text: string): string | number | boolean {
   if (/^(?:true|false)$/i.test(text)) return text.toLowerCase() === "true";
   const isNumber = /^-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?$/.test(text);
@@ -47,5 +47,5 @@ export const anything: Shape<unknown> = {
   merge: (earlier, later) => mergeRaw(earlier as Raw, later as Raw),
 };
 
-/** A value of which only the later one counts, whatever it is. */
+/** Accepts any value. A later file replaces it. */
 export const lastOfAnything: Shape<Raw> = { read: toRaw, merge: takeLater };

@@ -1,4 +1,4 @@
-// A mapping whose keys are known.
+// Mappings with a fixed set of keys.
 import { suggest } from "../../words/index.ts";
 import type { Place } from "../source/place.ts";
 import type { Entry, Mark, Tree } from "../source/tree.ts";
@@ -11,18 +11,18 @@ export type Fields<T> = {
 };
 
 export interface RecordRules<T> {
-  /** What the short form of it stands for: a text in place of the mapping. */
+  /** Reads the short syntax, where a string replaces the mapping. */
   readonly short?: (tree: Tree, reading: Reading) => T | undefined;
   readonly required?: readonly (keyof T & string)[];
-  /** What to do instead of a key that people write and that is not there, by that key. */
+  /** Hints for commonly written but invalid keys, by key. */
   readonly hints?: Readonly<Record<string, string>>;
-  /** Completes or checks what has been read. */
+  /** Completes or validates the parsed value. */
   readonly finish?: (value: T, tree: Tree, reading: Reading) => T | undefined;
 }
 
 type AnyFields = Readonly<Record<string, Shape<unknown>>>;
 
-/** Keys come out in the order of `fields`, those that begin with x- last. */
+/** The result has its keys in the order of `fields`, with `x-` keys last. */
 export function record<T extends object>(fields: Fields<T>, rules: RecordRules<T> = {}): Shape<T> {
   const shapes = fields as unknown as AnyFields;
   return {
@@ -78,7 +78,7 @@ function shapeOf(shapes: AnyFields, key: string): Shape<unknown> | undefined {
   return key.startsWith("x-") ? anything : undefined;
 }
 
-/** Those that are known first, in their order, then the others. */
+/** Sorts known keys first, in their declared order, followed by the others. */
 function orderKeys(keys: Iterable<string>, shapes: AnyFields): readonly string[] {
   const places = placesOf(shapes);
   const placeOfKey = (key: string): number => places.get(key) ?? places.size;
@@ -128,12 +128,12 @@ function refuseKey(
   reading.problems.refuse(place, {
     what: `"${key}" cannot be used`,
     why: `${where} has no such key`,
-    remedy: hint ?? (near === undefined ? "leave it out" : `did you mean "${near}"?`),
+    remedy: hint ?? (near === undefined ? "remove it" : `did you mean "${near}"?`),
   });
 }
 
 function refuseMissing(place: Place, { problems, path }: Reading, key: string): undefined {
-  const why = `it has no "${key}"`;
+  const why = `"${key}" is missing`;
   problems.refuse(place, { what: `${path} cannot be used`, why, remedy: `add "${key}"` });
   return undefined;
 }

@@ -10,14 +10,14 @@ import {
 import type { TextNode } from "../source/tree.ts";
 import { refuseKind, type Shape, scalar, takeLater } from "./shape.ts";
 
-/** Any text, number or truth, as it was written. */
+/** Any string, number or boolean, as written. */
 export const text: Shape<string> = {
   merge: takeLater,
   read: (tree, reading) =>
-    tree.kind === "text" ? textOf(tree) : refuseKind(tree, reading, "a text"),
+    tree.kind === "text" ? textOf(tree) : refuseKind(tree, reading, "a string"),
 };
 
-/** `True` without quotes is the truth, and that is called `true`. */
+/** Normalizes unquoted booleans such as `True` to lowercase. */
 export function textOf({ text: written, isPlain }: TextNode): string {
   return isPlain && /^(?:True|TRUE|False|FALSE)$/.test(written) ? written.toLowerCase() : written;
 }
@@ -25,7 +25,7 @@ export function textOf({ text: written, isPlain }: TextNode): string {
 export const integer: Shape<number> = scalar((written) => {
   const number = Number(written.replaceAll("_", ""));
   const isNumber = /^[+-]?[0-9_]+$/.test(written) && Number.isSafeInteger(number);
-  return isNumber ? accept(number) : refuse(`"${written}" is no whole number`, "write digits only");
+  return isNumber ? accept(number) : refuse(`"${written}" is not an integer`, "use digits only");
 });
 
 export const count: Shape<number> = scalar((written) => {
@@ -33,17 +33,17 @@ export const count: Shape<number> = scalar((written) => {
   const isCount = /^\+?[0-9_]+$/.test(written) && Number.isSafeInteger(number);
   return isCount
     ? accept(number)
-    : refuse(`"${written}" is no whole number from 0`, "write digits only");
+    : refuse(`"${written}" is not a non-negative integer`, "use digits only");
 });
 
 export const decimal: Shape<number> = scalar((written) => {
   const isNumber = /^[+-]?(?:[0-9]+\.?[0-9]*|\.[0-9]+)(?:e[+-]?[0-9]+)?$/i.test(written);
   return isNumber
     ? accept(Number(written))
-    : refuse(`"${written}" is no number`, "write one as 0.5");
+    : refuse(`"${written}" is not a number`, "use a number such as 0.5");
 });
 
-/** CPUs as a number; what a swarm cannot count in billionths is refused. */
+/** A number of CPUs. Values that are not a whole number of nano-CPUs are rejected. */
 export const cpus: Shape<number> = scalar((written) => {
   const nanoCpus = parseCpus(written);
   return nanoCpus.ok ? accept(nanoCpus.value / 1e9) : nanoCpus;
@@ -56,12 +56,12 @@ export const truth: Shape<boolean> = scalar((written) => {
   const word = written.toLowerCase();
   if (truths.has(word)) return accept(true);
   if (untruths.has(word)) return accept(false);
-  return refuse(`"${written}" is neither true nor false`, "write true or false");
+  return refuse(`"${written}" is not a boolean`, "use true or false");
 });
 
 const longUnits: Readonly<Record<string, number>> = { d: 24, w: 7 * 24 };
 
-/** In Go's notation, with days and weeks as Compose has them: `1d12h` is `36h0m0s`. */
+/** A Go duration, extended with days and weeks as in Compose: `1d12h` is `36h0m0s`. */
 export const duration: Shape<string> = scalar((written) => {
   const hours = written.replace(/([0-9]+)([dw])/g, (_, amount: string, unit: string) => {
     return `${Number(amount) * (longUnits[unit] ?? 0)}h`;
@@ -70,26 +70,26 @@ export const duration: Shape<string> = scalar((written) => {
   return parsed.ok ? accept(formatDuration(parsed.value)) : parsed;
 });
 
-/** A size as the number of bytes, in a text as Compose prints it. */
+/** A size in bytes, as the string that Compose prints. */
 export const bytes: Shape<string> = scalar(parseSize);
 
-/** A size for which -1 means without limit. */
+/** A size where -1 means unlimited. */
 export const bytesOrUnlimited: Shape<string> = scalar((written) =>
   written.trim() === "-1" ? accept("-1") : parseSize(written),
 );
 
 function parseSize(written: string): Parsed<string> {
-  // As YAML writes large numbers.
+  // YAML may write large numbers with an exponent.
   const plain = /^[0-9]+e[0-9]{1,2}$/i.test(written) ? String(Number(written)) : written;
   const parsed = parseBytes(/^[0-9_]+$/.test(plain) ? plain.replaceAll("_", "") : plain);
   return parsed.ok ? accept(String(parsed.value)) : parsed;
 }
 
-/** The permission bits of a file. Numbers with and without quotes are octal, as people mean them. */
+/** File permission bits. The digits are octal whether or not they are quoted, which is what users intend. */
 export const fileMode: Shape<string> = scalar((written) => {
   const [, digits] = /^0?o?([0-7]{1,5})$/.exec(written) ?? [];
   return digits === undefined
-    ? refuse(`"${written}" is no octal mode`, "write one as 0440")
+    ? refuse(`"${written}" is not an octal mode`, "use a mode such as 0440")
     : accept(`0${Number.parseInt(digits, 8).toString(8)}`);
 });
 
@@ -97,7 +97,7 @@ export function choice<T extends string>(...words: readonly T[]): Shape<T> {
   return scalar((written) => {
     const word = words.find((known) => known === written.toLowerCase());
     return word === undefined
-      ? refuse(`"${written}" is none of them`, `choose ${words.join(", ")}`)
+      ? refuse(`"${written}" is not a valid value`, `use one of ${words.join(", ")}`)
       : accept(word);
   });
 }

@@ -1,5 +1,5 @@
-// How a part of a Compose file is read: a shape knows what may stand there, the one form in which the program has it,
-// and what a later file does to an earlier one.
+// A shape describes one part of a Compose file: which syntax is accepted, how it is normalized, and how a later file is
+// merged onto an earlier one.
 import type { Parsed } from "../../words/index.ts";
 import type { Lookup } from "../source/interpolate.ts";
 import type { Problems } from "../source/problems.ts";
@@ -8,25 +8,25 @@ import { describeTree, type Tree } from "../source/tree.ts";
 
 export interface Reading {
   readonly problems: Problems;
-  /** For shapes whose value is larger than what was written, such as a range of ports. */
+  /** Charged by shapes that expand their input, such as port ranges. */
   readonly budget: Budget;
-  /** What is being read, as `services.web.ports`; empty for a whole file. */
+  /** The key path being read, such as `services.web.ports`. Empty at the top level. */
   readonly path: string;
-  /** Where relative paths begin. */
+  /** The base directory for relative paths. */
   readonly folder: string;
-  /** What `~` stands for. */
+  /** The user's home directory, for expanding `~`. */
   readonly home: string | undefined;
-  /** The project's variables: for names without a value. */
+  /** Looks up project variables, for keys that have no value. */
   readonly lookup: Lookup;
-  /** Variables stand in the texts, which may be anything then. */
+  /** Set when interpolation is disabled, so any string may still contain variables. */
   readonly keepsVariables?: boolean;
 }
 
 export interface Shape<T> {
-  /** Undefined for what cannot be used; problems say why. */
+  /** Returns undefined for invalid input, after reporting a problem. */
   read(tree: Tree, reading: Reading): T | undefined;
   merge(earlier: T, later: T): T;
-  /** A key without a value says something; elsewhere it is as if the key were not there. */
+  /** Whether a null value is meaningful. Otherwise the key is treated as absent. */
   readonly takesNothing?: boolean;
 }
 
@@ -35,25 +35,25 @@ export function below(reading: Reading, key: string | number): Reading {
   return { ...reading, path: reading.path + step };
 }
 
-/** For a shape of which the later value simply counts. */
+/** A merge function in which the later value wins. */
 export function takeLater<T>(_earlier: T, later: T): T {
   return later;
 }
 
-/** A text that a parser makes something of. */
+/** A scalar that is converted by a parser. */
 export function scalar<T>(parse: (text: string, reading: Reading) => Parsed<T>): Shape<T> {
   return {
     merge: takeLater,
     read: (tree, reading) => {
-      if (tree.kind !== "text") return refuseKind(tree, reading, "one value");
+      if (tree.kind !== "text") return refuseKind(tree, reading, "a single value");
       return take(tree, reading, parse(tree.text, reading));
     },
   };
 }
 
 /**
- * What a parser has made of a value, or undefined after a problem has been noted. A text with a variable that nobody
- * has replaced stays as it is: it is only to be shown.
+ * Unwraps a parser's result, or reports a problem and returns undefined. A string with an uninterpolated variable is
+ * returned unchanged, because it will only be printed.
  */
 export function take<T>(
   tree: Tree,
@@ -72,7 +72,7 @@ export function refuseKind(tree: Tree, { problems, path }: Reading, wanted: stri
   problems.refuse(tree.place, {
     what: `${path || "the file"} cannot be used`,
     why: `it is ${describeTree(tree)}`,
-    remedy: `write ${wanted}`,
+    remedy: `use ${wanted}`,
   });
   return undefined;
 }

@@ -40,10 +40,10 @@ describe("a file of variables", () => {
 
   test.each([
     ['A=1\n\nB="open', 3, 'a " is not closed'],
-    ["two words=1", 1, "a variable's name has a space in it"],
-    ["A=1\n=2", 2, "it has no name before its ="],
-    ['A="a" b', 1, "something follows the closing quote"],
-    ["A=${x/y}", 1, '"${x/y}" is no variable'],
+    ["two words=1", 1, "a variable name contains a space"],
+    ["A=1\n=2", 2, "the name before = is missing"],
+    ['A="a" b', 1, "there is text after the closing quote"],
+    ["A=${x/y}", 1, '"${x/y}" is not a valid variable reference'],
   ])("%j is refused with its line", (text, line, why) => {
     expect(parse(text)).toMatchObject({ ok: false, line, why });
   });

@@ -1,4 +1,4 @@
-// Files of variables in the grammar of Compose: `.env`, and what `env_file` and `label_file` name.
+// Parses Compose's env file syntax, used by `.env`, `env_file` and `label_file`.
 import { invalidEncoding } from "./encoding.ts";
 import { interpolate, type Lookup } from "./interpolate.ts";
 
@@ -8,13 +8,13 @@ export type EnvFile =
       readonly variables: ReadonlyMap<string, string>;
       /** The line on which each variable begins. */
       readonly lines: ReadonlyMap<string, number>;
-      /** Variables that values name and that are not set, with their lines. */
+      /** Unset variables that values refer to, with their line numbers. */
       readonly unset: readonly { readonly name: string; readonly line: number }[];
     }
   | { readonly ok: false; readonly line: number; readonly why: string; readonly remedy: string };
 
 const blank = "[^\\S\\n]";
-/** A name, and what ends it; nothing ends one that stands alone. */
+/** Matches a variable name and its separator, which is empty if the name has no value. */
 const namePattern = new RegExp(`(?:export${blank}+)?([^=:\\n]*)([=:]?)${blank}*`, "y");
 const isName = /^[\p{L}\p{N}_.[\]-]+$/u;
 
@@ -27,9 +27,9 @@ class BadLine extends Error {
   }
 }
 
-/** What `outer` knows wins over earlier lines of the file, as the user's shell wins over `.env`. */
+/** Variables from `outer` take precedence over earlier lines of the file, as the environment does over `.env`. */
 export function parseEnvFile(text: string, outer: Lookup): EnvFile {
-  // In a file with LF, a CR alone is part of a value.
+  // In a file with LF line endings, a lone CR is part of a value.
   const lineEnd = text.includes("\n") ? "\r\n" : "\r";
   const reader = new EnvFileReader(text.replaceAll(lineEnd, "\n"), outer);
   try {
@@ -48,7 +48,7 @@ class EnvFileReader {
   readonly #text: string;
   readonly #outer: Lookup;
   #position = 0;
-  /** Of the variable that is being read. */
+  /** The line number of the variable being read. */
   line = 1;
 
   constructor(text: string, outer: Lookup) {
@@ -65,7 +65,7 @@ class EnvFileReader {
     }
   }
 
-  /** Moves on behind what the pattern matches here, and gives its groups. */
+  /** Consumes a match of the pattern at the current position and returns its groups. */
   #skip(pattern: RegExp): readonly (string | undefined)[] | undefined {
     pattern.lastIndex = this.#position;
     const match = pattern.exec(this.#text);
@@ -78,17 +78,17 @@ class EnvFileReader {
   #readVariable(): void {
     const [, given = "", separator = ""] = this.#skip(namePattern) ?? [];
     const name = given.trimEnd();
-    if (name === "") throw new BadLine("it has no name before its =", "write NAME=VALUE");
+    if (name === "") throw new BadLine("the name before = is missing", "use NAME=VALUE");
     if (/\s/.test(name)) {
       throw new BadLine(
-        "a variable's name has a space in it",
-        "write NAME=VALUE, or begin the line with #",
+        "a variable name contains a space",
+        "use NAME=VALUE, or start the line with # for a comment",
       );
     }
     if (!name.isWellFormed()) throw new BadLine(invalidEncoding.why, invalidEncoding.remedy);
     this.lines.set(name, this.line);
     if (!isName.test(name)) {
-      throw new BadLine("a variable's name has signs that no name has", "write NAME=VALUE");
+      throw new BadLine("a variable name contains invalid characters", "use NAME=VALUE");
     }
     const value = separator === "" ? this.#outer(name) : this.#readValue();
     if (value !== undefined) this.variables.set(name, value);
@@ -106,7 +106,7 @@ class EnvFileReader {
     if (inner === undefined) throw new BadLine(`a ${quote} is not closed`, `close it`);
     const [rest = ""] = this.#skip(/[^\n]*/y) ?? [];
     if (!/^\s*(?:#.*)?$/.test(rest)) {
-      throw new BadLine("something follows the closing quote", "put the whole value into quotes");
+      throw new BadLine("there is text after the closing quote", "quote the whole value");
     }
     const last = this.line;
     this.line = first;
@@ -116,7 +116,7 @@ class EnvFileReader {
     return value;
   }
 
-  /** A loop, because a regular expression runs out of stack on a value of some megabytes. */
+  /** Uses a loop, because a regular expression overflows the stack on a value of several megabytes. */
   #readQuoted(quote: string): string | undefined {
     const text = this.#text;
     let end = this.#position + 1;
@@ -147,11 +147,11 @@ const escapes: Readonly<Record<string, string>> = {
   v: "\v",
   '"': '"',
   "\\": "\\",
-  // Which stays a dollar when variables are replaced.
+  // Interpolation later turns this back into a literal dollar sign.
   $: "$$",
 };
 
-/** What a backslash does in double quotes. One that does nothing stays. */
+/** Expands backslash escapes in a double-quoted value. Unknown escapes are left unchanged. */
 function replaceEscapes(text: string): string {
   return text.replace(/\\(?:0([0-7]{1,3})|(.))/gs, (whole, octal?: string, sign?: string) =>
     octal === undefined

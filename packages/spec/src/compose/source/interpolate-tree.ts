@@ -10,8 +10,8 @@ interface Variables {
 }
 
 /**
- * The tree with its variables replaced: in all values, never in keys. Without `lookup` they stay. The result is charged
- * to the budget, with every use of an alias counted.
+ * Interpolates variables in all values of the tree, but never in keys. Without `lookup`, nothing is replaced. The
+ * result is charged to the budget, counting every use of an alias.
  */
 export function interpolateTree(tree: Tree, variables: Variables): Tree {
   return new Interpolator(variables).replace(tree);
@@ -32,7 +32,7 @@ class Interpolator {
     return tree.kind === "mapping" ? this.#replaceEntries(tree) : replaced;
   }
 
-  /** Most of a file has no variables: what is the same stays the same. */
+  /** Returns the same node if nothing changed, since most of a file has no variables. */
   #replaceItems(list: ListNode): ListNode {
     const items = list.items.map((item) => this.replace(item));
     return items.every((item, index) => item === list.items[index]) ? list : { ...list, items };
@@ -56,14 +56,14 @@ class Interpolator {
     const result = interpolate(node.text, lookup);
     if (!result.ok) {
       const { why, remedy } = result;
-      problems.refuse(node.place, { what: "a variable cannot be replaced", why, remedy });
+      problems.refuse(node.place, { what: "variable interpolation failed", why, remedy });
       return node;
     }
     for (const name of result.unset) {
       problems.warn(node.place, {
         what: `variable ${name} is not set`,
-        why: "nothing stands in its place",
-        remedy: `set it, give it a default as in \${${name}:-…}, or write $$${name} for the text`,
+        why: "it defaults to an empty string",
+        remedy: `set it, give it a default as in \${${name}:-…}, or use $$${name} for a literal dollar sign`,
       });
     }
     return { ...node, text: result.text, isPlain: false };

@@ -27,14 +27,14 @@ describe("a text with variables", () => {
   });
 
   test.each([
-    ["${TAG", "is no variable"],
-    ["${TAG/a/b}", "is no variable"],
-    ["${ TAG }", "is no variable"],
-    ["${TAG:}", "is no variable"],
+    ["${TAG", "is not a valid variable reference"],
+    ["${TAG/a/b}", "is not a valid variable reference"],
+    ["${ TAG }", "is not a valid variable reference"],
+    ["${TAG:}", "is not a valid variable reference"],
     ["${LOST:?say which}", "variable LOST is not set (say which)"],
     ["${NONE:?}", "variable NONE is empty"],
     // A hash of a password: without it nobody could log in, and nobody would know why.
-    ["${HASH:-$apr1$zJ}", "a default has $apr1, and there is no variable apr1"],
+    ["${HASH:-$apr1$zJ}", "a default value contains $apr1, but variable apr1 is not set"],
   ])("%s is refused", (text, why) => {
     const result = interpolate(text, lookup);
     expect(result.ok ? result : result.why).toContain(why);

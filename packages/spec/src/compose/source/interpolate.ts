@@ -1,20 +1,20 @@
-// Variables in texts of a Compose file: $NAME, ${NAME}, ${NAME:-default} and their like.
+// Variable interpolation in Compose files: $NAME, ${NAME}, ${NAME:-default} and related forms.
 
-/** The value of a variable; undefined when there is none of that name. */
+/** Returns a variable's value, or undefined if it is not set. */
 export type Lookup = (name: string) => string | undefined;
 
 export type Interpolation =
   | {
       readonly ok: true;
       readonly text: string;
-      /** Variables that were used and are not set: nothing stands in their place. */
+      /** Unset variables that were replaced with an empty string. */
       readonly unset: readonly string[];
     }
   | { readonly ok: false; readonly why: string; readonly remedy: string };
 
-/** Defaults within defaults. */
+/** Maximum nesting of default values. */
 const depthMax = 50;
-/** What variables may add to one value. The largest value that a swarm stores, a config, has less than half of it. */
+/** How much interpolation may add to one value. This is more than twice the largest value a swarm stores, a config. */
 const growthCharactersMax = 2 * 2 ** 20;
 
 class BadVariable extends Error {
@@ -40,11 +40,11 @@ export function interpolate(text: string, lookup: Lookup): Interpolation {
 interface Scope {
   readonly lookup: Lookup;
   readonly unset: string[];
-  /** 0 outside of defaults. */
+  /** The nesting depth of default values; 0 at the top level. */
   readonly depth: number;
 }
 
-/** A sign that may begin a variable, and what is certain about it. */
+/** Matches `$$`, `$NAME`, or the start of `${...}`. */
 const variablePattern = /\$(?:(\$)|([_a-zA-Z][_a-zA-Z0-9]*)|(\{))/g;
 
 function expand(text: string, scope: Scope): string {
@@ -72,7 +72,7 @@ function expand(text: string, scope: Scope): string {
   return result + text.slice(position);
 }
 
-/** The brace that closes the one at `start`. */
+/** Finds the brace that closes the one at `start`. */
 function findClosing(text: string, start: number): number | undefined {
   let depth = 0;
   for (let at = start; at < text.length; at += 1) {
@@ -85,16 +85,21 @@ function findClosing(text: string, start: number): number | undefined {
 
 function badForm(text: string): BadVariable {
   const shown = text.length > 40 ? `${text.slice(0, 40)}…` : text;
-  return new BadVariable(`"${shown}" is no variable`, "write $$ for a $ that is meant as it is");
+  return new BadVariable(
+    `"${shown}" is not a valid variable reference`,
+    "use $$ for a literal dollar sign",
+  );
 }
 
-/** Hashes of passwords have signs such as $abc: within a default nobody would see that they are lost. */
+/**
+ * An unset `$NAME` inside a default is an error: password hashes contain text like `$abc`, which would silently vanish.
+ */
 function readBare(name: string, { lookup, unset, depth }: Scope): string {
   const value = lookup(name);
   if (value !== undefined) return value;
   if (depth > 0) {
-    const why = `a default has $${name}, and there is no variable ${name}`;
-    throw new BadVariable(why, `write $$${name} if it is a text, or \${${name}-} for a variable`);
+    const why = `a default value contains $${name}, but variable ${name} is not set`;
+    throw new BadVariable(why, `use $$${name} for literal text, or \${${name}-} for a variable`);
   }
   unset.push(name);
   return "";

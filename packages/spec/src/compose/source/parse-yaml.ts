@@ -5,9 +5,9 @@ import { Composer, CST, Lexer, Parser } from "yaml";
 
 export interface ParsedYaml {
   readonly documents: readonly Document.Parsed[];
-  /** The first syntax error of the text. */
+  /** The first syntax error in the text. */
   readonly error: YAMLError | undefined;
-  /** Offset of the quote or bracket that is probably not closed. The parser only fails further down. */
+  /** Offset of the quote or bracket that is probably unclosed. The parser only reports an error further down. */
   readonly unclosed: number | undefined;
 }
 
@@ -19,7 +19,7 @@ export function parseYaml(text: string): ParsedYaml {
   return { documents, error, unclosed: delimiters.unclosed };
 }
 
-/** A comment directly after a token, and the escape `\'`. */
+/** Tolerates a comment directly after a token, and the escape `\'`. */
 function isTolerated({ code, pos: [at] }: YAMLError, text: string): boolean {
   if (code === "MISSING_CHAR") return text[at] === "#";
   return code === "BAD_DQ_ESCAPE" && text[at + 1] === "'";
@@ -34,7 +34,7 @@ function* tokenize(text: string, delimiters: Delimiters): Generator<CST.Token> {
     const { offset } = parser;
     delimiters.note(type, lexeme, offset);
     if (type === "block-scalar-header" && beginsLine(text, offset)) {
-      // A `|` may be in the column of its key. The parser needs it one column further right.
+      // libyaml allows a `|` in the same column as its key, but this parser needs it one column further right.
       yield* parser.next(" ");
       parser.offset = offset;
     }
@@ -51,12 +51,12 @@ function beginsLine(text: string, offset: number): boolean {
 
 type Step<T> = Generator<string, T>;
 
-/** The library has no option for any of this. Its version is pinned, and the tests fail if these members change. */
+/** Private lexer members that the library has no options for. Its version is pinned, and tests fail if they change. */
 interface LexerInternals extends Pick<Lexer, "lex"> {
   readonly buffer: string;
   readonly pos: number;
   readonly flowLevel: number;
-  /** The least indentation of a continuation line. */
+  /** The minimum indentation of a continuation line. */
   indentNext: number;
   parseFlowCollection(): Step<unknown>;
   parseQuotedScalar(): Step<unknown>;
@@ -106,7 +106,7 @@ class LenientLexer extends BaseLexer {
 
 const afterValue = /[ \t]*(?:[\r\n#,:\]}]|$)/y;
 
-/** Without indentation to end it, an open quote or bracket swallows the lines below. This finds where it began. */
+/** With indentation ignored, an unclosed quote or bracket swallows the following lines. This finds where it opened. */
 class Delimiters {
   readonly #text: string;
   readonly #brackets: number[] = [];

@@ -1,6 +1,6 @@
-// Paths as the user's machine has them.
+// Path handling for the user's machine.
 
-/** Without `.`, `..`, doubled and last slashes, where that changes nothing. */
+/** Normalizes a path: resolves `.` and `..`, and removes repeated and trailing slashes. */
 export function cleanPath(path: string): string {
   const isRooted = path.startsWith("/");
   const parts: string[] = [];
@@ -23,7 +23,7 @@ export function lastPart(path: string): string {
   return cleanPath(path).split("/").at(-1) ?? "";
 }
 
-/** On Linux, or on Windows: `C:\data`, `c:/data`, `\\server\share`. */
+/** Also recognizes Windows paths: `C:\data`, `c:/data`, `\\server\share`. */
 export function isAbsolute(path: string): boolean {
   return path.startsWith("/") || isWindowsPath(path);
 }
@@ -32,7 +32,7 @@ export function isWindowsPath(path: string): boolean {
   return /^(?:[a-zA-Z]:[\\/]|\\\\)/.test(path);
 }
 
-/** A path that begins at a folder unless it is absolute: then it stays as it was written. `~` is the user's home. */
+/** Resolves a relative path against a directory and expands `~`. An absolute path is returned unchanged. */
 export function resolvePath(folder: string, path: string, home?: string): string {
   if (home !== undefined && /^~(?:\/|$)/.test(path)) return cleanPath(home + path.slice(1));
   return isAbsolute(path) ? path : cleanPath(`${folder}/${path}`);

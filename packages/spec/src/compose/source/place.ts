@@ -1,4 +1,4 @@
-/** Where something stands in a user's file. Lines and columns begin at 1. */
+/** A position in a user's file. Lines and columns start at 1. */
 export interface Place {
   readonly file: string;
   readonly line: number;

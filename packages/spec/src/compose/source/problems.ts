@@ -1,7 +1,7 @@
-// What is wrong with a user's files, all of it and not only the first.
+// Collects all problems in a user's files, instead of stopping at the first.
 import { formatPlace, type Place } from "./place.ts";
 
-/** What to say: what is wrong, why that is, and what to do. */
+/** The three parts of a message: what is wrong, why, and what to do. */
 export interface ProblemText {
   readonly what: string;
   readonly why: string;
@@ -10,22 +10,22 @@ export interface ProblemText {
 
 export interface Problem extends ProblemText {
   /**
-   * `error`: the files cannot be understood. `unsupported`: they can, but a swarm has no such thing; who knows may go
-   * on without it. `warning`: nothing is lost.
+   * `error`: the files are invalid. `unsupported`: they are valid, but use a feature that a swarm lacks, and the user
+   * may choose to deploy without it. `warning`: deployment can proceed.
    */
   readonly kind: "error" | "unsupported" | "warning";
-  /** Undefined for what is missing altogether. */
+  /** Undefined if the problem has no position, such as a missing file. */
   readonly place: Place | undefined;
 }
 
-/** More of them help nobody. Those that keep a deployment back are counted all the same. */
+/** The most problems to keep. Further problems are still counted, so they still block a deployment. */
 const problemsMax = 200;
 
 export class Problems {
   readonly #all = new Map<string, Problem>();
   readonly #counts = { error: 0, unsupported: 0, warning: 0 };
 
-  /** In the order in which they were found. */
+  /** The problems in the order in which they were found. */
   get all(): readonly Problem[] {
     return [...this.#all.values()];
   }
@@ -49,7 +49,7 @@ export class Problems {
   #add(problem: Problem): void {
     this.#counts[problem.kind] += 1;
     const { place, what, why } = problem;
-    // The same lines of a file may be read for several services.
+    // Deduplicate, because the same lines of a file can be read for several services.
     const key = `${place === undefined ? what : formatPlace(place)} ${why}`;
     if (!this.#all.has(key) && this.#all.size < problemsMax) this.#all.set(key, problem);
   }

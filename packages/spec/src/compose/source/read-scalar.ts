@@ -1,4 +1,4 @@
-// From a scalar of the YAML library to a tree. Values stay as they were written.
+// Converts a scalar from the YAML library to a tree node, preserving the value as written.
 import { CST, type Scalar } from "yaml";
 import { decodeBase64 } from "../../docker/base64.ts";
 import { decodeUtf8 } from "../../template/utf8.ts";
@@ -36,12 +36,18 @@ export function readScalarText(node: Scalar, source: YamlSource): string {
   }
   const space = node.type === "PLAIN" ? findNoBreakSpace(text) : undefined;
   if (space !== undefined) {
-    problems.warn(placeAt(start + space), { what: "this may be misread", ...noBreakSpaceText });
+    problems.warn(placeAt(start + space), {
+      what: "this value may be misread",
+      ...noBreakSpaceText,
+    });
   }
   return text;
 }
 
-/** The value as Compose reads it, which is not always the library's. Undefined for binary data that is not text. */
+/**
+ * Returns the value as Compose reads it, which can differ from the library's. Undefined for binary data that is not
+ * text.
+ */
 function resolve(node: Scalar, written: string, endsFile: boolean): string | undefined {
   const text = node.source ?? String(node.value ?? "");
   if (node.tag === "tag:yaml.org,2002:binary") return decodeUtf8(decodeBase64(text));

@@ -39,13 +39,13 @@ describe("a file of YAML", () => {
   });
 
   test.each([
-    ["a: 1\nb: 2\na: 3\n", "3:1 it stands in line 1 already"],
+    ["a: 1\nb: 2\na: 3\n", "3:1 it is already defined on line 1"],
     ["a:\n\tb: 1\n", "2:1 a line is indented with a tab"],
     ["a: *.example.com\n", "1:4 there is no anchor &.example.com before it"],
-    ["a: @home\n", "1:4 a value begins with a character that YAML reserves"],
+    ["a: @home\n", "1:4 a value starts with a character that YAML reserves"],
     ["a: &a [*a]\n", "1:8 it refers to a value that contains it"],
     ['a: "C:\\x"\n', "1:7 unknown escape sequence in double quotes"],
-    ["a: &a {}\nb:\n  <<: *a\n  <<: *a\n", "4:3 a mapping has one of each key"],
+    ["a: &a {}\nb:\n  <<: *a\n  <<: *a\n", "4:3 each key may appear only once in a mapping"],
     ["a:\n  b: [c\n  d: e\nf: g\n", "2:6 this [ is not closed"],
     ["a: {b: [c, d}\n", "1:8 this [ is not closed"],
     ['a:\n  b: "c\n  d: "e"\n', '2:6 this " is not closed'],
@@ -54,10 +54,10 @@ describe("a file of YAML", () => {
     ["a:\n\u00a0 b: c\n", "2:1 YAML does not treat a no-break space (U+00A0) as a space"],
     ["# caf\udcff\na: caf\udcff\n", "2:7 it is not valid UTF-8"],
     ["a: !!binary Y2Fm6Q==\n", "1:13 it is not valid UTF-8"],
-    ["a: 1\rb: 2\ra: 3\r", "3:1 it stands in line 1 already"],
+    ["a: 1\rb: 2\ra: 3\r", "3:1 it is already defined on line 1"],
     [
       'a:\n  b: [\n"c"#d\n, -]\n  e: "\\\'\nf"\n  g: @h\n',
-      "7:6 a value begins with a character that YAML reserves",
+      "7:6 a value starts with a character that YAML reserves",
     ],
   ])("%j is refused with its place", (text, fault) => {
     expect(read(text).faults).toEqual([fault]);

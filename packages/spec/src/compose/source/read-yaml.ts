@@ -1,4 +1,4 @@
-// From the text of a YAML file to trees. Values stay as they were written; aliases and merge keys are resolved.
+// Parses a YAML file into trees. Values are preserved as written; aliases and merge keys are resolved.
 
 import type { Alias, Node, Pair, Scalar, YAMLMap } from "yaml";
 import { isAlias, isMap, isScalar, isSeq, LineCounter } from "yaml";
@@ -10,18 +10,18 @@ import { Budget, LimitExceeded, type Size } from "./size.ts";
 import type { Entry, Mark, Tree } from "./tree.ts";
 import { explainYamlError } from "./yaml-errors.ts";
 
-/** Levels of nesting, including those behind aliases. */
+/** Maximum nesting depth, including levels reached through aliases. */
 const depthMax = 100;
 
 interface YamlFile {
-  /** As messages name it. */
+  /** The file name to show in messages. */
   readonly name: string;
   readonly text: string;
 }
 
-/** The documents of a file, except empty ones. Problems say what cannot be read. */
+/** Returns the non-empty documents of a file. Errors are reported to `problems`. */
 export function readYaml(file: YamlFile, problems: Problems): readonly Tree[] {
-  // The library does not accept CR alone as a line ending. This keeps all offsets.
+  // The library does not accept a lone CR as a line ending. This replacement preserves all offsets.
   const text = file.text.replace(/\r(?!\n)/g, "\n");
   const lines = new LineCounter();
   lines.addNewLine(0);
@@ -51,7 +51,7 @@ export function readYaml(file: YamlFile, problems: Problems): readonly Tree[] {
 
 const marks: Readonly<Record<string, Mark>> = { "!reset": "reset", "!override": "override" };
 
-/** The message does not repeat the text, which is usually a password. */
+/** The message does not include the value, which is usually a password. */
 const swallowedValue: ProblemText = {
   what: "the value is empty",
   why: "YAML reads a word that begins with ! or & as a tag or an anchor",
@@ -63,7 +63,7 @@ function isSwallowed({ anchor, range, tag = "" }: Scalar): boolean {
   return range?.[0] === range?.[1] && (isUnknownTag || anchor !== undefined);
 }
 
-/** What an alias stands for. */
+/** The value that an alias refers to. */
 interface Anchored extends Size {
   readonly tree: Tree;
   readonly levels: number;
@@ -73,11 +73,11 @@ class TreeReader {
   readonly #source: YamlSource;
   readonly #problems: Problems;
   readonly #anchors = new Map<string, Node>();
-  /** A node is missing here while its content is being read. */
+  /** A node is added only after its content has been read. */
   readonly #anchored = new Map<Node, Anchored>();
   readonly #budget = new Budget();
   #depth = 0;
-  /** The greatest depth reached within the node that is being read. */
+  /** The greatest depth reached within the node being read. */
   #deepest = 0;
 
   constructor(source: YamlSource) {
@@ -131,7 +131,7 @@ class TreeReader {
           target === undefined
             ? `there is no anchor &${alias.source} before it`
             : "it refers to a value that contains it",
-        remedy: `write "*${alias.source}" in quotes if it is a string`,
+        remedy: `quote "*${alias.source}" if it is a string`,
       });
       return { kind: "nothing", place };
     }
@@ -147,7 +147,7 @@ class TreeReader {
       return readScalar(node, this.#source);
     }
     if (isSeq(node)) {
-      // In a list `!reset` takes away only the item itself.
+      // In a list, `!reset` removes only the item that it tags.
       const items = (node.items as readonly Node[]).filter(({ tag }) => tag !== "!reset");
       return { kind: "list", items: items.map((item) => this.read(item)), place };
     }
@@ -195,7 +195,7 @@ class TreeReader {
     return undefined;
   }
 
-  /** Own keys win over merged ones, and of several merged mappings the first. */
+  /** A mapping's own keys override merged keys, and earlier merged mappings override later ones. */
   #addMerged(own: ReadonlyMap<string, Entry>, merged: Tree): ReadonlyMap<string, Entry> {
     const entries = new Map(own);
     for (const tree of merged.kind === "list" ? merged.items : [merged]) {
@@ -204,8 +204,8 @@ class TreeReader {
       } else if (tree.kind !== "nothing") {
         this.#problems.refuse(merged.place, {
           what: "<< cannot be used",
-          why: "what it names is no mapping",
-          remedy: "name mappings there: <<: *one, or <<: [*one, *two]",
+          why: "its value is not a mapping",
+          remedy: "merge only mappings: <<: *one, or <<: [*one, *two]",
         });
       }
     }
@@ -214,17 +214,17 @@ class TreeReader {
 
   #refuseSecondMerge(place: Place): void {
     this.#problems.refuse(place, {
-      what: "<< is there twice",
-      why: "a mapping has one of each key",
-      remedy: "name both in one list: <<: [*one, *two]",
+      what: "duplicate key <<",
+      why: "each key may appear only once in a mapping",
+      remedy: "combine both in one list: <<: [*one, *two]",
     });
   }
 
   #refuseSecondKey(key: string, place: Place, first: Place): void {
     this.#problems.refuse(place, {
-      what: `"${key}" is there twice`,
-      why: `it stands in line ${first.line} already`,
-      remedy: "put what belongs to it in one place",
+      what: `duplicate key "${key}"`,
+      why: `it is already defined on line ${first.line}`,
+      remedy: "combine the two definitions",
     });
   }
 }

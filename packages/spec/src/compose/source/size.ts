@@ -1,5 +1,5 @@
-// Limits on what a project may grow to. Aliases, variables, `extends` and `include` all repeat content, so a small
-// file can stand for more than fits in memory.
+// Limits on a project's expanded size. Aliases, variables, `extends` and `include` all repeat content, so a small file
+// can expand to more than fits in memory.
 import type { Place } from "./place.ts";
 import type { Problems } from "./problems.ts";
 
@@ -11,7 +11,7 @@ export interface Size {
 const valuesMax = 1_000_000;
 const charactersMax = 64 * 2 ** 20;
 
-/** Stops the reading at once: whatever follows would only cost more. */
+/** Aborts loading immediately, since continuing would only use more resources. */
 export class LimitExceeded extends Error {
   readonly #place: Place | undefined;
 
@@ -24,7 +24,8 @@ export class LimitExceeded extends Error {
     problems.refuse(this.#place, {
       what: "the input is too large",
       why: this.message,
-      remedy: "repeat less through aliases, variables, extends and include, or split it up",
+      remedy:
+        "reduce the repetition from aliases, variables, extends and include, or split the project",
     });
   }
 }
@@ -39,7 +40,7 @@ export function checkSize({ values, characters }: Size, place: Place | undefined
   }
 }
 
-/** A running total. */
+/** A running total of the expanded size. */
 export class Budget implements Size {
   values = 0;
   characters = 0;

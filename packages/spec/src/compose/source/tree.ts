@@ -1,4 +1,4 @@
-// A YAML document as it was written: texts as texts, each with its place.
+// A YAML document as written: scalars remain strings, and every node has its position.
 import type { Place } from "./place.ts";
 
 export type Tree = TextNode | NothingNode | ListNode | MappingNode;
@@ -6,14 +6,14 @@ export type Tree = TextNode | NothingNode | ListNode | MappingNode;
 export interface TextNode {
   readonly kind: "text";
   readonly text: string;
-  /** Written without quotes, so that `10` may mean a number and `true` a truth. */
+  /** Whether the scalar is unquoted, so that `10` can be a number and `true` a boolean. */
   readonly isPlain: boolean;
-  /** Its YAML tag, such as `!vault`. */
+  /** The YAML tag, such as `!vault`. */
   readonly tag?: string;
   readonly place: Place;
 }
 
-/** A key without a value, or one that says `null`. */
+/** A key with no value, or with the value `null`. */
 export interface NothingNode {
   readonly kind: "nothing";
   readonly place: Place;
@@ -31,24 +31,24 @@ export interface MappingNode {
   readonly place: Place;
 }
 
-/** What a value does to the same key of files that came before; without it the two are merged. */
+/** A tag that controls how a value combines with the same key in earlier files. Untagged values are merged. */
 export type Mark = "reset" | "override";
 
 export interface Entry {
-  /** Of the key. */
+  /** The position of the key. */
   readonly place: Place;
   readonly value: Tree;
   readonly mark: Mark | undefined;
 }
 
 const kinds: Readonly<Record<Tree["kind"], string>> = {
-  text: "a text",
-  nothing: "nothing",
+  text: "a string",
+  nothing: "empty",
   list: "a list",
   mapping: "a mapping",
 };
 
-/** For messages. */
+/** Describes a node's type for use in messages. */
 export function describeTree({ kind }: Tree): string {
   return kinds[kind];
 }

@@ -9,17 +9,20 @@ const checkLines = "check this line and the one before";
 /** Reason and remedy, by the library's error code. */
 const explanations: Readonly<Record<string, readonly [string, string]>> = {
   TAB_AS_INDENT: ["a line is indented with a tab", "indent with spaces"],
-  BAD_SCALAR_START: ["a value begins with a character that YAML reserves", quote],
+  BAD_SCALAR_START: ["a value starts with a character that YAML reserves", quote],
   BAD_DQ_ESCAPE: ["unknown escape sequence in double quotes", "use single quotes, or write \\\\"],
-  BLOCK_AS_IMPLICIT_KEY: ["a line has two colons that each begin a value", quote],
-  MULTILINE_IMPLICIT_KEY: ["a key is not followed by a colon and a space", "write KEY: VALUE"],
+  BLOCK_AS_IMPLICIT_KEY: ["a line has more than one key separator (a colon and a space)", quote],
+  MULTILINE_IMPLICIT_KEY: ["a key is not followed by a colon and a space", "use KEY: VALUE"],
   MISSING_CHAR: ["a colon, comma, dash or space is missing", checkLines],
-  BAD_INDENT: ["the indentation is inconsistent", "begin all keys of a mapping in the same column"],
+  BAD_INDENT: ["the indentation is inconsistent", "start all keys of a mapping in the same column"],
   UNEXPECTED_TOKEN: ["unexpected text", checkLines],
   RESOURCE_EXHAUSTION: ["it is nested too deeply", "use fewer levels"],
 };
 
-/** Finds a no-break space where YAML needs a space: in the indentation, or after a key or dash. Web pages paste them. */
+/**
+ * Finds a no-break space where YAML needs a space: in indentation, or after a key or dash. Copying from web pages
+ * causes this.
+ */
 export function findNoBreakSpace(text: string): number | undefined {
   const match = /^ *(?:-|(?:- +)?[^\s:]+:)?\u00a0/m.exec(text);
   return match === null ? undefined : match.index + match[0].length - 1;
@@ -40,7 +43,7 @@ export function explainYamlError(
   text: string,
 ): YamlFault {
   if (/^\s*(?:<!|<\?|<html)/i.test(text)) {
-    return { offset: start, what, why: "the file is HTML or XML", remedy: "name a YAML file" };
+    return { offset: start, what, why: "the file is HTML or XML", remedy: "specify a YAML file" };
   }
   const lineEnd = `${text}\n`.indexOf("\n", Math.min(end, text.length));
   if (unclosed !== undefined && unclosed <= lineEnd) {

@@ -1,4 +1,4 @@
-// Converts a Compose file that is a text in a test.
+// Test helper that converts a Compose file given as a string.
 
 import { toStack } from "../convert/stack.ts";
 import type { Stack, StackService } from "../convert/types.ts";
@@ -6,7 +6,7 @@ import { formatProblem, loadTexts } from "./load-texts.ts";
 
 export interface Converted {
   readonly stack: Stack;
-  /** Each with what it does: `error`, `unsupported` and `warning`. */
+  /** Each message is prefixed with its kind: `error`, `unsupported` or `warning`. */
   readonly messages: readonly string[];
 }
 
@@ -20,7 +20,7 @@ const nothing: Stack = {
   services: [],
 };
 
-/** The stack is called `app`, and its file is /shop/compose.yaml. */
+/** The stack is named `app`, and its file is /shop/compose.yaml. */
 export function convertText(
   text: string,
   environment: Readonly<Record<string, string>> = {},
@@ -41,8 +41,8 @@ export interface ConvertedService {
 }
 
 /**
- * A service `web` that has these lines beside its image. They begin in line 4, column 5 of the file; `others` are the
- * file's other sections.
+ * Converts a service `web` that has an image plus these lines, which start at line 4, column 5 of the file. `others`
+ * contains the file's other sections.
  */
 export function convertService(lines: string, others = ""): ConvertedService {
   const indented = lines.trim().replaceAll("\n", "\n    ");

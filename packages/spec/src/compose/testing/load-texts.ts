@@ -1,4 +1,4 @@
-// Loads a project whose files are texts in a test.
+// Test helper that loads a project from in-memory files.
 
 import type { FileAnswer } from "../load/files.ts";
 import { type LoadedProject, loadProject, type ProjectOptions } from "../load/project.ts";
@@ -8,13 +8,13 @@ import { type Problem, Problems } from "../source/problems.ts";
 export interface Loaded {
   readonly loaded: LoadedProject | undefined;
   readonly problems: Problems;
-  /** The paths that were asked for, in order. */
+  /** The requested paths, in order. */
   readonly reads: readonly string[];
-  /** Each as one line. */
+  /** The problems, each formatted as one line. */
   readonly messages: readonly string[];
 }
 
-/** Files by their paths; relative ones are in /shop, where the user is. A path that ends with / is a directory. */
+/** `files` is keyed by path. Relative paths are in the working directory, /shop. A trailing / marks a directory. */
 export function loadTexts(
   files: Readonly<Record<string, string>>,
   options: Partial<ProjectOptions> = {},

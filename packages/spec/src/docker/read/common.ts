@@ -1,4 +1,4 @@
-// What Docker's objects have in common.
+// Reads the fields that Docker API objects have in common.
 import type {
   Annotations,
   DeepPartial,
@@ -10,7 +10,7 @@ import type {
 import { convert, type Field, group, type Shape } from "./shape.ts";
 import { int64, type TextMap, text, textMap, uint32, withIntegers, wordOf } from "./values.ts";
 
-/** Fields of every spec that has a name. */
+/** The fields of every named spec. */
 export const annotationFields: { readonly Name: Field<string>; readonly Labels: Field<TextMap> } = {
   Name: { ...text, embeddedIn: "Annotations" },
   Labels: { ...textMap, embeddedIn: "Annotations" },
@@ -47,7 +47,7 @@ const portFields = group("swarm.PortConfig", {
   ),
 });
 
-/** Unknown words are none: such a port is one for TCP, on every node. */
+/** Unknown values fall back to the defaults: protocol TCP and publish mode ingress. */
 export const port: Shape<DeepPartial<PortConfig>> = convert(portFields, (given) => ({
   name: given.Name,
   protocol: given.Protocol,

@@ -26,7 +26,7 @@ const healthcheckFields = group("container.HealthConfig", {
   Retries: int32,
 });
 
-/** All four times are stored, as Docker does it. */
+/** All four durations are stored even when unset, as Docker does. */
 const healthcheck: Shape<DeepPartial<HealthConfig>> = convert(healthcheckFields, (given) => ({
   test: given.Test,
   interval: given.Interval ?? noDuration,
@@ -72,7 +72,7 @@ const containerFields = group("swarm.ContainerSpec", {
   OomScoreAdj: since(46, int64),
 });
 
-/** Without the limit of processes, which Docker has with the other limits. */
+/** Excludes the PID limit, which Docker's API groups with the resource limits. */
 export const containerSpec: Shape<DeepPartial<ContainerSpec>> = convert(
   containerFields,
   (given) => ({

@@ -30,7 +30,7 @@ export const secretReference: Shape<DeepPartial<SecretReference>> = convert(
 
 const configFields = group("swarm.ConfigReference", {
   File: fileOf("swarm.ConfigReferenceFileTarget"),
-  // Marks the config of a credential spec.
+  // Marks the config that holds a credential spec.
   Runtime: since(40, group("swarm.ConfigReferenceRuntimeTarget", {})),
   ConfigID: text,
   ConfigName: text,

@@ -1,4 +1,4 @@
-/** Whether two values of messages are equal. What is missing is as good as undefined, or as a list of nothing. */
+/** Deep equality for message values. A missing field equals undefined or an empty list. */
 export function isSame(one: unknown, other: unknown): boolean {
   if (Object.is(one, other)) return true;
   if (isEmptyList(one)) return other === undefined || isEmptyList(other);

@@ -1,14 +1,14 @@
 import { failed, type Parsed, parsed } from "../../template/parsed.ts";
 import type { JsonValue } from "./parse-json.ts";
 
-/** Levels of lists and objects within each other. Docker's own bodies have about ten. */
+/** Maximum nesting of arrays and objects. Docker's own requests have about ten levels. */
 const depthMax = 1000;
-/** Of an integer of 64 bits, with its sign. Longer ones fit nowhere, and are read as numbers with an exponent are. */
+/** The longest 64-bit integer literal, including its sign. Longer literals fit no field and are read as floats. */
 const integerLengthMax = 20;
 
 const space = /[ \t\r\n]*/y;
 const digits = /[0-9]+/y;
-/** All but quotes, backslashes and control characters. */
+/** Matches everything except quotes, backslashes and control characters. */
 const plainText = /[ !#-[\]-\uffff]*/y;
 const hexadecimal = /[0-9a-fA-F]{4}/y;
 const loneSurrogates = /\p{Surrogate}/gu;
@@ -30,10 +30,10 @@ const escapes: Readonly<Record<string, string>> = {
   t: "\t",
 };
 
-/** Ends the reading from any depth; never leaves this file. */
+/** Aborts parsing from any depth. It is always caught within this file. */
 class SyntaxProblem extends Error {}
 
-/** Reads one document from the start of a text, by Go's grammar and with Go's words for what is wrong. */
+/** Parses one JSON document from the start of a string, with the grammar and error messages of Go's parser. */
 export class JsonScanner {
   readonly #text: string;
   #at = 0;
@@ -119,7 +119,7 @@ export class JsonScanner {
   #readNumber(): JsonValue {
     const start = this.#at;
     this.#take("-");
-    // Nothing follows a leading zero.
+    // No digit may follow a leading zero.
     if (!this.#take("0")) this.#demandDigits("in numeric literal");
     const integerEnd = this.#at;
     if (this.#take(".")) this.#demandDigits("after decimal point in numeric literal");
@@ -144,7 +144,7 @@ export class JsonScanner {
       if (!this.#take("\\")) throw this.#unexpected("in string literal");
       text += this.#readEscape() + this.#match(plainText);
     }
-    // Halves of a character can only come from escapes.
+    // Lone surrogates can only come from escapes.
     return text.replace(loneSurrogates, "\ufffd");
   }
 
@@ -161,14 +161,14 @@ export class JsonScanner {
     return character;
   }
 
-  /** Steps over the character if it is the next one. */
+  /** Consumes the character if it is next. */
   #take(character: string): boolean {
     const isNext = this.#text[this.#at] === character;
     if (isNext) this.#at += 1;
     return isNext;
   }
 
-  /** The same with space before it. */
+  /** Like `#take`, but skips whitespace first. */
   #skip(character: string): boolean {
     return this.isAt(character) && this.#take(character);
   }

@@ -1,15 +1,15 @@
-// An update changes what its client changed. Three specs meet: the one posted, the one that the client had been shown, both
-// as read from Docker's JSON, and the stored one, which may hold more than that JSON can say.
+// Applies only what the client changed, using a three-way merge of the posted spec, the spec that the client was shown
+// (both read from Docker's JSON), and the stored spec, which can contain more than that JSON can express.
 import type { DeepPartial } from "@swarmkit/proto/types";
 import { isSame } from "./is-same.ts";
 import { pairItems } from "./pair-items.ts";
 
-/** A message of the protocol, whichever. */
+/** Any protobuf message. */
 type Message = Readonly<Record<string, unknown>> & {
   readonly $exact?: Readonly<Record<string, string>> | undefined;
 };
 
-/** Fields of which a message has only one. */
+/** Groups of mutually exclusive (oneof) fields. */
 const alternatives: readonly (readonly string[])[] = [
   ["replicated", "global", "replicatedJob", "globalJob"],
   ["container", "attachment", "generic"],
@@ -18,7 +18,7 @@ const alternatives: readonly (readonly string[])[] = [
   ["namedResourceSpec", "discreteResourceSpec"],
 ];
 
-/** The stored spec with what differs between the other two. */
+/** Returns the stored spec with the differences between `shown` and `posted` applied. */
 export function keepStored<Spec extends object>(
   posted: DeepPartial<Spec>,
   shown: DeepPartial<Spec>,
@@ -41,7 +41,10 @@ function merge(posted: unknown, shown: unknown, stored: unknown): unknown {
   return mergeMessages(posted, shown, stored);
 }
 
-/** Docker's client sorts mounts and ulimits with every update. Their order says nothing, and a new one replaces all tasks. */
+/**
+ * The Docker CLI sorts mounts and ulimits on every update. Their order is meaningless, but changing it replaces all
+ * tasks.
+ */
 function isSortedByClients(item: unknown): boolean {
   if (!isMessage(item)) return false;
   return ("type" in item && "target" in item) || ("soft" in item && "hard" in item);
@@ -73,7 +76,7 @@ function toList(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : [];
 }
 
-/** Maps are changed as a whole, and so are durations, whose two fields are one value. */
+/** Maps are replaced as a whole, and so are durations, whose two fields form one value. */
 function isMessage(value: unknown): value is Message {
   if (typeof value !== "object" || value === null) return false;
   if (Array.isArray(value) || value instanceof Uint8Array || "nanos" in value) return false;

@@ -37,13 +37,14 @@ const bindFields = group("mount.BindOptions", {
     refusal: (word) => `invalid MountPropagation: ${JSON.stringify(word)}`,
   }),
   NonRecursive: flag,
-  // Docker shows the next three and does not take them; then nobody could take them back.
+  // Docker returns the next three fields but ignores them in requests. They are read here so that clients can unset
+  // them.
   CreateMountpoint: flag,
   ReadOnlyNonRecursive: flag,
   ReadOnlyForceRecursive: flag,
 });
 
-/** Options that say nothing are none. */
+/** Empty bind options are treated as unset. */
 const bindOptions: Shape<DeepPartial<MountBindOptions> | undefined> = convert(
   bindFields,
   (given) => {
@@ -98,7 +99,7 @@ export const mount: Shape<DeepPartial<Mount>> = convert(mountFields, (given) => 
     tmpfsOptions: tmpfs && {
       ...withIntegers({ sizeBytes: tmpfs.SizeBytes }),
       mode: tmpfs.Mode,
-      // The protocol has the list's JSON.
+      // SwarmKit stores the options as a JSON string.
       options: tmpfs.Options && JSON.stringify(tmpfs.Options),
     },
   };

@@ -44,11 +44,11 @@ const networkFields = group("network.CreateRequest", {
 
 const networkSpec: Shape<DeepPartial<NetworkSpec>> = convert(networkFields, (given, place) => {
   if (given.ConfigOnly === true) {
-    refuse(place, "a network that is only a configuration belongs to a single engine");
+    refuse(place, "config-only networks are local to one engine and cannot be created in a swarm");
   }
   return {
     annotations: { name: given.Name, labels: given.Labels },
-    // An engine takes its bridge for this, which ends at its host.
+    // Docker Engine defaults to bridge, which does not span hosts.
     driverConfig: { name: given.Driver ?? "overlay", options: given.Options },
     ipv6Enabled: given.EnableIPv6,
     ipam: given.IPAM,
@@ -59,7 +59,7 @@ const networkSpec: Shape<DeepPartial<NetworkSpec>> = convert(networkFields, (giv
   };
 });
 
-/** The body of `networks/create`. Networks never change. */
+/** Reads the body of `networks/create`. Networks cannot be updated. */
 export function readNetworkSpec(
   json: JsonValue,
   request: { readonly apiVersion: number },

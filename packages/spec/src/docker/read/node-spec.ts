@@ -24,7 +24,7 @@ const nodeFields = group("swarm.NodeSpec", {
   }),
 });
 
-/** Both words are needed, also when only labels change. */
+/** Role and availability are required, even when only labels change. */
 const nodeSpec: Shape<DeepPartial<NodeSpec>> = convert(nodeFields, (given, place) => {
   if (given.Role === undefined) refuse(place, 'invalid Role: ""');
   if (given.Availability === undefined) refuse(place, 'invalid Availability: ""');
@@ -37,7 +37,7 @@ const nodeSpec: Shape<DeepPartial<NodeSpec>> = convert(nodeFields, (given, place
 
 const form: SpecForm<NodeSpec> = { shape: nodeSpec, write: toNodeSpec };
 
-/** The body of `nodes/ID/update`. */
+/** Reads the body of `nodes/ID/update`. */
 export function readNodeSpec(
   json: JsonValue,
   request: SpecRequest<NodeSpec>,

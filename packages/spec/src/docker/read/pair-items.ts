@@ -1,4 +1,4 @@
-/** An item that was posted, and what it was before; an item that is new has no earlier one. */
+/** A posted list item with its previous versions, which are undefined for a new item. */
 export interface ItemPair {
   readonly posted: unknown;
   readonly shown: unknown;
@@ -7,14 +7,14 @@ export interface ItemPair {
 
 interface PairedItems {
   readonly pairs: readonly ItemPair[];
-  /** Stored ones that clients are not shown. */
+  /** Stored items that are not shown to clients. */
   readonly hidden: readonly unknown[];
 }
 
-/** What tells items apart, whatever else changes about them. */
+/** The fields that identify an item across changes. */
 const identities = ["target", "secretId", "configId", "url", "name"];
 
-/** Finds for each posted item the one that it was: an equal one, or else one with the same name or place. */
+/** Matches each posted item to its previous version: an equal item, or else one with the same name or target. */
 export function pairItems(
   posted: readonly unknown[],
   shown: readonly unknown[],
@@ -22,7 +22,7 @@ export function pairItems(
 ): PairedItems {
   const hidden = stored.filter((item) => !isShown(item));
   const visible = stored.filter(isShown);
-  // Old services show a list that is stored elsewhere.
+  // For legacy services, the list that is shown is stored in a different field.
   const isAligned = visible.length === shown.length;
   const free = new Set(isAligned ? shown.keys() : []);
   const equal = findPartners(posted, shown, free, print);
@@ -40,7 +40,7 @@ export function pairItems(
   return { pairs, hidden };
 }
 
-/** Positions of free items that have the same key; each is taken once, the first one first. */
+/** Returns the indexes of unmatched items with the same key. Each is matched at most once, in order. */
 function findPartners(
   posted: readonly unknown[],
   shown: readonly unknown[],
@@ -62,7 +62,7 @@ function findPartners(
   });
 }
 
-/** The same text for equal items, in whichever order their fields are. */
+/** Serializes an item so that equal items give the same string, regardless of field order. */
 function print(item: unknown): string | undefined {
   return JSON.stringify(item, (_, value: unknown) =>
     typeof value === "object" && value !== null && !Array.isArray(value)
@@ -78,7 +78,9 @@ function identify(item: unknown): string | undefined {
   return name && `${name} ${values[name]}`;
 }
 
-/** Docker knows secrets as files only, configs with a purpose, and preferences that spread. */
+/**
+ * Docker's API shows only secrets with a file target, configs with a file or runtime target, and spread preferences.
+ */
 function isShown(item: unknown): boolean {
   if (typeof item !== "object" || item === null) return true;
   const { secretId, configId, file, runtime } = item as Readonly<Record<string, unknown>>;

@@ -1,7 +1,7 @@
 import { failed, type Parsed, parsed } from "../../template/parsed.ts";
 import { JsonScanner } from "./json-scanner.ts";
 
-/** Integers are a `bigint`, with all their digits; what has a fraction or an exponent is a `number`. */
+/** Integers are `bigint`, to keep full precision. Numbers with a fraction or exponent are `number`. */
 export type JsonValue =
   | string
   | bigint
@@ -11,14 +11,14 @@ export type JsonValue =
   | readonly JsonValue[]
   | JsonObject;
 
-/** Without a prototype, so any name is safe to look up. */
+/** Has no prototype, so any key is safe to look up. */
 export interface JsonObject {
   readonly [name: string]: JsonValue;
 }
 
 /**
- * The body of a request, as Docker's daemon takes it and with the texts of its refusals. No body at all is `null`,
- * which every reader here takes as nothing given.
+ * Parses a request body the way the Docker daemon does, with the same error messages. An empty body parses as `null`,
+ * which every reader here treats as no fields set.
  */
 export function parseJson(text: string): Parsed<JsonValue> {
   if (text === "") return parsed(null);
@@ -26,7 +26,7 @@ export function parseJson(text: string): Parsed<JsonValue> {
   if (scanner.isAtEnd()) return failed("invalid JSON: got EOF while reading request body");
   const result = scanner.readDocument();
   if (!result.ok) return failed(`invalid JSON: ${result.message}`);
-  // Go takes closing brackets after the document for the end of something that it is within.
+  // Go's decoder treats a closing bracket after the document as the end of an enclosing value, not as extra content.
   return scanner.isAtEnd() || scanner.isAt("]") || scanner.isAt("}")
     ? result
     : failed("unexpected content after JSON");

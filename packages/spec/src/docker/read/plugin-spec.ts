@@ -14,7 +14,7 @@ const pluginFields = group("swarm.RuntimeSpec", {
   env: texts,
 });
 
-/** What a service of Docker's plugins runs, in a message that the protocol has as bytes only. */
+/** Encodes the spec of a Docker plugin service, which SwarmKit carries as opaque bytes. */
 export const pluginSpec: Shape<DeepPartial<GenericRuntimeSpec>> = convert(pluginFields, (given) => {
   const privileges = (given.privileges ?? []).map(({ name, description, value }) => [
     ...writeTexts(1, [name]),
@@ -46,7 +46,7 @@ function writeBytes(field: number, bytes: Iterable<number>): readonly number[] {
   return [field * 8 + 2, ...writeLength(content.length), ...content];
 }
 
-/** Seven bits at a time, the lowest first. */
+/** Encodes a varint: seven bits at a time, least significant first. */
 function writeLength(length: number): readonly number[] {
   return length < 0x80 ? [length] : [(length & 0x7f) | 0x80, ...writeLength(length >>> 7)];
 }

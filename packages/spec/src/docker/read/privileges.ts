@@ -17,7 +17,7 @@ const credentialSpec: Shape<DeepPartial<PrivilegesCredentialSpec>> = convert(
   },
 );
 
-/** Exactly one says where the specification is. */
+/** A credential spec must have exactly one source. */
 function checkSources(sources: Readonly<Record<string, string | undefined>>, place: Place): void {
   const given = Object.keys(sources).filter((name) => sources[name] !== undefined);
   const names = given.map((name) => `"${name}"`);

@@ -7,18 +7,18 @@ import { type JsonValue, parseJson } from "./parse-json.ts";
 import type { Problem, Shape } from "./shape.ts";
 
 export interface SpecRequest<Spec> {
-  /** The version that the client asked for: 41 for 1.41. It does not know what is younger. */
+  /** The API version that the client requested: 41 for 1.41. Fields from later versions are ignored. */
   readonly apiVersion: number;
-  /** For an update: the spec as it is now, which keeps whatever the client did not change. */
+  /** For an update, the current spec. Fields that the client did not change are kept from it. */
   readonly stored?: Spec | undefined;
 }
 
-/** What is particular to one kind of spec. */
+/** Describes how to read one kind of spec. */
 export interface SpecForm<Spec> {
   readonly shape: Shape<DeepPartial<Spec>>;
-  /** What clients are shown of a stored one. */
+  /** Converts a stored spec to what clients are shown. */
   readonly write: (spec: Spec) => TemplateFields;
-  /** Changes what is kept, by what was posted and what had been shown. */
+  /** Adjusts the stored spec before the merge, based on what was posted and what was shown. */
   readonly adjust?: (stored: Spec, posted: DeepPartial<Spec>, shown: DeepPartial<Spec>) => Spec;
 }
 
@@ -28,10 +28,10 @@ interface Reading<Spec> {
 }
 
 /**
- * A spec for `create` of its codec, or the daemon's text for a refusal, whose status is always 400.
+ * Returns a spec for its codec's `create`, or the Docker daemon's error message, which always has status 400.
  *
- * Docker's JSON cannot say all that a spec may hold. So the stored spec is read from its own JSON as well: where both
- * readings agree nothing was changed, and the stored part stays as it is.
+ * Docker's JSON cannot express everything in a spec, so the stored spec is also converted to JSON and read back. Where
+ * the two readings agree, the client changed nothing and the stored value is kept.
  */
 export function readSpec<Spec extends object>(
   form: SpecForm<Spec>,
@@ -40,7 +40,7 @@ export function readSpec<Spec extends object>(
 ): Parsed<DeepPartial<Spec>> {
   const posted = read(form.shape, json, apiVersion);
   const shown = stored && read(form.shape, toJson(form.write(stored)), apiVersion);
-  // What was already odd about the stored spec does not stand in the way of other changes.
+  // Problems that the stored spec already had do not block other changes.
   const problem = pickProblem(posted.problems, shown?.problems);
   if (problem !== undefined) return problem;
   if (stored === undefined || shown === undefined) return parsed(posted.spec);
@@ -48,7 +48,7 @@ export function readSpec<Spec extends object>(
   return parsed(keepStored(posted.spec, shown.spec, kept));
 }
 
-/** The same for what is always new. */
+/** Like `readSpec`, for specs that have no stored version. */
 export function readNewSpec<Spec>(
   shape: Shape<DeepPartial<Spec>>,
   json: JsonValue,
@@ -58,7 +58,7 @@ export function readNewSpec<Spec>(
   return pickProblem(problems) ?? parsed(spec);
 }
 
-/** The daemon looks at the types of all fields before it looks at any value. */
+/** Prefers type errors, because the Docker daemon checks all field types before it validates any value. */
 function pickProblem(
   problems: readonly Problem[],
   known: readonly Problem[] = [],

@@ -3,7 +3,7 @@ import { genericResource } from "./common.ts";
 import { convert, countZero, group, refuse, type Shape, since } from "./shape.ts";
 import { int64, list, withIntegers } from "./values.ts";
 
-/** The limit of processes stands with the container in the protocol. */
+/** The PID limit is returned separately, because SwarmKit stores it in the container spec. */
 export interface GivenResources {
   readonly requirements: DeepPartial<ResourceRequirements>;
   readonly pidsLimit: bigint | undefined;

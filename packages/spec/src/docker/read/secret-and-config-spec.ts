@@ -9,7 +9,7 @@ import { bytes } from "./values.ts";
 
 const templatingSince = 37;
 
-/** Here an older version is refused what it does not know. */
+/** Unlike other fields, templating is rejected rather than ignored on older API versions. */
 function checkTemplating(kind: string, templating: unknown, place: Place): void {
   if (templating === undefined || place.apiVersion >= templatingSince) return;
   const version = `1.${place.apiVersion}`;
@@ -31,7 +31,7 @@ const secretForm: SpecForm<SecretSpec> = {
   write: toSecretSpec,
 };
 
-/** The body of `secrets/create` and `secrets/ID/update`. Data that is not given stays. */
+/** Reads the body of `secrets/create` and `secrets/ID/update`. If the data is omitted, the stored data is kept. */
 export function readSecretSpec(
   json: JsonValue,
   request: SpecRequest<SecretSpec>,
@@ -53,7 +53,7 @@ const configForm: SpecForm<ConfigSpec> = {
   write: toConfigSpec,
 };
 
-/** The body of `configs/create` and `configs/ID/update`. */
+/** Reads the body of `configs/create` and `configs/ID/update`. */
 export function readConfigSpec(
   json: JsonValue,
   request: SpecRequest<ConfigSpec>,

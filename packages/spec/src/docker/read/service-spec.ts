@@ -77,7 +77,7 @@ const serviceFields = group("swarm.ServiceSpec", {
   Mode: mode,
   UpdateConfig: updateConfig,
   RollbackConfig: updateConfig,
-  // Where services had their networks before tasks had them.
+  // The legacy location of the networks, before they moved to the task template.
   Networks: until(44, networks),
   EndpointSpec: endpointSpec,
 });
@@ -94,7 +94,7 @@ const serviceSpec: Shape<DeepPartial<ServiceSpec>> = convert(serviceFields, (giv
   };
 });
 
-/** Plugins are on every node, whether that was said or not. */
+/** Plugin services are always global, whether or not the request says so. */
 function toMode(given: Modes, isPlugin: boolean, place: Place): Modes {
   if (!isPlugin) return given;
   if (given !== oneReplica && given.replicated !== undefined) {
@@ -106,7 +106,7 @@ function toMode(given: Modes, isPlugin: boolean, place: Place): Modes {
 const form: SpecForm<ServiceSpec> = {
   shape: serviceSpec,
   write: toServiceSpec,
-  // Old services have their networks beside the task. They move when they change, so that none stays behind.
+  // Legacy services store networks outside the task template. Move them on change, so that no stale entry remains.
   adjust: (stored, posted, shown) => {
     const isUnchanged = isSame(posted.task?.networks, shown.task?.networks);
     if (isUnchanged || stored.networks.length === 0) return stored;
@@ -116,7 +116,10 @@ const form: SpecForm<ServiceSpec> = {
   },
 };
 
-/** The body of `services/create` and `services/ID/update`. Networks may be names still, and a new service may have none. */
+/**
+ * Reads the body of `services/create` and `services/ID/update`. Networks may still be names, and a new service may be
+ * unnamed.
+ */
 export function readServiceSpec(
   json: JsonValue,
   request: SpecRequest<ServiceSpec>,

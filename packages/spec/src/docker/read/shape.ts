@@ -1,49 +1,49 @@
-// What a part of a request may be, as the daemon's types have it. Reading one never fails: what does not fit is noted as a
-// problem and counts as not given.
+// Describes the parts of a request in terms of the Docker daemon's Go types. Reading never throws: an invalid value is
+// recorded as a problem and treated as unset.
 import { isJsonObject, type JsonValue } from "./parse-json.ts";
 
 export interface Problem {
-  /** As clients see it. */
+  /** The error message that clients see. */
   readonly message: string;
-  /** What the message is about, where it does not say so itself. */
+  /** The offending value, if the message does not include it. */
   readonly about: string;
-  /** Whether the JSON is of a wrong type, so that there is no value to judge. */
+  /** Whether the JSON has the wrong type, as opposed to an invalid value. */
   readonly isType: boolean;
 }
 
-/** Where reading has got to. */
+/** The reader's current position and context. */
 export interface Place {
   /** 41 for version 1.41. */
   readonly apiVersion: number;
-  /** Grows while the body is read. */
+  /** Accumulates problems while the body is read. */
   readonly problems: Problem[];
-  /** Go's name for the group that the field belongs to. */
+  /** The name of the Go struct that contains the field. */
   readonly owner: string;
   readonly path: string;
 }
 
 export interface Shape<T> {
-  /** As Go's messages name it. */
+  /** The type name in Go's error messages. */
   readonly goType: string;
-  /** What stands for null within a list or map, where there is no "not given". */
+  /** The value that replaces null inside a list or map, where an item cannot be unset. */
   readonly empty: JsonValue;
   readonly read: (json: JsonValue, place: Place) => T | undefined;
 }
 
 export interface Field<T> extends Shape<T> {
-  /** The first API version that knows it. */
+  /** The first API version that has the field. */
   readonly since?: number;
-  /** The first API version that does not know it any more. */
+  /** The first API version that no longer has the field. */
   readonly until?: number;
-  /** Whether zero and not given are two things. */
+  /** Whether a zero value is distinct from unset. */
   readonly countsZero?: boolean;
-  /** The group that Go has the field from, if not its own. */
+  /** The embedded Go struct that declares the field, if any. */
   readonly embeddedIn?: string;
 }
 
 export type Fields = Readonly<Record<string, Field<unknown>>>;
 
-/** Fields that are missing were not given, or were zero where that is the same. */
+/** A field is missing if it was unset, or if it was zero and zero means unset. */
 export type Given<F extends Fields> = {
   readonly [Name in keyof F]?: (F[Name] extends Field<infer T> ? T : never) | undefined;
 };
@@ -60,7 +60,7 @@ export function countZero<T>(field: Field<T>): Field<T> {
   return { ...field, countsZero: true };
 }
 
-/** Fields with names of their own. Unknown ones are passed over, and upper or lower case does not matter. */
+/** A struct with named fields. Names are case-insensitive, and unknown fields are ignored. */
 export function group<F extends Fields>(goType: string, fields: F): Shape<Given<F>> {
   const known = new Map(
     Object.entries(fields).map(([name, field]) => [name.toLowerCase(), { name, field }]),
@@ -81,7 +81,7 @@ export function group<F extends Fields>(goType: string, fields: F): Shape<Given<
   return { goType, empty: {}, read };
 }
 
-/** Also what the version does not know has to be of the right type. */
+/** Even a field that the API version does not have must be of the right type. */
 function readField(field: Field<unknown>, json: JsonValue, place: Place): unknown {
   const { since: first = 0, until: end = Number.POSITIVE_INFINITY, countsZero = false } = field;
   const value = field.read(json, place);
@@ -93,11 +93,11 @@ function isZero(value: unknown): boolean {
   if (typeof value !== "object" || value === null) return !value;
   if (Array.isArray(value) || value instanceof Uint8Array) return value.length === 0;
   if (Object.getPrototypeOf(value) === null) return Object.keys(value).length === 0;
-  // A duration. Other groups are there even if they are empty.
+  // A zero duration is unset. Other structs count as set even when they are empty.
   return "nanos" in value && "seconds" in value && !value.nanos && !value.seconds;
 }
 
-/** A shape whose values become something else. */
+/** Wraps a shape with a function that converts its values. */
 export function convert<From, To>(
   shape: Shape<From>,
   toValue: (value: From, place: Place) => To,
@@ -117,7 +117,7 @@ export function refuseJson(place: Place, reason: string): undefined {
   place.problems.push({ message: `invalid JSON: ${reason}`, about: "", isType: true });
 }
 
-/** JSON of another type than Go's field has. */
+/** Reports JSON whose type does not match the Go field. */
 export function refuseType(json: JsonValue, goType: string, place: Place): undefined {
   const target = place.path === "" ? "value" : `struct field ${place.owner}.${place.path}`;
   const message = `cannot unmarshal ${describe(json)} into Go ${target} of type ${goType}`;

@@ -100,7 +100,7 @@ const nothing = new Uint8Array();
 const form: SpecForm<ClusterSpec> = {
   shape: swarmSpec,
   write: toSwarmSpec,
-  // A new root is asked for: one that was given earlier is not what is meant.
+  // The client requests a new root CA, so discard any signing certificate and key supplied earlier.
   adjust: (stored, { caConfig: posted }, { caConfig: shown }) =>
     posted?.forceRotate === shown?.forceRotate && posted?.signingCaCert === undefined
       ? stored
@@ -110,7 +110,7 @@ const form: SpecForm<ClusterSpec> = {
         },
 };
 
-/** The body of `swarm/update`, which is the whole spec: what it leaves out is unset. */
+/** Reads the body of `swarm/update`, which is the complete spec: omitted fields are unset. */
 export function readSwarmSpec(
   json: JsonValue,
   request: SpecRequest<ClusterSpec>,
@@ -118,7 +118,7 @@ export function readSwarmSpec(
   return readSpec(form, json, request);
 }
 
-/** `Spec` in the body of `swarm/init`: what it leaves out, or has as zero, is as in the defaults. */
+/** Reads `Spec` in the body of `swarm/init`. Omitted and zero fields take their defaults. */
 export function readNewSwarmSpec(
   json: JsonValue,
   { apiVersion, defaults }: { readonly apiVersion: number; readonly defaults: ClusterSpec },

@@ -106,7 +106,7 @@ interface GivenRuntime {
   readonly PluginSpec?: Runtimes["generic"];
 }
 
-/** A service runs containers or a plugin; what else a stored one may run cannot be given here. */
+/** A request may specify only the container or plugin runtime, although a stored service may use another. */
 function toRuntime(
   { Runtime: runtime = "container", ContainerSpec: container, PluginSpec: generic }: GivenRuntime,
   pidsLimit: bigint | undefined,

@@ -1,4 +1,4 @@
-// Single values, lists and maps of the API.
+// Shapes for the scalars, lists and maps of the Docker API.
 import type { Duration } from "@swarmkit/proto/types";
 import { encodeUtf8 } from "../../template/utf8.ts";
 import { decodeBase64 } from "../base64.ts";
@@ -21,7 +21,7 @@ export const flag: Shape<boolean> = {
   read: (json, place) => (typeof json === "boolean" ? json : refuseType(json, "bool", place)),
 };
 
-/** With all digits; `withIntegers` makes it a message's. */
+/** Reads an integer with full precision. `withIntegers` converts it to a message field. */
 function integerOf(goType: string, min: bigint, max: bigint): Shape<bigint> {
   const read = (json: JsonValue, place: Place): bigint | undefined =>
     typeof json === "bigint" && json >= min && json <= max ? json : refuseType(json, goType, place);
@@ -34,7 +34,7 @@ const int64Max = 2n ** 63n - 1n;
 export const int64: Shape<bigint> = integerOf("int64", int64Min, int64Max);
 export const uint64: Shape<bigint> = integerOf("uint64", 0n, 2n ** 64n - 1n);
 export const uint32: Shape<number> = convert(integerOf("uint32", 0n, 2n ** 32n - 1n), Number);
-/** Go's plain integers, which the protocol has with 32 bits. */
+/** Go's `int`, which SwarmKit stores in 32 bits. */
 export const int32: Shape<number> = convert(integerOf("int", -(2n ** 31n), 2n ** 31n - 1n), Number);
 export const count32: Shape<number> = convert(integerOf("int", 0n, 2n ** 32n - 1n), Number);
 export const fileMode: Shape<number> = convert(
@@ -44,7 +44,7 @@ export const fileMode: Shape<number> = convert(
 
 const nanosecondsPerSecond = 1_000_000_000n;
 
-/** Given in nanoseconds. */
+/** A duration, given in nanoseconds. */
 export const duration: Shape<Duration> = convert(
   integerOf("time.Duration", int64Min, int64Max),
   (nanoseconds) => ({
@@ -55,7 +55,7 @@ export const duration: Shape<Duration> = convert(
 
 export const noDuration: Duration = { seconds: 0, nanos: 0 };
 
-/** With 32 bits, as the protocol has it. */
+/** A 32-bit float, as SwarmKit stores it. */
 export const ratio: Shape<number> = {
   goType: "float32",
   empty: 0n,
@@ -77,7 +77,7 @@ export const bytes: Shape<Uint8Array> = convert(textOf("[]uint8"), (encoded, pla
   return new Uint8Array();
 });
 
-/** Text that the protocol has as bytes, such as a certificate in PEM. */
+/** A string that SwarmKit stores as bytes, such as a PEM certificate. */
 export const textBytes: Shape<Uint8Array> = convert(text, encodeUtf8);
 
 export function list<T>(item: Shape<T>, goType = `[]${item.goType}`): Shape<readonly T[]> {
@@ -93,7 +93,7 @@ export function list<T>(item: Shape<T>, goType = `[]${item.goType}`): Shape<read
 
 export const texts: Shape<readonly string[]> = list(text);
 
-/** Names that are a user's own, such as labels. */
+/** A map with user-defined keys, such as labels. */
 export const textMap: Shape<TextMap> = {
   goType: "map[string]string",
   empty: {},
@@ -109,13 +109,13 @@ export const textMap: Shape<TextMap> = {
 
 interface WordRules {
   readonly goType: string;
-  /** Docker takes some words in any case. */
+  /** Docker matches some enum values case-insensitively. */
   readonly anyCase?: boolean;
-  /** The text for words that are unknown; without it they count as not given. */
+  /** Returns the error message for an unknown value. If unset, unknown values are treated as unset. */
   readonly refusal?: (word: string) => string;
 }
 
-/** One of an enum's words. Not given when it is empty. */
+/** An enum value. An empty string means unset. */
 export function wordOf<const Name extends string>(
   names: Readonly<Record<string, Name>>,
   { goType, anyCase = false, refusal }: WordRules,
@@ -125,14 +125,14 @@ export function wordOf<const Name extends string>(
     const name = Object.hasOwn(names, key) ? names[key] : undefined;
     if (name !== undefined || word === "") return name;
     if (refusal !== undefined) refuse(place, refusal(word));
-    // A value without a name, which only another program's spec can have: it is written as it is stored.
+    // An unnamed enum value, which only a spec from another implementation can contain. It is passed through unchanged.
     return word.startsWith("#") ? (word as Name) : undefined;
   });
 }
 
 type Integers = Readonly<Record<string, bigint | undefined>>;
 
-/** Integers of 64 bits as messages have them: the nearest number, and the digits where that is another one. */
+/** Converts 64-bit integers to message fields: the nearest number, plus the exact digits in `$exact` if they differ. */
 export function withIntegers<Given extends Integers>(
   integers: Given,
 ): { readonly [Name in keyof Given]?: number } & { readonly $exact?: TextMap } {

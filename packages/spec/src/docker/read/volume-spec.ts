@@ -16,7 +16,7 @@ const accessFields = group("volume.AccessMode", {
   BlockVolume: group("volume.TypeBlock", {}),
 });
 
-/** Given both, the volume is mounted. */
+/** If both mount and block are set, mount wins. */
 const accessMode: Shape<DeepPartial<VolumeAccessMode>> = convert(accessFields, (given) => {
   const { Scope: scope, Sharing: sharing, MountVolume: mount, BlockVolume: block } = given;
   if (mount === undefined) return { scope, sharing, block: block && {} };
@@ -71,8 +71,8 @@ const changedVolume: Shape<DeepPartial<VolumeSpec>> = convert(
 );
 
 /**
- * The body of `volumes/create`, whose `ClusterVolumeSpec` makes it one for the cluster; with a stored spec, that of `PUT
- * volumes/ID`. Only whether the volume may be used can change.
+ * Reads the body of `volumes/create`, where `ClusterVolumeSpec` marks a cluster volume. With a stored spec, reads the
+ * body of `PUT volumes/ID`, which can change only the availability.
  */
 export function readVolumeSpec(
   json: JsonValue,

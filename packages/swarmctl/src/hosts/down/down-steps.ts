@@ -1,15 +1,15 @@
 import { beginScript, dpkgFunction, quoteWord, type Step } from "../up/steps.ts";
 
-/** Seconds in which a manager that was demoted becomes a worker, which may leave. */
+/** How many seconds to wait for a demoted manager to become a worker, which is allowed to leave. */
 const demotionPatience = 30;
 
-/** Has a manager move the nodes' tasks elsewhere. */
+/** Runs on a manager and drains the nodes. */
 export function drainStep(nodeIds: readonly string[]): Step {
   const names = nodeIds.map(quoteWord).join(" ");
   return { script: `${beginScript}swarmctl node update --availability drain ${names} >&2\n` };
 }
 
-/** Tells their tasks. */
+/** Lists the tasks of the nodes. */
 export function tasksStep(nodeIds: readonly string[]): Step {
   return {
     script: `${beginScript}swarmctl node ps --format json ${nodeIds.map(quoteWord).join(" ")}\n`,
@@ -26,15 +26,15 @@ export function removeNodesStep(nodeIds: readonly string[]): Step {
 }
 
 export interface LeaveOptions {
-  /** Leaves even as a manager. */
+  /** Leave the swarm even if the node is a manager. */
   readonly isForced: boolean;
-  /** Removes what is left of the state directory, too. */
+  /** Also remove the rest of the state directory. */
   readonly purges: boolean;
 }
 
 /**
- * Has the host leave its swarm, which ends its tasks, and removes what `up` or a package has put there. What is gone already
- * is passed over.
+ * Makes the host leave its swarm, which stops its tasks, and removes what `up` or a package installed. The step is
+ * idempotent.
  */
 export function leaveStep({ isForced, purges }: LeaveOptions): Step {
   const leave = isForced ? "swarmctl swarm leave --force" : "swarmctl swarm leave";

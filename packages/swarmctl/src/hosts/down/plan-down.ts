@@ -1,13 +1,13 @@
-// How hosts are given back: which of them are in a swarm, what is left of it, and who tells it.
+// Plans `down`: which hosts leave the swarm, and which nodes remain.
 import type { Node } from "@swarmkit/proto/types";
 import { isManagerNow, type SurveyedHost } from "../up/survey.ts";
 import { isManager, isReachable } from "../up/swarm-node.ts";
 
 export interface DownPlan {
   readonly hosts: readonly SurveyedHost[];
-  /** Nodes of the swarm that stay; undefined when no manager could be asked. */
+  /** The nodes that remain in the swarm, or undefined if no manager could be reached. */
   readonly staying: readonly Node[] | undefined;
-  /** The swarm ends with these hosts. */
+  /** Whether these hosts are the swarm's last nodes. */
   readonly endsSwarm: boolean;
 }
 
@@ -20,10 +20,12 @@ export function planDown(
   return { hosts, staying, endsSwarm: staying?.length === 0 };
 }
 
-/** Names in a message; a swarm may have thousands of nodes. */
+/** The most names to list in a message, since a swarm may have thousands of nodes. */
 const namedMax = 5;
 
-/** Why the managers would refuse a demotion. They would say so only after the hosts have been drained. */
+/**
+ * Detects early that the managers would reject a demotion, which they would report only after the hosts were drained.
+ */
 export function findObstacle({
   hosts,
   staying = [],
@@ -34,13 +36,13 @@ export function findObstacle({
     return {
       why: `no manager would be left for ${listNames(staying)}`,
       remedy:
-        "promote one of those nodes, name their hosts too, or use 'swarmctl node remove' for those that are gone",
+        "promote one of those nodes, include their hosts too, or run 'swarmctl node remove' for any that no longer exist",
     };
   }
   const missing = managers.filter((node) => !isReachable(node));
   if (missing.length * 2 < managers.length) return undefined;
   return {
-    why: `manager ${listNames(missing)} does not answer, so the swarm would lose its quorum`,
+    why: `manager ${listNames(missing)} is unreachable, so the swarm would lose its quorum`,
     remedy: "start or demote that manager first",
   };
 }
@@ -50,11 +52,12 @@ function listNames(nodes: readonly Node[]): string {
   return `${names.join(", ")}${nodes.length > namedMax ? ` and ${nodes.length - namedMax} more` : ""}`;
 }
 
-/** What the user says yes to. */
+/** The confirmation prompt. */
 export function describeDown({ hosts, staying, endsSwarm }: DownPlan): string {
   const names = hosts.map(({ wanted }) => wanted.name).join(", ");
-  if (endsSwarm) return `End the swarm with all its services, and take swarmkit off ${names}?`;
+  if (endsSwarm)
+    return `Destroy the swarm and all its services, and uninstall swarmkit from ${names}?`;
   const managers = staying?.filter(isManager).length;
-  const rest = managers === undefined ? "" : ` (${managers} managers stay)`;
-  return `Take ${names} out of the swarm${rest}, and swarmkit off them?`;
+  const rest = managers === undefined ? "" : ` (${managers} managers remain)`;
+  return `Remove ${names} from the swarm${rest} and uninstall swarmkit?`;
 }

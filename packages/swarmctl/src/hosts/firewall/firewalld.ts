@@ -1,4 +1,4 @@
-// `firewall-cmd --list-all-zones` and `--info-service`: a name on a line of its own, followed by `key: values` lines.
+// Parses `firewall-cmd --list-all-zones` and `--info-service`: a name on its own line, followed by `key: values` lines.
 import type { FindLines } from "../fact-lines.ts";
 import { hasVersion, type LocalInterface, type Rule, type RuleSet } from "./rules.ts";
 
@@ -11,10 +11,13 @@ interface Section {
 
 type Traffic = Pick<Rule, "ports" | "protocol">;
 
-/** The host tells only the services that its administrator has defined; this one comes with firewalld. */
+/** The host reports only user-defined services, so this built-in firewalld service is defined here. */
 const dockerSwarm = ["docker-swarm", "ports: 2377/tcp 7946/tcp 7946/udp 4789/udp"];
 
-/** Undefined if firewalld does not run. A zone that matches the source comes before that of the interface. */
+/**
+ * Returns undefined if firewalld is not running. A zone that matches the source takes precedence over the interface's
+ * zone.
+ */
 export function readFirewalld(all: FindLines, local: LocalInterface): RuleSet | undefined {
   const zones = readSections(all("firewalld"));
   const services = readSections([...all("firewalld-service"), ...dockerSwarm]);
@@ -60,7 +63,7 @@ function toTargetRule(zone: Section): readonly Rule[] {
   return target === "default" ? [] : [{ allows: target === "ACCEPT" }];
 }
 
-/** By priority; among equals those that deny come first. */
+/** Sorts by priority. At equal priority, deny rules come first. */
 function toRules(zone: Section, services: readonly Section[], local: LocalInterface): Rule[] {
   const plain = toTraffic(zone, services).map((traffic) => ({
     ...traffic,
@@ -72,7 +75,7 @@ function toRules(zone: Section, services: readonly Section[], local: LocalInterf
   );
 }
 
-/** What a zone or service opens. Each service is followed once, so a cycle of includes ends. */
+/** Returns the traffic that a zone or service allows. Each service is followed once, so include cycles terminate. */
 function toTraffic(section: Section, services: readonly Section[]): readonly Traffic[] {
   const names = [...valuesOf(section, "services"), ...valuesOf(section, "includes")];
   return [

@@ -1,21 +1,21 @@
-// What ufw and firewalld have in common: an ordered list of rules, of which the first that matches decides.
+// The model that ufw and firewalld share: an ordered list of rules, in which the first match decides.
 import { doBlocksOverlap, parseAddress, parseAddressBlock } from "@swarmkit/spec/addresses";
 
 type Block = NonNullable<ReturnType<typeof parseAddressBlock>>;
 
-/** An address of the host. Both fields are undefined if the host has not told its addresses. */
+/** An address of the host. Both fields are undefined if the host did not report its addresses. */
 export interface LocalInterface {
   readonly name?: string | undefined;
-  /** Its base is the host's own address. */
+  /** The interface's subnet, with the host's own address as `base`. */
   readonly network?: Block | undefined;
 }
 
 export interface Rule {
   readonly allows: boolean;
-  /** As `4242`, `4000:5000` or `4000-5000`; undefined for all ports. */
+  /** Ports or ranges, such as `4242`, `4000:5000` or `4000-5000`. Undefined means all ports. */
   readonly ports?: readonly string[] | undefined;
   readonly protocol?: string | undefined;
-  /** An address, a network, or something that cannot be resolved here, such as an ipset; undefined for any. */
+  /** An address, a subnet, or something that cannot be resolved here, such as an ipset. Undefined means any. */
   readonly source?: string | undefined;
   readonly destination?: string | undefined;
 }
@@ -29,11 +29,11 @@ export interface RuleSet {
 }
 
 const addressBits = 128;
-/** Clouds give a host a /32 or /128, and its neighbours are still nearby: a /24 or /64, in the 128-bit form. */
+/** Clouds assign a /32 or /128, but neighboring hosts are still within a /24 or /64. The values are in 128-bit form. */
 const prefixBitsMax = { version4: 120, version6: 64 } as const;
 const containerBridge = /^(docker0|docker_gwbridge|br-[0-9a-f]{12})$/;
 
-/** From the lines of `ip -o addr`. */
+/** Parses the output of `ip -o addr`. */
 export function readInterfaces(lines: readonly string[]): readonly LocalInterface[] {
   const interfaces = lines.flatMap((line) => {
     const [, name, address = ""] = /^\d+:\s+(\S+)\s+inet6?\s+(\S+)/.exec(line) ?? [];
@@ -74,8 +74,9 @@ function isForHost({ allows, destination }: Rule, { network }: LocalInterface): 
 }
 
 /**
- * The other nodes' addresses are not known. A rule that opens a swarm port by its number is meant for them, whatever its
- * source. One that opens everything must include neighbours of the host, and one that denies must include them all.
+ * The other nodes' addresses are unknown. A rule that opens a swarm port by number is assumed to apply to them,
+ * whatever its source. A rule that opens all ports must cover some of the host's subnet, and a deny rule must cover all
+ * of it.
  */
 function isForNodes({ allows, ports, source }: Rule, { network }: LocalInterface): boolean {
   if (source === undefined || (allows && ports !== undefined)) return true;

@@ -1,7 +1,7 @@
-// `ufw status verbose`, whose rows are as `10.0.0.5 4789/udp on eth0  ALLOW IN  10.0.0.0/24  (log) # comment`.
+// Parses `ufw status verbose`, with rows such as `10.0.0.5 4789/udp on eth0  ALLOW IN  10.0.0.0/24  (log) # comment`.
 import { hasVersion, type LocalInterface, type Rule, type RuleSet } from "./rules.ts";
 
-/** Undefined if ufw is not active. */
+/** Returns undefined if ufw is not active. */
 export function readUfw(lines: readonly string[], local: LocalInterface): RuleSet | undefined {
   if (!lines.includes("Status: active")) return undefined;
   return {
@@ -11,7 +11,7 @@ export function readUfw(lines: readonly string[], local: LocalInterface): RuleSe
   };
 }
 
-/** Undefined for a row that does not apply to traffic arriving at this address. */
+/** Returns undefined for a row that does not apply to traffic arriving at this address. */
 function readRow(line: string, local: LocalInterface): Rule | undefined {
   const row = line.replace(/ #.*/, "");
   const [, toText, action, direction = "IN", fromText = ""] =
@@ -23,7 +23,7 @@ function readRow(line: string, local: LocalInterface): Rule | undefined {
   if (!hasVersion(local, isVersion6 ? 6 : 4)) return undefined;
   const device = / on (\S+)/.exec(toText)?.[1];
   if (device !== undefined && !isOnDevice(local, device)) return undefined;
-  // Nodes send from arbitrary ports.
+  // Nodes use arbitrary source ports.
   if (from.ports !== undefined) return undefined;
   return {
     allows: action === "ALLOW" || action === "LIMIT",
@@ -34,7 +34,7 @@ function readRow(line: string, local: LocalInterface): Rule | undefined {
   };
 }
 
-/** `eth+` stands for all names that begin with `eth`. */
+/** `eth+` matches every name that starts with `eth`. */
 function isOnDevice({ name }: LocalInterface, device: string): boolean {
   if (name === undefined) return device !== "lo";
   return device.endsWith("+") ? name.startsWith(device.slice(0, -1)) : name === device;
@@ -44,7 +44,7 @@ interface End extends Pick<Rule, "ports" | "protocol"> {
   readonly address: string | undefined;
 }
 
-/** `[ADDRESS] [PORTS][/PROTOCOL]`, followed by an application's name, `(v6)` or an interface. */
+/** Parses `[ADDRESS] [PORTS][/PROTOCOL]`, optionally followed by an application name, `(v6)` or an interface. */
 function readEnd(text: string): End {
   const end = text.replace(/\s+(\(|on ).*/, "").trim();
   const [, rest = "", protocol] = /^(.*?)(?:\/([a-z]\w*))?$/.exec(end) ?? [];

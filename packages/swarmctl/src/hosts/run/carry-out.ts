@@ -1,4 +1,4 @@
-// Carries out a plan in phases, and stops at the first failure. Members change before new hosts join.
+// Executes an `up` plan in phases and stops at the first failure. Existing members are changed before new hosts join.
 import type { Node } from "@swarmkit/proto/types";
 import { inTurns } from "../../commands/in-turns.ts";
 import type { HostPlan, UpPlan } from "../up/plan.ts";
@@ -23,9 +23,9 @@ import type { SwarmAccess } from "./swarm-access.ts";
 
 export interface UpRunOptions {
   readonly plan: UpPlan;
-  /** By architecture. */
+  /** Keyed by architecture. */
   readonly packages: ReadonlyMap<string, Release>;
-  /** The hosts that get another release. */
+  /** The hosts to upgrade. */
   readonly upgraded: readonly HostPlan[];
   readonly swarm: SwarmAccess;
 }
@@ -41,7 +41,10 @@ export class UpRun {
     this.#restarts = new Restarts(runner, options.swarm);
   }
 
-  /** Failures are in the runner. Returns the names of the hosts whose old settings could not be restored after one. */
+  /**
+   * Failures are recorded in the runner. Returns the hosts whose previous settings could not be restored after a
+   * failure.
+   */
   async run(): Promise<readonly string[]> {
     const { plan, upgraded } = this.#options;
     const { hosts } = plan;
@@ -52,14 +55,14 @@ export class UpRun {
     const start = (host: HostPlan): Promise<void> => this.#start(host, checkOf(host));
     const upgrade = (host: HostPlan): Promise<void> => this.#upgrade(host);
     await this.#restarts.inGroups([hosts], (host) => this.#prepare(host));
-    // The others need these for their quorum.
+    // Start stopped managers first, because the others need them for quorum.
     const stoppedManagers = stopped.filter(({ host }) => isManagerNow(host));
     await this.#restarts.inGroups(orderRestarts(stoppedManagers, []), start);
     await this.#roll(
       stopped.filter(({ host }) => !isManagerNow(host)),
       start,
     );
-    // New settings may need the new release.
+    // Upgrade first, because new settings may require the new release.
     await this.#roll(
       upgraded.filter(({ membership }) => membership === "stay"),
       upgrade,
@@ -128,7 +131,7 @@ export class UpRun {
     this.#runner.progress.say(plan.host.wanted.name, "upgraded");
   }
 
-  /** The first new host is tried alone. The others are watched together. */
+  /** The first new host joins alone, as a canary. The rest join in parallel and are monitored together. */
   async #addHosts(): Promise<void> {
     const { plan, swarm } = this.#options;
     const founders = plan.hosts.filter(({ membership }) => membership === "found");
@@ -155,7 +158,7 @@ export class UpRun {
     });
   }
 
-  /** A host of the plan is reached at its address in the plan, which the inventory may have set. */
+  /** For a host in the plan, uses the plan's address, which the inventory may have set. */
   #findJoinAddresses(nodes: readonly Node[]): readonly string[] {
     const { hosts } = this.#options.plan;
     return nodes.filter(isReachable).map(({ id, managerStatus }) => {
@@ -166,7 +169,7 @@ export class UpRun {
     });
   }
 
-  /** Promotions come one at a time and before demotions: the swarm is never left with too few managers. */
+  /** Promotes one node at a time, and before any demotion, so that the swarm never has too few managers. */
   async #changeNodes(nodes: readonly Node[]): Promise<void> {
     const { plan, swarm } = this.#options;
     const members = plan.hosts.flatMap((host) => {
@@ -197,8 +200,8 @@ export class UpRun {
       if (nodes.some((node) => node.id === nodeId && isReachable(node))) return;
       throw new HostError({
         what: "cannot become a manager",
-        why: "the node is promoted, but the other managers do not reach it",
-        remedy: "'journalctl -u swarmd' on that host shows why",
+        why: "the node was promoted, but the other managers cannot reach it",
+        remedy: "run 'journalctl -u swarmd' on that host to find the cause",
       });
     });
   }
@@ -216,14 +219,16 @@ function checkOf({ host, isRunning }: HostPlan): HealthCheck {
 }
 
 /**
- * A future manager joins as a worker and is promoted when it has proved healthy: a second manager that crashes would cost
- * the swarm its quorum. With the setting `manager`, swarmd refuses to be a worker.
+ * A future manager joins as a worker and is promoted once it is healthy, because a second manager that crashes would
+ * cost the swarm its quorum. The exception is the `manager` setting, with which swarmd refuses to be a worker.
  */
 function joinsAs({ role, settings }: HostPlan): Role {
   return readSettings(settings.lines).get("manager")?.[0] === "true" ? role : "worker";
 }
 
 function describeStart(plan: HostPlan): string {
-  if (plan.membership === "found") return "founded the swarm";
-  return plan.membership === "join" ? `joined as ${joinsAs(plan)}` : "started with its settings";
+  if (plan.membership === "found") return "initialized the swarm";
+  return plan.membership === "join"
+    ? `joined as ${joinsAs(plan)}`
+    : "started with the configured settings";
 }

@@ -1,4 +1,4 @@
-// What is really there at the end of `up`: asked of each host and of the swarm, not derived from the plan.
+// Verifies the outcome of `up` by querying each host and the swarm, instead of deriving it from the plan.
 import type { Node } from "@swarmkit/proto/types";
 import { inTurns } from "../../commands/in-turns.ts";
 import type { HostResult } from "../up/format-up.ts";
@@ -13,7 +13,10 @@ import type { SwarmAccess } from "./swarm-access.ts";
 
 const remedy = "run 'swarmctl doctor' on that host";
 
-/** Waits for every host to be a READY node in its role, and fails those that are not. After a failure it only looks. */
+/**
+ * Waits for every host to be a READY node with its planned role, and fails those that are not. After a failure it does
+ * not wait.
+ */
 export async function checkResults(
   runner: HostRunner,
   { hosts }: UpPlan,
@@ -58,7 +61,7 @@ function toResult(
   const node = nodes?.find(({ id }) => id === nodeId);
   if (swarmd === undefined) return { plan, node, status: "unknown" };
   if (nodeId === undefined) return { plan, node, status: "no node" };
-  // The managers list a node as READY until it has missed its heartbeats.
+  // Managers list a node as READY until it misses its heartbeats.
   if (swarmd.state !== "active") return { plan, node, status: "not running" };
   return {
     plan,
@@ -74,6 +77,6 @@ function findTrouble({ node, plan, status }: HostResult): Trouble | undefined {
   if (plan.role === "manager" ? isReachable(node) : node.managerStatus === undefined)
     return undefined;
   const why =
-    plan.role === "manager" ? "the other managers do not reach it" : "it is still a manager";
+    plan.role === "manager" ? "the other managers cannot reach it" : "it is still a manager";
   return { what: `it is not a working ${plan.role}`, why, remedy };
 }

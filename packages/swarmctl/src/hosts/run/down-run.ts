@@ -1,5 +1,5 @@
-// Takes hosts out of their swarm: their tasks move first, managers become workers one after the other, and what stays of the
-// swarm forgets them in the end.
+// Removes hosts from their swarm: drains them, demotes managers one at a time, and finally removes the nodes from what
+// remains of the swarm.
 import type { Task } from "@swarmkit/proto/types";
 import { inTurns } from "../../commands/in-turns.ts";
 import {
@@ -17,13 +17,13 @@ import { HostRunner, type RunContext } from "./host-runner.ts";
 import type { Progress } from "./progress.ts";
 import { hostsAtOnceMax } from "./survey-hosts.ts";
 
-/** How long tasks may take to end on nodes that are drained; then they are ended. */
+/** How long to wait for tasks to stop on drained nodes before leaving anyway. */
 const drainMsMax = 60_000;
 const lookMs = 1000;
 
 export interface DownOptions {
   readonly plan: DownPlan;
-  /** A manager that is asked to let nodes go; undefined when none is in reach. */
+  /** The manager that drains, demotes and removes the nodes. Undefined if none is reachable. */
   readonly helper: WantedHost | undefined;
   readonly purges: boolean;
   readonly progress: Progress;
@@ -33,7 +33,7 @@ export class DownRun {
   readonly #context: RunContext;
   readonly #options: DownOptions;
   readonly #runner: HostRunner;
-  /** Nodes that the swarm still lists. */
+  /** The IDs of nodes that left but are still listed in the swarm. */
   readonly listed: string[] = [];
 
   constructor(context: RunContext, options: DownOptions) {
@@ -53,7 +53,7 @@ export class DownRun {
       await this.#runner.guard(helper.name, () => this.#release(helper, members));
       if (this.failures.length > 0) return;
     }
-    // Who helps the others goes last, and workers before managers, whom they need to end in order.
+    // The helper manager leaves last. Workers leave before managers, which they need for a graceful shutdown.
     const waves = [
       plan.hosts.filter((host) => !isManagerNow(host) && host.wanted !== helper),
       plan.hosts.filter((host) => isManagerNow(host) && host.wanted !== helper),
@@ -65,7 +65,7 @@ export class DownRun {
     if (last !== undefined && !hasFailed) await this.#leave(last);
   }
 
-  /** Moves tasks, and makes managers workers. */
+  /** Drains the nodes and demotes the managers among them. */
   async #release(helper: WantedHost, members: readonly SurveyedHost[]): Promise<void> {
     const nodeIds = members.map(nodeIdOf);
     await this.#runner.run(helper, "drain", drainStep(nodeIds));
@@ -77,7 +77,7 @@ export class DownRun {
       await pause(lookMs, signal);
     }
     for (const host of members.filter(isManagerNow)) {
-      // It is still needed.
+      // The helper must stay a manager until the end.
       if (host.wanted === helper) continue;
       await this.#runner.run(helper, "demote", demoteStep(nodeIdOf(host)));
     }
@@ -95,7 +95,7 @@ export class DownRun {
       const step = removeNodesStep(left.map(nodeIdOf));
       await this.#runner.guard(
         helper.name,
-        async () => void (await this.#runner.run(helper, "tidy", step)),
+        async () => void (await this.#runner.run(helper, "remove the nodes", step)),
       );
     }
     if (last === undefined) return;
@@ -111,7 +111,7 @@ export class DownRun {
     await this.#runner.guard(name, async () => {
       const step = leaveStep({ isForced: plan.endsSwarm, purges });
       await this.#runner.run(host.wanted, "leave", step);
-      progress.say(name, "given back");
+      progress.say(name, "removed");
       progress.finish(name);
     });
   }

@@ -1,4 +1,4 @@
-// What went wrong on another host, from what ssh and the programs there have said.
+// Explains a failure on a remote host from the output of ssh and of the programs it ran.
 import { explainSshEnd } from "../../ssh/explain-ssh.ts";
 import type { SshAnswer } from "../../ssh/run-script.ts";
 import type { WantedHost } from "../up/wanted-host.ts";
@@ -9,10 +9,10 @@ export interface Trouble {
   readonly remedy: string;
 }
 
-/** For an answer whose exit code is not 0; 255 is ssh's own. */
+/** Explains a non-zero exit code. 255 means that ssh itself failed. */
 export function explainAnswer({ target }: WantedHost, step: string, answer: SshAnswer): Trouble {
   if (answer.exitCode === 255) return explainSshEnd(answer.errors, target).parts;
   const lines = answer.errors.split(/\r?\n/).filter((line) => line.trim() !== "");
   const why = lines.at(-1)?.trim() ?? `exit code ${answer.exitCode} and no message`;
-  return { what: `cannot ${step}`, why, remedy: "fix that, then run the command again" };
+  return { what: `cannot ${step}`, why, remedy: "fix the error, then run the command again" };
 }

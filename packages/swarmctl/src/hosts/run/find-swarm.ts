@@ -1,4 +1,5 @@
-// Which swarm the hosts of `up` belong in: that of a manager among them, else that of the context in use, else a new one.
+// Chooses the swarm for `up`: that of a manager among the hosts, otherwise that of the current context, otherwise a new
+// one.
 import type { Node } from "@swarmkit/proto/types";
 import type { CommandContext } from "../../context.ts";
 import { defaultPlace } from "../../contexts/find-place.ts";
@@ -12,9 +13,9 @@ import type { HostRunner } from "./host-runner.ts";
 import { ContextManager, ManagerHosts } from "./swarm-access.ts";
 
 export interface FoundSwarm {
-  /** None where there is no swarm yet, or its managers have to be started first. */
+  /** Empty if there is no swarm yet, or if its managers must be started first. */
   readonly nodes: readonly Node[];
-  /** Set when the swarm is that of the context. */
+  /** Set if the swarm was found through the current context. */
   readonly context?: { readonly manager: ContextManager; readonly swarmId: string } | undefined;
   readonly obstacles: readonly Obstacle[];
 }
@@ -25,14 +26,14 @@ export interface SwarmSearch {
   readonly ignoresContext: boolean;
 }
 
-/** Throws CliError when the context's manager cannot be asked. */
+/** Throws CliError if the context's manager cannot be queried. */
 export async function findSwarm(
   context: CommandContext,
   runner: HostRunner,
   { hosts, ignoresContext, wanted }: SwarmSearch,
 ): Promise<FoundSwarm> {
   const [first, ...others] = hosts.filter(isManagerNow);
-  // A manager that is demoted cannot report the result.
+  // A manager that is being demoted cannot report the result.
   const demotesAll = wanted.every(({ role }) => role === "worker");
   if (first !== undefined && !demotesAll) return await askManagers(runner, first, others);
   const manager =
@@ -42,8 +43,8 @@ export async function findSwarm(
     const obstacle = {
       host: first.wanted.name,
       what: "it cannot be demoted",
-      why: "no manager that stays one is among these hosts",
-      remedy: "use the context of another manager, or run 'swarmctl node demote' there",
+      why: "none of these hosts would remain a manager",
+      remedy: "use the context of another manager, or run 'swarmctl node demote' on that manager",
     };
     return { nodes: [], obstacles: [obstacle] };
   }
@@ -51,9 +52,9 @@ export async function findSwarm(
   if (member === undefined) return { nodes: [], obstacles: [] };
   const obstacle = {
     host: member.wanted.name,
-    what: "it is in a swarm already, as a worker",
-    why: "no manager of that swarm is among these hosts",
-    remedy: `name a manager of swarm ${member.facts.certificate?.swarmId} as well, or use its context`,
+    what: "it is already a worker in a swarm",
+    why: "none of these hosts is a manager of that swarm",
+    remedy: `include a manager of swarm ${member.facts.certificate?.swarmId}, or use that swarm's context`,
   };
   return { nodes: [], obstacles: [obstacle] };
 }
@@ -72,7 +73,7 @@ async function askManagers(
     return { nodes: await access.loadNodes(), obstacles: [] };
   } catch (error) {
     if (!(error instanceof HostError)) throw error;
-    // Starting such a manager may bring the quorum back.
+    // Restarting such a manager may restore quorum.
     const isRepairable = [first, ...others].some(
       ({ facts, isCrashing, isUnconfirmed }) =>
         facts.swarmdState !== "active" || isCrashing || isUnconfirmed,

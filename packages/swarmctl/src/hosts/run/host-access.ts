@@ -1,11 +1,11 @@
 import type { RunScript } from "../../ssh/run-script.ts";
 import type { HostPackage } from "./host-package.ts";
 
-/** Other hosts, and what can be put on them. */
+/** Access to remote hosts, and to the release packages that can be installed on them. */
 export interface HostAccess {
   readonly run: RunScript;
-  /** Throws CliError for what is no release. */
+  /** Throws CliError if the file is not a release package. */
   readPackage(path: string): Promise<HostPackage>;
-  /** Undefined when this program is of no release. */
+  /** Returns undefined if this swarmctl was not installed from a release. */
   packOwnTree(): Promise<HostPackage | undefined>;
 }

@@ -1,10 +1,10 @@
 import type { Trouble } from "./explain-answer.ts";
 
-/** Something on a host has failed. */
+/** A step failed on a host. */
 export class HostError extends Error {
   override readonly name = "HostError";
   readonly trouble: Trouble;
-  /** The script ran to its end and reported the failure itself, as opposed to a lost connection. */
+  /** True if the script itself reported the failure, as opposed to a lost connection. */
   readonly isReported: boolean;
 
   constructor(trouble: Trouble, isReported = false) {

@@ -1,4 +1,4 @@
-// Releases that can be put on hosts: files that the user names, and the one that this program is of.
+// Release packages to install on hosts: files that the user specifies, or the release that this swarmctl belongs to.
 import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { readFile, realpath, stat } from "node:fs/promises";
@@ -10,17 +10,17 @@ import { describeFileTrouble } from "../../file-trouble.ts";
 import type { PackageFormat, Release } from "../up/steps.ts";
 
 export interface HostPackage extends Release {
-  /** As messages call it. */
+  /** The name used in messages. */
   readonly name: string;
   /** `amd64` or `arm64`. */
   readonly architecture: string;
 }
 
-/** A release has some 50 MiB. */
+/** A release is about 50 MiB. */
 const packageBytesMax = 512 * 2 ** 20;
 const architectures: Readonly<Record<string, string>> = { x64: "amd64", arm64: "arm64" };
 
-/** Throws CliError for what is no release. */
+/** Throws CliError if the file is not a release package. */
 export async function readPackage(path: string): Promise<HostPackage> {
   const name = basename(path);
   const [, architecture, format] = /[-_](amd64|arm64)\.(deb|tar\.gz)$/.exec(name) ?? [];
@@ -28,13 +28,14 @@ export async function readPackage(path: string): Promise<HostPackage> {
   if (architecture === undefined) {
     throw new CliError("usage", {
       what,
-      why: "its name does not say what it is and for which processor",
-      remedy: "give a release's swarmkit_VERSION_amd64.deb or swarmkit-VERSION-linux-amd64.tar.gz",
+      why: "the file name does not indicate a package format and CPU architecture",
+      remedy:
+        "use a release file such as swarmkit_VERSION_amd64.deb or swarmkit-VERSION-linux-amd64.tar.gz",
     });
   }
   try {
     const { size } = await stat(path);
-    if (size > packageBytesMax) throw new Error(`it has more than ${packageBytesMax} bytes`);
+    if (size > packageBytesMax) throw new Error(`it is larger than ${packageBytesMax} bytes`);
     const bytes = await readFile(path);
     const digest = digestOf(bytes);
     return { name, format: format as PackageFormat, architecture, bytes, digest };
@@ -42,15 +43,15 @@ export async function readPackage(path: string): Promise<HostPackage> {
     const parts = {
       what,
       why: describeFileTrouble(error),
-      remedy: "name a file that you may read",
+      remedy: "specify a readable file",
     };
     throw new CliError("failed", parts, { cause: error });
   }
 }
 
 /**
- * The tree that the program was installed with, by the list of its files. Undefined where there is none, as for a program
- * that runs from its sources, or one that npm has installed.
+ * Packs this program's own installation, using its file list. Returns undefined if there is no list, as when it runs
+ * from source or was installed by npm.
  */
 export async function packOwnTree(program: string): Promise<HostPackage | undefined> {
   const architecture = architectures[process.arch];
@@ -81,15 +82,15 @@ async function pack(prefix: string, list: string): Promise<Uint8Array> {
     tar.on("error", reject);
     tar.on("close", resolve);
   });
-  // Little is won by more effort, and every host waits for it.
+  // Higher compression gains little, and every host waits for it.
   const [bytes, exitCode] = await Promise.all([
     buffer(tar.stdout.pipe(createGzip({ level: 1 }))),
     exited,
   ]);
   if (exitCode === 0) return bytes;
   throw new CliError("failed", {
-    what: "cannot pack what swarmctl was installed with",
+    what: "cannot package the local swarmkit installation",
     why: errors.trim(),
-    remedy: "give a release's file by --package",
+    remedy: "specify a release file with --package",
   });
 }

@@ -8,11 +8,11 @@ import { checkInterruption } from "./survey-hosts.ts";
 
 export type RunContext = Pick<CommandContext, "hosts" | "now" | "pause" | "signal">;
 
-/** For a manager to catch up with the others, and for a node to become READY. */
+/** How long to wait for a manager to catch up with the others, or for a node to become READY. */
 const waitMsMax = 60_000;
 const lookMs = 500;
 
-/** Runs steps on hosts, shows the progress, and collects the failures. */
+/** Runs steps on hosts, shows progress and collects failures. */
 export class HostRunner {
   readonly #context: RunContext;
   readonly progress: Progress;
@@ -37,7 +37,7 @@ export class HostRunner {
     throw new HostError(explainAnswer(host, name, answer), answer.exitCode === 1);
   }
 
-  /** Reports a HostError of `work` as a failure of the host, and returns undefined then. */
+  /** Runs `work`. If it throws HostError, records a failure for the host and returns undefined. */
   async guard<T>(host: string, work: () => Promise<T>): Promise<T | undefined> {
     try {
       return await work();
@@ -54,7 +54,7 @@ export class HostRunner {
     this.progress.say(host, `${what}: ${why}; ${remedy}`);
   }
 
-  /** Repeats `attempt` while it throws HostError, for a minute at most. */
+  /** Retries `attempt` while it throws HostError, for up to a minute. */
   async retry<T>(attempt: () => Promise<T>): Promise<T> {
     const endMs = this.#context.now() + waitMsMax;
     for (;;) {

@@ -1,4 +1,4 @@
-// The hosts that a command line means: words, or an inventory.
+// Loads the hosts that a command applies to, from its arguments or from an inventory.
 import { decodeLeniently, notText } from "../../args/decode-text.ts";
 import { parseName } from "../../args/text.ts";
 import type { CommandContext } from "../../context.ts";
@@ -20,20 +20,23 @@ export const inventoryFlag: FlagRecords<InventoryFlag> = {
     kind: "value",
     short: "i",
     placeholder: "file",
-    summary: "the hosts, in YAML or as Ansible has them; - for standard input",
+    summary: "read hosts from a YAML or Ansible inventory; - for standard input",
     parse: parseName,
   },
 };
 
-/** Throws CliError when there are none, or something cannot be read. */
+/** Throws CliError if there are no hosts, or if the input is invalid. */
 export async function loadWanted(
   context: CommandContext,
   words: readonly string[],
   { inventory }: FlagValues<InventoryFlag>,
 ): Promise<readonly WantedHost[]> {
   if ((inventory === undefined) === (words.length === 0)) {
-    const why = words.length === 0 ? "there is neither a host nor an inventory" : "there are both";
-    throw usageError("no hosts", why, "name hosts, or a file of them by --inventory");
+    const why =
+      words.length === 0
+        ? "no host or inventory was specified"
+        : "both hosts and an inventory were specified";
+    throw usageError("cannot select hosts", why, "either list hosts or use --inventory");
   }
   return inventory === undefined ? words.map(readWord) : await loadInventory(context, inventory);
 }
@@ -55,7 +58,7 @@ async function loadInventory(
       : await context.findFile(path);
   const text = found.ok ? decodeLeniently(found.bytes) : undefined;
   if (text === undefined) {
-    const reason = found.ok ? notText : { why: found.why, remedy: "name an inventory file" };
+    const reason = found.ok ? notText : { why: found.why, remedy: "specify an inventory file" };
     throw new CliError("failed", { what: `cannot read ${path}`, ...reason });
   }
   const compose = await loadCompose();

@@ -1,4 +1,5 @@
-// All that `up` finds out before it changes anything: how the hosts are, what keeps them, and what there is to do.
+// The preflight phase of `up`: inspects the hosts, finds blocking problems and builds the plan, without changing
+// anything.
 import type { Node } from "@swarmkit/proto/types";
 import { inTurns } from "../../commands/in-turns.ts";
 import type { CommandContext } from "../../context.ts";
@@ -24,17 +25,17 @@ import { ManagerHosts, type SwarmAccess } from "./swarm-access.ts";
 export interface UpWish {
   readonly wanted: readonly WantedHost[];
   readonly managerCount: number | undefined;
-  /** Files of releases. */
+  /** Paths of release packages. */
   readonly packages: readonly string[];
-  /** Whether every host is to have the same release. */
+  /** Whether to bring every host to the same release. */
   readonly upgrades: boolean;
-  /** Whether hosts that are in no swarm create a new one although a context is in use. */
+  /** Whether hosts outside any swarm initialize a new one even though a context is in use. */
   readonly ignoresContext: boolean;
 }
 
 export type PreparedUp = UpRunOptions;
 
-/** Throws CliError after it has told everything that keeps the hosts. */
+/** Prints every blocking problem, then throws CliError if there were any. */
 export async function prepareUp(
   context: CommandContext,
   runner: HostRunner,
@@ -42,7 +43,7 @@ export async function prepareUp(
 ): Promise<PreparedUp> {
   const { ignoresContext, upgrades, wanted } = wish;
   const { progress } = runner;
-  // A wrong file is told before a hundred hosts are asked.
+  // Report an invalid package before contacting what may be a hundred hosts.
   const given = await Promise.all(wish.packages.map((path) => context.hosts.readPackage(path)));
   const { hosts, unreached } = await surveyHosts(context, wanted, progress);
   const found = await findSwarm(context, runner, { wanted, hosts, ignoresContext });
@@ -75,13 +76,14 @@ export async function prepareUp(
 function checkCount(found: number, count = 1): void {
   if (found >= count) return;
   throw new CliError("usage", {
-    what: count === 1 ? "the swarm would have no manager" : `there cannot be ${count} managers`,
-    why: `${found === 0 ? "none" : `only ${found}`} of these hosts can be one`,
-    remedy: count === 1 ? "give one host the role manager" : "name more hosts, or fewer managers",
+    what:
+      count === 1 ? "the swarm would have no manager" : `the swarm cannot have ${count} managers`,
+    why: `${found === 0 ? "none" : `only ${found}`} of these hosts can be a manager`,
+    remedy: count === 1 ? "give one host the manager role" : "add hosts, or request fewer managers",
   });
 }
 
-/** Prefers the managers that exist already and stay managers. */
+/** Prefers hosts that are already managers and will remain so. */
 function toAccess(runner: HostRunner, { hosts }: UpPlan): SwarmAccess {
   const weigh = ({ host, membership, role }: HostPlan): number =>
     Number(isManagerNow(host) || membership === "found") * 2 + Number(role === "manager");
@@ -106,12 +108,12 @@ async function findPackages(
     if (own !== undefined && !packages.has(own.architecture)) packages.set(own.architecture, own);
   }
   for (const { host } of needing.filter(isMissing)) {
-    const { architecture = "its processor" } = host.facts;
+    const { architecture = "its CPU architecture" } = host.facts;
     obstacles.push({
       host: host.wanted.name,
-      what: "there is no package for it",
-      why: `it needs one for ${architecture}, and this swarmctl brings none`,
-      remedy: "give a release's file by --package",
+      what: "no package is available for it",
+      why: `it needs a package for ${architecture}, and this swarmctl does not include one`,
+      remedy: "specify a release file with --package",
     });
   }
   for (const { host } of needing) {
@@ -134,7 +136,7 @@ async function findUnreached(
       .filter(({ role }) => role === "manager")
       .map(({ host }) => ({ name: host.wanted.name, address: host.address })),
     ...unlisted.filter(isReachable).flatMap(({ description, id, managerStatus }) => {
-      // The script tries the default port only.
+      // The script probes only the default port.
       const address = /^\[?(.*?)\]?:4242$/.exec(managerStatus?.addr ?? "")?.[1];
       return address === undefined ? [] : [{ name: description?.hostname ?? id, address }];
     }),
@@ -151,9 +153,9 @@ async function findUnreached(
 }
 
 const ownUnitWarning =
-  "the settings are not applied: its unit swarmd.service does not read /etc/swarmkit/swarmd.conf; change the flags in that unit";
+  "the settings are not applied: its swarmd.service unit does not read /etc/swarmkit/swarmd.conf; change the flags in that unit";
 
-/** What does not keep a host from being a node, each thing once with all hosts that have it. */
+/** Prints non-blocking problems, each once with all the hosts that it affects. */
 function tellLimits({ tell }: CommandContext, hosts: readonly SurveyedHost[]): void {
   const alike = new Map<string, string[]>();
   for (const host of hosts) {
@@ -167,7 +169,7 @@ function tellLimits({ tell }: CommandContext, hosts: readonly SurveyedHost[]): v
     tell(`Warning: ${toPrintable(`${nameHosts(names)}: ${text}`)}\n`);
 }
 
-/** A few by name. */
+/** The most hosts to list by name. */
 const namesMax = 3;
 
 function nameHosts(names: readonly string[]): string {
@@ -175,7 +177,7 @@ function nameHosts(names: readonly string[]): string {
   return names.length <= namesMax ? shown : `${shown} and ${names.length - namesMax} more`;
 }
 
-/** Host by host, in the order in which they were named. */
+/** Prints the blocking problems by host, in the order in which the hosts were given, and throws. */
 function refuse(
   { tell }: CommandContext,
   wanted: readonly WantedHost[],
@@ -191,7 +193,7 @@ function refuse(
   }
   throw new CliError("failed", {
     what: "nothing was changed",
-    why: `${kept.length} of ${names.size} hosts cannot be nodes of the swarm yet`,
-    remedy: "fix the errors above, or leave those hosts out",
+    why: `${kept.length} of ${names.size} hosts failed the preflight checks`,
+    remedy: "fix the errors above, or omit those hosts",
   });
 }

@@ -2,7 +2,9 @@ import type { CommandContext } from "../../context.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { LiveArea } from "../../live-area.ts";
 
-/** Says how far hosts are: on a terminal in a line that changes, with what counts as lines of its own above it. */
+/**
+ * Reports progress on hosts. On a terminal, a status line updates in place, with permanent messages printed above it.
+ */
 export class Progress {
   readonly #context: Pick<CommandContext, "tell" | "terminal">;
   readonly #area: LiveArea;
@@ -16,7 +18,7 @@ export class Progress {
     this.#total = total;
   }
 
-  /** Shows that the host is at it for as long as `work` takes. */
+  /** Shows the host's current step while `work` runs. */
   async during<T>(host: string, step: string, work: () => Promise<T>): Promise<T> {
     this.#atWork.set(host, step);
     this.#draw([]);
@@ -28,7 +30,7 @@ export class Progress {
     }
   }
 
-  /** What has been done with a host. */
+  /** Prints a permanent message about a host. */
   say(host: string, text: string): void {
     this.#draw([toPrintable(`${host}: ${text}`)]);
   }
@@ -38,7 +40,7 @@ export class Progress {
     this.#draw([]);
   }
 
-  /** Takes the line that changes away. */
+  /** Clears the status line. */
   close(): void {
     this.#atWork.clear();
     if (this.#context.terminal !== undefined) this.#area.draw([], []);

@@ -1,4 +1,4 @@
-// Restarts swarmd on hosts without costing the swarm its quorum, and undoes changed settings after a failure.
+// Restarts swarmd on hosts without losing quorum, and rolls back changed settings after a failure.
 import { inTurns } from "../../commands/in-turns.ts";
 import type { HostPlan } from "../up/plan.ts";
 import { withRestartLock } from "../up/restart-lock.ts";
@@ -22,9 +22,9 @@ import type { SwarmAccess } from "./swarm-access.ts";
 export class Restarts {
   readonly #runner: HostRunner;
   readonly #swarm: SwarmAccess;
-  /** Each host's swarmd as this run has last started it. */
+  /** The status of each host's swarmd after this run last started it. */
   readonly #started = new Map<HostPlan, SwarmdStatus>();
-  /** Members that may have new settings, in order. */
+  /** Members whose settings may have changed, in order. */
   readonly #changed: HostPlan[] = [];
 
   constructor(runner: HostRunner, swarm: SwarmAccess) {
@@ -36,14 +36,14 @@ export class Restarts {
     return this.#started.get(plan)?.nodeId ?? plan.host.facts.certificate?.nodeId;
   }
 
-  /** Does `work` for the hosts of one group after the other, and stops at the first failure. */
+  /** Runs `work` on one group of hosts at a time, and stops at the first failure. */
   async inGroups(
     groups: readonly (readonly HostPlan[])[],
     work: (plan: HostPlan) => Promise<void>,
   ): Promise<void> {
     const runner = this.#runner;
     for (const [index, group] of groups.entries()) {
-      // A setting that makes swarmd crash later shows first on the host that has had it longest.
+      // A setting that crashes swarmd after a delay shows up first on the host that has had it longest.
       const watched = groups.slice(0, index).flat();
       await this.verify(watched.filter(({ host }, place) => place === 0 || isManagerNow(host)));
       await inTurns(group, hostsAtOnceMax, async (plan) => {
@@ -52,7 +52,9 @@ export class Restarts {
     }
   }
 
-  /** Runs a step that restarts swarmd. A running manager waits until the swarm can do without it. */
+  /**
+   * Runs a step that restarts swarmd. For a running manager, first waits until the other managers are all reachable.
+   */
   async restart(plan: HostPlan, name: string, step: Step): Promise<void> {
     const { host, isRunning, membership } = plan;
     const isReversible = membership === "stay" && host.settingsBytes !== undefined;
@@ -63,13 +65,13 @@ export class Restarts {
       this.#started.set(plan, readStatus(output));
       if (mayChange) this.#changed.push(plan);
     } catch (error) {
-      // A host that reports a failure has undone its change. One whose answer is lost completes it.
+      // A host that reports a failure has rolled back its change. A host whose response was lost completes the change.
       if (mayChange && !(error instanceof HostError && error.isReported)) this.#changed.push(plan);
       throw error;
     }
   }
 
-  /** Fails each of these hosts whose swarmd is no longer the process that this run has started. */
+  /** Fails each host whose swarmd is no longer the process that this run started. */
   async verify(plans: readonly HostPlan[]): Promise<void> {
     if (this.#runner.hasFailed) return;
     const started = plans.filter((plan) => this.#started.has(plan));
@@ -77,15 +79,15 @@ export class Restarts {
       this.#runner.guard(plan.host.wanted.name, async () => {
         if (!this.#hasCrashed(plan, await this.#loadStatus(plan))) return;
         throw new HostError({
-          what: "swarmd does not keep running",
-          why: "it exited after it had started",
-          remedy: "'journalctl -u swarmd' on that host shows why",
+          what: "swarmd did not stay running",
+          why: "it exited after starting",
+          remedy: "run 'journalctl -u swarmd' on that host to find the cause",
         });
       }),
     );
   }
 
-  /** Gives every changed host its old settings back. Returns the names of those that may still have the new ones. */
+  /** Restores the previous settings on every changed host. Returns the hosts that may still have the new settings. */
   async rollBack(): Promise<readonly string[]> {
     const runner = this.#runner;
     const left = new Set(this.#changed);
@@ -95,7 +97,7 @@ export class Restarts {
     const pending = this.#changed.flatMap((plan, index) => {
       const status = statuses[index];
       if (status === undefined) return [];
-      // Somebody else has changed the file since, and that change is not ours to undo.
+      // Someone else has changed the file since, and that change must not be overwritten.
       const written = this.#started.get(plan)?.settingsDigest ?? status.settingsDigest;
       if (status.settingsDigest !== written) return [];
       if (status.settingsDigest !== plan.host.confirmedDigest) return [{ plan, status }];
@@ -110,7 +112,7 @@ export class Restarts {
       });
     const crashed = ({ plan, status }: Item): number => Number(this.#hasCrashed(plan, status));
     const managers = pending.filter(({ plan }) => isManagerNow(plan.host));
-    // The healthy managers can be restarted only when the crashed ones are back.
+    // Restore crashed managers first, because healthy ones can be restarted only when all others are up.
     await inTurns(
       managers.toSorted((one, other) => crashed(other) - crashed(one)),
       1,
@@ -152,7 +154,7 @@ export class Restarts {
     return readStatus(await this.#runner.run(host.wanted, "check swarmd", statusStep));
   }
 
-  /** A manager stays REACHABLE for a while after it has died, so each one is contacted as well. Returns their addresses. */
+  /** A dead manager stays REACHABLE for a while, so each one is also probed directly. Returns their addresses. */
   async #awaitOtherManagers(plan: HostPlan): Promise<readonly string[]> {
     return await this.#runner.retry(async () => {
       const others = (await this.#swarm.loadNodes()).filter(
@@ -168,7 +170,7 @@ export class Restarts {
       const names = away.map(({ description, id }) => description?.hostname ?? id).join(", ");
       throw new HostError({
         what: "cannot restart swarmd",
-        why: `manager ${names} does not answer, so a restart could cost the swarm its quorum`,
+        why: `manager ${names} is unreachable, so a restart could cost the swarm its quorum`,
         remedy: "start or demote that manager, then run the same command again",
       });
     });

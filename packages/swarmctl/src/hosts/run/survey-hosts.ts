@@ -7,16 +7,16 @@ import type { WantedHost } from "../up/wanted-host.ts";
 import { explainAnswer } from "./explain-answer.ts";
 import type { Progress } from "./progress.ts";
 
-/** Connections that are open together: more would wait for this machine's own processor. */
+/** The most concurrent ssh connections. More would be limited by the local CPU. */
 export const hostsAtOnceMax = 16;
 
 export interface Survey {
   readonly hosts: readonly SurveyedHost[];
-  /** Hosts that could not be asked. */
+  /** The hosts that could not be inspected. */
   readonly unreached: readonly Obstacle[];
 }
 
-/** Asks every host how it is, and changes none. */
+/** Inspects every host without changing it. */
 export async function surveyHosts(
   { hosts: { run }, now, signal }: Pick<CommandContext, "hosts" | "now" | "signal">,
   wanted: readonly WantedHost[],
@@ -33,17 +33,17 @@ export async function surveyHosts(
   checkInterruption({ signal });
   for (const { host, answer, nowMs } of answers) {
     if (answer.exitCode === 0) hosts.push(readSurvey(host, answer.output, nowMs));
-    else unreached.push({ host: host.name, ...explainAnswer(host, "be checked", answer) });
+    else unreached.push({ host: host.name, ...explainAnswer(host, "check the host", answer) });
   }
   return { hosts, unreached };
 }
 
-/** Whoever pressed Ctrl-C has cut off every ssh, which says nothing about the hosts. Throws CliError then. */
+/** Throws CliError after Ctrl-C, which kills every ssh process, so their failures say nothing about the hosts. */
 export function checkInterruption({ signal }: Pick<CommandContext, "signal">): void {
   if (!signal.aborted) return;
   throw new CliError("interrupted", {
     what: "interrupted",
-    why: "some hosts may have changed and others not; a host that was restarting completes or undoes its change by itself",
-    remedy: "run the same command again: it does what is left",
+    why: "some hosts may have changed and others not; a host that was restarting completes or rolls back its change on its own",
+    remedy: "run the same command again to finish the remaining steps",
   });
 }

@@ -1,4 +1,4 @@
-// How `up` talks to the swarm: through managers among its hosts, or through the manager of the context in use.
+// How `up` talks to the swarm: through a manager among its hosts, or through the manager of the current context.
 import type { Node } from "@swarmkit/proto/types";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
 import { findNode } from "../../commands/find-object.ts";
@@ -11,19 +11,19 @@ import type { Role, WantedHost } from "../up/wanted-host.ts";
 import { HostError } from "./host-error.ts";
 import type { HostRunner } from "./host-runner.ts";
 
-/** Changes to nodes in one script, which has to fit into an argument. */
+/** The most node changes per script, which must fit in one command-line argument. */
 const changesAtOnceMax = 250;
 
 /** Every method throws HostError. */
 export interface SwarmAccess {
-  /** What failures are reported under. */
+  /** The name under which failures are reported. */
   readonly name: string;
   loadNodes(): Promise<readonly Node[]>;
   loadToken(role: Role): Promise<string>;
   changeNodes(changes: readonly NodeChange[]): Promise<void>;
 }
 
-/** Asks the first of these hosts that answers as a manager. */
+/** Uses the first of these hosts that responds as a manager. */
 export class ManagerHosts implements SwarmAccess {
   readonly #runner: HostRunner;
   readonly #hosts: readonly WantedHost[];
@@ -43,7 +43,7 @@ export class ManagerHosts implements SwarmAccess {
     let firstError: HostError | undefined;
     for (const host of new Set([this.#current, ...this.#hosts])) {
       try {
-        const nodes = readNodes(await this.#runner.run(host, "read the nodes", nodesStep));
+        const nodes = readNodes(await this.#runner.run(host, "list nodes", nodesStep));
         if (nodes.length === 0) continue;
         this.#current = host;
         return nodes;
@@ -54,8 +54,7 @@ export class ManagerHosts implements SwarmAccess {
     }
     const remedy = "run 'swarmctl node ls' on that host";
     throw (
-      firstError ??
-      new HostError({ what: "cannot read the nodes", why: "the list is empty", remedy })
+      firstError ?? new HostError({ what: "cannot list nodes", why: "the list is empty", remedy })
     );
   }
 
@@ -67,12 +66,12 @@ export class ManagerHosts implements SwarmAccess {
   async changeNodes(changes: readonly NodeChange[]): Promise<void> {
     for (let index = 0; index < changes.length; index += changesAtOnceMax) {
       const step = changeNodesStep(changes.slice(index, index + changesAtOnceMax));
-      await this.#runner.run(this.#current, "change nodes", step);
+      await this.#runner.run(this.#current, "update nodes", step);
     }
   }
 }
 
-/** Needs no more rights on the manager than any other command. */
+/** Uses the control API, so it needs no more privileges on the manager than any other command. */
 export class ContextManager implements SwarmAccess {
   readonly name: string;
   readonly #context: CommandContext;

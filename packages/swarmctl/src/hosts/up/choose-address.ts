@@ -1,4 +1,4 @@
-// The address at which the other hosts reach a host, if the inventory names none.
+// Chooses the address at which other hosts reach a host, when the inventory does not set one.
 import type { HostAddress } from "../host-facts.ts";
 import { readListenHost } from "./settings-file.ts";
 
@@ -8,13 +8,16 @@ export function isLinkLocal(address: string): boolean {
 
 export interface AddressFacts {
   readonly addresses: readonly HostAddress[];
-  /** The host's `SSH_CONNECTION`; empty on this machine itself. */
+  /** The host's `SSH_CONNECTION`. Empty for the local machine. */
   readonly connection: string;
-  /** Lines of its settings file. */
+  /** The lines of the host's settings file. */
   readonly settings: readonly string[];
 }
 
-/** An address of the interface that ssh reached, IPv4 if it has one; on this machine itself, of the first interface. */
+/**
+ * Picks an address of the interface that ssh connected to, preferring IPv4. For the local machine, uses the first
+ * interface.
+ */
 export function chooseAddress({
   addresses,
   connection,
@@ -24,7 +27,7 @@ export function chooseAddress({
   const [reached = "", zone] = server.replace(/^::ffff:/, "").split("%");
   const usable = addresses.filter(({ address }) => !isLinkLocal(address));
   const isUsable = !/^(127\.|::1$|$)/.test(reached) && !isLinkLocal(reached);
-  // A node keeps the address by which its swarm knows it, for as long as it has that address.
+  // A node keeps the address that its swarm knows it by, as long as the host still has that address.
   const listen = readListenHost(settings);
   if (listen === reached ? isUsable : usable.some(({ address }) => address === listen))
     return listen;

@@ -1,27 +1,28 @@
 import type { Role } from "./wanted-host.ts";
 
-/** Managers of a swarm of three hosts or more, if nobody says another number. */
+/** The default number of managers in a swarm of three or more hosts. */
 const managersDefault = 3;
 
 export interface Candidate {
   readonly name: string;
-  /** What its user says. */
+  /** The role that the user specified, if any. */
   readonly role: Role | undefined;
   readonly zone: string | undefined;
-  /** Whether it is one already: nothing is changed without need. */
+  /** Whether the host is already a manager. Existing managers are preferred, to avoid needless changes. */
   readonly isManager: boolean;
 }
 
 export interface ManagerWish {
-  /** Undefined where nobody has said it. */
+  /** Undefined if the user did not specify a count. */
   readonly count: number | undefined;
-  /** Managers of the swarm on other hosts. */
+  /** The number of the swarm's managers that are not among the candidates. */
   readonly others: number;
 }
 
 /**
- * The names of those that are to be managers. Who is said to be one is; the rest are chosen so that as few as can be are
- * in the same zone. Without a number none is added to those that are said, and no manager that is there is taken away.
+ * Returns the names of the hosts that should be managers. Hosts with an explicit manager role always are, and the rest
+ * are chosen to spread across zones. Without a count, no manager is added to the explicit ones, and no existing manager
+ * is demoted.
  */
 export function chooseManagers(
   candidates: readonly Candidate[],
@@ -35,7 +36,7 @@ export function chooseManagers(
   if (count === undefined && chosen.length > 0) return namesOf([...chosen, ...present]);
   if (count === undefined) chosen.push(...present);
   const possible = Math.min(count ?? usual, free.length + said + others);
-  // One of two that is lost stops the other as well: an even number is worse than one less.
+  // Round down to an odd number: with two managers, losing either one loses quorum.
   const needed = possible % 2 === 0 ? possible - 1 : possible;
   while (chosen.length + others < needed) {
     const next = findNext(free, chosen);
@@ -49,7 +50,7 @@ function namesOf(candidates: readonly Candidate[]): ReadonlySet<string> {
   return new Set(candidates.map(({ name }) => name));
 }
 
-/** Of those that are left: managers first, then whoever is in the zone with the fewest. */
+/** Picks the next manager: an existing manager if possible, otherwise a host in the zone with the fewest managers. */
 function findNext(free: readonly Candidate[], chosen: readonly Candidate[]): Candidate | undefined {
   const weigh = ({ isManager, zone }: Candidate): number => {
     const neighbours = chosen.filter((other) => other.zone === zone).length;

@@ -1,4 +1,4 @@
-// What keeps hosts from being nodes of one swarm, all of it before anything is changed.
+// Finds every problem that prevents the hosts from forming one swarm, before anything is changed.
 import type { Node } from "@swarmkit/proto/types";
 import type { Finding } from "../finding.ts";
 import { judgeHost } from "../judge-host.ts";
@@ -7,21 +7,21 @@ import { findFutureSettings } from "./plan-settings.ts";
 import type { SurveyedHost } from "./survey.ts";
 
 export interface Obstacle {
-  /** As the user calls the host. */
+  /** The host's name as the user gave it. */
   readonly host: string;
   readonly what: string;
   readonly why: string;
   readonly remedy: string;
 }
 
-/** What `up` does itself is no finding: it installs and starts swarmd. */
+/** Findings about swarmd are ignored, because `up` installs and starts it. */
 const ownSubjects: ReadonlySet<Finding["subject"]> = new Set(["swarmd"]);
-/** Half of the hour by which certificates begin before they are made. */
+/** Half of the hour by which certificates are backdated. */
 const clockDifferenceMaxMs = 30 * 60_000;
-/** Executors of swarmd that ask no engine. */
+/** The executors that do not use Docker Engine. */
 const withoutEngine: ReadonlySet<string | undefined> = new Set(["process", "fake"]);
 
-/** What is wrong with each host, be it that it blocks or not. */
+/** Returns all findings for a host, whether or not they are blocking. */
 export function judgeSurvey(host: SurveyedHost): readonly Finding[] {
   const { facts } = host;
   const executor = findFutureSettings(host).get("executor")?.at(-1);
@@ -29,7 +29,7 @@ export function judgeSurvey(host: SurveyedHost): readonly Finding[] {
   return judgeHost({ ...facts, needsNoEngine }).filter(({ subject }) => !ownSubjects.has(subject));
 }
 
-/** `swarmId` is the swarm that they are to be in. */
+/** `swarmId` is the swarm that the hosts should be in. */
 export function findObstacles(
   hosts: readonly SurveyedHost[],
   swarmId: string | undefined = findSwarmId(hosts),
@@ -49,54 +49,54 @@ function findOwn(host: SurveyedHost): readonly Obstacle[] {
     .filter(({ weight }) => weight === "blocks")
     .map(({ what, why, remedy }) => ({ host: name, what, why, remedy }));
   if (host.hasOwnUnit && host.facts.certificate === undefined) {
-    const what = "its unit swarmd.service does not read /etc/swarmkit/swarmd.conf";
-    const why = "it has flags of its own, and would start swarmd without those that are wanted";
-    const remedy = "remove that unit: 'systemctl cat swarmd' shows its file";
+    const what = "its swarmd.service unit does not read /etc/swarmkit/swarmd.conf";
+    const why = "the unit sets its own flags, so swarmd would start without the requested settings";
+    const remedy = "remove that unit; 'systemctl cat swarmd' shows its file";
     return [...obstacles, { host: name, what, why, remedy }];
   }
   if (host.facts.systemdVersion !== undefined) return obstacles;
-  const what = "systemd is not its first process";
-  const why = "it is what starts swarmd with the host";
-  const remedy = "take a host with systemd, or start swarmd there yourself";
+  const what = "its init system is not systemd";
+  const why = "'swarmctl up' uses systemd to start swarmd at boot";
+  const remedy = "use a host with systemd, or start swarmd on it manually";
   return [...obstacles, { host: name, what, why, remedy }];
 }
 
 function findLinkLocal({ address, wanted }: SurveyedHost): readonly Obstacle[] {
-  // An IPv4 link-local address works on one link, for a user who asks for it.
+  // An IPv4 link-local address works within one link, so it is allowed if the user sets it explicitly.
   if (!isLinkLocal(address) || (wanted.address !== undefined && !address.includes(":"))) return [];
   const what = `its address ${address} is link-local`;
   const why = "other nodes cannot route to it";
-  const remedy = "give the host a routable address, or name one in the inventory";
+  const remedy = "give the host a routable address, or set one in the inventory";
   return [{ host: wanted.name, what, why, remedy }];
 }
 
-/** Hosts that others would take for each other. */
+/** Finds hosts that share an address, hostname or node ID. */
 function findDoubles(hosts: readonly SurveyedHost[]): readonly Obstacle[] {
   const kinds = [
     {
       keyOf: ({ address }: SurveyedHost) => address,
       say: (address: string, other: string) => ({
-        what: `it has the address of ${other}, ${address}`,
-        why: "they are one host, or nobody can tell them apart",
-        remedy: "name each host once, and say its own address where they share one",
+        what: `it has the same address as ${other}, ${address}`,
+        why: "either they are the same host, or other nodes cannot tell them apart",
+        remedy: "list each host once, and set a distinct address for each in the inventory",
       }),
     },
     {
       keyOf: (host: SurveyedHost) =>
         findFutureSettings(host).get("hostname")?.at(-1) ?? host.facts.hostname,
       say: (hostname: string, other: string) => ({
-        what: `it is called ${hostname}, as ${other} is`,
-        why: "lists of nodes and tasks show that name",
-        remedy: "hostnamectl set-hostname NAME, or give it the setting hostname",
+        what: `it has the same hostname as ${other}, ${hostname}`,
+        why: "node and task lists identify nodes by hostname",
+        remedy: "run 'hostnamectl set-hostname NAME', or use the hostname setting",
       }),
     },
     {
       keyOf: ({ facts }: SurveyedHost) => facts.certificate?.nodeId,
       say: (nodeId: string, other: string) => ({
-        what: `it has the identity of ${other}, node ${nodeId}`,
-        why: "they are one host, or one was copied from the other",
+        what: `it has the same node ID as ${other}, ${nodeId}`,
+        why: "either they are the same host, or one is a clone of the other",
         remedy:
-          "name each host once; only on a separate, copied machine, stop swarmd and empty /var/lib/swarmd",
+          "list each host once; only if it is a separate, cloned machine, stop swarmd and empty /var/lib/swarmd",
       }),
     },
   ];
@@ -113,7 +113,7 @@ function findDoubles(hosts: readonly SurveyedHost[]): readonly Obstacle[] {
   });
 }
 
-/** Against the clock that most hosts are near: ours may be the one that is wrong. */
+/** Compares each clock with the median of all hosts, because the local clock may be the wrong one. */
 function findWrongClocks(hosts: readonly SurveyedHost[]): readonly Obstacle[] {
   const ahead = hosts.flatMap(({ clockAheadMs }) => clockAheadMs ?? []).sort((a, b) => a - b);
   const middle = ahead[Math.floor((ahead.length - 1) / 2)] ?? 0;
@@ -124,15 +124,15 @@ function findWrongClocks(hosts: readonly SurveyedHost[]): readonly Obstacle[] {
     return [
       {
         host: wanted.name,
-        what: `its clock is ${minutes} minutes ${differenceMs > 0 ? "before" : "behind"} the others`,
-        why: "certificates of the swarm would not count there yet, or no more",
+        what: `its clock is ${minutes} minutes ${differenceMs > 0 ? "ahead of" : "behind"} the other hosts`,
+        why: "it would reject the swarm's certificates as expired or not yet valid",
         remedy: "timedatectl set-ntp true",
       },
     ];
   });
 }
 
-/** The swarm that most of the hosts are in already; undefined where none is in any. */
+/** Returns the swarm that most of the hosts already belong to, or undefined if none is in a swarm. */
 export function findSwarmId(hosts: readonly SurveyedHost[]): string | undefined {
   const counts = new Map<string, number>();
   for (const { facts } of hosts) {
@@ -142,7 +142,9 @@ export function findSwarmId(hosts: readonly SurveyedHost[]): string | undefined 
   return [...counts].sort(([, left], [, right]) => right - left)[0]?.[0];
 }
 
-/** Hosts with an identity that their swarm knows no more. Without nodes it could not be asked. */
+/**
+ * Finds hosts whose node has been removed from their swarm. An empty `nodes` means that the swarm could not be queried.
+ */
 export function findRemoved(
   hosts: readonly SurveyedHost[],
   nodes: readonly Node[],
@@ -154,8 +156,8 @@ export function findRemoved(
   return (nodes.length === 0 ? [] : hosts).filter(isRemoved).map(({ facts, wanted }) => ({
     host: wanted.name,
     what: "it was removed from the swarm",
-    why: `no manager lists node ${facts.certificate?.nodeId}, which it still is`,
-    remedy: `stop swarmd there and empty ${facts.stateFolder ?? "/var/lib/swarmd"}: then it joins anew`,
+    why: `it still has the identity of node ${facts.certificate?.nodeId}, which no manager lists`,
+    remedy: `stop swarmd on it and empty ${facts.stateFolder ?? "/var/lib/swarmd"}, so that it joins as a new node`,
   }));
 }
 
@@ -170,8 +172,8 @@ function findForeigners(
       {
         host: wanted.name,
         what: `it is in another swarm, ${own}`,
-        why: `a host is in one swarm only, and this command is for ${swarmId}`,
-        remedy: `leave it out, or take it out of that swarm: swarmctl down ${wanted.name}`,
+        why: `a host can be in only one swarm, and this command targets ${swarmId}`,
+        remedy: `omit the host, or remove it from that swarm: swarmctl down ${wanted.name}`,
       },
     ];
   });

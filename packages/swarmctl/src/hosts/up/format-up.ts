@@ -1,11 +1,11 @@
-// What `up` shows: its plan, and how the hosts are in the end.
+// The output of `up`: the plan, and the final state of the hosts.
 import type { Node } from "@swarmkit/proto/types";
 import { toPrintable } from "../../format/printable.ts";
 import { formatTable } from "../../format/table.ts";
 import { type HostPlan, isDone, type UpPlan } from "./plan.ts";
 import { maskSecrets, toJoinAddress } from "./settings-file.ts";
 
-/** `upgraded` are the hosts that get another release. */
+/** `upgraded` lists the hosts that will be upgraded. */
 export function formatPlan(
   upPlan: UpPlan,
   widthMax: number,
@@ -15,8 +15,8 @@ export function formatPlan(
   const source = contextManager === undefined ? "" : ` of ${contextManager}`;
   const headline =
     swarmId === undefined
-      ? "A new swarm would be founded.\n"
-      : `Swarm ${swarmId}${source} is there.\n`;
+      ? "A new swarm would be initialized.\n"
+      : `Swarm ${swarmId}${source} already exists.\n`;
   const rows = hosts.map((plan) => [
     plan.host.wanted.name,
     plan.host.address,
@@ -28,11 +28,11 @@ export function formatPlan(
   return headline + formatTable({ columns, rows }, widthMax) + formatSettingChanges(upPlan);
 }
 
-/** The lines that change in settings files, each change once with all hosts that get it. */
+/** Formats the changes to settings files. Identical changes are shown once, with all the hosts that they apply to. */
 export function formatSettingChanges({ hosts }: UpPlan): string {
   const namesOf = new Map<string, readonly string[]>();
   for (const { host, settings } of hosts) {
-    // The address of a new host is in the table, and would give each host a paragraph of its own.
+    // Omit a new host's address: it is already in the table, and would give every host its own section.
     const usual =
       host.settings === undefined && `listen-remote-api = ${toJoinAddress(host.address)}`;
     const changes = [
@@ -43,18 +43,18 @@ export function formatSettingChanges({ hosts }: UpPlan): string {
     if (text !== "") namesOf.set(text, [...(namesOf.get(text) ?? []), host.wanted.name]);
   }
   const paragraphs = [...namesOf].map(
-    ([text, names]) => `Settings of ${toPrintable(names.join(", "))}:\n${text}`,
+    ([text, names]) => `Settings for ${toPrintable(names.join(", "))}:\n${text}`,
   );
   return paragraphs.join("");
 }
 
-/** Empty words for nothing are no help: what is as it should be says so. */
+/** A host that needs no change gets "nothing" rather than an empty cell. */
 function describeSteps(plan: HostPlan, isUpgraded: boolean): readonly string[] {
   if (isDone(plan)) return [isUpgraded ? "upgrade" : "nothing"];
   const { changesRole, host, installs, labels, membership, role, starts } = plan;
   const steps: string[] = [];
   if (installs) steps.push("install");
-  if (membership === "found") steps.push("found the swarm");
+  if (membership === "found") steps.push("initialize the swarm");
   else if (membership === "join") steps.push("join");
   else if (starts) steps.push(plan.changesSettings ? "change settings" : "start");
   if (isUpgraded) steps.push("upgrade");
@@ -62,20 +62,20 @@ function describeSteps(plan: HostPlan, isUpgraded: boolean): readonly string[] {
   if (labels.size > 0) {
     steps.push(`label ${[...labels].map(([key, value]) => `${key}=${value}`).join(" ")}`);
   }
-  return steps.length === 0 && host.hasJoinSettings ? ["forget the token"] : steps;
+  return steps.length === 0 && host.hasJoinSettings ? ["remove the join token"] : steps;
 }
 
 export interface HostResult {
   readonly plan: HostPlan;
   readonly node: Node | undefined;
-  /** The node's state, or why it has none. */
+  /** The node's state, or the reason why it has none. */
   readonly status: string;
 }
 
 export function formatResults(results: readonly HostResult[], widthMax: number): string {
   const rows = results.map(({ plan: { host }, node, status }) => {
     const manager = node?.managerStatus;
-    const role = manager === undefined ? "worker" : manager.leader ? "manager, leads" : "manager";
+    const role = manager === undefined ? "worker" : manager.leader ? "manager, leader" : "manager";
     return [
       host.wanted.name,
       host.address,

@@ -2,10 +2,10 @@ import type { Obstacle } from "./find-obstacles.ts";
 import type { PackageFormat } from "./steps.ts";
 import type { SurveyedHost } from "./survey.ts";
 
-/** What the release's Node is linked against: 2.28. */
+/** The release's Node binary requires glibc 2.28. */
 const glibcMinorMin = 28;
 
-/** Why a release in this format could not be installed on the host, or would not run there. */
+/** Finds reasons why a release in this format could not be installed or run on the host. */
 export function findPackageObstacles(
   host: SurveyedHost,
   format: PackageFormat,
@@ -15,17 +15,17 @@ export function findPackageObstacles(
   if (format === "deb" && facts.hasDpkg === false) {
     faults.push({
       why: "the package is a .deb, and the host has no dpkg",
-      remedy: "give the release's .tar.gz with --package",
+      remedy: "specify the release's .tar.gz with --package",
     });
   }
   if (format === "tar.gz" && missingUnpackers.length > 0) {
     const names = missingUnpackers.join(" and ");
-    faults.push({ why: `the host lacks ${names}`, remedy: `install ${names} there` });
+    faults.push({ why: `the host does not have ${names}`, remedy: `install ${names} on the host` });
   }
   const isMusl = libc.includes("musl");
   if (isMusl || Number(/^glibc 2\.(\d+)/.exec(libc)?.[1]) < glibcMinorMin) {
     faults.push({
-      why: `it needs glibc 2.${glibcMinorMin} or later, and the host has ${isMusl ? "musl" : libc}`,
+      why: `it requires glibc 2.${glibcMinorMin} or later, and the host has ${isMusl ? "musl" : libc}`,
       remedy: "use a newer distribution with glibc",
     });
   }

@@ -1,4 +1,4 @@
-// What becomes of a host's settings file, and what speaks against it.
+// Plans the changes to a host's settings file, and validates the result.
 import { findSettingsConflict, findValueFault } from "@swarmkit/spec/swarmd-settings";
 import type { Obstacle } from "./find-obstacles.ts";
 import { settingsFile } from "./host-files.ts";
@@ -21,12 +21,12 @@ export function planSettings(host: SurveyedHost): SettingsEdit {
   if (hasOwnUnit) return editSettings(settings, new Map());
   const own = new Map<string, readonly string[]>();
   if (needsListenAddress(host)) own.set("listen-remote-api", [toJoinAddress(address)]);
-  // They would contradict those that `up` adds.
+  // Existing join settings would conflict with those that `up` adds.
   if (facts.certificate === undefined) for (const name of joinNames) own.set(name, []);
   return editSettings(settings, new Map([...own, ...wanted.settings]));
 }
 
-/** An address in the file stays, unless the inventory names another or the host no longer has it. */
+/** An address in the file is kept, unless the inventory sets another or the host no longer has it. */
 function needsListenAddress({ address, facts, settings, wanted }: SurveyedHost): boolean {
   const host = readListenHost(settings);
   if (host === undefined) return settings === undefined || facts.certificate === undefined;
@@ -42,7 +42,9 @@ export function findFutureSettings(host: SurveyedHost): Settings {
   return readSettings(planSettings(host).lines);
 }
 
-/** Names to remove that are neither settings nor in any host's file, where a misspelled line may be the very problem. */
+/**
+ * Finds names to remove that are not known settings and are in no host's file. Removing a misspelled line is allowed.
+ */
 export function findUnknownRemovals(hosts: readonly SurveyedHost[]): readonly Obstacle[] {
   const known = new Set([
     ...settingNames,
@@ -64,7 +66,7 @@ export function findUnknownRemovals(hosts: readonly SurveyedHost[]): readonly Ob
 }
 
 export interface SettingsCircumstances {
-  /** Whether running nodes get another release before their settings change. */
+  /** Whether running nodes are upgraded before their settings change. */
   readonly upgrades: boolean;
   readonly managerCount: number;
 }
@@ -88,7 +90,7 @@ export function findSettingObstacles(
   ];
   if (plan.role === "worker" && future.get("manager")?.[0]?.toLowerCase() === "true") {
     faults.push({
-      what: "it cannot be a worker with the setting manager",
+      what: "it cannot be a worker while the manager setting is true",
       why: "swarmd would refuse to start",
       remedy: "add --setting-rm manager",
     });
@@ -96,14 +98,17 @@ export function findSettingObstacles(
   if (managerCount > 1 && future.get("force-new-cluster")?.[0]?.toLowerCase() === "true") {
     faults.push({
       what: "its settings would contain force-new-cluster",
-      why: "each start with it removes the other managers from the swarm",
+      why: "every start with that setting removes the other managers from the swarm",
       remedy: "use it on a single manager only, then remove it: --setting-rm force-new-cluster",
     });
   }
   return faults.map((fault) => ({ host: host.wanted.name, ...fault }));
 }
 
-/** `installed`: the flags of the swarmd that will read the file; undefined for a release that is yet to be installed. */
+/**
+ * `installed` lists the flags of the swarmd that will read the file, or is undefined if that release is not installed
+ * yet.
+ */
 function findUnknownNames(
   { host, settings }: HostPlan,
   installed: readonly string[] | undefined,
@@ -116,21 +121,21 @@ function findUnknownNames(
       return {
         what: "invalid setting",
         why: isNewer
-          ? `the installed swarmd ${host.facts.swarmdVersion} does not have ${name} yet`
+          ? `the installed swarmd ${host.facts.swarmdVersion} does not support ${name}`
           : describeUnknownSetting(name),
         remedy: isNewer ? "add --upgrade" : "'swarmd --help' lists the settings",
       };
     });
 }
 
-/** A line that was added by hand after swarmd started would make the restart fail, and the restored file as well. */
+/** An invalid line added manually after swarmd started would make both the restart and the rollback fail. */
 function findBrokenLines({ host, settings }: HostPlan): readonly Fault[] {
   const { hasOwnUnit, swarmdFlags = settingNames } = host;
   if (hasOwnUnit) return [];
   const isNewer = swarmdFlags.some((name) => !knownFlags.includes(name));
   const kept = readSettings(settings.lines.filter((line) => !settings.added.includes(line)));
   return [...kept].flatMap(([name, values]) => {
-    // A newer swarmd may take more values, and a member may keep any host name.
+    // A newer swarmd may accept more values, and an existing member may keep any hostname.
     const checked = isNewer || name === "hostname" ? [] : values;
     const why = swarmdFlags.includes(name)
       ? checked.map((value) => findValueFault(name, value)).find(Boolean)
@@ -155,7 +160,7 @@ function findConflicts({ facts, settings }: SurveyedHost, future: Settings): rea
     {
       what: `state-dir cannot change from ${before} to ${after}`,
       why: "swarmd would lose the node's identity and create a new swarm",
-      remedy: "stop swarmd there, move the directory, and edit /etc/swarmkit/swarmd.conf",
+      remedy: "stop swarmd on that host, move the directory, and edit /etc/swarmkit/swarmd.conf",
     },
   ];
 }
@@ -166,7 +171,7 @@ function findLock({ isLocked }: SurveyedHost, future: Settings): readonly Fault[
     {
       what: "swarmd cannot be restarted",
       why: "this manager is locked, and its settings would have no unlock key",
-      remedy: "put the key in a file there, and add --setting unlock-key-file=PATH",
+      remedy: "put the key in a file on that host, and add --setting unlock-key-file=PATH",
     },
   ];
 }

@@ -44,7 +44,7 @@ describe("a plan", () => {
       surveyHost(4, {}, { swarmd: "swarmd swarmkit 0.1.0" }),
     ];
     expect(showPlan(hosts)).toEqual([
-      "host-1 10.0.0.1 manager a install, found the swarm, label zone=a",
+      "host-1 10.0.0.1 manager a install, initialize the swarm, label zone=a",
       "host-2 10.0.0.2 manager install, join, label disk=ssd",
       "host-3 10.0.0.3 manager install, join",
       "host-4 10.0.0.4 worker join",
@@ -89,32 +89,28 @@ test("fresh hosts have no obstacles", () => {
 });
 
 test.each<readonly [string, SurveyedHost, string]>([
-  ["without an engine", surveyHost(2, {}, { engine: "missing" }), "there is no Docker engine"],
-  [
-    "without systemd",
-    surveyHost(2, {}, { systemd: undefined }),
-    "systemd is not its first process",
-  ],
+  ["without an engine", surveyHost(2, {}, { engine: "missing" }), "Docker Engine is not installed"],
+  ["without systemd", surveyHost(2, {}, { systemd: undefined }), "its init system is not systemd"],
   [
     "with another's address",
     surveyHost(2, { address: "10.0.0.1" }),
-    "it has the address of host-1",
+    "it has the same address as host-1",
   ],
   [
     "with another's name",
     surveyHost(2, {}, { hostname: "host-1" }),
-    "it is called host-1, as host-1 is",
+    "it has the same hostname as host-1, host-1",
   ],
   ["in another swarm", asMember(surveyHost(2), { swarmId: "x" }), "it is in another swarm, x"],
   [
     "with another's identity",
     { ...surveyHost(2), facts: asMember(surveyHost(1)).facts },
-    "it has the identity of host-1, node node-host-1",
+    "it has the same node ID as host-1, node-host-1",
   ],
   [
     "with a wrong clock",
     { ...surveyHost(2), clockAheadMs: -3_600_000 },
-    "its clock is 60 minutes behind the others",
+    "its clock is 60 minutes behind the other hosts",
   ],
 ])("a host %s is refused", (_, host, what) => {
   const others = [asMember(surveyHost(1)), asMember(surveyHost(3)), surveyHost(4)];

@@ -1,4 +1,4 @@
-// From hosts as they are and as they are wanted to what is to be done on each. Only what differs is.
+// Compares the actual and desired state of the hosts, and plans only the steps needed to reconcile them.
 import type { Node } from "@swarmkit/proto/types";
 import { chooseManagers } from "./choose-managers.ts";
 import { findSwarmId } from "./find-obstacles.ts";
@@ -12,41 +12,41 @@ export interface HostPlan {
   readonly host: SurveyedHost;
   readonly role: Role;
   readonly installs: boolean;
-  /** `stay`: it is in the swarm already. */
+  /** `found` initializes a new swarm. `stay` means that the host is already a member. */
   readonly membership: "found" | "join" | "stay";
-  /** Whether it is a member whose swarmd runs, so that the swarm misses it during a restart. */
+  /** Whether the host is a member with a running swarmd, so that a restart affects the swarm. */
   readonly isRunning: boolean;
-  /** Its settings file, without the join settings. */
+  /** The host's settings file, without the join settings. */
   readonly settings: SettingsEdit;
   readonly changesSettings: boolean;
-  /** Whether its swarmd has to be started, with changed settings anew. */
+  /** Whether swarmd must be started, or restarted with changed settings. */
   readonly starts: boolean;
   readonly changesRole: boolean;
-  /** Labels that its node lacks, or has otherwise. */
+  /** Labels that the node lacks, or has with a different value. */
   readonly labels: ReadonlyMap<string, string>;
 }
 
 export interface UpPlan {
-  /** Undefined for a swarm that is founded. */
+  /** Undefined if a new swarm will be initialized. */
   readonly swarmId: string | undefined;
-  /** The manager of the context, when the hosts are added to its swarm. */
+  /** The context's manager, if the hosts are being added to its swarm. */
   readonly contextManager: string | undefined;
   readonly hosts: readonly HostPlan[];
 }
 
 export interface PlanInput {
   readonly hosts: readonly SurveyedHost[];
-  /** Of the swarm that is there; none where there is none. */
+  /** The nodes of the existing swarm, or an empty list if there is none. */
   readonly nodes: readonly Node[];
-  /** How many managers the user wants; undefined when not given. */
+  /** The requested number of managers, if any. */
   readonly managerCount: number | undefined;
-  /** Set when the hosts are added to the swarm of the context. */
+  /** Set if the hosts are being added to the swarm of the current context. */
   readonly context?:
     | { readonly swarmId: string; readonly manager: { readonly name: string } }
     | undefined;
 }
 
-/** The node label that tells where a host is; services can be spread over it. */
+/** The node label for a host's zone. Services can be spread across its values. */
 export const zoneLabel = "zone";
 
 export function planUp({ hosts, nodes, managerCount, context }: PlanInput): UpPlan {
@@ -116,7 +116,7 @@ function planHost(
   };
 }
 
-/** Whether a host is as it is wanted. */
+/** Whether the host is already in its desired state. */
 export function isDone(plan: HostPlan): boolean {
   const { host, installs, membership, starts, changesRole, labels } = plan;
   if (installs || starts || changesRole || host.hasJoinSettings) return false;

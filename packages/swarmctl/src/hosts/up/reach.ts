@@ -1,12 +1,12 @@
-// Whether hosts reach the managers, before there is anything that listens: a refusal comes from the other host, too.
+// Checks that hosts can reach the managers before anything listens: a refused connection also proves reachability.
 import type { Obstacle } from "./find-obstacles.ts";
 import type { SurveyedHost } from "./survey.ts";
 
 const port = 4242;
-/** Seconds after which no answer will come. */
+/** The connection timeout in seconds. */
 const patience = 5;
 
-/** All addresses at once; without `bash`, whose redirections can connect, it tells nothing. */
+/** Probes all addresses in parallel using bash's /dev/tcp. Without `bash`, the script reports nothing. */
 export function reachScript(addresses: readonly string[]): string {
   return `command -v bash >/dev/null && command -v timeout >/dev/null || exit 0
 for address in ${addresses.map((address) => `'${address.replaceAll("'", "")}'`).join(" ")}; do
@@ -14,8 +14,8 @@ for address in ${addresses.map((address) => `'${address.replaceAll("'", "")}'`).
     answer=$(LC_ALL=C timeout ${patience} bash -c 'exec 3<>"/dev/tcp/$1/${port}"' bash "$address" 2>&1) && exit 0
     case $answer in
       *refused*) ;;
-      *"No route"*|*nreachable*) echo "unreached $address no way leads there" ;;
-      *) echo "unreached $address no answer came in ${patience} seconds" ;;
+      *"No route"*|*nreachable*) echo "unreached $address there is no route to it" ;;
+      *) echo "unreached $address the connection timed out after ${patience} seconds" ;;
     esac
   ) &
 done
@@ -38,9 +38,9 @@ export function readReach(
     const name = managers.find((manager) => manager.address === address)?.name ?? address;
     return {
       host: host.wanted.name,
-      what: `it does not reach ${name} at ${address}, port ${port}/tcp`,
+      what: `it cannot reach ${name} at ${address}, port ${port}/tcp`,
       why,
-      remedy: `open that port on ${name}, or say another address of it in the inventory`,
+      remedy: `open that port on ${name}, or set a different address for it in the inventory`,
     };
   });
 }

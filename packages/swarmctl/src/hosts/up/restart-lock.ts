@@ -1,10 +1,11 @@
-// Two runs of `up`, possibly on different machines, must not restart two managers at once. The lock is a config, because
-// every release can create one and its name is unique. The host holds it, so an interrupted run releases it too.
+// Two runs of `up`, possibly on different machines, must not restart two managers at once. The lock is a config,
+// because every release can create one and config names are unique. The host holds the lock, so it is released even if
+// the run is interrupted.
 import { beginScript, type Step } from "./steps.ts";
 import { handshakeCommand, nodeFunctions } from "./swarmd-steps.ts";
 
 const lockName = "swarmctl-up-restart-lock";
-/** A lock that does not change hands for this long was left by a host that lost power. */
+/** A lock that has had the same holder for this long is assumed to be left by a host that lost power. */
 const staleSeconds = 180;
 
 /** Runs the step while no other manager restarts. `others` are the other managers, as `host:port`. */
@@ -25,7 +26,7 @@ release() {
 ${beginScript}swarmctl config rm "$lock" >/dev/null 2>&1 </dev/null || true
 }
 trap release EXIT
-[ -z "$(${handshakeCommand(others)})" ] || fail "another manager has stopped answering, so a restart could cost the swarm its quorum"
+[ -z "$(${handshakeCommand(others)})" ] || fail "another manager has stopped responding, so a restart could cost the swarm its quorum"
 (
 ${step.script})
 `;

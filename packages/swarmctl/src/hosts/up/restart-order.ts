@@ -2,10 +2,13 @@ import type { Node } from "@swarmkit/proto/types";
 import type { HostPlan } from "./plan.ts";
 import { isManagerNow } from "./survey.ts";
 
-/** Workers whose swarmd restarts together. Their tasks run on, but for that moment no manager hears of them. */
+/** The most workers that restart swarmd at once. Their tasks keep running, but report no status in the meantime. */
 export const workersAtOnceMax = 8;
 
-/** Groups that restart one after the other: one worker as a trial, the other workers, then each manager, the leader last. */
+/**
+ * Returns the groups to restart in sequence: one worker as a canary, the other workers, then each manager, with the
+ * leader last.
+ */
 export function orderRestarts(
   plans: readonly HostPlan[],
   nodes: readonly Node[],

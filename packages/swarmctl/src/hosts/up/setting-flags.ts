@@ -2,16 +2,17 @@ import { usageError } from "../../errors.ts";
 import { parseSettings } from "./settings-file.ts";
 import type { Settings } from "./wanted-host.ts";
 
-/** What `--setting` and `--setting-rm` say together. Throws CliError. */
+/** Combines `--setting` and `--setting-rm`. Throws CliError if they are invalid. */
 export function readSettingFlags(items: readonly string[], removals: readonly string[]): Settings {
   const parsed = parseSettings(items);
   if (!parsed.ok) throw usageError("invalid --setting", parsed.why, parsed.remedy);
   const settings = new Map(parsed.value);
   for (const name of removals.map((word) => word.replace(/^--/, ""))) {
     const what = "invalid --setting-rm";
-    if (!/^[\w-]+$/.test(name)) throw usageError(what, "it takes no value", "give the name alone");
+    if (!/^[\w-]+$/.test(name))
+      throw usageError(what, "it takes no value", "specify just the name");
     if (parsed.value.has(name))
-      throw usageError(what, `--setting sets ${name}`, "use one of the two");
+      throw usageError(what, `--setting sets ${name}`, "use only one of the two");
     settings.set(name, []);
   }
   return settings;

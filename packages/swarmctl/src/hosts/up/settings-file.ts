@@ -1,18 +1,18 @@
-// The settings file that swarmd reads on a host: lines `name = value`. `up` edits it, and keeps every other line.
+// swarmd's settings file on a host, with `name = value` lines. `up` edits its own lines and preserves all others.
 import { findValueFault, swarmdSettings } from "@swarmkit/spec/swarmd-settings";
 import { accept, type Parsed, refuse, suggest } from "@swarmkit/spec/words";
 import type { Settings } from "./wanted-host.ts";
 
-const headline = "# Settings of swarmd. 'swarmctl up' keeps the lines that you add.";
+const headline = "# swarmd settings. 'swarmctl up' preserves any lines that you add.";
 const formerHeadline =
   "# Written by 'swarmctl up', which will write it again: change its inventory.";
-/** Precedes the lines that are in the file only until the host has joined. */
+/** Precedes the lines that stay in the file only until the host has joined. */
 export const joinComment = "# 'swarmctl up' removes the join settings when this host has joined.";
 
 export const joinNames: readonly string[] = ["join-addr", "join-token", "ca-hash"];
 export const settingNames: readonly string[] = swarmdSettings.map(({ name }) => name);
 
-/** `host:port`, with an IPv6 address in brackets. */
+/** Formats `host:port`, with an IPv6 address in brackets. */
 export function toJoinAddress(address: string, port = "4242"): string {
   return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
 }
@@ -21,7 +21,7 @@ export function splitLines(text: string): readonly string[] {
   return text === "" ? [] : text.replace(/(?:\r\n|\r|\n)$/, "").split(/\r\n|\r|\n/);
 }
 
-/** Undefined for comments and empty lines. */
+/** Returns undefined for comments and empty lines. */
 function readLine(line: string): { readonly name: string; readonly value: string } | undefined {
   if (/^\s*(?:#|$)/.test(line)) return undefined;
   const [name = "", ...value] = line.split("=");
@@ -42,7 +42,7 @@ export function readListenHost(lines: readonly string[] | undefined): string | u
   return listen?.replace(/:\d+$/, "").replace(/^\[(.*)\]$/, "$1");
 }
 
-/** Without the join settings that an interrupted run has left. Those that a user has written stay. */
+/** Removes join settings left by an interrupted run. Join settings that a user wrote are kept. */
 export function withoutJoinLines(lines: readonly string[]): readonly string[] {
   const isFormer = lines.includes(formerHeadline) && readSettings(lines).has("join-token");
   if (!isFormer && !lines.includes(joinComment)) return lines;
@@ -50,13 +50,13 @@ export function withoutJoinLines(lines: readonly string[]): readonly string[] {
 }
 
 export interface SettingsEdit {
-  /** The whole file afterwards. */
+  /** The whole file after the edit. */
   readonly lines: readonly string[];
   readonly removed: readonly string[];
   readonly added: readonly string[];
 }
 
-/** Gives each name of `wanted` exactly its values; a name without values is removed. */
+/** Sets each name in `wanted` to exactly its values. A name without values is removed. */
 export function editSettings(
   before: readonly string[] | undefined,
   wanted: Settings,
@@ -86,7 +86,7 @@ export function formatSettings(lines: readonly string[]): string {
   return lines.map((line) => `${line}\n`).join("");
 }
 
-/** A line as it may be shown. */
+/** Hides secrets in a line so that it can be displayed. */
 export function maskSecrets(line: string): string {
   return line
     .replace(/^((?:join-token|unlock-key)\s*=).*/, "$1 (hidden)")
@@ -95,7 +95,7 @@ export function maskSecrets(line: string): string {
 }
 
 export interface JoinSettings {
-  /** `host:port` of managers, one of which has to answer. */
+  /** The `host:port` addresses of managers, at least one of which must respond. */
   readonly addresses: readonly string[];
   readonly token: string;
 }
@@ -108,9 +108,9 @@ export function formatJoinSettings({ addresses, token }: JoinSettings): string {
   ]);
 }
 
-/** Items NAME=VALUE, or a switch's name alone. */
+/** Parses NAME=VALUE items. A boolean setting can be given by its name alone. */
 export function parseSettings(items: readonly string[]): Parsed<Settings> {
-  const remedy = "use a long flag of swarmd, as in executor=process; 'swarmd --help' lists them";
+  const remedy = "use a long flag of swarmd, such as executor=process; 'swarmd --help' lists them";
   const settings = new Map<string, readonly string[]>();
   for (const item of items) {
     const equals = item.indexOf("=");
@@ -123,7 +123,7 @@ export function parseSettings(items: readonly string[]): Parsed<Settings> {
   return accept(settings);
 }
 
-/** Why no swarmd would take the line. */
+/** Returns why the setting is invalid for any version of swarmd. */
 export function findSettingFault(name: string, value: string): string | undefined {
   if (joinNames.includes(name) || name === "config-file")
     return `'swarmctl up' sets ${name} itself`;
@@ -133,14 +133,17 @@ export function findSettingFault(name: string, value: string): string | undefine
   return findValueFault(name, value);
 }
 
-/** An unknown name that resembles no known one may belong to a newer swarmd: the host's own swarmd decides on it later. */
+/**
+ * An unknown name that resembles no known one may belong to a newer swarmd, so it is checked later against the host's
+ * swarmd.
+ */
 function findNameFault(name: string): string | undefined {
   if (settingNames.includes(name)) return undefined;
   const isPossible = /^[a-z][a-z0-9-]{1,40}$/.test(name) && suggestSetting(name) === undefined;
   return isPossible ? undefined : describeUnknownSetting(name);
 }
 
-/** Longer names are not repeated: they may be a token or a key that was pasted alone. */
+/** Longer names are not shown, because they may be a pasted token or key. */
 const shownCharactersMax = 30;
 
 function suggestSetting(name: string): string | undefined {

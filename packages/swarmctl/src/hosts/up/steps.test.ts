@@ -37,6 +37,6 @@ test.each([
 test("a manager that is out of reach is named as its user does", () => {
   const output = "unreached 10.0.0.2 no answer came in 5 seconds\n";
   expect(readReach(surveyHost(1), [{ name: "host-2", address: "10.0.0.2" }], output)).toMatchObject(
-    [{ host: "host-1", what: "it does not reach host-2 at 10.0.0.2, port 4242/tcp" }],
+    [{ host: "host-1", what: "it cannot reach host-2 at 10.0.0.2, port 4242/tcp" }],
   );
 });

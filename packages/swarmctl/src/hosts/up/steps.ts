@@ -1,17 +1,19 @@
-// What is done on a host, each step as a script for root's `sh` and what it reads. Every step may have been cut off in
-// its middle before, and does the rest then.
+// The steps that run on a host, each a root `sh` script with optional input. Every step is idempotent, so it can resume
+// after an interrupted run.
 import { releaseFile, settingsFile, takeLockScript, unfinishedMark } from "./host-files.ts";
 import type { Role } from "./wanted-host.ts";
 
 export interface Step {
   readonly script: string;
-  /** Standard input. Whatever is secret is here, as scripts are seen in lists of processes. */
+  /** Standard input. Secrets go here, because scripts are visible in process lists. */
   readonly input?: Uint8Array | undefined;
-  /** Whether it replaces the settings file. */
+  /** Whether the step replaces the settings file. */
   readonly changesSettings?: boolean;
 }
 
-/** Ensures a full PATH, a umask that lets all users run what is installed, and that `swarmctl` talks to this host's swarmd. */
+/**
+ * Sets a full PATH and a umask that lets all users run what is installed, and points `swarmctl` at this host's swarmd.
+ */
 export const beginScript: string = `set -eu
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 umask 022
@@ -51,11 +53,11 @@ export type PackageFormat = "deb" | "tar.gz";
 export interface Release {
   readonly format: PackageFormat;
   readonly bytes: Uint8Array;
-  /** Of its bytes: releases of the same version may differ. */
+  /** The digest of the package, because two builds of the same version can differ. */
   readonly digest: string;
 }
 
-/** Unpacks a release. A swarmd that runs is left alone. */
+/** Installs a release without touching a running swarmd. */
 export function installStep(release: Release): Step {
   const script = `${beginScript}${takeLockScript}mkdir -p /etc/swarmkit
 : >${unfinishedMark}
@@ -66,7 +68,10 @@ ${noteScript(release)}rm ${unfinishedMark}
   return { script, input: release.bytes };
 }
 
-/** Reads the release from standard input. Files that are there are replaced, and never written to while they run. */
+/**
+ * Reads the release from standard input. Existing files are replaced, never overwritten in place while they are
+ * running.
+ */
 export function unpackScript({ bytes, format }: Release, prefix: string): string {
   if (format === "tar.gz") {
     // Earlier releases created the directory with the host's umask.
@@ -84,7 +89,7 @@ why=
 `;
 }
 
-/** Notes which release is there, whole. */
+/** Records which release is completely installed. */
 export function noteScript({ digest }: Release): string {
   return `mkdir -p /etc/swarmkit\necho ${digest} >${releaseFile}\n`;
 }
@@ -101,7 +106,7 @@ export interface NodeChange {
   readonly labels: ReadonlyMap<string, string>;
 }
 
-/** Changes nodes, on a manager: those that get the same by one command. */
+/** Updates nodes from a manager, with one command for all nodes that get the same change. */
 export function changeNodesStep(changes: readonly NodeChange[]): Step {
   const nodesOf = new Map<string, string[]>();
   for (const { nodeId, role, labels } of changes) {
@@ -116,7 +121,7 @@ export function changeNodesStep(changes: readonly NodeChange[]): Step {
   return { script: `${beginScript}${lines.join("\n")}\n` };
 }
 
-/** A word as `sh` takes it for itself. */
+/** Quotes a word for `sh`. */
 export function quoteWord(word: string): string {
   return /^[\w./:=@%+-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

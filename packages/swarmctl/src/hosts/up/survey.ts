@@ -1,4 +1,4 @@
-// What `up` has to know of a host before it changes anything: the facts of any host, and how far an earlier run came.
+// What `up` must know about a host before changing it: the general host facts, and how far an earlier run got.
 import { decodeText } from "../../args/decode-text.ts";
 import { type FindLines, readFactLines } from "../fact-lines.ts";
 import { type HostFacts, hostFactsScript, readHostFacts } from "../host-facts.ts";
@@ -14,7 +14,7 @@ import {
 import { splitLines, withoutJoinLines } from "./settings-file.ts";
 import type { WantedHost } from "./wanted-host.ts";
 
-/** A swarmd that systemd has restarted repeatedly, and that is younger than this, is in a crash loop. */
+/** A swarmd that systemd has restarted repeatedly and that has been up for less than this is in a crash loop. */
 const crashLoopSeconds = 30;
 
 export const surveyScript: string = `${awaitLockScript}${hostFactsScript}
@@ -50,40 +50,40 @@ true
 export interface SurveyedHost {
   readonly wanted: WantedHost;
   readonly facts: HostFacts;
-  /** At which the other hosts reach it. */
+  /** The address at which other hosts reach this host. */
   readonly address: string;
-  /** The lines of its settings, without a change that was never confirmed; undefined where there is no file. */
+  /** The lines of the last confirmed settings file, or undefined if there is no file. */
   readonly settings: readonly string[] | undefined;
-  /** The same as they are on disk, to restore them exactly. */
+  /** The raw bytes of that file, so that it can be restored exactly. */
   readonly settingsBytes: Uint8Array | undefined;
   /** The digest of the settings file; empty if the file does not exist. */
   readonly settingsDigest: string;
-  /** Of `settingsBytes`. */
+  /** The digest of `settingsBytes`. */
   readonly confirmedDigest: string;
-  /** Whether the file still says how to join. */
+  /** Whether the file still contains join settings. */
   readonly hasJoinSettings: boolean;
-  /** Whether a change of settings was cut off: nobody knows with which ones swarmd runs. */
+  /** Whether a settings change was interrupted, so it is unknown which settings swarmd is running with. */
   readonly isUnconfirmed: boolean;
   readonly isUnfinished: boolean;
   readonly isCrashing: boolean;
   /** Whether swarmd needs an unlock key to start, and its unit provides none. */
   readonly isLocked: boolean;
-  /** Whether swarmd's unit is its user's, with flags of its own: it does not read the file of settings. */
+  /** Whether swarmd has a custom unit that sets its own flags and does not read the settings file. */
   readonly hasOwnUnit: boolean;
-  /** The digest of the release that it has; undefined where `up` has not installed it. */
+  /** The digest of the installed release, or undefined if `up` did not install it. */
   readonly release: string | undefined;
-  /** The long flags of the installed swarmd; undefined where it does not list them. */
+  /** The long flags of the installed swarmd, or undefined if it does not list them. */
   readonly swarmdFlags: readonly string[] | undefined;
-  /** Programs that unpack an archive, and are missing. */
+  /** The missing programs that are needed to unpack an archive. */
   readonly missingUnpackers: readonly string[];
-  /** As `glibc 2.36`, or the path of musl's loader; empty if unknown. */
+  /** For example `glibc 2.36`, or the path of musl's loader. Empty if unknown. */
   readonly libc: string;
   readonly isDpkgLocked: boolean;
-  /** How far its clock is before ours. */
+  /** How far the host's clock is ahead of the local clock. */
   readonly clockAheadMs: number | undefined;
 }
 
-/** From what the script has written; `nowMs` is when it had. */
+/** Parses the output of the survey script. `nowMs` is the local time when the output arrived. */
 export function readSurvey(wanted: WantedHost, output: string, nowMs: number): SurveyedHost {
   const all = readFactLines(output);
   const has = (key: string): boolean => all(key).length > 0;
@@ -128,7 +128,7 @@ function readSettingsFile(
   return { settings, settingsBytes, hasJoinSettings: settings.length < lines.length };
 }
 
-/** By its certificate: what it is now, whatever it is to become. */
+/** Whether the host's certificate currently has the manager role, regardless of its planned role. */
 export function isManagerNow({ facts }: SurveyedHost): boolean {
   return facts.certificate?.role === "manager";
 }

@@ -1,6 +1,6 @@
 import type { Node } from "@swarmkit/proto/types";
 
-/** From what `node ls --format json` prints: one object a line. */
+/** Parses the output of `node ls --format json`, which has one object per line. */
 export function readNodes(output: string): readonly Node[] {
   return output
     .split("\n")
@@ -12,7 +12,7 @@ export function isManager({ spec }: Node): boolean {
   return spec.desiredRole === "MANAGER";
 }
 
-/** Whether it is a manager that the leader hears from, or did a moment ago. */
+/** Whether the node is a manager that the leader has heard from recently. */
 export function isReachable({ managerStatus }: Node): boolean {
   return managerStatus?.leader === true || managerStatus?.reachability === "REACHABLE";
 }

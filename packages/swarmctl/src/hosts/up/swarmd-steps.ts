@@ -1,4 +1,4 @@
-// Steps that restart swarmd and look at it. A host confirms or undoes its change by itself, so that a lost connection
+// Steps that restart swarmd and check its status. Each host confirms or rolls back its own change, so a lost connection
 // cannot leave it broken.
 import { readFactLines } from "../fact-lines.ts";
 import { factMark } from "../facts-script.ts";
@@ -13,19 +13,22 @@ import {
 import { joinComment } from "./settings-file.ts";
 import { beginScript, quoteWord, type Step } from "./steps.ts";
 
-/** How long a swarmd has to keep running before its start counts as a success. */
+/** How long swarmd must keep running before its start counts as successful. */
 export const settleSeconds = 5;
 const connectSecondsMax = 60;
 
-/** What a started swarmd has to show. */
+/** The conditions that a started swarmd must meet. */
 export interface HealthCheck {
-  /** `process`: only that it runs, for a manager that may be waiting for a quorum. */
+  /** `process` checks only that swarmd is running, for a manager that may be waiting for quorum. */
   readonly level: "process" | "worker" | "manager";
-  /** Whether to watch it for `settleSeconds`. */
+  /** Whether to monitor swarmd for `settleSeconds`. */
   readonly settles: boolean;
 }
 
-/** Hosts have no other program for sockets and TLS. Succeeds silently where swarmd is a single executable. */
+/**
+ * Uses swarmd's Node binary for sockets and TLS, as hosts have no other tool for them. Does nothing if swarmd is a
+ * single executable.
+ */
 export const nodeFunctions: string = `main_pid() {
   systemctl show -p MainPID --value swarmd.service
 }
@@ -89,20 +92,20 @@ folder=$(read_setting state-dir)
 sed 's/^/${factMark}certificate /' "\${folder:-/var/lib/swarmd}/certificates/swarm-node.crt" 2>/dev/null || true
 `;
 
-/** Changes nothing. */
+/** Reports swarmd's status without changing anything. */
 export const statusStep: Step = {
   script: `${beginScript}${awaitLockScript}${nodeFunctions}${tellStatusScript}`,
 };
 
 export interface SwarmdStatus {
-  /** As systemd has it: `active`, `activating`, `inactive`, `failed`. */
+  /** The systemd state: `active`, `activating`, `inactive` or `failed`. */
   readonly state: string;
   readonly pid: string;
   readonly settingsDigest: string;
   readonly nodeId: string | undefined;
 }
 
-/** From the output of `statusStep`, or of a step that has restarted swarmd. */
+/** Parses the output of `statusStep`, or of a step that restarted swarmd. */
 export function readStatus(output: string): SwarmdStatus {
   const all = readFactLines(output);
   const [state = "", pid = "", settingsDigest = ""] = ["state", "pid", "digest"].map(
@@ -112,19 +115,22 @@ export function readStatus(output: string): SwarmdStatus {
 }
 
 export interface StartOptions {
-  /** The new settings file; undefined to start swarmd with the one that it has. */
+  /** The new settings file, or undefined to start swarmd with its current one. */
   readonly settings: Uint8Array | undefined;
-  /** Of the file that is replaced; empty for none. */
+  /** The digest of the file being replaced, or an empty string if there is none. */
   readonly replacedDigest: string;
-  /** Whether the host is in the swarm already. If not, its old settings would create a new one. */
+  /**
+   * Whether the host is already in the swarm. If it is not, restarting with its old settings would initialize a new
+   * swarm.
+   */
   readonly isMember: boolean;
   readonly health: HealthCheck;
 }
 
-/** A token that is on no host cannot be read there. */
+/** Removes the join settings, so that the token cannot be read from the host. */
 const forgetJoining = `sed -i -e '/^join-/d' -e ${quoteWord(`/^${joinComment}$/d`)} ${settingsFile}\n`;
 
-/** For a host that joined, and whose run was cut off before its end. */
+/** Cleans up a host that joined during a run that was then interrupted. */
 export const forgetStep: Step = { script: beginScript + forgetJoining };
 
 /** Starts swarmd with new settings. If it does not become healthy, the old file is restored and the step fails. */
@@ -140,7 +146,7 @@ export function startStep({ health, isMember, replacedDigest, settings }: StartO
   if ! ${isMember} || [ ! -e ${settingsFile} ]; then
     systemctl disable --now swarmd.service >/dev/null 2>&1 || true
     outcome="swarmd is stopped, and the new settings are removed"
-  elif restart_swarmd; then outcome="swarmd runs with its previous settings again"
+  elif restart_swarmd; then outcome="swarmd is running with its previous settings again"
   else outcome="the previous settings are restored, but swarmd fails with them too: $why"
   fi
   rm ${pendingFile}
@@ -151,10 +157,10 @@ ${tellStatusScript}`;
   return { script, input: settings, changesSettings: true };
 }
 
-/** Keeps the last confirmed file, and replaces the current one with standard input. */
+/** Backs up the last confirmed file, and replaces the current one with standard input. */
 function replaceScript(bytes: number, replacedDigest: string): string {
   return `mkdir -p /etc/swarmkit
-[ ! -L ${settingsFile} ] || fail "${settingsFile} is a symbolic link, so something else manages it"
+[ ! -L ${settingsFile} ] || fail "${settingsFile} is a symbolic link, so another tool manages it"
 umask 077
 new=${settingsFile}.new
 trap 'rm -f $new' EXIT
@@ -180,17 +186,17 @@ const handshakeProgram = `for (const address of process.argv.slice(1)) {
   socket.setTimeout(5000, fail).on("error", fail).on("secureConnect", () => socket.destroy());
 }`;
 
-/** Tries a TLS handshake with each manager at these `host:port` addresses. */
+/** Attempts a TLS handshake with the manager at each `host:port` address. */
 export function handshakeStep(addresses: readonly string[]): Step {
   return { script: `${beginScript}${nodeFunctions}${handshakeCommand(addresses)}\n` };
 }
 
-/** Prints a line for each address that does not answer. Needs `nodeFunctions`. */
+/** Prints a line for each address that does not respond. Requires `nodeFunctions`. */
 export function handshakeCommand(addresses: readonly string[]): string {
   return `run_node ${[handshakeProgram, ...addresses].map(quoteWord).join(" ")}`;
 }
 
-/** The addresses at which `handshakeStep` got no answer. */
+/** Returns the addresses that did not respond to `handshakeStep`. */
 export function readSilent(output: string): readonly string[] {
   return readFactLines(output)("silent");
 }

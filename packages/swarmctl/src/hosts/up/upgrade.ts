@@ -1,10 +1,10 @@
-// Replaces the release on hosts that have one.
+// Upgrades the release on hosts that already have one.
 import { takeLockScript } from "./host-files.ts";
 import type { HostPlan, UpPlan } from "./plan.ts";
 import { beginScript, noteScript, type Release, type Step, unpackScript } from "./steps.ts";
 import { type HealthCheck, restartFunction, tellStatusScript } from "./swarmd-steps.ts";
 
-/** The hosts that have another release than the one for their architecture. */
+/** Returns the hosts whose release differs from the package for their architecture. */
 export function findOutdated(
   { hosts }: UpPlan,
   releases: ReadonlyMap<string, Release>,
@@ -16,18 +16,18 @@ export function findOutdated(
 }
 
 /**
- * Keeps the old files beside the new ones until swarmd has started with these. If it does not, the host puts them back
- * itself, whether or not anybody still reaches it.
+ * Keeps the old files until swarmd has started with the new ones. If it fails to start, the host restores the old files
+ * itself, even if the connection is lost.
  */
 export function upgradeStep(release: Release, health: HealthCheck): Step {
-  // A package of Debian's is in /usr, and what is in /usr/local would hide it.
+  // A .deb installs to /usr, and files left in /usr/local would shadow it.
   const tidy =
     release.format === "deb" ? '[ "$prefix" = /usr ] || xargs rm -f <lib/swarmkit/files.txt\n' : "";
   const script = `${beginScript}${takeLockScript}${restartFunction(health)}prefix=$(readlink -f "$(command -v swarmd)")
 prefix=\${prefix%/bin/swarmd}
 old=$prefix/lib/swarmkit.old
 cd "$prefix"
-# Programs that somebody has copied there have no list.
+# Binaries that were copied manually have no file list.
 list_files() {
   cat lib/swarmkit/files.txt 2>/dev/null || ls -d bin/swarmd bin/swarmctl bin/swarmctl-*.mjs 2>/dev/null
 }
@@ -45,7 +45,7 @@ put_back() {
   reason=\${why:-the new release could not be unpacked}
   restart_swarmd || fail "$reason; the old release is restored, but fails too: $why"
   rm -rf "$old"
-  fail "$reason; the old one runs again"
+  fail "$reason; the old release is running again"
 }
 trap put_back EXIT
 ${unpackScript(release, '"$prefix"')}${tidy}systemctl daemon-reload

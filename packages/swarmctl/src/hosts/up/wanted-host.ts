@@ -2,19 +2,22 @@ import type { SshTarget } from "../../ssh/target.ts";
 
 export type Role = "manager" | "worker";
 
-/** Settings of swarmd on a host, by the long names of its flags. Some may be given several times; one without values is removed. */
+/**
+ * swarmd settings for a host, keyed by long flag name. Some can have several values. A setting with no values is
+ * removed.
+ */
 export type Settings = ReadonlyMap<string, readonly string[]>;
 
-/** A host as its user wants it. */
+/** The desired state of a host. */
 export interface WantedHost {
-  /** As the command line or the inventory calls it. */
+  /** The name from the command line or the inventory. */
   readonly name: string;
   readonly target: SshTarget;
-  /** Undefined where it does not matter. */
+  /** Undefined to let `up` choose the role. */
   readonly role?: Role;
-  /** What fails together: managers are spread over zones. */
+  /** The failure domain. Managers are spread across zones. */
   readonly zone?: string;
-  /** At which the other hosts reach it; undefined for the one that ssh has reached. */
+  /** The address at which other hosts reach this host. If undefined, it is derived from the ssh connection. */
   readonly address?: string;
   readonly labels: ReadonlyMap<string, string>;
   readonly settings: Settings;

@@ -171,7 +171,7 @@ describe("updating the cluster", () => {
         "invalid argument",
         "heartbeat time period cannot be a negative duration",
         "hashing algorithm is not supported: plain",
-        "managers cannot be accepted without an operator or a token",
+        "managers cannot be auto-accepted: joining requires an operator's approval or a token",
         "modification of cluster name is not allowed",
       ].map((message) => refuse("invalid-argument", message)),
     );

@@ -61,7 +61,7 @@ test.each<[string, DeepPartial<ContainerSpec>]>([
   ],
   [
     "ContainerSpec: template in environment variable A: " +
-      "line 1: can't evaluate field Nmae: there are ID, Name, Labels",
+      "line 1: can't evaluate field Nmae: the available fields are ID, Name, Labels",
     { env: ["A={{.Service.Nmae}}"] },
   ],
 ])("%s", (message, container) => {

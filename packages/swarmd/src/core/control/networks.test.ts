@@ -60,13 +60,13 @@ test.each([
   [aSpec({ ipam: { driver: { name: "dhcp" } } }), "invalid-argument", "dhcp is not supported"],
   [aSpec({ ingress: true, attachable: true }), "invalid-argument", "cannot be attachable"],
   [aSpec({ ingress: true, driverConfig: { name: "bridge" } }), "unimplemented", "overlay driver"],
-  [withPool({ subnet: "fd00::/64" }), "invalid-argument", "create the network with IPv6 (--ipv6)"],
-  [dual("fd00::/112"), "invalid-argument", "choose one of /96 or larger"],
+  [withPool({ subnet: "fd00::/64" }), "invalid-argument", "create the network with IPv6 enabled"],
+  [dual("fd00::/112"), "invalid-argument", "use a /96 or larger subnet"],
   [dual("fd00::x/64"), "invalid-argument", "invalid subnet fd00::x/64"],
   [dual("fd00::/64", { gateway: "fd01::1" }), "invalid-argument", "does not contain gateway"],
-  [dual("fd00::/64", { range: "fd00::/80" }), "invalid-argument", "leave the range"],
+  [dual("fd00::/64", { range: "fd00::/80" }), "invalid-argument", "remove the IP range"],
   [withPool({ subnet: "10.1.0.0" }), "invalid-argument", "invalid subnet 10.1.0.0"],
-  [withPool({ subnet: "010.1.0.0/24" }), "invalid-argument", "010.1.0.0/24: a number in it has a"],
+  [withPool({ subnet: "010.1.0.0/24" }), "invalid-argument", "010.1.0.0/24: an octet has a"],
   [withPool({ gateway: "10.1.0.1" }), "invalid-argument", "invalid subnet"],
   [withPool({ subnet: "10.1.0.0/24", range: "x" }), "invalid-argument", "invalid range x"],
   [
@@ -83,7 +83,7 @@ test.each([
   [
     withPool({ subnet: "10.1.1.1/32" }),
     "invalid-argument",
-    "subnet 10.1.1.1/32 has one address, which its gateway takes: choose a larger one",
+    "subnet 10.1.1.1/32 has only one address, which the gateway uses: choose a larger subnet",
   ],
   [
     {
@@ -91,12 +91,12 @@ test.each([
       driverConfig: { name: "bridge" },
     },
     "invalid-argument",
-    "the addresses of a bridge network are its nodes' own",
+    "each node assigns the addresses of a bridge network itself",
   ],
   [
     aSpec({ annotations: { name: "x", labels: { "com.docker.swarm.predefined": "true" } } }),
     "permission-denied",
-    "managers make themselves",
+    "reserved for predefined networks",
   ],
 ])("a spec is refused: %j", (spec, code, message) => {
   expect(new ControlCaller().call("CreateNetwork", { spec })).toEqual({

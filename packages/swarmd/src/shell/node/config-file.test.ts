@@ -73,8 +73,8 @@ test.each([
   ["external-ca = protocol=cfssl,url=https://a\nexternal-ca = x", ":2: invalid field 'x' must be"],
   ["hostname = a\njoin-token = x", ":2: --join-token needs --join-addr"],
   ["election-tick = 5\nheartbeat-tick = 7", ": --election-tick 5 is not above --heartbeat-tick"],
-  ["config-file = /a", ':1: there is no flag "config-file"'],
-  ["hostnam = a", ':1: there is no flag "hostnam": did you mean hostname?'],
+  ["config-file = /a", ':1: unknown flag "config-file"'],
+  ["hostnam = a", ':1: unknown flag "hostnam": did you mean hostname?'],
 ])("%j is refused with its place", (content, refusal) => {
   expect(() => run(content)).toThrow(`${file}${refusal}`);
 });

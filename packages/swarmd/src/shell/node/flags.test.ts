@@ -127,7 +127,7 @@ describe("refusals", () => {
     ],
     [
       ["--join-addr", "010.0.0.1:4242"],
-      'flag-invalid: --join-addr "010.0.0.1:4242" is no address: a number in it has a leading zero, which some programs read as octal',
+      'flag-invalid: --join-addr "010.0.0.1:4242" is no address: an octet has a leading zero, which some programs read as octal',
     ],
     [
       ["--listen-remote-api", "0.0.0.0:70000"],
@@ -151,7 +151,7 @@ describe("refusals", () => {
     ],
     [
       ["--generic-node-resources", "gpu"],
-      'flag-invalid: --generic-node-resources: "gpu" is not kind=value',
+      'flag-invalid: --generic-node-resources: "gpu" is not in the form kind=value',
     ],
     [
       ["--restore", "/backup", "--join-addr", "host:1"],

@@ -3,7 +3,7 @@ import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 
 interface HostLine {
   readonly words: readonly string[];
-  /** A comment begins inside the last word. */
+  /** Whether a comment starts inside the last word. */
   readonly isCut: boolean;
 }
 
@@ -27,7 +27,7 @@ export function splitHostLine(line: string): Parsed<HostLine> {
       if (word !== undefined) words.push(word);
       word = undefined;
     } else {
-      const why = "it has a no-break or other Unicode space, which does not separate words";
+      const why = "it contains a no-break or other Unicode space, which does not separate words";
       return refuse(why, "replace it with an ordinary space");
     }
   }

@@ -1,26 +1,26 @@
-// Many hosts in one word, as Ansible writes them: web[01:20].example.com, db-[a:c].
+// Ansible's host ranges, such as web[01:20].example.com and db-[a:c].
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 
-/** In one word, and in a whole inventory. */
+/** The most hosts in one pattern, and in a whole inventory. */
 export const hostsMax = 10_000;
 const wordCharactersMax = 1000;
 const rangePattern = /^(.*?)\[([0-9]*|[a-zA-Z]):([0-9]+|[a-zA-Z])(?::([0-9]+))?\](.*)$/;
 const letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
-/** `web[1:3]:22` and `[fd00::1]:22` have a port. `fd00::1` has none. */
+/** Splits off a port. `web[1:3]:22` and `[fd00::1]:22` have one, but `fd00::1` does not. */
 export function splitPort(word: string): readonly [pattern: string, port?: string] {
   const [, host, port] =
     /^\[(.+)\]:0*(\d+)$/.exec(word) ?? /^((?:[^:[\]]|\[[^\]]*\])+):0*(\d+)$/.exec(word) ?? [];
   return host === undefined || port === undefined ? [word] : [host, port];
 }
 
-/** All names that the word stands for: itself, as a rule. */
+/** Expands a pattern to host names. A pattern without a range expands to itself. */
 export function expandPattern(word: string): Parsed<readonly string[]> {
   if (word.length > wordCharactersMax) {
-    return refuse(`it has more than ${wordCharactersMax} characters`, "use a shorter name");
+    return refuse(`it is longer than ${wordCharactersMax} characters`, "use a shorter name");
   }
   let names: readonly string[] = [word];
-  // A word's ranges are carried out one after the other, the first one first.
+  // Expand the ranges one at a time, from left to right.
   while (names.some((name) => rangePattern.test(name))) {
     const next: string[] = [];
     for (const name of names) {
@@ -28,19 +28,19 @@ export function expandPattern(word: string): Parsed<readonly string[]> {
       if (range === undefined)
         return refuse("its range is empty or mixes letters and numbers", remedy);
       if (next.length + range.length > hostsMax) {
-        return refuse(`it stands for more than ${hostsMax} hosts`, "write a shorter range");
+        return refuse(`it expands to more than ${hostsMax} hosts`, "use a shorter range");
       }
       next.push(...range);
     }
     names = next;
   }
-  // An IPv6 address with its port has brackets, too.
+  // An IPv6 address with a port also has brackets.
   const isAddress = /^\[[0-9a-f:.]+\](?::\d+)?$/i.test(word);
   if (/[[\]]/.test(names[0] ?? "") && !isAddress) return refuse("its range is invalid", remedy);
   return accept(names);
 }
 
-const remedy = "write it as web[01:20] or db-[a:c]";
+const remedy = "use a range such as web[01:20] or db-[a:c]";
 
 function readRange(name: string): readonly string[] | undefined {
   const [, before = "", from = "", to = "", step = "1", after = ""] = rangePattern.exec(name) ?? [];

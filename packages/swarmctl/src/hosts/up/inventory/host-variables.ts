@@ -1,9 +1,12 @@
-// Which variables of a host mean something to us, and what happens to the others.
+// The host variables that swarmctl uses, and how the others are reported.
 import type { Problems, Tree } from "@swarmkit/spec/compose";
 import { suggest } from "@swarmkit/spec/words";
 import type { NamedHost } from "./precedence.ts";
 
-/** Our own names, with Ansible's. If a host has two of these, Ansible uses the later one, wherever each is set. */
+/**
+ * Maps our names to Ansible's. If a host has two synonyms, Ansible uses the later one in the list, wherever each is
+ * set.
+ */
 const ansibleNames = {
   host: ["ansible_host", "ansible_ssh_host"],
   user: ["ansible_user", "ansible_ssh_user"],
@@ -21,11 +24,11 @@ export type Key = keyof typeof ansibleNames;
 const knownOwn: readonly string[] = Object.keys(ansibleNames).filter((key) => key !== "connection");
 const knownAnsible: readonly string[] = Object.values(ansibleNames).flat();
 
-/** Variables that change how Ansible logs in or becomes root, each with what to do instead. */
+/** Variables that change how Ansible logs in or becomes root, each with a reason and an alternative. */
 const ignored: readonly (readonly [pattern: RegExp, why: string, remedy: string])[] = [
   [
     /^ansible_(?:ssh_|paramiko_)?(?:private_key(?:_file)?|pass(?:word)?|host_key_checking|proxy_command|pkcs11_provider)$|^ansible_ssh_(?:(?:common_|extra_)?args|executable)$|^ansible_paramiko_(?:host|port|user)$/,
-    "ssh's own configuration counts",
+    "swarmctl uses only ssh's own configuration",
     "set it in ~/.ssh/config",
   ],
   [
@@ -37,11 +40,11 @@ const ignored: readonly (readonly [pattern: RegExp, why: string, remedy: string]
 
 export interface Variable {
   readonly name: string;
-  /** Every value that it is given. Later ones win. */
+  /** Every value assigned to the variable. Later ones take precedence. */
   readonly trees: readonly Tree[];
 }
 
-/** Reports the variables that are unknown or ignored. The result finds a variable by our own name for it. */
+/** Reports unknown and ignored variables. Returns a function that looks up a variable by our name for it. */
 export function collectVariables(
   host: NamedHost,
   isOwn: boolean,
@@ -56,7 +59,7 @@ export function collectVariables(
       else {
         const [, why, remedy] = ignored.find(([pattern]) => pattern.test(name)) ?? [];
         if (why === undefined || remedy === undefined) continue;
-        problems.warn(tree.place, { what: `${name} of ${host.name} is not read`, why, remedy });
+        problems.warn(tree.place, { what: `${name} of ${host.name} is ignored`, why, remedy });
       }
     }
   }
@@ -75,8 +78,8 @@ function refuseName(
 ): void {
   const best = suggest(name, known);
   problems.refuse(place, {
-    what: `"${name}" cannot be read`,
-    why: "a host has no such variable",
-    remedy: best === undefined ? `use one of ${known.join(", ")}` : `write ${best}`,
+    what: `unknown variable "${name}"`,
+    why: "it is not a supported host variable",
+    remedy: best === undefined ? `use one of ${known.join(", ")}` : `did you mean ${best}?`,
   });
 }

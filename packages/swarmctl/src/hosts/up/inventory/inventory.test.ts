@@ -69,7 +69,7 @@ web:
       "w1 admin@w1: - web - disk=ssd",
     ]);
     expect(problems).toEqual([
-      "warning: ansible_ssh_private_key_file of w1 is not read: ssh's own configuration counts",
+      "warning: ansible_ssh_private_key_file of w1 is ignored: swarmctl uses only ssh's own configuration",
     ]);
   });
 
@@ -105,12 +105,16 @@ describe("what is no inventory", () => {
     [
       "a.yaml",
       "hosts: {a: {zoen: b}}",
-      'error: "zoen" cannot be read: a host has no such variable',
+      'error: unknown variable "zoen": it is not a supported host variable',
     ],
-    ["a.yaml", "hosts: {a: {role: boss}}", 'error: role cannot be used: "boss" is not a role'],
+    [
+      "a.yaml",
+      "hosts: {a: {role: boss}}",
+      'error: role cannot be used: "boss" is not a valid role',
+    ],
     ["a.yaml", "hosts: {'-oX': }", "error: host -oX cannot be reached"],
-    ["a.yaml", "hosts:", "error: a.yaml names no hosts"],
-    ["a.yaml", "", "error: a.yaml names no hosts"],
+    ["a.yaml", "hosts:", "error: a.yaml contains no hosts"],
+    ["a.yaml", "", "error: a.yaml contains no hosts"],
     ["a.yaml", "[a", "error: invalid YAML"],
     ["a.yaml", "- a", "error: this is not an inventory"],
     [
@@ -123,13 +127,13 @@ describe("what is no inventory", () => {
       "a: {children: {b: {children: {a: }}}, hosts: {c: }}",
       "error: group a cannot be used",
     ],
-    ["a.ini", "[web\na", "error: a section cannot be read"],
-    ["a.ini", "a b", "error: word 2 of the line cannot be read"],
-    ["a.ini", "a[3:1]", 'error: "a[3:1]" names no hosts'],
+    ["a.ini", "[web\na", "error: invalid section header"],
+    ["a.ini", "a b", "error: word 2 of the line is invalid"],
+    ["a.ini", "a[3:1]", 'error: "a[3:1]" is not a valid host pattern'],
     [
       "a.ini",
       "a[1:99999]",
-      'error: "a[1:99999]" names no hosts: it stands for more than 10000 hosts',
+      'error: "a[1:99999]" is not a valid host pattern: it expands to more than 10000 hosts',
     ],
   ])("in %s, %j is refused", (name, text, problem) => {
     expect(read(name, text).problems[0]).toContain(problem);

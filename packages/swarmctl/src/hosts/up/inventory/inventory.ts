@@ -1,4 +1,4 @@
-// An inventory as Ansible sees it: hosts with their own variables, and groups with hosts, variables and child groups.
+// Ansible's inventory model: hosts with their own variables, and groups with hosts, variables and child groups.
 import type { Place, Problems, Tree } from "@swarmkit/spec/compose";
 import { expandPattern, hostsMax, splitPort } from "./host-pattern.ts";
 
@@ -6,24 +6,24 @@ export type Variables = ReadonlyMap<string, Tree>;
 
 export interface Group {
   readonly variables: Map<string, Tree>;
-  /** Names of groups, each with the place that makes it a child. */
+  /** The names of the child groups, each with the position where it is declared as a child. */
   readonly children: Map<string, Place>;
-  /** Among groups of the same depth, the variables of the higher priority win. */
+  /** Among groups of the same depth, the variables of the group with the higher priority win. */
   priority: number;
 }
 
 export interface Host {
-  /** Where it is named first. */
+  /** The position of the host's first mention. */
   readonly place: Place;
-  /** The port after its name there. */
+  /** The port given at that first mention. */
   readonly port: string | undefined;
-  /** From all lines that name it, in whichever group. The last line wins. */
+  /** Collected from every line that names the host, in any group. The last line wins. */
   readonly variables: Map<string, Tree>;
-  /** The groups that list it directly. */
+  /** The groups that list the host directly. */
   readonly groups: Set<string>;
 }
 
-/** A line or key that names one host or a range of them. */
+/** A line or key that names one host or a range of hosts. */
 interface HostEntry {
   readonly pattern: string;
   readonly place: Place;
@@ -33,10 +33,13 @@ interface HostEntry {
 export const priorityName = "ansible_group_priority";
 
 export class Inventory {
-  /** Our own format has short variable names, and `a:22` and `a:23` are two hosts. Otherwise it is Ansible's. */
+  /**
+   * True for our own format, which has short variable names and treats `a:22` and `a:23` as two hosts. False for
+   * Ansible's.
+   */
   readonly isOwn: boolean;
   readonly groups: Map<string, Group> = new Map();
-  /** In the order in which they are named first. */
+  /** In order of first mention. */
   readonly hosts: Map<string, Host> = new Map();
   readonly #problems: Problems;
 
@@ -67,7 +70,7 @@ export class Inventory {
       this.#problems.refuse(value.place, {
         what: `${priorityName} of ${name} cannot be used`,
         why: "it is not a decimal integer",
-        remedy: "write a number such as 10",
+        remedy: "use a number such as 10",
       });
     }
   }
@@ -77,14 +80,17 @@ export class Inventory {
     const [word, port] = this.isOwn ? [pattern] : splitPort(pattern);
     const names = expandPattern(word);
     if (!names.ok) {
-      this.#problems.refuse(place, { what: `"${pattern.slice(0, 100)}" names no hosts`, ...names });
+      this.#problems.refuse(place, {
+        what: `"${pattern.slice(0, 100)}" is not a valid host pattern`,
+        ...names,
+      });
       return;
     }
     for (const name of names.value) {
       const known = this.hosts.get(name);
       if (known === undefined && this.hosts.size >= hostsMax) {
         const why = `the inventory has more than ${hostsMax} hosts`;
-        this.#problems.refuse(place, { what: "too many hosts", why, remedy: "list fewer" });
+        this.#problems.refuse(place, { what: "too many hosts", why, remedy: "list fewer hosts" });
         return;
       }
       if (known !== undefined && port !== undefined) this.#checkPort(name, known, port, place);
@@ -95,7 +101,7 @@ export class Inventory {
     }
   }
 
-  /** Ansible ignores a port after a name that it has seen before. */
+  /** Ansible ignores the port on a repeated mention of a host. */
   #checkPort(name: string, first: Host, port: string, place: Place): void {
     if (port === first.port) return;
     const { line } = first.place;
@@ -108,7 +114,7 @@ export class Inventory {
     } else {
       this.#problems.refuse(place, {
         what: `host ${name} has two ports`,
-        why: `line ${line} gives it port ${first.port}, and to Ansible both lines are one host`,
+        why: `line ${line} gives it port ${first.port}, and Ansible treats both lines as one host`,
         remedy: "give each host its own name, with ansible_host and ansible_port",
       });
     }

@@ -1,10 +1,10 @@
-// Reads the directories `group_vars` and `host_vars` beside an inventory into memory.
+// Reads the `group_vars` and `host_vars` directories next to an inventory into memory.
 import { dirname, join } from "node:path";
 import { decodeLeniently, notText } from "../../../args/decode-text.ts";
 import type { CommandContext } from "../../../context.ts";
 import { type FileTree, type VariableTrees, variableDirectories } from "./variable-files.ts";
 
-/** Also ends a loop of symbolic links. */
+/** The maximum directory depth, which also stops symlink loops. */
 const depthMax = 8;
 const entriesMax = 50_000;
 

@@ -1,23 +1,23 @@
-// Which groups a host is in, and in which order their variables apply.
+// Determines a host's groups and the order in which their variables apply.
 import type { Place, Problems } from "@swarmkit/spec/compose";
 import type { Host, Inventory, Variables } from "./inventory.ts";
 import type { VariableFiles } from "./variable-files.ts";
 
-/** Levels of groups. With the number of hosts, it bounds the work. */
+/** The maximum nesting of groups. Together with the host limit, it bounds the work. */
 const depthMax = 100;
 
 export interface NamedHost {
   readonly name: string;
   readonly place: Place;
-  /** Every group that it is in, directly or through a child group. */
+  /** Every group that the host is in, directly or through a child group. */
   readonly groups: readonly string[];
-  /** Later layers win. */
+  /** Later layers take precedence. */
   readonly layers: readonly Variables[];
 }
 
 type Parents = ReadonlyMap<string, readonly string[]>;
 
-/** All hosts, in the order in which they are named first. None if the groups cannot be ordered. */
+/** Returns all hosts in order of first mention, or an empty list if the groups cannot be ordered. */
 export function listHosts(
   inventory: Inventory,
   files: VariableFiles,
@@ -55,7 +55,7 @@ function findMemberships({ groups }: Host, parents: Parents): string[] {
   return [...all];
 }
 
-/** The longest route from `all` to each group. Undefined after a problem has been reported. */
+/** Returns the length of the longest path from `all` to each group, or undefined after reporting a problem. */
 function measureDepths(
   { groups }: Inventory,
   parents: Parents,
@@ -76,7 +76,7 @@ function measureDepths(
         {
           what: `group ${name} cannot be used`,
           why: isCycle ? "it is its own ancestor" : `groups are nested more than ${depthMax} deep`,
-          remedy: "remove a group from the children of another",
+          remedy: "remove one of the child group entries",
         },
       );
       return undefined;

@@ -10,12 +10,12 @@ const integer = String.raw`0x[\da-f_]+|0o[0-7_]+|0b[01_]+|[1-9]\d*(?:_\d+)*|0+`;
 const numberPattern = new RegExp(`[-+]?(?:${float}|${integer})`, "iy");
 const stringPattern = /(br|rb|[rub]?)('''|"""|'|")((?:\\.|[^\\])*?)\2/iy;
 
-/** Numbers and booleans keep their text, with the tag that YAML has for them. */
+/** Numbers and booleans keep their original text, and get the matching YAML tag. */
 export function readPythonValue(text: string, place: Place): Tree {
   return new LiteralReader(text, place).read() ?? { kind: "text", text, isPlain: false, place };
 }
 
-/** Its methods return undefined for text that is not a literal. */
+/** The methods return undefined if the text is not a literal. */
 class LiteralReader {
   readonly #text: string;
   readonly #place: Place;
@@ -52,7 +52,7 @@ class LiteralReader {
     return { kind: "text", text, isPlain: false, tag, place };
   }
 
-  /** In a tuple, one item without a comma is just that item. */
+  /** A parenthesized item without a comma is not a tuple, just the item. */
   #readItems(end: RegExp, depth: number, isTuple: boolean): Tree | undefined {
     const items: Tree[] = [];
     let hasComma = true;
@@ -80,7 +80,7 @@ class LiteralReader {
     return { kind: "mapping", entries, place };
   }
 
-  /** Adjacent strings are one string. */
+  /** Adjacent string literals are concatenated. */
   #readStrings(): Tree | undefined {
     const parts: string[] = [];
     let hasNamedEscape = false;
@@ -96,7 +96,7 @@ class LiteralReader {
       isPlain: false,
       place: this.#place,
     } as const;
-    // The names of Unicode characters are not known here. A value with an unknown tag is refused when it is used.
+    // Unicode character names are not supported. The unknown tag causes the value to be rejected if it is used.
     return hasNamedEscape ? { ...node, tag: "\\N{...}" } : node;
   }
 }

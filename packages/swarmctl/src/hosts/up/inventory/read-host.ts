@@ -1,4 +1,4 @@
-// From the variables of a host in an inventory to the wanted host.
+// Builds a host's desired state from its inventory variables.
 import { findLeadingZero, parseAddress } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
@@ -10,11 +10,11 @@ import type { NamedHost } from "./precedence.ts";
 import { readPairs } from "./read-pairs.ts";
 import { readValue, refuseValue, type ValueContext } from "./read-value.ts";
 
-/** Groups that give their hosts a role. A host in both kinds is a manager. */
+/** Groups that assign a role to their hosts. A host in both a manager and a worker group is a manager. */
 const managerGroups = ["manager", "managers", "swarm_managers"];
 const workerGroups = ["worker", "workers", "swarm_workers"];
 
-/** Undefined when the host cannot be reached. Problems say what cannot be used. */
+/** Returns undefined if the host has no valid ssh target. Invalid variables are reported to `problems`. */
 export function readHost(
   named: NamedHost,
   { isOwn }: { readonly isOwn: boolean },
@@ -49,7 +49,7 @@ class VariableReader {
     this.#context = { isOwn, problems };
   }
 
-  /** Undefined for a variable that is not set, is empty, or has been refused. */
+  /** Returns undefined if the variable is unset, empty or invalid. */
   read<T>(key: Key, parse: (text: string) => Parsed<T>): T | undefined {
     const { name, trees } = this.find(key);
     const tree = trees.at(-1);
@@ -87,7 +87,7 @@ class VariableReader {
     for (const [setting, pair] of readPairs(trees, context)) {
       const why = pair.values.map((value) => findSettingFault(setting, value)).find(Boolean);
       const remedy =
-        "use a long flag of swarmd without its leading dashes, as in executor: process";
+        "use a long flag of swarmd without its leading dashes, such as executor: process";
       if (why !== undefined) refuseValue(pair, context, { why, remedy });
       settings.set(setting, pair.values);
     }
@@ -107,7 +107,7 @@ function readTarget(
   if (problems.count("error") > errors) return undefined;
   const target = given === undefined ? parseHostWord(name) : accept(given);
   if (!target.ok) {
-    const remedy = `write a host name or IP address, or set ${reader.find("host").name}`;
+    const remedy = `use a hostname or IP address, or set ${reader.find("host").name}`;
     problems.refuse(place, { what: `host ${name} cannot be reached`, why: target.why, remedy });
     return undefined;
   }
@@ -118,18 +118,18 @@ function readTarget(
   };
 }
 
-/** A host as one types it: `[USER@]HOST[:PORT]`, or `ssh://...`. */
+/** Parses a host argument: `[USER@]HOST[:PORT]` or `ssh://...`. */
 export function parseHostWord(word: string): Parsed<SshTarget> {
   if (/^ssh:/i.test(word)) {
     const url = parseSshUrl(word);
     if (!url.ok) return url;
     const { path, ...target } = url.value;
-    if (path !== "") return refuse("it has more than a host", "give ssh://[USER@]HOST[:PORT]");
+    if (path !== "") return refuse("it contains a path", "use ssh://[USER@]HOST[:PORT]");
     return accept(target);
   }
   const at = word.lastIndexOf("@");
   const rest = word.slice(at + 1);
-  // An IPv6 address without brackets is all address.
+  // An IPv6 address without brackets has no port.
   const isAddress = /^[^[].*:.*:/.test(rest);
   const [, host = rest, port = ""] = isAddress ? [] : (/^(.*):(\d+)$/.exec(rest) ?? []);
   return parseSshTarget(word.slice(0, Math.max(at, 0)), host, port);
@@ -137,24 +137,24 @@ export function parseHostWord(word: string): Parsed<SshTarget> {
 
 function parseUser(text: string): Parsed<string> {
   const target = parseSshTarget(text, "host", "");
-  return target.ok ? accept(text) : refuse(target.why, "write a login name");
+  return target.ok ? accept(text) : refuse(target.why, "use a login name");
 }
 
 function parsePort(text: string): Parsed<number> {
   const target = parseSshTarget("", "host", text);
-  return target.ok ? accept(Number(text)) : refuse(target.why, "write a number from 1 to 65535");
+  return target.ok ? accept(Number(text)) : refuse(target.why, "use a number from 1 to 65535");
 }
 
 function parseConnection(text: string): Parsed<string> {
   if (/^(?:ansible\.(?:builtin|legacy)\.)?(?:ssh|smart|paramiko(?:_ssh)?)$/.test(text))
     return accept(text);
   const remedy = "remove the variable, or use an inventory without this host";
-  return refuse(`it is "${text}", and hosts are reached only by ssh`, remedy);
+  return refuse(`it is "${text}", but only ssh connections are supported`, remedy);
 }
 
 function parseRole(text: string): Parsed<Role> {
   if (text === "manager" || text === "worker") return accept(text);
-  return refuse(`"${text}" is not a role`, "write manager or worker");
+  return refuse(`"${text}" is not a valid role`, "use manager or worker");
 }
 
 function roleOfGroups(groups: readonly string[]): Role | undefined {
@@ -162,9 +162,9 @@ function roleOfGroups(groups: readonly string[]): Role | undefined {
   return groups.some((group) => workerGroups.includes(group)) ? "worker" : undefined;
 }
 
-/** An IP address or a host name, without a port. */
+/** Parses an IP address or hostname without a port. */
 function parseNodeAddress(text: string): Parsed<string> {
-  const remedy = "write only the IP address or host name, such as 10.0.0.5";
+  const remedy = "use only the IP address or hostname, such as 10.0.0.5";
   const bare = text.replace(/^\[(.*:.*)\]$/, "$1");
   const leadingZero = findLeadingZero(bare);
   if (leadingZero !== undefined) return refuse(leadingZero, remedy);
@@ -177,5 +177,5 @@ function parseNodeAddress(text: string): Parsed<string> {
   if (/^(?:[^:]+|\[.*\]):\d+$/.test(text)) {
     return refuse("it has a port", "remove the port: every node listens on 4242");
   }
-  return refuse(`"${text}" is not an IP address or host name`, remedy);
+  return refuse(`"${text}" is not an IP address or hostname`, remedy);
 }

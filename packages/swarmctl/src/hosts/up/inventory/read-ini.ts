@@ -1,4 +1,4 @@
-// Ansible's inventories in INI: hosts below [group], and the sections [group:vars] and [group:children].
+// Parses Ansible's INI inventories: hosts under [group], plus [group:vars] and [group:children] sections.
 import type { Place, Problems, Tree } from "@swarmkit/spec/compose";
 import { splitHostLine } from "./host-line.ts";
 import { Inventory } from "./inventory.ts";
@@ -6,14 +6,14 @@ import { readPythonValue } from "./python-literal.ts";
 
 type SectionKind = "hosts" | "vars" | "children";
 
-/** As Python's `splitlines`. */
+/** The line endings of Python's `splitlines`. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: Python ends lines at them
 const lineEnd = /\r\n|[\n\r\v\f\x1c-\x1e\x85\u2028\u2029]/;
 const sectionPattern = /^\[([^\]:\s]+)(?::(hosts|vars|children))?\]\s*(?:[#;].*)?$/;
-/** A host may begin with a bracket too: an IPv6 address, or a range. */
+/** A host can also start with a bracket, if it is an IPv6 address or a range. */
 const bracketedHost = /^\[(?:[0-9a-f.]*:[0-9a-f.]*:[0-9a-f:.]*\]|[^\]\s]+\][^\s#;])/i;
 
-/** A line that cannot be read is reported, and the rest is still read. */
+/** Invalid lines are reported, and parsing continues. */
 export function readIni(name: string, text: string, problems: Problems): Inventory {
   const reader = new IniReader(problems);
   for (const [index, line] of text.split(lineEnd).entries()) {
@@ -25,9 +25,9 @@ export function readIni(name: string, text: string, problems: Problems): Invento
 class IniReader {
   readonly #inventory: Inventory;
   readonly #problems: Problems;
-  /** Groups that have a section of hosts or children. */
+  /** Groups that have a hosts or children section. */
   readonly #defined = new Set(["all", "ungrouped"]);
-  /** Groups that have variables or are children. One that is never defined is probably misspelled. */
+  /** Groups that have variables or are listed as children. If one is never defined, it is probably misspelled. */
   readonly #used = new Map<string, Place>();
   #group = "ungrouped";
   #kind: SectionKind = "hosts";
@@ -61,7 +61,7 @@ class IniReader {
     const [, name, kind = "hosts"] = sectionPattern.exec(line) ?? [];
     if (name === undefined) {
       const remedy = "write [GROUP], [GROUP:vars] or [GROUP:children]";
-      this.#problems.refuse(place, { what: "a section cannot be read", why: line, remedy });
+      this.#problems.refuse(place, { what: "invalid section header", why: line, remedy });
       return;
     }
     this.#inventory.addGroup(name);
@@ -74,8 +74,8 @@ class IniReader {
   #readVariable(line: string, place: Place): void {
     const equals = line.indexOf("=");
     if (equals < 1) {
-      const what = "a variable cannot be read";
-      this.#problems.refuse(place, { what, why: "it has no =", remedy: "write NAME=VALUE" });
+      const what = "invalid variable";
+      this.#problems.refuse(place, { what, why: "it has no =", remedy: "use NAME=VALUE" });
       return;
     }
     const value = readPythonValue(line.slice(equals + 1).trim(), place);
@@ -87,7 +87,7 @@ class IniReader {
     if (name === undefined) {
       const why = "the line is not a group name";
       const remedy = "write one group on each line";
-      this.#problems.refuse(place, { what: "a child group cannot be read", why, remedy });
+      this.#problems.refuse(place, { what: "invalid child group", why, remedy });
       return;
     }
     this.#inventory.addGroup(name);
@@ -98,14 +98,14 @@ class IniReader {
   #readHosts(line: string, place: Place): void {
     const split = splitHostLine(line);
     if (!split.ok) {
-      this.#problems.refuse(place, { what: "a host cannot be read", ...split });
+      this.#problems.refuse(place, { what: "invalid host", ...split });
       return;
     }
     const [pattern = "", ...pairs] = split.value.words;
     if (split.value.isCut) {
       this.#problems.warn(place, {
         what: "the rest of the line is ignored",
-        why: "to Ansible, a # starts a comment even inside a word",
+        why: "in Ansible, a # starts a comment even inside a word",
         remedy: "quote the value, or put a space before the comment",
       });
     }
@@ -117,8 +117,8 @@ class IniReader {
       } else {
         // The word is not shown: it may be part of a password.
         this.#problems.refuse(place, {
-          what: `word ${index + 2} of the line cannot be read`,
-          why: "it is not NAME=VALUE",
+          what: `word ${index + 2} of the line is invalid`,
+          why: "it is not in the form NAME=VALUE",
           remedy: "quote values that contain spaces, and write one host on each line",
         });
       }

@@ -1,4 +1,4 @@
-// From the text of an inventory to the wanted hosts. An Ansible inventory means what it means to Ansible, or is refused.
+// Parses an inventory into the desired hosts. An Ansible inventory is either interpreted as Ansible would, or rejected.
 import type { Problems } from "@swarmkit/spec/compose";
 import type { WantedHost } from "../wanted-host.ts";
 import type { Inventory } from "./inventory.ts";
@@ -16,7 +16,7 @@ import {
   type VariableTrees,
 } from "./variable-files.ts";
 
-/** Problems say what cannot be read. After an error some hosts may be missing. */
+/** Errors are reported to `problems`. After an error, some hosts may be missing from the result. */
 export function readInventory(
   file: InventoryFile & { readonly beside?: VariableTrees },
   problems: Problems,
@@ -25,8 +25,8 @@ export function readInventory(
   const inventory = parse(file, problems, readYaml);
   if ((inventory?.hosts.size ?? 0) === 0 && problems.count("error") === 0) {
     problems.refuse(undefined, {
-      what: `${file.name} names no hosts`,
-      why: "there are none below hosts: or a [group]",
+      what: `${file.name} contains no hosts`,
+      why: "nothing is listed under hosts: or a [group]",
       remedy: "write one host on each line",
     });
   }
@@ -54,7 +54,7 @@ function parse(file: InventoryFile, problems: Problems, readYaml: ReadYaml): Inv
   return tree === undefined ? undefined : readTree(tree, problems);
 }
 
-/** By its name, or else by its first line that is not a comment: only YAML has a key there. */
+/** Decides by file extension, or else by the first non-comment line, which contains a key only in YAML. */
 function hasYaml({ name, text }: InventoryFile): boolean {
   if (/\.(?:ya?ml|json)$/i.test(name)) return true;
   if (/\.ini$/i.test(name)) return false;

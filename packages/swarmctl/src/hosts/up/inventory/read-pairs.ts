@@ -1,4 +1,4 @@
-// Labels and settings: a mapping, a list of NAME=VALUE, or one string of them with commas.
+// Parses labels and settings, given as a mapping, a list of NAME=VALUE, or a comma-separated string.
 import type { Place, Tree } from "@swarmkit/spec/compose";
 import { readValue, refuseValue, type ValueContext } from "./read-value.ts";
 
@@ -10,7 +10,7 @@ export interface Pair {
 
 export type Pairs = ReadonlyMap<string, Pair>;
 
-/** In our own format each tree adds to those before it. In Ansible's the last one replaces them. */
+/** In our own format, the trees are merged. In Ansible's, the last one replaces the others. */
 export function readPairs(trees: readonly Tree[], context: ValueContext): Pairs {
   if (context.isOwn) return new Map(trees.flatMap((tree) => [...readTree(tree, context)]));
   const last = trees.at(-1);
@@ -20,15 +20,15 @@ export function readPairs(trees: readonly Tree[], context: ValueContext): Pairs 
     const lost = namesOf(tree).filter((name) => !pairs.has(name));
     if (lost.length === 0) continue;
     context.problems.warn(last.place, {
-      what: `${context.name} replaces that of ${tree.place.file}:${tree.place.line}`,
+      what: `${context.name} overrides the value from ${tree.place.file}:${tree.place.line}`,
       why: `Ansible does not merge variables, so ${lost.join(", ")} will not be set`,
-      remedy: "repeat here what you want to keep",
+      remedy: "repeat the entries that you want to keep",
     });
   }
   return pairs;
 }
 
-/** Without checks: a value that is replaced may be anything. */
+/** Does not validate, because an overridden value may be anything. */
 function namesOf(tree: Tree): readonly string[] {
   if (tree.kind === "mapping") return [...tree.entries.keys()];
   const items =
@@ -46,7 +46,7 @@ function readTree(tree: Tree, context: ValueContext): Pairs {
       pairs.set(name, { place, values: [...(pairs.get(name)?.values ?? []), ...values] });
     } else {
       const why = "a name is empty, or contains a space, quote, bracket or =";
-      const remedy = `write a mapping, or in INI "NAME=VALUE,NAME=VALUE" or "{'NAME': 'VALUE'}"`;
+      const remedy = `use a mapping, or in INI "NAME=VALUE,NAME=VALUE" or "{'NAME': 'VALUE'}"`;
       refuseValue({ place }, context, { why, remedy });
     }
   };
@@ -55,7 +55,7 @@ function readTree(tree: Tree, context: ValueContext): Pairs {
       const inner = { ...context, name: `${context.name}.${name}` };
       const items = value.kind === "list" ? value.items : [value];
       const values = items.flatMap((item) => readValue(item, inner) ?? []);
-      // A value that was refused is not reported again as missing.
+      // A value that was already rejected is not also reported as missing.
       if (values.length === items.length) add(name, place, values);
     }
     return pairs;
@@ -63,7 +63,7 @@ function readTree(tree: Tree, context: ValueContext): Pairs {
   for (const item of tree.kind === "list" ? tree.items : [tree]) {
     const text = readValue(item, { ...context, takesBooleans: false }) ?? "";
     for (const part of tree.kind === "list" ? [text] : text.split(",")) {
-      // As on the command line, a switch may be given by its name alone.
+      // As on the command line, a boolean setting can be given by its name alone.
       const [name, value = context.takesBooleans === true ? "true" : ""] = splitPair(part);
       if (part.trim() !== "") add(name, item.place, [value]);
     }

@@ -1,4 +1,5 @@
-// Inventories in YAML: our own, which have `hosts` at the top, and Ansible's, whose top keys are groups.
+// Parses YAML inventories: our own format, with a top-level `hosts` key, and Ansible's, whose top-level keys are
+// groups.
 import type { Entry, MappingNode, Problems, Tree } from "@swarmkit/spec/compose";
 import { Inventory } from "./inventory.ts";
 import { exportRemedy } from "./variable-files.ts";
@@ -8,7 +9,7 @@ export function readTree(tree: Tree, problems: Problems): Inventory | undefined 
     problems.refuse(tree.place, {
       what: "this is not an inventory",
       why: "it has no keys",
-      remedy: "write hosts: and below it one host on each line, each with a colon",
+      remedy: "add hosts: and list one host per line under it, each followed by a colon",
     });
     return undefined;
   }
@@ -39,7 +40,7 @@ class TreeReader {
     this.#problems = problems;
   }
 
-  /** The keys beside `hosts` apply to all hosts. */
+  /** Top-level keys other than `hosts` apply to all hosts. */
   readOwn({ entries }: MappingNode): void {
     for (const [key, { value }] of entries) {
       if (key === "hosts") this.#readHosts("all", value);
@@ -62,9 +63,9 @@ class TreeReader {
         }
       } else {
         this.#problems.refuse(place, {
-          what: `"${key}" cannot be read in group ${name}`,
+          what: `"${key}" is not a valid key in group ${name}`,
           why: "a group has only hosts, vars and children",
-          remedy: "put hosts below hosts:, variables below vars:, and groups below children:",
+          remedy: "put hosts under hosts:, variables under vars:, and groups under children:",
         });
       }
     }
@@ -85,14 +86,14 @@ class TreeReader {
   #readListed(item: Tree): readonly (readonly [string, Entry])[] {
     if (item.kind === "text") return [...this.#namesOf(item, "hosts")];
     this.#problems.refuse(item.place, {
-      what: "a host cannot be read",
+      what: "invalid host",
       why: "a list may contain only names",
-      remedy: "write the hosts without dashes, each as NAME: with its keys below it",
+      remedy: "list the hosts without dashes, each as NAME: with its keys under it",
     });
     return [];
   }
 
-  /** A single name may replace the mapping. */
+  /** A single name is accepted in place of the mapping. */
   #namesOf(tree: Tree, what: string): ReadonlyMap<string, Entry> {
     if (tree.kind !== "text") return this.#entriesOf(tree, what);
     const { text, place } = tree;
@@ -106,7 +107,7 @@ class TreeReader {
       this.#problems.refuse(tree.place, {
         what: `${what} cannot be read`,
         why: "it is not a mapping",
-        remedy: "write KEY: VALUE below it, indented",
+        remedy: "add indented KEY: VALUE lines under it",
       });
     }
     return new Map();

@@ -1,26 +1,26 @@
-// From a value of an inventory to a string. What Ansible would turn into another string is refused, never guessed.
+// Converts an inventory value to a string. A value that Ansible would convert to a different string is rejected.
 import type { Problems, Tree } from "@swarmkit/spec/compose";
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 
 export interface ValueContext {
-  /** The variable, as messages name it. */
+  /** The variable's name in messages. */
   readonly name: string;
-  /** In our own format every value is the string that was typed. */
+  /** In our own format, every value is taken as the literal string. */
   readonly isOwn: boolean;
-  /** For a setting: `yes` and `on` mean `true`. */
+  /** Set for settings, where `yes` and `on` mean `true`. */
   readonly takesBooleans?: boolean;
   readonly problems: Problems;
 }
 
 type TextNode = Extract<Tree, { kind: "text" }>;
 
-/** Empty for null. Undefined after a problem has been reported. */
+/** Returns an empty string for null, or undefined after reporting a problem. */
 export function readValue(tree: Tree, context: ValueContext): string | undefined {
   if (tree.kind === "nothing") return "";
   const value =
     tree.kind === "text"
       ? parseText(tree, context)
-      : refuse(`it is a ${tree.kind}`, "write a single value");
+      : refuse(`it is a ${tree.kind}`, "use a single value");
   return value.ok ? value.value : refuseValue(tree, context, value);
 }
 
@@ -33,7 +33,7 @@ export function refuseValue(
   return undefined;
 }
 
-const writeOut = "write the value itself";
+const writeOut = "use a literal value";
 const knownTag = /^(?:!|!unsafe|tag:yaml\.org,2002:(?:str|int|float|bool))$/;
 /** Ansible reads YAML 1.1. */
 const booleanPattern = /^(?:[Yy]es|YES|[Nn]o|NO|[Tt]rue|TRUE|[Ff]alse|FALSE|[Oo]n|ON|[Oo]ff|OFF)$/;

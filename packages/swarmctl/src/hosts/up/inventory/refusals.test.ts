@@ -21,8 +21,8 @@ describe("a value is refused with its line", () => {
     ["address: 10.0.0.5:4242", "it has a port"],
     ["address: '[fd00::1]:4242'", "it has a port"],
     ['address: "10.0.0.5\\nautolock = true"', "line break"],
-    ["address: 10.0.0.0/24", "not an IP address or host name"],
-    ["address: 10.0.0.256", "not an IP address or host name"],
+    ["address: 10.0.0.0/24", "not an IP address or hostname"],
+    ["address: 10.0.0.256", "not an IP address or hostname"],
     ["address: 0.0.0.0", "other hosts cannot connect"],
     ["address: '{{ ip }}'", "Jinja templates"],
     ["zone: [east]", "it is a list"],
@@ -47,12 +47,12 @@ describe("a value is refused with its line", () => {
 describe("an inventory is refused with its line", () => {
   const chain = range(5000).map((at) => `[g${at}:children]\ng${at + 1}`);
   test.each([
-    ["a.ini", "a\nb ansible_connection=local", "2:1 .*only by ssh"],
-    ["a.ini", "a\n[all:vars]\nansible_connection=winrm", "3:1 .*only by ssh"],
+    ["a.ini", "a\nb ansible_connection=local", "2:1 .*only ssh connections"],
+    ["a.ini", "a\n[all:vars]\nansible_connection=winrm", "3:1 .*only ssh connections"],
     ["a.ini", "localhost:2221\nlocalhost:2222", "2:1 host localhost has two ports"],
     ["a.ini", "[managers]\na\n[mangers:vars]\nansible_user=b", "3:1 group mangers is not defined"],
     ["a.ini", "a\n[g:children]\nmissing", "3:1 group missing is not defined"],
-    ["a.ini", "[g]\na\n[k:children]\ng other", "4:1 a child group cannot be read"],
+    ["a.ini", "[g]\na\n[k:children]\ng other", "4:1 invalid child group"],
     ["a.ini", "a\n[g:children]\nall", "3:1 .*its own ancestor"],
     ["a.ini", "a\n[all:vars]\nansible_group_priority=high", "3:1 .*not a decimal integer"],
     ["a.ini", "a\u00a0ansible_user=b", "1:1 .*no-break"],
@@ -83,8 +83,8 @@ describe("an inventory is refused with its line", () => {
 
 describe("what has no effect gets a warning", () => {
   test.each([
-    ["a ansible_private_key_file=key", "1:1 ansible_private_key_file of a is not read"],
-    ["a ansible_become_password=word", "1:1 ansible_become_password of a is not read"],
+    ["a ansible_private_key_file=key", "1:1 ansible_private_key_file of a is ignored"],
+    ["a ansible_become_password=word", "1:1 ansible_become_password of a is ignored"],
     ["a\na:2222", "2:1 port 2222 of a is ignored"],
     ["a swarmkit_labels=color=#fff", "1:1 the rest of the line is ignored"],
     ["a swarmkit_zone=b swarmkit_labels=zone=c", "1:1 swarmkit_labels.zone is ignored"],

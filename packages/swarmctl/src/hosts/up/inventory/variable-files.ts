@@ -1,17 +1,17 @@
-// The directories `group_vars` and `host_vars` beside an Ansible inventory.
+// The `group_vars` and `host_vars` directories next to an Ansible inventory.
 import type { Problems, Tree } from "@swarmkit/spec/compose";
 import { priorityName, type Variables } from "./inventory.ts";
 
 export interface InventoryFile {
-  /** As messages name it. */
+  /** The file name to show in messages. */
   readonly name: string;
   readonly text: string;
 }
 
-/** `readYaml` of `@swarmkit/spec/compose`, which is loaded only when it is needed. */
+/** `readYaml` from `@swarmkit/spec/compose`, which is loaded only on demand. */
 export type ReadYaml = (file: InventoryFile, problems: Problems) => readonly Tree[];
 
-/** A file, a directory with its entries by name, or why it cannot be read. */
+/** A file, a directory with its entries by name, or the reason why it cannot be read. */
 export type FileTree =
   | InventoryFile
   | { readonly name: string; readonly entries: ReadonlyMap<string, FileTree> }
@@ -21,13 +21,13 @@ export const variableDirectories = ["group_vars", "host_vars"] as const;
 type VariableDirectory = (typeof variableDirectories)[number];
 export type VariableTrees = Partial<Record<VariableDirectory, FileTree>>;
 
-/** In Ansible's order. The first that exists is the only one that it reads. */
+/** In Ansible's lookup order. Ansible reads only the first file that exists. */
 const extensions = ["", ".yml", ".yaml", ".json"];
 
 export const exportRemedy =
-  "let Ansible read it: ansible-inventory -i FILE --list --yaml | swarmctl up --inventory -";
+  "export it with Ansible: ansible-inventory -i FILE --list --yaml | swarmctl up --inventory -";
 
-/** Parses only the files of groups and hosts that are asked for, each once. */
+/** Parses the files of groups and hosts on demand, each at most once. */
 export class VariableFiles {
   readonly #trees: VariableTrees;
   readonly #problems: Problems;
@@ -40,7 +40,7 @@ export class VariableFiles {
     this.#readYaml = readYaml;
   }
 
-  /** Later layers win. */
+  /** Later layers take precedence. */
   read(directory: VariableDirectory, name: string): readonly Variables[] {
     const key = `${directory}/${name}`;
     const layers = this.#layers.get(key) ?? this.#find(this.#trees[directory], name);
@@ -101,7 +101,7 @@ export class VariableFiles {
   }
 }
 
-/** The only document of a YAML file. */
+/** Reads a YAML file that must contain a single document. */
 export function readDocument(
   file: InventoryFile,
   problems: Problems,
@@ -111,14 +111,14 @@ export function readDocument(
   if (second !== undefined) {
     problems.refuse(second.place, {
       what: "a second YAML document cannot be used",
-      why: "an inventory file has only one",
+      why: "an inventory file may contain only one",
       remedy: "remove the --- before it, and merge the two",
     });
   }
   return first;
 }
 
-/** Whether the file is encrypted. It could set any variable, so going on without it might reach the wrong host. */
+/** Rejects an encrypted file. It could set any variable, so ignoring it might connect to the wrong host. */
 export function refuseVault({ name, text }: InventoryFile, problems: Problems): boolean {
   if (!text.startsWith("$ANSIBLE_VAULT")) return false;
   const why = "it is encrypted with Ansible Vault";

@@ -30,7 +30,7 @@ test.each<[string, DeepPartial<Task>, RegExp]>([
   [
     "a host name that a template has made too long",
     { spec: { container: { image, hostname: "a".repeat(71) } } },
-    /host name of 71 characters: Linux takes 64/,
+    /hostname is 71 characters long, but Linux allows at most 64/,
   ],
   [
     "a folder of a volume",
