@@ -1,4 +1,4 @@
-// The swarm behind Docker's Engine API: what speaks to an engine speaks to the swarm, unchanged.
+// Serves the swarm through the Docker Engine API, so that Docker clients work with it unchanged.
 import { once } from "node:events";
 import type { Server } from "node:net";
 import type { ClusterEvent } from "../../core/docker-api/events.ts";
@@ -28,7 +28,7 @@ import { taskRoutes } from "./swarm/tasks.ts";
 export interface DockerApiOptions {
   readonly addresses: readonly DockerApiAddress[];
   readonly node: DockerApiNode;
-  /** Plugins that have a say in each request. */
+  /** Plugins that must approve each request. */
   readonly authorization?: AuthorizationPlugins | undefined;
   /** Requests wait for this, so that a manager that is still starting does not answer like a worker. */
   readonly ready?: Promise<void> | undefined;
@@ -52,14 +52,14 @@ export class DockerApi {
     this.#feed = new EventFeed({ ...options, listenToEngines: () => engines.listen() });
   }
 
-  /** Of all sockets together. */
+  /** Connection usage, summed over all listeners. */
   get load(): Load {
     const loads = this.#servers.map(({ load }) => load);
     const sum = (field: "used" | "max"): number => loads.reduce((all, it) => all + it[field], 0);
     return { name: "docker-api-connections", used: sum("used"), max: sum("max") };
   }
 
-  /** Rejects with a coded error. */
+  /** Starts the listeners. Rejects with a `SwarmdError`. */
   async open(): Promise<void> {
     const { addresses, authorization, log, node, ready } = this.#options;
     const routes = listRoutes(node, this.#feed);
@@ -77,7 +77,7 @@ export class DockerApi {
       this.#servers.push(server);
       await listen(server.server, address);
       const shown = address.kind === "unix" ? address.path : formatHostPort(address.address);
-      log.info("the Docker API is served", { address: shown });
+      log.info("Docker API is listening", { address: shown });
     }
   }
 
@@ -108,7 +108,7 @@ async function listen(server: Server, address: DockerApiAddress): Promise<void> 
     const { group, path } = address;
     const groupFlag = "--docker-api-group";
     createSocketDirectory(path);
-    await listenOnSocket(server, { path, group, name: "Docker API's socket", flag, groupFlag });
+    await listenOnSocket(server, { path, group, name: "Docker API socket", flag, groupFlag });
     return;
   }
   const { host, port } = address.address;
@@ -118,7 +118,7 @@ async function listen(server: Server, address: DockerApiAddress): Promise<void> 
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     const isTaken = code === "EADDRINUSE";
-    const reason = isTaken ? "it is in use" : message;
+    const reason = isTaken ? "the address is in use" : message;
     const text = `cannot listen on ${formatHostPort(address.address)}: ${reason}; choose another ${flag}`;
     throw new SwarmdError(isTaken ? "address-in-use" : "listen-failed", text, { cause: error });
   }

@@ -1,4 +1,4 @@
-// `docker run` without `-d`: output and input of a container that is still to come.
+// Attach and wait for `docker run` without `-d`, where the client connects before the container exists.
 import type { Service, Task } from "@swarmkit/proto/types";
 import type { Answer } from "../http/answer.ts";
 import { isAsked } from "../http/read-request.ts";
@@ -8,7 +8,7 @@ import type { Engines } from "./engines.ts";
 import { findContainer } from "./find-container.ts";
 import { awaitChange, findRun, hasEnded, newestTask } from "./run-services.ts";
 
-/** From this version on clients hear by the type whether there are frames. */
+/** From this API version on, the content type tells the client whether the stream is multiplexed. */
 const typedSince = 42;
 
 export function attachRoutes(open: (call: ApiCall) => Engines): readonly Route[] {
@@ -43,7 +43,7 @@ async function attach(engines: Engines): Promise<Answer> {
   };
 }
 
-/** The caller starts the container once it hears that it is attached. */
+/** The client starts the container only after the attach request has been acknowledged. */
 async function* attachLater(
   engines: Engines,
   { id, spec }: Service,
@@ -57,14 +57,14 @@ async function* attachLater(
   const hasInput = isAsked(call, "stdin") || spec.task.container?.tty === true;
   if (hasInput) {
     const answer = await engines.forward(node, `${path}/attach?${withLogs(call.query)}`);
-    // An engine that was asked after the container's end would never end its answer.
+    // If the container had already exited, the engine would never close the attach stream.
     const { State } = await engines.ask<Inspected>(node, `${path}/json`);
     if (State.Running && typeof answer.body === "object") {
       yield* answer.body;
       return;
     }
   }
-  // What it has written by now is in its log, and whoever reads that is told when it ends.
+  // The log has the output so far, and following it ends when the container exits.
   const answer = await engines.open(node, `${path}/logs?follow=1&${call.query}`);
   if (typeof answer.body === "object") yield* answer.body;
 }
@@ -79,7 +79,7 @@ function withLogs(query: URLSearchParams): URLSearchParams {
   return all;
 }
 
-/** The status goes out at once: `docker run` starts the container only then. */
+/** Sends the status line immediately, because `docker run` waits for it before it starts the container. */
 async function wait(engines: Engines): Promise<Answer> {
   const { call, swarm } = engines;
   const word = call.parameters["id"] ?? "";
@@ -110,7 +110,7 @@ async function* awaitEnd(
   let last: Task | undefined;
   const status = await awaitChange(swarm, serviceId, async () => {
     const task = await newestTask(swarm, serviceId);
-    // With --rm the service goes with its task.
+    // With --rm, the service is removed when its task exits.
     if (task === undefined) return last?.status;
     if (task.id === before) return undefined;
     last = task;

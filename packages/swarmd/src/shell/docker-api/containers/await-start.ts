@@ -3,17 +3,17 @@ import type { Engines } from "./engines.ts";
 import { parseLines } from "./engines.ts";
 import { awaitChange, hasEnded, newestTask } from "./run-services.ts";
 
-/** How a run has begun: its container is there, or it has come to nothing. */
+/** The result of starting a run: either its container exists, or the task failed before that. */
 export interface BegunRun {
   readonly task: Task;
-  /** Empty when it did not come to a container. */
+  /** Empty if no container was created. */
   readonly containerId: string;
 }
 
-/** A little more than clocks of nodes differ by. */
+/** Slightly more than the expected clock skew between nodes. */
 const clockSkewS = 60;
 
-/** Resolves when a run's next task after `before` has a container that was started, or has ended. */
+/** Resolves when the task that follows `before` has started its container or has terminated. */
 export async function awaitStart(
   engines: Engines,
   serviceId: string,
@@ -30,7 +30,7 @@ export async function awaitStart(
   };
   const begun = await lookFor(({ status }) => ["STARTING", "RUNNING"].includes(status.state));
   if (begun.task.status.state !== "STARTING") return begun;
-  // With a health check the swarm hears of a container only when it is healthy; its engine knows before.
+  // With a health check, the task reports its container only once it is healthy. The engine knows it earlier.
   return await Promise.any([
     findStart(engines, begun.task).then((containerId) => ({ ...begun, containerId })),
     lookFor(({ status }) => status.state === "RUNNING"),
@@ -51,5 +51,5 @@ async function findStart(engines: Engines, { id, meta, nodeId }: Task): Promise<
       if (event !== undefined) return event.Actor.ID;
     }
   }
-  throw new Error("the engine has ended its events");
+  throw new Error("the engine closed its event stream");
 }

@@ -1,4 +1,4 @@
-// Wishes for a container's node, as constraints of today.
+// Translates classic Swarm's constraint and affinity expressions into placement constraints.
 import type { Node } from "@swarmkit/proto/types";
 import { readWishes, type Wish } from "../../../core/docker-api/run-wishes.ts";
 import { ApiProblem, take } from "../http/api-problem.ts";
@@ -17,7 +17,8 @@ export async function choosePlace(
   for (const wish of read.wishes) {
     const found = await toConstraints(engines, wish);
     if (found !== undefined) constraints.push(...found);
-    else if (wish.isSoft) warnings.push(`no node is as wished: ${wish.key} ${wish.value}`);
+    else if (wish.isSoft)
+      warnings.push(`no node satisfies the soft condition ${wish.key} ${wish.value}`);
     else {
       const what = `${wish.kind}:${wish.key}${wish.isEqual ? "==" : "!="}${wish.value}`;
       throw new ApiProblem(
@@ -29,7 +30,7 @@ export async function choosePlace(
   return { place: { constraints, env: read.env, labels: read.labels }, warnings };
 }
 
-/** Undefined when no node is so. */
+/** Returns undefined if no node satisfies the expression. */
 async function toConstraints(engines: Engines, wish: Wish): Promise<readonly string[] | undefined> {
   const nodes = await engines.nodes();
   const sign = wish.isEqual ? "==" : "!=";
@@ -42,12 +43,12 @@ async function toConstraints(engines: Engines, wish: Wish): Promise<readonly str
   const meant = nodes.filter((node) => fits(propertyOf(node, wish.key)));
   if (wish.isEqual && meant.length === 0) return undefined;
   if (!wish.value.includes("*")) return [`${nameProperty(nodes, wish.key)}${sign}${wish.value}`];
-  // Constraints know no patterns: the nodes that are out are named.
+  // Constraints do not support patterns, so exclude the other nodes by ID.
   const others = wish.isEqual ? nodes.filter((node) => !meant.includes(node)) : meant;
   return others.map(({ id }) => `node.id!=${id}`);
 }
 
-/** Labels of engines, as they were then, or those that managers give to nodes. */
+/** Uses the engine label, as classic Swarm did, if any node has one with this key; otherwise the node label. */
 function nameProperty(nodes: readonly Node[], key: string): string {
   if (key === "node") return "node.hostname";
   const isOfEngines = nodes.some(
@@ -61,12 +62,12 @@ function propertyOf(node: Node, key: string): string | undefined {
   return node.description?.engine?.labels[key] ?? node.spec.annotations.labels[key];
 }
 
-/** `*` stands for any text; of a regular expression nobody knows how long it takes. */
+/** `*` matches any text. Regular expressions are rejected because their running time is unbounded. */
 function compile(value: string): (text: string | undefined) => boolean {
   if (/^\/.*\/$/s.test(value)) {
     throw new ApiProblem(
       400,
-      `${value}: regular expressions are not taken here, use * for any text`,
+      `${value}: regular expressions are not supported; use * as a wildcard`,
     );
   }
   const parts = value.split("*").map((part) => part.replaceAll(/[\\^$.+?()[\]{}|]/g, "\\$&"));
@@ -74,7 +75,7 @@ function compile(value: string): (text: string | undefined) => boolean {
   return (text) => text !== undefined && pattern.test(text);
 }
 
-/** The ids of the nodes that have a container, an image, or a container with a label. */
+/** Returns the IDs of the nodes that have the named container or image, or a container with the label. */
 async function findNear(engines: Engines, { key, value }: Wish): Promise<readonly string[]> {
   if (key === "container") return [(await findContainer(engines, value)).node.id];
   const isImage = key === "image";
@@ -94,7 +95,7 @@ interface Listed {
   readonly Labels?: Readonly<Record<string, string>> | null;
 }
 
-/** Without the tag that is meant where none is named. */
+/** Returns the reference with and without the default tag. */
 function withShortForm(tag: string): readonly string[] {
   return [tag, tag.replace(/:latest$/, "")];
 }

@@ -1,4 +1,4 @@
-// Containers of all nodes, as if one engine had them.
+// Container routes that present the containers of all nodes as if they ran on one engine.
 import { type Answer, answerPlainJson } from "../http/answer.ts";
 import { ApiProblem } from "../http/api-problem.ts";
 import type { ApiCall, Route } from "../http/route.ts";
@@ -23,7 +23,7 @@ import { runRoutes } from "./run-routes.ts";
 import { findRun, newestTask } from "./run-services.ts";
 import { volumeRoutes } from "./volumes.ts";
 
-/** Calls that the container's engine answers. */
+/** Requests that are proxied to the container's engine. */
 const forwarded = {
   GET: ["json", "logs", "top", "stats", "archive", "export", "changes"],
   HEAD: ["archive"],
@@ -31,7 +31,7 @@ const forwarded = {
   POST: ["exec", "pause", "unpause", "resize", "update"],
 } as const;
 
-/** What shows the contents of containers. */
+/** Endpoints that expose a container's files, environment or arguments. */
 const closedToReaders: ReadonlySet<string> = new Set(["archive", "export", "json", "top"]);
 
 export function containerRoutes(node: DockerApiNode, feed: EventFeed): readonly Route[] {
@@ -85,7 +85,7 @@ export function containerRoutes(node: DockerApiNode, feed: EventFeed): readonly 
   ];
 }
 
-/** The caller goes on with the id that is in the answer. */
+/** Records the node of a new exec instance, because the client's next requests carry only its ID. */
 async function rememberExec(answer: Answer, memory: EngineMemory, nodeId: string): Promise<Answer> {
   if (answer.status !== 201 || typeof answer.body !== "object") return answer;
   const chunks: Uint8Array[] = [];
@@ -116,7 +116,7 @@ function execRoutes(open: (call: ApiCall) => Engines, memory: EngineMemory): rea
   }));
 }
 
-/** One that another manager was asked for. */
+/** Finds the node of an exec instance that was created through another manager. */
 async function findExec(engines: Engines, id: string): Promise<string> {
   const { answers } = await engines.askAll(`/exec/${encodeURIComponent(id)}/json`);
   const [found] = answers;

@@ -1,4 +1,4 @@
-// `docker system df` for all nodes together.
+// `docker system df`, aggregated over all nodes.
 import { answerPlainJson } from "../http/answer.ts";
 import type { ApiCall, Route } from "../http/route.ts";
 import { type Engines, hostOf } from "./engines.ts";

@@ -1,4 +1,4 @@
-// What happens on the engines of all nodes, for as long as somebody wants to hear of it.
+// Follows the event streams of all nodes' engines while at least one client is subscribed.
 import type { Node } from "@swarmkit/proto/types";
 import type { ClusterEvent } from "../../../core/docker-api/events.ts";
 import { fromTimestamp, type Millis } from "../../../core/lib/time.ts";
@@ -10,11 +10,11 @@ import type { EventSpan } from "../swarm/event-feed.ts";
 import { SwarmClient } from "../swarm/swarm-client.ts";
 import { type Engines, hasEngine, hostOf, parseLines } from "./engines.ts";
 
-/** How soon the events of a node that has just come are heard. */
+/** Polling interval for new nodes. */
 const lookAgainMs: Millis = 5000;
-/** Enough to have an event not told again, with the precision that its moment has here. */
+/** The smallest timestamp increment that keeps an event from being delivered again. */
 const afterEventMs: Millis = 0.001;
-/** The longest line: labels of a container are in it. */
+/** Maximum length of an event line, which includes the container's labels. */
 const lineCharactersMax = 1024 * 1024;
 
 export interface EngineEventsOptions {
@@ -24,11 +24,11 @@ export interface EngineEventsOptions {
   readonly publish: (event: ClusterEvent) => void;
 }
 
-/** One node's engine, as long as anybody listens. */
+/** The subscription to one node's engine. */
 interface FollowedEngine {
   readonly node: Node;
   isHeard: boolean;
-  /** What happened until then has been published, or is not wanted. */
+  /** Events up to this time have been published or are not needed. */
   heardUntil: Millis;
 }
 
@@ -41,7 +41,7 @@ export class EngineEvents {
     this.#options = options;
   }
 
-  /** Somebody listens until the function that is given back is called. */
+  /** Adds a subscriber, and returns the function that removes it. */
   listen(): () => void {
     if (this.#listenerCount === 0) {
       this.#left = new AbortController();
@@ -57,7 +57,7 @@ export class EngineEvents {
   async #follow(signal: AbortSignal): Promise<void> {
     const peer = { kind: "local", address: "docker-api" } as const;
     const engines = new Map<string, FollowedEngine>();
-    // What happens before an engine has been reached counts too.
+    // Include the events that occur before the connection to an engine is established.
     let wantedFrom = Date.now();
     while (!signal.aborted) {
       const askedAt = Date.now();
@@ -82,7 +82,7 @@ export class EngineEvents {
     }
   }
 
-  /** Ends with the node, or its engine; it is tried again then. */
+  /** Returns when the node or its engine disconnects; `#follow` then reconnects. */
   async #hear(swarm: SwarmClient, engine: FollowedEngine, signal: AbortSignal): Promise<void> {
     const { node } = engine;
     try {
@@ -95,14 +95,14 @@ export class EngineEvents {
       }
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      this.#options.log.debug("events of an engine ended", { nodeId: node.id, reason });
+      this.#options.log.debug("engine event stream closed", { nodeId: node.id, reason });
     } finally {
       engine.isHeard = false;
     }
   }
 }
 
-/** What engines remember of a span of time that is over. */
+/** Returns the events that the engines have retained for a past time range. */
 export async function findPastEvents(
   engines: Engines,
   { since, until }: EventSpan,
@@ -112,7 +112,7 @@ export async function findPastEvents(
   return answers.flatMap(({ node, value }) => value.map((event) => toClusterEvent(event, node)));
 }
 
-/** As engines read it; zero would be no moment to them. */
+/** Formats a timestamp for the Engine API, which treats zero as unset. */
 function toSeconds(moment: Millis): string {
   return Math.max(0.000001, moment / 1000).toFixed(6);
 }
@@ -125,7 +125,7 @@ interface EngineEvent {
     readonly Attributes?: Readonly<Record<string, string>> | null;
   };
   readonly time: number;
-  /** Not exact: it has more digits than a number. */
+  /** Approximate: the value exceeds the precision of a JavaScript number. */
   readonly timeNano: number;
 }
 
@@ -153,7 +153,7 @@ async function* splitLines(
   for await (const chunk of chunks) {
     const lines = (rest + decoder.decode(chunk, { stream: true })).split("\n");
     rest = lines.pop() ?? "";
-    if (rest.length > lineCharactersMax) throw new Error("an event is too long");
+    if (rest.length > lineCharactersMax) throw new Error("an event line exceeds the size limit");
     yield* lines.filter((line) => line.trim() !== "");
   }
 }

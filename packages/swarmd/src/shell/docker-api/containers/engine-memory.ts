@@ -1,11 +1,11 @@
-/** Places that are remembered; those that were used longest ago are forgotten, and looked for again. */
+/** Cache size. The least recently used entries are evicted, and looked up again when needed. */
 const placesMax = 10_000;
 
-/** What requests have found out about nodes' engines, for those that follow. */
+/** Caches facts about the nodes' engines across requests. */
 export class EngineMemory {
-  /** The newest API of each node's engine: 41 for 1.41. */
+  /** The highest API version of each node's engine: 41 for 1.41. */
   readonly versions: Map<string, number> = new Map();
-  /** The nodes of containers and of commands that run in them, by their ids. */
+  /** Node IDs by container ID or exec ID. */
   readonly #places = new Map<string, string>();
 
   remember(id: string, nodeId: string): void {

@@ -1,4 +1,4 @@
-// The Docker engines of the swarm's nodes, as one request sees them.
+// Access to the Docker engines of the swarm's nodes for the duration of one request.
 import type { Node } from "@swarmkit/proto/types";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { newestVersion } from "../../../core/docker-api/versions.ts";
@@ -10,14 +10,14 @@ import type { ApiCall } from "../http/route.ts";
 import type { SwarmClient } from "../swarm/swarm-client.ts";
 import type { EngineMemory } from "./engine-memory.ts";
 
-/** For what is asked of all nodes: one that is slower is left out. */
+/** Per-node timeout of a fan-out request. Slower nodes are omitted from the result. */
 const answerMsMax: Millis = 10_000;
-/** Of one node's answer to a question that all are asked. */
+/** Maximum size of one node's response to a fan-out request. */
 const answerBytesMax = 64 * 1024 * 1024;
-/** Nodes that are asked at a time. */
+/** Maximum number of nodes that are queried concurrently. */
 const nodesAtOnceMax = 32;
 
-/** What nodes without an engine say in place of its version. */
+/** Engine versions reported by nodes that have no Docker engine. */
 const engineless: ReadonlySet<string> = new Set(["", "process", "fake"]);
 
 export interface NodeAnswer<T> {
@@ -37,7 +37,7 @@ export class Engines {
     this.memory = memory;
   }
 
-  /** All of the swarm's. */
+  /** Lists all nodes of the swarm, once per request. */
   nodes(): Promise<readonly Node[]> {
     this.#nodes ??= this.swarm.call("ListNodes").then(({ nodes }) => nodes);
     return this.#nodes;
@@ -46,10 +46,10 @@ export class Engines {
   async node(id: string): Promise<Node> {
     const found = (await this.nodes()).find((node) => node.id === id);
     if (found !== undefined) return found;
-    throw new ApiProblem(404, `the node ${id} is in the swarm no more`);
+    throw new ApiProblem(404, `node ${id} is no longer in the swarm`);
   }
 
-  /** Asks every engine that can be asked; those that do not answer are left out, and named in `problems`. */
+  /** Sends a GET to every reachable engine. Engines that fail are omitted and listed in `problems`. */
   async askAll<T>(
     path: string,
     parse: (text: string) => T = JSON.parse,
@@ -71,26 +71,26 @@ export class Engines {
     return { answers, problems };
   }
 
-  /** The JSON of a GET. Throws an `ApiProblem` with the engine's own status. */
+  /** Sends a GET and parses the response. Throws an `ApiProblem` with the engine's status code. */
   async ask<T>(node: Node, path: string, parse: (text: string) => T = JSON.parse): Promise<T> {
     const signal = AbortSignal.any([this.call.signal, AbortSignal.timeout(answerMsMax)]);
     return parse(await this.#read(node, { method: "GET", path, headers: {} }, signal));
   }
 
-  /** Resolves when the engine removes a container; throws when it has none, or keeps it. */
+  /** Resolves when the engine removes the container. Throws if it does not exist, or on timeout. */
   async awaitRemoval(node: Node, containerId: string): Promise<void> {
     const signal = AbortSignal.any([this.call.signal, AbortSignal.timeout(answerMsMax)]);
     const path = `/containers/${containerId}/wait?condition=removed`;
     await this.#read(node, { method: "POST", path, headers: { "content-length": "0" } }, signal);
   }
 
-  /** The same for what changes something, however long that takes. The body is this request's, as a text. */
+  /** Sends a mutating request with an optional JSON body, without a timeout. */
   async command<T>(node: Node, method: string, path: string, body = ""): Promise<T> {
     const text = await this.#command(node, { method, path, body });
     return (text === "" ? undefined : JSON.parse(text)) as T;
   }
 
-  /** Tells all engines the same. Throws as `atAll`. */
+  /** Sends the same request to all engines. Throws like `atAll`. */
   async commandAll<T>(
     method: string,
     path: string,
@@ -99,7 +99,7 @@ export class Engines {
     return await this.atAll((node) => this.command<T>(node, method, path, body));
   }
 
-  /** Has all engines do something, side by side. Throws what went wrong at any, once all are done. */
+  /** Runs `act` for all engines in parallel, waits for all, and then throws the first error, if any. */
   async atAll<T>(act: (node: Node) => Promise<T>): Promise<readonly NodeAnswer<T>[]> {
     const nodes = (await this.nodes()).filter(hasEngine);
     if (nodes.length === 0) throw new ApiProblem(503, "no node has a Docker engine");
@@ -112,7 +112,7 @@ export class Engines {
     throw new ApiProblem(status, `node ${hostOf(nodes[failed] as Node)}: ${message}`);
   }
 
-  /** For answers with a JSON object on each line. */
+  /** Like `command`, for newline-delimited JSON responses. */
   async commandLines<T>(node: Node, method: string, path: string): Promise<readonly T[]> {
     return parseLines(await this.#command(node, { method, path, body: "" }));
   }
@@ -137,7 +137,7 @@ export class Engines {
     throw new ApiProblem(reply.status, readMessage(text));
   }
 
-  /** Passes this request on to a node's engine, and its answer back. The path is without a version. */
+  /** Proxies the current request to a node's engine. `path` has no version prefix. */
   async forward(node: Node, path: string): Promise<Answer> {
     const { request, text, upgrade } = this.call;
     const { method = "", headers } = request;
@@ -145,12 +145,14 @@ export class Engines {
     const sent = text === undefined ? request : send(text);
     const body = upgrade?.input ?? (isEmpty ? undefined : sent);
     return await this.#answer(node, {
-      ...{ method, path, headers },
+      method,
+      path,
+      headers,
       ...(body === undefined ? {} : { body }),
     });
   }
 
-  /** Another GET in the place of this request. */
+  /** Sends a GET for `path` and streams the engine's response. */
   async open(node: Node, path: string): Promise<Answer> {
     return await this.#answer(node, { method: "GET", path, headers: {} });
   }
@@ -174,7 +176,7 @@ export class Engines {
     return await this.swarm.exchange(node.id, { ...call, path }, signal);
   }
 
-  /** The newest that a node's engine speaks: it refuses others. */
+  /** Returns the highest API version that the node's engine supports; it rejects newer ones. */
   async versionOf({ id }: Node, signal: AbortSignal = this.call.signal): Promise<number> {
     const known = this.memory.versions.get(id);
     if (known !== undefined) return known;
@@ -187,13 +189,13 @@ export class Engines {
   }
 }
 
-/** Whether a node answers for its engine here: others run Docker's own agent, or no engine. */
+/** Whether requests can be proxied to the node's engine. They cannot if it runs Docker's agent or has no engine. */
 export function hasEngine(node: Node): boolean {
   const version = node.description?.engine?.engineVersion ?? "";
   return node.status.state === "READY" && swarmdVersionOf(node) !== "" && !engineless.has(version);
 }
 
-/** JSON with an object on each line. */
+/** Parses newline-delimited JSON. */
 export function parseLines<T>(text: string): readonly T[] {
   const lines = text.split("\n").filter((line) => line.trim() !== "");
   return lines.map((line) => JSON.parse(line) as T);
@@ -207,7 +209,7 @@ function whyNot(node: Node): string {
   const name = `node ${hostOf(node)}`;
   if (node.status.state !== "READY") return `${name} is ${node.status.state.toLowerCase()}`;
   return swarmdVersionOf(node) === ""
-    ? `${name} runs Docker's own agent, which lets nobody at its engine: ask the engine itself`
+    ? `${name} runs Docker's own agent, which does not proxy engine requests; connect to its engine directly`
     : `${name} runs its tasks without a Docker engine`;
 }
 
@@ -221,7 +223,7 @@ async function readText({ body }: EngineReply): Promise<string> {
   for await (const chunk of body) {
     byteCount += chunk.length;
     if (byteCount > answerBytesMax) {
-      throw new ApiProblem(500, `its answer has more than ${answerBytesMax} bytes`);
+      throw new ApiProblem(500, `the engine's response exceeds ${answerBytesMax} bytes`);
     }
     chunks.push(chunk);
   }

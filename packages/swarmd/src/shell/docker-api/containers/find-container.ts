@@ -1,4 +1,4 @@
-// Containers by what users call them, wherever they are: `NAME`, `NODE/NAME`, the id, its beginning, a task's name.
+// Finds a container on any node by `NAME`, `NODE/NAME`, ID, ID prefix or task name.
 import type { Node, Task } from "@swarmkit/proto/types";
 import { ApiProblem } from "../http/api-problem.ts";
 import { findObject } from "../swarm/find-object.ts";
@@ -7,7 +7,7 @@ import { findRun, newestTask } from "./run-services.ts";
 
 export interface ContainerPlace {
   readonly node: Node;
-  /** What the node's engine calls it: an id, or a name. */
+  /** The container's ID or name on the node's engine. */
   readonly name: string;
 }
 
@@ -25,7 +25,7 @@ export async function findContainer(engines: Engines, word: string): Promise<Con
   return (await ofTask(engines, bare)) ?? (await askEverywhere(engines, bare));
 }
 
-/** By what the swarm knows itself: its tasks, and what `docker run` has made. */
+/** Looks up the name in the store, among tasks and `docker run` services. */
 async function ofTask(engines: Engines, name: string): Promise<ContainerPlace | undefined> {
   const { swarm } = engines;
   const run = await findRun(swarm, name);
@@ -35,7 +35,7 @@ async function ofTask(engines: Engines, name: string): Promise<ContainerPlace | 
   return { node: await engines.node(task.nodeId), name: containerId };
 }
 
-/** Empty while there is none. Of one that is not healthy yet only the node's engine knows. */
+/** Returns "" if the task has no container yet. Until a container is healthy, only the engine knows its ID. */
 export async function containerIdOf(
   engines: Engines,
   { id, nodeId, status }: Task,
@@ -48,7 +48,7 @@ export async function containerIdOf(
   return found?.Id ?? "";
 }
 
-/** Containers of tasks are called `SERVICE.SLOT.TASK`. */
+/** Task containers are named `SERVICE.SLOT.TASK`. */
 async function findTask({ swarm }: Engines, name: string): Promise<Task | undefined> {
   const [, taskId] = /\.([0-9a-z]{25})$/.exec(name) ?? [];
   if (taskId === undefined) return undefined;
@@ -67,7 +67,7 @@ async function askEverywhere(engines: Engines, word: string): Promise<ContainerP
   if (found === undefined) throw new ApiProblem(404, `No such container: ${word}`);
   if (others.length > 0 && !wholeId.test(word)) {
     const places = answers.map(({ node }) => `${hostOf(node)}/${word}`).join(", ");
-    throw new ApiProblem(400, `${word} is on several nodes: name one of ${places}`);
+    throw new ApiProblem(400, `${word} exists on several nodes; specify one of ${places}`);
   }
   engines.memory.remember(found.value.Id, found.node.id);
   return { node: found.node, name: found.value.Id };

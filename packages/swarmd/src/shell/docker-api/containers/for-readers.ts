@@ -1,19 +1,19 @@
-// What engines tell those who may only look.
+// Restricts and redacts engine responses for read-only clients.
 import { hideDigests } from "../../../core/docker-api/content-digests.ts";
 import { ApiProblem } from "../http/api-problem.ts";
 import type { ApiCall } from "../http/route.ts";
 
-/** Refuses what shows files or environments. */
+/** Rejects a read-only client's request for an endpoint that exposes files or environment variables. */
 export function closeToReaders({ isReadOnly, request }: ApiCall): void {
   if (!isReadOnly) return;
   const what = (request.url ?? "").replace(/\?.*$/s, "");
   throw new ApiProblem(
     403,
-    `${what}: this may hold secrets, and the socket is for those who only look`,
+    `${what}: not allowed on the read-only socket, because the response may contain secrets`,
   );
 }
 
-/** Drivers of volumes get passwords by their options. */
+/** Volume driver options can contain passwords. */
 export function withoutOptions<Volume extends object>(
   volume: Volume,
   { isReadOnly }: ApiCall,
@@ -23,7 +23,9 @@ export function withoutOptions<Volume extends object>(
 
 const pathFields: ReadonlySet<string> = new Set(["Source", "Destination", "Path"]);
 
-/** Parses an engine's answer. The path of a mounted secret or config can hold the name of its version. */
+/**
+ * Returns the parser for engine responses. For read-only clients it redacts digests in secret and config mount paths.
+ */
 export function parserFor({ isReadOnly }: ApiCall): <T>(text: string) => T {
   if (!isReadOnly) return JSON.parse;
   return (text) =>

@@ -3,7 +3,10 @@ import type { Engines } from "./engines.ts";
 import { removeRun } from "./remove-run.ts";
 import { isOver, listRuns } from "./run-services.ts";
 
-/** To its user a container of `docker run --rm` is gone when it has ended, and so it keeps no network. */
+/**
+ * Removes exited `docker run --rm` containers from a network: users consider them gone, so they must not block its
+ * removal.
+ */
 export async function freeNetwork(engines: Engines, { id, spec }: Network): Promise<void> {
   const names = [id, spec.annotations.name];
   for (const run of await listRuns(engines.swarm)) {

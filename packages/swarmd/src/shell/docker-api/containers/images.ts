@@ -1,4 +1,4 @@
-// Images of all nodes. What one node is told, all are: a task may go to any.
+// Image routes. Changes apply to all nodes, because a task can be scheduled on any of them.
 import type { Node } from "@swarmkit/proto/types";
 import { type Answer, answerEmpty, answerPlainJson } from "../http/answer.ts";
 import { ApiProblem, toProblem } from "../http/api-problem.ts";
@@ -33,7 +33,7 @@ export function imageRoutes(open: (call: ApiCall) => Engines): readonly Route[] 
   ];
 }
 
-/** An image that several nodes have is one. */
+/** Lists an image once, even if several nodes have it. */
 async function listImages(engines: Engines): Promise<readonly ListedImage[]> {
   const path = `/images/json?${engines.call.query}`;
   const { answers } = await engines.askAll<readonly ListedImage[]>(path);
@@ -66,7 +66,7 @@ async function inspect(engines: Engines, what: string): Promise<Answer> {
   return answerPlainJson(found.value);
 }
 
-/** On all nodes that have the image. */
+/** Tags the image on every node that has it. */
 async function tag(engines: Engines): Promise<Answer> {
   const { parameters, query } = engines.call;
   const path = `/images/${toPath(parameters["id"] ?? "")}/tag?${query}`;
@@ -76,7 +76,7 @@ async function tag(engines: Engines): Promise<Answer> {
   return answerEmpty(201);
 }
 
-/** What the nodes that have the image say of it; there is at least one. */
+/** Returns the responses of the nodes that have the image. Throws if no node has it. */
 async function findImage(
   engines: Engines,
   what: string,
@@ -88,7 +88,7 @@ async function findImage(
   return [found, ...others];
 }
 
-/** Slashes are a part of the name, and of the path. */
+/** Escapes an image name but keeps its slashes, which the route accepts. */
 function toPath(name: string): string {
   return name.split("/").map(encodeURIComponent).join("/");
 }
@@ -116,10 +116,11 @@ export async function askable(engines: Engines): Promise<readonly Node[]> {
   return (await engines.nodes()).filter(hasEngine);
 }
 
-/** On all nodes side by side. An answer has begun by then: what goes wrong is a line of it. */
+/** Pulls on all nodes in parallel. The response has already started, so errors are reported as lines in the stream. */
 async function pull(engines: Engines): Promise<Answer> {
   const nodes = await askable(engines);
-  if (nodes.length === 0) throw new ApiProblem(503, "no node has an engine that pulls images");
+  if (nodes.length === 0)
+    throw new ApiProblem(503, "cannot pull the image: no node has a Docker engine");
   return { status: 200, contentType: "application/json", body: pullEverywhere(engines, nodes) };
 }
 
@@ -139,7 +140,7 @@ async function* pullEverywhere(
       const lines = await engines.commandLines<PullLine>(node, "POST", path);
       const error = lines.find((line) => line.error !== undefined)?.error;
       if (error !== undefined) return toFailure(id, error);
-      return { id, status: lines.at(-1)?.status ?? "has the image" };
+      return { id, status: lines.at(-1)?.status ?? "Pull complete" };
     } catch (error) {
       return toFailure(id, toProblem(error).message);
     }

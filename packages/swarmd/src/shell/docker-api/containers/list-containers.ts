@@ -1,4 +1,4 @@
-// `docker ps` for the whole swarm. Of nodes whose engines cannot be asked the swarm itself knows the tasks.
+// `docker ps` for the whole swarm. For nodes whose engines are not accessible, it lists the tasks from the store.
 import type { Node, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import { hideDigests } from "../../../core/docker-api/content-digests.ts";
@@ -12,15 +12,15 @@ import { listRestingRuns } from "./resting-runs.ts";
 import { nameOf } from "./run-names.ts";
 import { containerOf, isOver, listRuns, type Run } from "./run-services.ts";
 
-/** On every container that a swarm has made. */
+/** Swarm sets this label on every container that it creates. */
 const serviceLabel = "com.docker.swarm.service.id";
 
-/** As engines have it, with more than is read here. */
+/** The fields of the engine's container summary that this module reads. */
 export interface ListedContainer {
   readonly Id: string;
-  /** With a slash before each. */
+  /** Each name starts with a slash. */
   readonly Names: readonly string[];
-  /** In seconds since 1970. */
+  /** Unix time in seconds. */
   readonly Created: number;
   readonly Labels?: Readonly<Record<string, string>>;
   readonly Ports?: readonly { readonly IP?: string }[];
@@ -47,7 +47,7 @@ export async function listContainers(engines: Engines): Promise<readonly ListedC
   const runOf = new Map(runs.map((run) => [run.service.id, run]));
   const named = listed.flatMap(({ container, node }) => {
     const run = runOf.get(container.Labels?.[serviceLabel] ?? "");
-    // What ran before it was started again is nothing that its user knows of.
+    // Hide the containers of earlier starts; to the user, a run is a single container.
     const isShown =
       run === undefined || (!isOver(run) && [undefined, container.Id].includes(containerOf(run)));
     return isShown ? [nameByNode(container, node, run)] : [];
@@ -59,7 +59,7 @@ export async function listContainers(engines: Engines): Promise<readonly ListedC
   return limit > 0 ? sorted.slice(0, limit) : sorted;
 }
 
-/** Engines know nothing of nodes. */
+/** Separates the `node` filter, which engines do not support, from the others. */
 function splitFilters({ isReadOnly, query }: ApiCall): {
   readonly filters: Filters;
   readonly others: string;
@@ -74,7 +74,7 @@ function splitFilters({ isReadOnly, query }: ApiCall): {
   return { filters, others: others.length === 0 ? "" : JSON.stringify(Object.fromEntries(others)) };
 }
 
-/** A port on all of a node's addresses is shown with the one by which the swarm knows it. */
+/** Prefixes the names with the node's hostname, and shows wildcard ports with the node's address. */
 function nameByNode(container: ListedContainer, node: Node, run: Run | undefined): ListedContainer {
   const names = run === undefined ? container.Names : [`/${nameOf(run.service)}`];
   return {

@@ -1,5 +1,5 @@
-// `docker volume prune` at one engine. Since version 1.42 of the API volumes with a name stay, unless all are to go: older
-// engines would remove them, and the data in them.
+// `docker volume prune` on one engine. Since API 1.42, named volumes are kept unless `all` is set. Older engines would
+// delete them with their data, so this module emulates the newer behavior.
 import type { Node } from "@swarmkit/proto/types";
 import { type Filters, readFilters } from "../../../core/docker-api/filters.ts";
 import { take } from "../http/api-problem.ts";
@@ -8,7 +8,7 @@ import type { Engines } from "./engines.ts";
 import type { PruneReport } from "./prune.ts";
 
 const namesStaySince = 42;
-/** Engines give such names themselves. */
+/** Matches the generated names of anonymous volumes. */
 const noName = /^[0-9a-f]{64}$/;
 
 interface UnusedVolume {

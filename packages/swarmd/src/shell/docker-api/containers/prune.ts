@@ -1,4 +1,4 @@
-// `docker system prune` and its parts, on all nodes.
+// `docker system prune` and the individual prune commands, on all nodes.
 import { readFilters } from "../../../core/docker-api/filters.ts";
 import { answerPlainJson } from "../http/answer.ts";
 import { take } from "../http/api-problem.ts";
@@ -10,7 +10,7 @@ import { pruneVolumes } from "./prune-volumes.ts";
 import { removeRun } from "./remove-run.ts";
 import { containerOf, hasEnded, listRuns } from "./run-services.ts";
 
-/** What engines have removed. Lists that are empty are null. */
+/** An engine's prune response. Empty lists are null. */
 export interface PruneReport {
   readonly ImagesDeleted?: readonly object[] | null;
   readonly VolumesDeleted?: readonly string[] | null;
@@ -50,7 +50,7 @@ export function pruneRoutes(open: (call: ApiCall) => Engines): readonly Route[] 
       },
     },
     {
-      // Nothing is built here; `docker system prune` asks all the same.
+      // There is no build cache, but `docker system prune` calls this endpoint.
       method: "POST",
       path: "/build/prune",
       answer: () => answerPlainJson({ CachesDeleted: null, SpaceReclaimed: 0 }),
@@ -58,7 +58,7 @@ export function pruneRoutes(open: (call: ApiCall) => Engines): readonly Route[] 
   ];
 }
 
-/** The containers of services are kept, and removed, by the swarm itself. */
+/** Prunes only `docker run` containers. The swarm removes the containers of services itself. */
 async function pruneRuns(engines: Engines): Promise<readonly string[]> {
   const filters = take(
     readFilters(engines.call.query.get("filters"), ["label", "label!", "until"]),

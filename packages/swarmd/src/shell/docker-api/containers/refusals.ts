@@ -1,16 +1,16 @@
-// What Docker's clients can ask of a single engine only, and what to do in its place.
+// Endpoints that only a single engine supports. Each error names the alternative.
 import { ApiProblem } from "../http/api-problem.ts";
 import type { Route } from "../http/route.ts";
 
-const images = "a swarm makes no images: build on an engine, and push to a registry";
+const images = "a swarm cannot build images; build on an engine and push to a registry";
 const archives =
-  "images go to a swarm by a registry: push them there, or ask the engine of each node";
+  "a swarm gets its images from a registry; push the image there, or use each node's engine directly";
 const login =
-  "a swarm logs in to no registry: log in at an engine; your client keeps the credentials for all of them";
+  "a swarm cannot log in to a registry; log in through an engine, and your client will use those credentials here too";
 const networks =
-  "a container of a swarm is in its service's networks: docker service update --network-add";
-const plugins = "plug-ins belong to single engines: ask the engine of the node";
-const sockets = "attach goes without WebSockets here";
+  "a swarm container uses its service's networks; use docker service update --network-add";
+const plugins = "plugins are managed per engine; connect to the node's engine directly";
+const sockets = "attach over WebSocket is not supported";
 
 const refusals: readonly (readonly [Route["method"], path: string, reason: string])[] = [
   ["POST", "/build", images],
@@ -22,7 +22,7 @@ const refusals: readonly (readonly [Route["method"], path: string, reason: strin
   ["POST", "/images/load", archives],
   ["POST", "/images/{id...}/push", archives],
   ["POST", "/auth", login],
-  ["GET", "/images/search", "a swarm searches no registry: ask an engine"],
+  ["GET", "/images/search", "a swarm cannot search registries; connect to an engine directly"],
   ["GET", "/containers/{id...}/attach/ws", sockets],
   ["POST", "/networks/{id}/connect", networks],
   ["POST", "/networks/{id}/disconnect", networks],

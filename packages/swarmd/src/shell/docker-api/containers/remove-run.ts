@@ -3,7 +3,9 @@ import type { Engines } from "./engines.ts";
 import type { ListedContainer } from "./list-containers.ts";
 import { awaitChange } from "./run-services.ts";
 
-/** Resolves when its containers are gone. `then` is done once nothing makes new ones. */
+/**
+ * Removes a run, and resolves when its containers are gone. `then` runs once the service can create no more containers.
+ */
 export async function removeRun(
   engines: Engines,
   serviceId: string,
@@ -16,17 +18,17 @@ export async function removeRun(
   await swarm.call("RemoveService", { serviceId });
   await then();
   await awaitChange(swarm, serviceId, async () => ((await list()).length === 0 ? true : undefined));
-  // The swarm has forgotten them by now; their nodes remove them.
+  // The tasks are no longer in the store, but the nodes may still be removing their containers.
   await Promise.all(containers.map((container) => awaitRemoval(engines, container)));
 }
 
 interface TaskContainer {
   readonly nodeId: string;
-  /** Empty when the task has none. */
+  /** Empty if the task has no container. */
   readonly id: string;
 }
 
-/** The swarm does not know the container of a task that is not healthy yet; its engine does. */
+/** Until a task is healthy, only the engine knows the ID of its container. */
 async function findContainer(
   engines: Engines,
   { id: taskId, nodeId, status }: Task,
@@ -43,7 +45,7 @@ async function findContainer(
     );
     return { nodeId, id: found?.Id ?? "" };
   } catch {
-    // Its node is away: that removes it when it is back.
+    // The node is unreachable. It removes the container when it reconnects.
     return { nodeId, id: "" };
   }
 }
@@ -53,6 +55,6 @@ async function awaitRemoval(engines: Engines, { id, nodeId }: TaskContainer): Pr
   try {
     await engines.awaitRemoval(await engines.node(nodeId), id);
   } catch {
-    // It is gone, or its node is away.
+    // The container is already gone, or its node is unreachable.
   }
 }

@@ -1,4 +1,4 @@
-// Containers of `docker run` that no engine has: not started yet, or taken away by `stop` until they are started again.
+// `docker run` containers that exist on no engine: not started yet, or scaled to zero by `stop`.
 import type { Service } from "@swarmkit/proto/types";
 import type { Filters } from "../../../core/docker-api/filters.ts";
 import { hasLabel, matches, matchesPart, matchesPrefix } from "../../../core/docker-api/filters.ts";
@@ -6,7 +6,7 @@ import type { ListedContainer } from "./list-containers.ts";
 import { nameOf } from "./run-names.ts";
 import type { Run } from "./run-services.ts";
 
-/** What can be told without an engine; with another filter none is listed. */
+/** The filters that can be evaluated without an engine. Any other filter excludes these containers. */
 const filterKeys = ["id", "name", "label", "status"];
 
 export function listRestingRuns(
@@ -29,7 +29,7 @@ function isWanted(run: Service, filters: Filters): boolean {
   );
 }
 
-/** One that was taken away had a task before. */
+/** A stopped run had one replica in its previous spec. */
 function stateOf({ previousSpec }: Service): "created" | "exited" {
   return previousSpec?.replicated?.replicas === 1 ? "exited" : "created";
 }
@@ -54,7 +54,7 @@ function describe(run: Service): ListedContainer & Readonly<Record<string, unkno
   };
 }
 
-/** The parts of `docker inspect` that a container has before an engine has it. */
+/** The part of the `docker inspect` output that is known before an engine creates the container. */
 export function inspectRestingRun(run: Service): object {
   const { spec } = run;
   const container = spec.task.container;
@@ -66,8 +66,17 @@ export function inspectRestingRun(run: Service): object {
     Path: path,
     Args: args,
     State: {
-      ...{ Status: stateOf(run), Running: false, Paused: false, Restarting: false, Dead: false },
-      ...{ OOMKilled: false, Pid: 0, ExitCode: 0, Error: "", StartedAt: never, FinishedAt: never },
+      Status: stateOf(run),
+      Running: false,
+      Paused: false,
+      Restarting: false,
+      Dead: false,
+      OOMKilled: false,
+      Pid: 0,
+      ExitCode: 0,
+      Error: "",
+      StartedAt: never,
+      FinishedAt: never,
     },
     Image: "",
     Name: `/${nameOf(run)}`,

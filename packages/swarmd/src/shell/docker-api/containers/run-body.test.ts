@@ -10,14 +10,14 @@ test("a command may be one word, and what is not read here stays as it is", () =
 });
 
 test.each([
-  ["{", "an object was expected"],
-  ["[]", "an object was expected"],
-  ["null", "an object was expected"],
-  ['{"Env":{"A":"1"}}', "Env is to be a list of texts"],
-  ['{"Cmd":[1]}', "Cmd is to be a list of texts"],
-  ['{"Tty":"yes"}', "Tty is to be true or false"],
-  ['{"HostConfig":{"Memory":"1g"}}', "Memory is to be a number"],
-  ['{"HostConfig":{"Sysctls":[]}}', "Sysctls is to be an object"],
+  ["{", "expected an object"],
+  ["[]", "expected an object"],
+  ["null", "expected an object"],
+  ['{"Env":{"A":"1"}}', "Env must be a list of strings"],
+  ['{"Cmd":[1]}', "Cmd must be a list of strings"],
+  ['{"Tty":"yes"}', "Tty must be true or false"],
+  ['{"HostConfig":{"Memory":"1g"}}', "Memory must be a number"],
+  ['{"HostConfig":{"Sysctls":[]}}', "Sysctls must be an object"],
 ])("of %s is said: %s", (text, message) => {
   expect(readRunBody(text)).toMatchObject({
     code: "invalid-argument",

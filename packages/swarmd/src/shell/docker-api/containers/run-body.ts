@@ -1,8 +1,8 @@
-// The body of `containers/create`, as clients of all ages send it.
+// Parses the body of `containers/create`, as sent by both old and new clients.
 import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { readPorts } from "./run-ports.ts";
 
-/** The parts of the body that are read here; all may be missing or null. */
+/** The fields that this API reads. Any of them may be missing or null. */
 export interface RunBody {
   readonly Image?: string;
   readonly Cmd?: readonly string[] | null;
@@ -62,25 +62,55 @@ export interface RunHostConfig {
 type Kind = "text" | "texts" | "flag" | "number" | "list" | "object";
 
 const bodyKinds: Readonly<Record<string, Kind>> = {
-  ...{ Image: "text", Hostname: "text", User: "text", WorkingDir: "text", StopSignal: "text" },
-  ...{ Cmd: "texts", Entrypoint: "texts", Env: "texts", StopTimeout: "number" },
-  ...{ Tty: "flag", OpenStdin: "flag", Labels: "object", Healthcheck: "object" },
-  ...{ HostConfig: "object", NetworkingConfig: "object" },
+  Image: "text",
+  Hostname: "text",
+  User: "text",
+  WorkingDir: "text",
+  StopSignal: "text",
+  Cmd: "texts",
+  Entrypoint: "texts",
+  Env: "texts",
+  StopTimeout: "number",
+  Tty: "flag",
+  OpenStdin: "flag",
+  Labels: "object",
+  Healthcheck: "object",
+  HostConfig: "object",
+  NetworkingConfig: "object",
 };
 
 const hostKinds: Readonly<Record<string, Kind>> = {
-  ...{ Binds: "texts", CapAdd: "texts", CapDrop: "texts", Dns: "texts", DnsOptions: "texts" },
-  ...{ DnsSearch: "texts", ExtraHosts: "texts", GroupAdd: "texts", SecurityOpt: "texts" },
-  ...{ Mounts: "list", Ulimits: "list", NetworkMode: "text", AutoRemove: "flag", Init: "flag" },
-  ...{ ReadonlyRootfs: "flag", Tmpfs: "object", PortBindings: "object", Sysctls: "object" },
-  ...{ RestartPolicy: "object", LogConfig: "object", OomScoreAdj: "number", NanoCpus: "number" },
-  ...{ Memory: "number", MemoryReservation: "number", PidsLimit: "number" },
+  Binds: "texts",
+  CapAdd: "texts",
+  CapDrop: "texts",
+  Dns: "texts",
+  DnsOptions: "texts",
+  DnsSearch: "texts",
+  ExtraHosts: "texts",
+  GroupAdd: "texts",
+  SecurityOpt: "texts",
+  Mounts: "list",
+  Ulimits: "list",
+  NetworkMode: "text",
+  AutoRemove: "flag",
+  Init: "flag",
+  ReadonlyRootfs: "flag",
+  Tmpfs: "object",
+  PortBindings: "object",
+  Sysctls: "object",
+  RestartPolicy: "object",
+  LogConfig: "object",
+  OomScoreAdj: "number",
+  NanoCpus: "number",
+  Memory: "number",
+  MemoryReservation: "number",
+  PidsLimit: "number",
 };
 
 export function readRunBody(text: string): Outcome<RunBody> {
   const body = parse(text);
-  if (!isObject(body)) return refuse("invalid-argument", "invalid JSON: an object was expected");
-  // Older clients send a command as one word.
+  if (!isObject(body)) return refuse("invalid-argument", "invalid JSON: expected an object");
+  // Older clients send the command as a string.
   const words = Object.fromEntries(
     ["Cmd", "Entrypoint"].flatMap((name) => {
       const value = body[name];
@@ -110,12 +140,12 @@ function findWrong(
     const value = fields[name];
     return value !== undefined && value !== null && !isKind(value, kind);
   });
-  return wrong && `${wrong[0]} is to be ${names[wrong[1]]}`;
+  return wrong && `${wrong[0]} must be ${names[wrong[1]]}`;
 }
 
 const names: Readonly<Record<Kind, string>> = {
-  text: "a text",
-  texts: "a list of texts",
+  text: "a string",
+  texts: "a list of strings",
   flag: "true or false",
   number: "a number",
   list: "a list",

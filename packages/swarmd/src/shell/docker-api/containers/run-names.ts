@@ -1,4 +1,4 @@
-// What containers of `docker run` are called. Services keep their names; a label has the one that is shown.
+// Renaming of `docker run` containers. A service cannot be renamed, so a label holds the container's name.
 import type { Service } from "@swarmkit/proto/types";
 import { runLabel, runNameOf } from "../../../core/model/run-labels.ts";
 import { type Answer, answerEmpty } from "../http/answer.ts";
@@ -14,7 +14,8 @@ export function nameOf({ spec }: Service): string {
 export async function rename(engines: Engines): Promise<Answer> {
   const { call, swarm } = engines;
   const run = await findRun(swarm, call.parameters["id"] ?? "");
-  if (run === undefined) throw new ApiProblem(501, "a container of a service keeps its name");
+  if (run === undefined)
+    throw new ApiProblem(501, "a container that belongs to a service cannot be renamed");
   const name = (call.query.get("name") ?? "").replace(/^\/?([^/]+\/)?/, "");
   if (name === "") throw new ApiProblem(400, "Neither old nor new names may be empty");
   await claimName(engines, name);
@@ -28,7 +29,7 @@ export async function rename(engines: Engines): Promise<Answer> {
   return answerEmpty(204);
 }
 
-/** Throws when another container has the name. */
+/** Throws if another container already has the name. */
 export async function claimName(engines: Engines, name: string): Promise<void> {
   const runs = await listRuns(engines.swarm);
   const holder = runs.find(({ service }) => nameOf(service) === name);

@@ -1,4 +1,4 @@
-// The ports of `docker run -p`: of the node that the container is on, as with any engine.
+// Converts `docker run -p` to host-mode ports, which are published on the container's node only.
 import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
 
 type Bindings = Readonly<
@@ -14,11 +14,17 @@ export function readPorts(bindings: Bindings | null | undefined): Outcome<readon
     for (const { HostIp: address = "", HostPort: published = "" } of places ?? []) {
       if (!everywhere.has(address)) {
         const why =
-          "nobody knows which node it will be on, and all addresses would be more than you want";
-        return refuse("invalid-argument", `port ${published} on ${address} alone: ${why}`);
+          "the container can be scheduled on any node, and publishing on all addresses would expose more than you asked for";
+        return refuse(
+          "invalid-argument",
+          `cannot publish port ${published} on ${address} only: ${why}`,
+        );
       }
       if (published.includes("-")) {
-        return refuse("invalid-argument", `port ${published}: name one port, or none for any`);
+        return refuse(
+          "invalid-argument",
+          `port ${published}: port ranges are not supported; specify one port, or none for a random port`,
+        );
       }
       ports.push({
         Protocol: protocol,

@@ -1,5 +1,5 @@
-// `docker run`: a service of one task, which is made here and begins with `start`. All else that is asked of it goes to the
-// engine that has its container.
+// `docker run` as a single-task service: `create` stores it with zero replicas, and `start` scales it to one. Other
+// requests are proxied to the engine that has the container.
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { parseJson, readServiceSpec } from "@swarmkit/spec/docker";
 import { newestVersion } from "../../../core/docker-api/versions.ts";
@@ -48,7 +48,7 @@ async function create(engines: Engines): Promise<Answer> {
   return answerPlainJson({ Id: service?.id ?? "", Warnings: warnings }, 201);
 }
 
-/** A container that ran before goes where it was: its volumes are there. */
+/** A container that has run before is pinned to its previous node, where its volumes are. */
 async function start(engines: Engines): Promise<Answer> {
   const { call, swarm } = engines;
   const word = call.parameters["id"] ?? "";
@@ -76,13 +76,16 @@ function stayWith({ nodeId }: Task, task: ServiceSpec["task"]): ServiceSpec["tas
     ...task,
     forceUpdate: task.forceUpdate + 1,
     placement: {
-      ...{ maxReplicas: 0, platforms: [], preferences: [], ...placement },
+      maxReplicas: 0,
+      platforms: [],
+      preferences: [],
+      ...placement,
       constraints: nodeId === "" ? constraints : [...others, `node.id==${nodeId}`],
     },
   };
 }
 
-/** Answers when the swarm knows of the end, too: what follows may count on it. */
+/** Responds only after the task's status shows the exit, so that the client's next request sees it. */
 async function end(engines: Engines, what: "stop" | "kill"): Promise<Answer> {
   const { call, swarm } = engines;
   const run = await findRun(swarm, call.parameters["id"] ?? "");
@@ -93,7 +96,7 @@ async function end(engines: Engines, what: "stop" | "kill"): Promise<Answer> {
     const answer = await passOn(engines, what);
     if (answer.status >= 400) return answer;
   } else {
-    // It would come back at once.
+    // The restart policy would replace the container immediately, so scale the service to zero.
     await update(swarm, run, (spec) => ({ ...spec, replicated: { replicas: 0 } }));
     await hurry(engines, last, `${what}?${call.query}`);
   }
@@ -101,14 +104,16 @@ async function end(engines: Engines, what: "stop" | "kill"): Promise<Answer> {
   return answerEmpty(204);
 }
 
-/** Other signals than this one are for the program: it may go on. */
+/** Only SIGKILL stops the run. Other signals go to the process, which may keep running. */
 async function kill(engines: Engines): Promise<Answer> {
   const signal = engines.call.query.get("signal") ?? "";
   const isEnd = /^((sig)?kill|9|)$/i.test(signal);
   return isEnd ? await end(engines, "kill") : await passOn(engines, "kill");
 }
 
-/** By its engine alone it would run beside the one that takes its place. */
+/**
+ * Restarts through the service. An engine-level restart would leave the container running beside its replacement task.
+ */
 async function restart(engines: Engines): Promise<Answer> {
   const { call, swarm } = engines;
   const run = await findRun(swarm, call.parameters["id"] ?? "");
@@ -139,7 +144,7 @@ async function remove(engines: Engines): Promise<Answer> {
   return answerEmpty(204);
 }
 
-/** Its node ends the task by itself, in the time that the task has for it; the caller may want it sooner. */
+/** Stops the container directly, because the client may not want to wait for the task's stop grace period. */
 async function hurry(engines: Engines, task: Task, how: string): Promise<void> {
   try {
     const containerId = await containerIdOf(engines, task);
@@ -147,7 +152,7 @@ async function hurry(engines: Engines, task: Task, how: string): Promise<void> {
     const node = await engines.node(task.nodeId);
     await engines.command(node, "POST", `/containers/${containerId}/${how}`);
   } catch {
-    // It has ended by now, or its node cannot be reached: the task ends all the same.
+    // The container has already exited, or its node is unreachable. The task shuts down in either case.
   }
 }
 

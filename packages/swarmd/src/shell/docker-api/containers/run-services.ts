@@ -1,4 +1,4 @@
-// The services that `docker run` has made, and how their tasks fare.
+// Queries for the services that `docker run` creates, and for their tasks.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { fromTimestamp } from "../../../core/lib/time.ts";
@@ -12,7 +12,7 @@ export function hasEnded({ status }: Task): boolean {
 
 export interface Run {
   readonly service: Service;
-  /** The newest first. */
+  /** Newest first. */
   readonly tasks: readonly Task[];
 }
 
@@ -27,17 +27,19 @@ export async function listRuns(swarm: SwarmClient): Promise<readonly Run[]> {
   return runs.map((service) => ({ service, tasks: newestFirst(tasksOf.get(service.id) ?? []) }));
 }
 
-/** With `--rm` it is gone for its user; the swarm keeps it until its output has been read. */
+/**
+ * Whether a `--rm` run has exited. The user considers it removed, but the service stays until its output has been read.
+ */
 export function isOver({ service, tasks }: Run): boolean {
   return goesWithItsTask(service.spec) && tasks.length > 0 && tasks.every(hasEnded);
 }
 
-/** Of all that a run has had, one container is the one that users mean. */
+/** Returns the ID of the run's most recent container. */
 export function containerOf({ tasks }: Run): string | undefined {
   return tasks.map(({ status }) => status.container?.containerId ?? "").find((id) => id !== "");
 }
 
-/** By its name, also as `NODE/NAME`, the id that `docker run` printed, or one of its containers'; the beginning is enough. */
+/** Finds a run by name, `NODE/NAME`, service ID or container ID. An ID prefix is enough. */
 export async function findRun(swarm: SwarmClient, word: string): Promise<Service | undefined> {
   const name = word.replace(/^\/?([^/]+\/)?/, "");
   for (const filters of [{ labels: { [runLabel]: name } }, { idPrefixes: [name] }]) {
@@ -63,7 +65,7 @@ function newestFirst(tasks: readonly Task[]): readonly Task[] {
   return [...tasks].sort((left, right) => ageOf(right) - ageOf(left));
 }
 
-/** Resolves when no task of the service runs any more. */
+/** Resolves when the service's newest task has terminated. */
 export async function awaitEnded(swarm: SwarmClient, serviceId: string): Promise<void> {
   await awaitChange(swarm, serviceId, async () => {
     const task = await newestTask(swarm, serviceId);
@@ -71,7 +73,7 @@ export async function awaitEnded(swarm: SwarmClient, serviceId: string): Promise
   });
 }
 
-/** The first answer of `look` that is not undefined: asked now, and whenever something changes about the service. */
+/** Calls `look` now and after each change to the service or its tasks, and returns its first defined result. */
 export async function awaitChange<T>(
   swarm: SwarmClient,
   serviceId: string,
@@ -81,13 +83,13 @@ export async function awaitChange<T>(
     { kind: "task", action: anyAction, filters: [{ serviceId }] },
     { kind: "service", action: anyAction, filters: [{ id: serviceId }] },
   ];
-  // The first message comes before anything has changed.
+  // The watch sends its first message immediately, before any change.
   for await (const _ of swarm.watch({ entries })) {
     const found = await look();
     if (found !== undefined) return found;
   }
-  throw new ApiProblem(503, "this manager stops: ask again");
+  throw new ApiProblem(503, "this manager is shutting down; retry the request");
 }
 
-/** To be created, changed or removed, as bits. */
+/** Bit mask of the create, update and remove actions. */
 const anyAction = 7 as never;

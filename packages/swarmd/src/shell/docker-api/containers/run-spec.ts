@@ -1,4 +1,4 @@
-// `docker run` as a service: the body of `containers/create` in the JSON that services are made of.
+// Converts the body of `containers/create` to a service spec in Docker's JSON format.
 import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
 import { autoRemoveLabel, runLabel } from "../../../core/model/run-labels.ts";
 import type { RunBody, RunHostConfig } from "./run-body.ts";
@@ -10,7 +10,7 @@ export interface RunPlace {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** What services cannot have; another value than these would be lost. */
+/** Options that services do not support, with the values that are safe to ignore. */
 const impossible: readonly (readonly [
   field: string,
   flag: string,
@@ -44,7 +44,7 @@ const impossible: readonly (readonly [
   ["OomKillDisable", "--oom-kill-disable", [false]],
 ];
 
-/** The service does not run before it is started: it has no task yet. */
+/** Returns a service with zero replicas, so that nothing runs until `start`. */
 export function toRunService(name: string, body: RunBody, place: RunPlace): Outcome<object> {
   const host = body.HostConfig ?? {};
   const refusal = findImpossible(host);
@@ -84,8 +84,8 @@ function findImpossible(host: object): string | undefined {
     const value: unknown = Reflect.get(host, field);
     const isEmpty = value == null || (typeof value === "object" && Object.keys(value).length === 0);
     if (isEmpty || harmless.includes(value)) continue;
-    const remedy = "run the container on a node's own engine for it";
-    return `${flag} is nothing that a container of the swarm can have: ${remedy}`;
+    const remedy = "run the container directly on a node's engine";
+    return `${flag} is not supported for swarm containers; ${remedy}`;
   }
   return undefined;
 }
@@ -121,7 +121,7 @@ function toContainer(body: RunBody, host: RunHostConfig): object {
   };
 }
 
-/** `SOURCE:TARGET:OPTIONS`; a source that is no path is a volume's name. */
+/** Parses `SOURCE:TARGET:OPTIONS`. A source that is not an absolute path is a volume name. */
 function toBind(text: string): object {
   const [source = "", target = "", options = ""] = text.split(":");
   const words = options.split(",").filter((word) => word !== "");
@@ -132,7 +132,7 @@ function toBind(text: string): object {
     Source: source,
     Target: target,
     ReadOnly: words.includes("ro"),
-    // As engines do for this form, a folder that is missing is made.
+    // Like the engine, create a missing source directory for this syntax.
     ...(isPath ? { BindOptions: { CreateMountpoint: true, Propagation: propagation ?? "" } } : {}),
     ...(!isPath && words.includes("nocopy") ? { VolumeOptions: { NoCopy: true } } : {}),
   };
@@ -148,7 +148,7 @@ function toMemory(folders: RunHostConfig["Tmpfs"]): readonly object[] {
   }));
 }
 
-/** `NAME:ADDRESS`, where addresses may have colons; /etc/hosts has them the other way round. */
+/** Converts `NAME:ADDRESS` to the order of /etc/hosts. The address may contain colons. */
 function toHostsLine(text: string): string {
   const at = text.search(/[:=]/);
   return `${text.slice(at + 1)} ${text.slice(0, at)}`;
@@ -178,7 +178,7 @@ function toNetworks(
   { NetworkMode: mode = "" }: RunHostConfig,
 ): Outcome<readonly object[]> {
   if (mode === "none" || mode.startsWith("container:")) {
-    return refuse("invalid-argument", `--network ${mode}: containers of the swarm have a network`);
+    return refuse("invalid-argument", `--network ${mode} is not supported for swarm containers`);
   }
   const endpoints = Object.entries(body.NetworkingConfig?.EndpointsConfig ?? {});
   const named = new Map(endpoints.map(([name, endpoint]) => [name, endpoint?.Aliases ?? []]));
@@ -202,13 +202,13 @@ function toPrivileges(options: readonly string[]): Outcome<object> {
     else
       return refuse(
         "invalid-argument",
-        `--security-opt ${key}: containers of the swarm have no such`,
+        `--security-opt ${key} is not supported for swarm containers`,
       );
   }
   return succeed(privileges);
 }
 
-/** Rules come as JSON, and travel as bytes. */
+/** The profile arrives as JSON text, and the spec stores it as bytes. */
 function toSeccomp(value: string): object {
   if (value === "unconfined") return { Mode: "unconfined" };
   return { Mode: "custom", Profile: Buffer.from(value).toString("base64") };

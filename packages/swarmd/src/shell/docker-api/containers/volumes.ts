@@ -1,4 +1,4 @@
-// Volumes: those of the cluster, by their names, and those of single nodes as `NODE/NAME`.
+// Volume routes: cluster volumes by name, and local volumes as `NODE/NAME`.
 import type { Node } from "@swarmkit/proto/types";
 import { parseJson, readVolumeSpec, toDockerVolume } from "@swarmkit/spec/docker";
 import { writeJson } from "@swarmkit/spec/template";
@@ -12,7 +12,7 @@ import { type Engines, hostOf } from "./engines.ts";
 import { withoutOptions } from "./for-readers.ts";
 import { askable } from "./images.ts";
 
-/** The version that has brought the cluster's volumes. */
+/** The API version that introduced cluster volumes. */
 const clusterSince = 42;
 
 interface LocalVolume {
@@ -60,7 +60,7 @@ function nameByNode(volume: LocalVolume, node: Node): LocalVolume {
   return { ...volume, Name: `${hostOf(node)}/${volume.Name}` };
 }
 
-/** One that is not the cluster's is made on each node: a task that wants it may go to any. */
+/** A local volume is created on every node, because a task that mounts it can be scheduled on any of them. */
 async function createVolume(engines: Engines): Promise<Answer> {
   const { call, swarm } = engines;
   const text = await readJsonText(call);
@@ -112,7 +112,7 @@ async function splitName(
   return { node: await findObject(swarm, "node", host), volume };
 }
 
-/** By its bare name it goes from all nodes that have it. */
+/** Without a node prefix, removes the volume from every node that has it. */
 async function removeVolume(engines: Engines): Promise<Answer> {
   const { call, swarm } = engines;
   const name = call.parameters["id"] ?? "";

@@ -5,9 +5,9 @@ export interface Answer {
   readonly status: number;
   readonly contentType?: string;
   readonly headers?: Readonly<Record<string, string>>;
-  /** What comes in parts is sent as it comes, and the headers before the first. */
+  /** An iterable is streamed, and the headers are flushed before its first chunk. */
   readonly body?: string | AsyncIterable<string | Uint8Array>;
-  /** It comes in parts only since it is long. */
+  /** The body is a finite list that is streamed only because of its size. */
   readonly isList?: true;
 }
 
@@ -17,7 +17,7 @@ export function answerJson(value: TemplateValue, status = 200): Answer {
   return { status, contentType: json, body: `${writeJson(value)}\n` };
 }
 
-/** What is JSON already. */
+/** Responds with a plain JavaScript value as JSON. */
 export function answerPlainJson(value: unknown, status = 200): Answer {
   return { status, contentType: json, body: `${JSON.stringify(value)}\n` };
 }
@@ -26,10 +26,10 @@ export function answerEmpty(status = 200): Answer {
   return { status };
 }
 
-/** Objects that are written in one go: a few milliseconds. */
+/** Number of objects serialized per event loop turn, which takes a few milliseconds. */
 const sliceObjectsMax = 100;
 
-/** A list that may be long: heartbeats and Raft do not wait for it. */
+/** Serializes a list in slices, so that a long one does not delay heartbeats or Raft. */
 export function answerList<Item>(
   items: readonly Item[],
   convert: (item: Item) => TemplateValue,

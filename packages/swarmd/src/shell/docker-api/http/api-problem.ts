@@ -1,4 +1,4 @@
-// Why a request to the Docker API fails. Clients match statuses and texts.
+// Errors of the Docker API. Clients match on their status codes and messages.
 import type { ApiCode, Outcome } from "../../../core/lib/outcome.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 
@@ -12,7 +12,7 @@ export class ApiProblem extends Error {
   }
 }
 
-/** The status of each refusal, and what Go's libraries call it. */
+/** The HTTP status and the gRPC code name for each error code. */
 const statuses: Readonly<Record<ApiCode, readonly [status: number, name: string]>> = {
   "invalid-argument": [400, "InvalidArgument"],
   "failed-precondition": [400, "FailedPrecondition"],
@@ -28,21 +28,21 @@ const statuses: Readonly<Record<ApiCode, readonly [status: number, name: string]
   unknown: [500, "Unknown"],
 };
 
-/** What is thrown on the way to an answer, as the client is to see it. */
+/** Converts any thrown value to the error that the client receives. */
 export function toProblem(error: unknown): ApiProblem {
   if (error instanceof ApiProblem) return error;
   if (!(error instanceof RefusalError)) {
     const text = error instanceof Error ? error.message : String(error);
     return new ApiProblem(500, text, { cause: error });
   }
-  // Docker's engines pass the managers' refusals on with this before them.
+  // Docker Engine adds this prefix to errors from the manager.
   const [status, name] = statuses[error.code];
   return new ApiProblem(status, `rpc error: code = ${name} desc = ${error.message}`, {
     cause: error,
   });
 }
 
-/** The value of what this manager has found out by itself; throws a refusal in its own words. */
+/** Unwraps a local outcome. On failure, throws its message without the gRPC prefix. */
 export function take<T>(outcome: Outcome<T>): T {
   if (outcome.ok) return outcome.value;
   throw new ApiProblem(statuses[outcome.code][0], outcome.message);

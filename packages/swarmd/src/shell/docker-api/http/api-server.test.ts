@@ -179,14 +179,14 @@ describe("a body", () => {
   test("that is too large is refused, and the sender gets to read it", async () => {
     const answer = await typed({ method: "POST", path, body: "x".repeat(3_000_000) });
     expect(answer.status).toBe(413);
-    expect(messageOf(answer)).toBe("the request's body has more than 1000 bytes");
+    expect(messageOf(answer)).toBe("the request body exceeds 1000 bytes");
     expect(done).toEqual([]);
   });
 
   test("that does not come is not waited for", async () => {
     const answer = await talk(`${headOf("POST", path)}Content-Length: 10\r\n\r\n{`, "hasty");
     expect(answer).toMatch(/^HTTP\/1\.1 408 /);
-    expect(answer).toContain("the request's body has not come within 0.1 s");
+    expect(answer).toContain("timed out after 0.1 s waiting for the request body");
     expect(done).toEqual([]);
   });
 
@@ -292,7 +292,7 @@ test("a socket for reading takes no other requests", async () => {
   const path = socketPath("readonly");
   const answer = await ask(path, { method: "POST", path: "/things/create", body: {} });
   expect(answer.status).toBe(403);
-  expect(messageOf(answer)).toBe("POST /things/create: this socket is for reading");
+  expect(messageOf(answer)).toBe("POST /things/create: this socket is read-only");
   expect((await ask(path, { path: "/_ping" })).status).toBe(200);
   expect(done).toEqual([]);
   reading.close();

@@ -1,4 +1,4 @@
-// HTTP as Docker's engines speak it: versions in paths, headers that clients read, errors as JSON.
+// An HTTP server with the Engine API's conventions: versioned paths, Docker's response headers and JSON errors.
 import {
   createServer,
   type IncomingMessage,
@@ -23,12 +23,12 @@ import { type ApiCall, type FoundRoute, type Route, Router } from "./route.ts";
 import { readOn, sendUpgraded } from "./upgrade.ts";
 
 export interface ApiServerLimits {
-  /** At once: open streams of events and logs have one each. */
+  /** Maximum concurrent connections. Each open event or log stream uses one. */
   readonly connectionsMax: number;
   readonly headersMsMax: Millis;
-  /** Of JSON; the usual ones if undefined. */
+  /** Limits for JSON bodies; undefined selects the defaults. */
   readonly body?: BodyLimits | undefined;
-  /** For the rest of a body that was refused, so that whoever sends it gets to read why. */
+  /** How long to drain the body of a rejected request, so that the client can read the error. */
   readonly restMsMax: Millis;
 }
 
@@ -37,18 +37,18 @@ const usualLimits: ApiServerLimits = {
   headersMsMax: 10_000,
   restMsMax: 2000,
 };
-/** Methods for those who only look. */
+/** Methods that read-only clients may use. */
 const harmless: ReadonlySet<string> = new Set(["GET", "HEAD", "OPTIONS"]);
 const headerBytesMax = 64 * 1024;
 const idleMsMax: Millis = 60_000;
 
 export interface ApiServerOptions {
   readonly routes: readonly Route[];
-  /** Certificates of a listener on TCP. */
+  /** TLS certificates, for a TCP listener. */
   readonly tls?: SecureContextOptions | undefined;
-  /** Takes nothing but GET and HEAD. */
+  /** Rejects all methods that can change state. */
   readonly isReadOnly: boolean;
-  /** Who else has a say in each request. */
+  /** Plugins that must approve each request. */
   readonly authorization?: AuthorizationPlugins | undefined;
   /** Requests wait for this, so that a manager that is still starting does not answer like a worker. */
   readonly ready?: Promise<void> | undefined;
@@ -56,13 +56,13 @@ export interface ApiServerOptions {
   readonly limits?: Partial<ApiServerLimits> | undefined;
 }
 
-/** A request, and where its answer goes. */
+/** A request with its response object. */
 interface Received extends Pick<ApiCall, "request" | "signal" | "upgrade"> {
   readonly response: ServerResponse;
 }
 
 export class ApiServer {
-  /** To listen with. */
+  /** The underlying server; the caller calls `listen` on it. */
   readonly server: Server;
   readonly #router: Router;
   readonly #options: ApiServerOptions;
@@ -90,7 +90,7 @@ export class ApiServer {
     this.server.maxConnections = connectionsMax;
     this.server.headersTimeout = headersMsMax;
     this.server.keepAliveTimeout = idleMsMax;
-    // Bodies have a limit of their own, and streams have none.
+    // Bodies have their own timeout, and streams must not time out.
     this.server.requestTimeout = 0;
     this.server.on("connection", (socket) => {
       this.#connectionCount += 1;
@@ -110,7 +110,7 @@ export class ApiServer {
     this.server.closeAllConnections();
   }
 
-  /** Commands in containers, and their terminals: after the headers the connection is a pair of streams. */
+  /** Handles exec and attach, where the connection becomes a bidirectional stream after the headers. */
   async #upgrade(request: IncomingMessage, socket: Socket, head: Buffer): Promise<void> {
     const left = new AbortController();
     socket.once("close", () => left.abort());
@@ -153,7 +153,7 @@ export class ApiServer {
       await this.#end(request, response, body);
       return;
     }
-    // Whoever waits for events or output goes on only when the answer has begun.
+    // Clients that follow events or logs block until they receive the headers.
     response.flushHeaders();
     await pipeline(body, response);
   }
@@ -166,7 +166,10 @@ export class ApiServer {
     if (url === null || found === undefined) throw new ApiProblem(404, "page not found");
     const { parameters, route } = found;
     if (caller.upgrade !== undefined && route.isUpgradable !== true) {
-      throw new ApiProblem(400, `${route.method} ${route.path} takes no upgrade of the connection`);
+      throw new ApiProblem(
+        400,
+        `${route.method} ${route.path} does not support a connection upgrade`,
+      );
     }
     const judged = await this.#judge(request, caller);
     const platform = process.platform === "win32" ? "windows" : "linux";
@@ -178,7 +181,7 @@ export class ApiServer {
     response.setHeader("Docker-Experimental", "false");
     const { isReadOnly } = this.#options;
     if (isReadOnly && !harmless.has(route.method)) {
-      throw new ApiProblem(403, `${route.method} ${route.path}: this socket is for reading`);
+      throw new ApiProblem(403, `${route.method} ${route.path}: this socket is read-only`);
     }
     const { body: bodyLimits } = this.#limits;
     const received = { request, bodyLimits, ...caller, ...judged.body };
@@ -188,7 +191,10 @@ export class ApiServer {
     );
   }
 
-  /** Has plugins judge the request, which they get to see whole, and later the answer. */
+  /**
+   * Sends the complete request to the authorization plugins, and returns a function that does the same for the
+   * response.
+   */
   async #judge(
     request: IncomingMessage,
     { upgrade }: Pick<ApiCall, "upgrade">,
@@ -212,20 +218,23 @@ export class ApiServer {
 
   async #fail(request: IncomingMessage, response: ServerResponse, error: unknown): Promise<void> {
     const problem = toProblem(error);
-    // Whoever is in the middle of an answer can be told only by its end.
+    // Once the response has started, closing the connection is the only way to signal an error.
     if (response.headersSent || response.destroyed) {
       response.destroy();
       return;
     }
     if (problem.status === 500 && problem.cause instanceof Error) {
-      this.#options.log.debug("a request to the Docker API failed", { reason: problem.message });
+      this.#options.log.debug("Docker API request failed", { reason: problem.message });
     }
     const body = `${JSON.stringify({ message: problem.message })}\n`;
     response.writeHead(problem.status, { "content-type": "application/json", ...lengthOf(body) });
     await this.#end(request, response, body);
   }
 
-  /** Whoever still sends a body that nobody reads gets to read the answer: the connection stays for a while. */
+  /**
+   * Ends the response. If the client is still sending its body, drains it for a while so that the client can read the
+   * response.
+   */
   async #end(request: IncomingMessage, response: ServerResponse, body: string): Promise<void> {
     if (request.complete || response.destroyed) {
       response.end(body);
@@ -237,7 +246,7 @@ export class ApiServer {
   }
 }
 
-/** Lists as one text, so that they can be judged. */
+/** Buffers a streamed list, so that authorization plugins can inspect it. */
 async function collect(answer: Answer): Promise<Answer> {
   const { body, isList, ...rest } = answer;
   if (typeof body !== "object" || isList !== true) return answer;
@@ -246,7 +255,7 @@ async function collect(answer: Answer): Promise<Answer> {
   return { ...rest, body: parts.join("") };
 }
 
-/** Whether the rest of a request's body has come in time. */
+/** Discards the rest of the request body. Resolves to false on timeout. */
 function skipRest(request: IncomingMessage, msMax: Millis): Promise<boolean> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => resolve(false), msMax);
@@ -262,7 +271,9 @@ function lengthOf(body: string): { readonly "content-length": number } {
   return { "content-length": Buffer.byteLength(body) };
 }
 
-/** Not 404, which clients take for an object that does not exist. */
+/**
+ * Rejects a route that is newer than the request's API version with 400; clients would read 404 as a missing object.
+ */
 function checkAge({ route }: FoundRoute, version: number): void {
   const { method, path, since = 0 } = route;
   if (version >= since) return;

@@ -32,15 +32,21 @@ afterEach(() => {
 test("a plugin sees requests and answers, but no credentials", async () => {
   const headers = { "x-registry-auth": "hush", "x-own": "seen" };
   const { status } = await world.ask({
-    ...{ method: "POST", path: "/v1.41/secrets/create", body: secret, headers },
+    method: "POST",
+    path: "/v1.41/secrets/create",
+    body: secret,
+    headers,
   });
   expect(status).toBe(201);
   const [asked, told] = plugin.calls as { path: string; request: Record<string, string> }[];
   expect(asked).toMatchObject({
     path: "/AuthZPlugin.AuthZReq",
     request: {
-      ...{ User: "", UserAuthNMethod: "", RequestMethod: "POST" },
-      ...{ RequestUri: "/v1.41/secrets/create", RequestHeaders: { "x-own": "seen" } },
+      User: "",
+      UserAuthNMethod: "",
+      RequestMethod: "POST",
+      RequestUri: "/v1.41/secrets/create",
+      RequestHeaders: { "x-own": "seen" },
     },
   });
   expect(JSON.stringify(plugin.calls)).not.toContain('"hush"');

@@ -1,4 +1,4 @@
-// Docker's authorization plugins: each is asked about every request, and about its answer, and all have to agree.
+// Docker authorization plugins. Every plugin must approve each request and each response.
 import { Agent, type IncomingMessage } from "node:http";
 import { TLSSocket } from "node:tls";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -8,15 +8,17 @@ import { type PluginFinder, pluginHeaders } from "../../plugins/plugin-finder.ts
 import type { Answer } from "./answer.ts";
 import { ApiProblem } from "./api-problem.ts";
 
-/** What plugins that judge requests say of themselves. */
+/** The capability that authorization plugins advertise. */
 const judge = "authz";
 const answerMsMax: Millis = 10_000;
 const answerBytesMax = 64 * 1024;
-/** Questions to plugins at a time; more wait. */
+/** Maximum concurrent plugin requests; further ones are queued. */
 const questionsMax = 64;
-/** Plugins may write down what they see. */
+/** Credentials are withheld, because plugins may log what they receive. */
 const hiddenHeaders: ReadonlySet<string> = new Set([
-  ...["authorization", "x-registry-auth", "x-registry-config"],
+  "authorization",
+  "x-registry-auth",
+  "x-registry-config",
 ]);
 
 interface Verdict {
@@ -25,7 +27,7 @@ interface Verdict {
   readonly Err?: string;
 }
 
-/** By the plugins' own names; bytes are in base64. */
+/** A plugin request, with the protocol's field names. Bytes are base64-encoded. */
 type Question = Readonly<Record<string, unknown>>;
 
 export class AuthorizationPlugins {
@@ -38,14 +40,14 @@ export class AuthorizationPlugins {
     this.#finder = finder;
   }
 
-  /** Throws an `ApiProblem` when one says no, or cannot be asked. `text` is the body, if it is JSON. */
+  /** Throws an `ApiProblem` if a plugin denies the request or is unreachable. `text` is the body, if it is JSON. */
   async checkRequest(request: IncomingMessage, text: string | undefined): Promise<Question> {
     const question = describe(request, text);
     for (const name of this.#names) await this.#ask(name, "AuthZReq", question);
     return question;
   }
 
-  /** The same for what the caller is to see. */
+  /** Like `checkRequest`, for the response. */
   async checkAnswer(
     question: Question,
     { body, contentType, headers, status }: Answer,
@@ -114,7 +116,7 @@ function describe(
   };
 }
 
-/** By the name in the certificate; on a unix socket nobody knows who it is. */
+/** Identifies the client by its certificate's common name. Clients of a Unix socket are anonymous. */
 function describeCaller(socket: IncomingMessage["socket"]): Question {
   if (!(socket instanceof TLSSocket)) return { User: "", UserAuthNMethod: "" };
   const certificate = socket.getPeerX509Certificate();

@@ -1,4 +1,4 @@
-// What requests bring: bodies, and parameters of the query.
+// Reads request bodies and query parameters.
 import type { IncomingMessage } from "node:http";
 import type { Millis } from "../../../core/lib/time.ts";
 import { ApiProblem } from "./api-problem.ts";
@@ -6,14 +6,14 @@ import type { ApiCall } from "./route.ts";
 
 export interface BodyLimits {
   readonly bytesMax: number;
-  /** For all of it. */
+  /** Timeout for receiving the entire body. */
   readonly msMax: Millis;
 }
 
-/** The largest config has a million bytes, and a third more in base64. */
+/** The largest config is 1 MB, which base64 expands by a third. */
 const usualLimits: BodyLimits = { bytesMax: 4 * 1024 * 1024, msMax: 30_000 };
 
-/** The text of a JSON body; empty when there is none. */
+/** Returns the text of a JSON body, or "" if there is no body. */
 export async function readJsonText({
   bodyLimits = usualLimits,
   request,
@@ -22,7 +22,7 @@ export async function readJsonText({
   const text = known ?? (await readAll(request, bodyLimits)).toString("utf8");
   const type = request.headers["content-type"] ?? "";
   if (text === "" && type === "") return "";
-  // Browsers send only other types without asking.
+  // Requiring this type prevents cross-site requests: browsers send it only after a CORS preflight.
   if (isJson(request)) return text;
   const message = `unsupported Content-Type header (${type}): must be 'application/json'`;
   throw new ApiProblem(400, message);
@@ -32,7 +32,7 @@ export function isJson({ headers }: IncomingMessage): boolean {
   return /^application\/json\s*(;|$)/i.test(headers["content-type"] ?? "");
 }
 
-/** Whoever sends too much or too slowly is still told so: the connection stays open for the answer. */
+/** On a size or time limit, rejects without closing the connection, so that the client receives the error. */
 function readAll(request: IncomingMessage, { bytesMax, msMax }: BodyLimits): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
@@ -50,16 +50,16 @@ function readAll(request: IncomingMessage, { bytesMax, msMax }: BodyLimits): Pro
       byteCount += chunk.length;
       chunks.push(chunk);
       if (byteCount > bytesMax) {
-        refuse(new ApiProblem(413, `the request's body has more than ${bytesMax} bytes`));
+        refuse(new ApiProblem(413, `the request body exceeds ${bytesMax} bytes`));
       }
     };
     const finish = (): void => {
       resolve(Buffer.concat(chunks));
       stop();
     };
-    const giveUp = (): void => refuse(new ApiProblem(400, "the request's body has no end"));
+    const giveUp = (): void => refuse(new ApiProblem(400, "the request body is incomplete"));
     const timer = setTimeout(() => {
-      refuse(new ApiProblem(408, `the request's body has not come within ${msMax / 1000} s`));
+      refuse(new ApiProblem(408, `timed out after ${msMax / 1000} s waiting for the request body`));
     }, msMax);
     request.on("data", take).on("end", finish).on("close", giveUp);
   });
@@ -67,7 +67,7 @@ function readAll(request: IncomingMessage, { bytesMax, msMax }: BodyLimits): Pro
 
 const no: ReadonlySet<string> = new Set(["", "0", "no", "false", "none"]);
 
-/** Most parameters take any other word for yes. */
+/** Reads a boolean parameter. Like Docker, treats any unrecognized value as true. */
 export function isAsked({ query }: ApiCall, name: string): boolean {
   return !no.has((query.get(name) ?? "").trim().toLowerCase());
 }
@@ -77,7 +77,7 @@ const strictWords: ReadonlyMap<string, boolean> = new Map([
   ...["", "0", "f", "F", "FALSE", "false", "False"].map((word) => [word, false] as const),
 ]);
 
-/** A few parameters take no other word. */
+/** Reads a boolean parameter for which Docker rejects unrecognized values. */
 export function readStrictFlag({ query }: ApiCall, name: string): boolean {
   const text = query.get(name) ?? "";
   const value = strictWords.get(text);
@@ -85,7 +85,7 @@ export function readStrictFlag({ query }: ApiCall, name: string): boolean {
   throw new ApiProblem(400, `invalid value for ${name}: ${text}`);
 }
 
-/** The version of an object that the caller has read. */
+/** Reads the object version that the client last saw, for optimistic concurrency control. */
 export function readObjectVersion({ query }: ApiCall, kind: string): { readonly index: number } {
   const text = query.get("version") ?? "";
   const index = /^\d+$/.test(text) ? Number(text) : Number.NaN;

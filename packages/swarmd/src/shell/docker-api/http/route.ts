@@ -2,36 +2,36 @@ import type { IncomingMessage } from "node:http";
 import type { Answer } from "./answer.ts";
 import type { BodyLimits } from "./read-request.ts";
 
-/** A request, as those who answer it see it. */
+/** A request as route handlers see it. */
 export interface ApiCall {
-  /** The API's version: 41 for 1.41. */
+  /** The requested API version: 41 for 1.41. */
   readonly version: number;
-  /** The path's, decoded. */
+  /** Decoded path parameters. */
   readonly parameters: Readonly<Record<string, string>>;
   readonly query: URLSearchParams;
   readonly request: IncomingMessage;
-  /** Of its body; the usual ones if undefined. */
+  /** Undefined selects the default limits. */
   readonly bodyLimits?: BodyLimits | undefined;
-  /** Whoever may only look sees no secrets, environments and tokens. */
+  /** Read-only clients cannot see secrets, environment variables or tokens. */
   readonly isReadOnly: boolean;
-  /** The body, where it had to be read before the route was asked. */
+  /** The body, if it was already read for the authorization plugins. */
   readonly text?: string;
-  /** The caller wants to go on with the connection as it is, in both directions. */
+  /** Set if the client requested an upgrade to a bidirectional stream. */
   readonly upgrade?: {
-    /** All that follows the headers; ends when the caller has nothing more to say. */
+    /** The bytes after the headers. Ends when the client half-closes the connection. */
     readonly input: AsyncIterable<Uint8Array>;
   };
-  /** Aborted when the caller has gone. */
+  /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
 }
 
 export interface Route {
   readonly method: "GET" | "HEAD" | "OPTIONS" | "POST" | "PUT" | "DELETE";
-  /** `{name}` is one part of it, and `{name...}` may have slashes. */
+  /** `{name}` matches one path segment, and `{name...}` may include slashes. */
   readonly path: string;
-  /** The version that has brought it. */
+  /** The API version that introduced the route. */
   readonly since?: number;
-  /** The connection may go on in both directions after the headers. */
+  /** Whether the connection may be upgraded to a bidirectional stream. */
   readonly isUpgradable?: true;
   answer(call: ApiCall): Promise<Answer> | Answer;
 }
@@ -46,7 +46,7 @@ interface CompiledRoute {
   readonly pattern: RegExp;
 }
 
-/** Finds routes by method and path; the first that fits counts. */
+/** Finds routes by method and path. The first match wins. */
 export class Router {
   readonly #routes: ReadonlyMap<string, readonly CompiledRoute[]>;
 
@@ -70,11 +70,11 @@ function compile(path: string): RegExp {
     .replaceAll(/[.]/g, "\\.")
     .replaceAll(/\{(\w+)\\\.\\\.\\\.\}/g, "(?<$1>.+)")
     .replaceAll(/\{(\w+)\}/g, "(?<$1>[^/]+)");
-  // The empty group is there for paths without any.
+  // The empty group ensures that `groups` is defined for paths without parameters.
   return new RegExp(`^${pattern}(?<_>)$`);
 }
 
-/** Undefined when a part is no text. */
+/** Returns undefined if a parameter has invalid percent-encoding. */
 function decodeAll(
   groups: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string>> | undefined {

@@ -1,9 +1,9 @@
-// Connections that go on in both directions, as Docker's clients have them for input and output.
+// Hijacked connections, which Docker clients use for a container's standard input and output.
 import type { Socket } from "node:net";
 import { pipeline } from "node:stream/promises";
 import type { Answer } from "./answer.ts";
 
-/** What the caller sends, from `head` on. Its end leaves the connection open: the other direction goes on. */
+/** Yields the client's input, starting with `head`. The socket stays open for output after the input ends. */
 export async function* readOn(
   socket: Socket,
   head: Buffer,

@@ -5,23 +5,23 @@ import { ApiProblem } from "../http/api-problem.ts";
 import type { ApiCall } from "../http/route.ts";
 import { SwarmClient } from "./swarm-client.ts";
 
-/** What the Docker API asks of the node that it is on. */
+/** What the Docker API needs from the local node. */
 export interface DockerApiNode {
-  /** The manager in this process, while it takes calls. */
+  /** Returns the manager in this process while it accepts requests. */
   readonly manager: () => ManagerApi | undefined;
   readonly status: () => NodeFacts;
-  /** Takes the node out of its swarm; the process ends then. */
+  /** Removes the node from its swarm, after which the process exits. */
   readonly leave: (request: LeaveSwarmRequest) => Promise<Outcome<LeaveSwarmResponse>>;
 }
 
 export interface NodeFacts {
   readonly nodeId: string;
-  /** `host:port` of managers that the node knows. */
+  /** `host:port` of each manager that the node knows. */
   readonly managers: readonly string[];
   readonly isManager: boolean;
 }
 
-/** The swarm for one request. Clients know the text by heart. */
+/** Returns a client for one request. Docker clients match the error message exactly. */
 export function openSwarm(node: DockerApiNode, { isReadOnly, signal }: ApiCall): SwarmClient {
   const manager = node.manager();
   if (manager === undefined) {

@@ -10,7 +10,8 @@ export function distributionRoutes(node: DockerApiNode): readonly Route[] {
       method: "GET",
       path: "/distribution/{name...}/json",
       answer: async (call) => {
-        if (call.isReadOnly) throw new ApiProblem(403, "registries are not asked for readers");
+        if (call.isReadOnly)
+          throw new ApiProblem(403, "registry lookups are not allowed on the read-only socket");
         const header = call.request.headers["x-registry-auth"];
         const registryAuth = typeof header === "string" ? header : "";
         const image = call.parameters["name"] ?? "";
@@ -30,7 +31,7 @@ export function distributionRoutes(node: DockerApiNode): readonly Route[] {
   ];
 }
 
-/** Docker's engines answer for the registry, without a word on who has asked it. */
+/** Like Docker Engine, returns the registry's error without the gRPC prefix. */
 function toDistributionProblem(error: unknown): unknown {
   if (!(error instanceof RefusalError)) return error;
   const status = { "not-found": 404, "failed-precondition": 401, "invalid-argument": 400 }[

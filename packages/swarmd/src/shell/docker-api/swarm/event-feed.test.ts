@@ -93,8 +93,12 @@ test("who asks for the past gets the newest that there are, also when it is over
 
 function aContainerEvent(action: string, seconds: number): ClusterEvent {
   return {
-    ...{ type: "container", action, id: "c1", attributes: { name: action } },
-    ...{ scope: "local", time: { seconds, nanos: 0 } },
+    type: "container",
+    action,
+    id: "c1",
+    attributes: { name: action },
+    scope: "local",
+    time: { seconds, nanos: 0 },
   };
 }
 

@@ -1,4 +1,4 @@
-// What happens to the swarm, told to all who listen, and remembered for a while for those who ask later.
+// Broadcasts swarm events to subscribers, and keeps recent ones for requests with `since`.
 import { getCodec } from "@swarmkit/proto";
 import type { WatchMessage } from "@swarmkit/proto/types";
 import { hideDigests } from "../../../core/docker-api/content-digests.ts";
@@ -21,23 +21,23 @@ import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
 import type { ManagerApi } from "../../manager/api/manager-api.ts";
 
-/** Events that are remembered, as by Docker's engines. */
+/** Number of past events to keep; the same as Docker Engine. */
 const pastEventsMax = 256;
-/** Events that wait for one reader; one who is slower is sent away. */
+/** Maximum queued events per subscriber. A slower subscriber is disconnected. */
 const waitingEventsMax = 1024;
 const retryDelayMs: Millis = 1000;
-/** All that can happen to an object, as bits. */
+/** Bit mask of the create, update and remove actions. */
 const anyAction = 7;
 
-/** Both ends are in it. */
+/** An inclusive time range. */
 export interface EventSpan {
   readonly since: Millis;
   readonly until: Millis;
 }
 
-/** What a reader wants to be told before anything that happens now; it may have no end. */
+/** The range of past events to replay before live events. `until` may be infinite. */
 export interface WantedPast extends EventSpan {
-  /** What the nodes' engines remember of a span. */
+  /** Fetches the events that the nodes' engines have retained for a range. */
   readonly askEngines: (span: EventSpan) => Promise<readonly ClusterEvent[]>;
 }
 
@@ -49,7 +49,7 @@ export interface EventSelection {
 
 interface Reader extends EventSelection {
   readonly waiting: string[];
-  /** Events of engines until then are told with the past. */
+  /** Engine events up to this time are delivered by the replay. */
   readonly pastUntil: Millis;
   wake: () => void;
 }
@@ -57,13 +57,13 @@ interface Reader extends EventSelection {
 export interface EventFeedOptions {
   readonly clock: Clock;
   readonly log: Logger;
-  /** Has events of the nodes' engines published, until the function that it gives back is called. */
+  /** Starts publishing the engines' events, and returns a function that stops it. */
   readonly listenToEngines: () => () => void;
 }
 
 export class EventFeed {
   readonly #options: EventFeedOptions;
-  /** Engines remember theirs. */
+  /** Swarm events only; each engine keeps its own history. */
   readonly #past: ClusterEvent[] = [];
   readonly #readers = new Set<Reader>();
 
@@ -71,7 +71,7 @@ export class EventFeed {
     this.#options = options;
   }
 
-  /** Hears of changes from this node's manager, whenever it has one, until the signal is aborted. */
+  /** Watches the local manager's store whenever the node is a manager, until the signal is aborted. */
   async follow(manager: () => ManagerApi | undefined, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
       await this.#followOne(manager(), signal);
@@ -79,7 +79,7 @@ export class EventFeed {
     }
   }
 
-  /** Ends with the manager, or when that has caught up by a snapshot: what is missing then nobody knows. */
+  /** Returns when the manager stops or restores a snapshot. Events covered by the snapshot are lost. */
   async #followOne(manager: ManagerApi | undefined, signal: AbortSignal): Promise<void> {
     const request = getCodec("WatchRequest").create({
       entries: eventKinds.map((kind) => ({ kind, action: anyAction as never })),
@@ -91,11 +91,11 @@ export class EventFeed {
       for await (const message of changes) this.#publishAll(message);
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      this.#options.log.debug("events of the swarm may be missing", { reason });
+      this.#options.log.debug("swarm events may have been missed", { reason });
     }
   }
 
-  /** Lines for one reader: the past, then what happens. Ends when the reader is too slow. */
+  /** Yields past and then live events for one subscriber. Ends if the subscriber falls too far behind. */
   async *read(
     selection: EventSelection,
     past: WantedPast | undefined,
@@ -174,7 +174,7 @@ function hideInEvent(event: ClusterEvent): ClusterEvent {
   return { ...event, attributes: { ...attributes, name: hideDigests(attributes["name"] ?? "") } };
 }
 
-/** Kinds of objects that engines have to themselves. */
+/** Event types that come from engines. */
 const engineTypes = ["container", "image", "volume", "network", "plugin", "daemon", "builder"];
 
 function mayWantEngines(filters: Filters): boolean {

@@ -5,7 +5,7 @@ import { ApiProblem, take } from "../http/api-problem.ts";
 import type { ApiCall, Route } from "../http/route.ts";
 import type { EventFeed, EventSpan } from "./event-feed.ts";
 
-/** Timers hold no longer spans; whoever listens for so long may call again. */
+/** The longest delay that timers support. A client that listens longer must reconnect. */
 const timerMsMax: Millis = 2 ** 31 - 1;
 
 export function eventRoutes(
@@ -47,7 +47,7 @@ export function eventRoutes(
   ];
 }
 
-/** Seconds since 1970, with a fraction. */
+/** Reads a Unix time in seconds, with an optional fraction. */
 function readMoment({ query }: ApiCall, name: string): Millis | undefined {
   const text = query.get(name) ?? "";
   if (text === "") return undefined;
@@ -57,7 +57,7 @@ function readMoment({ query }: ApiCall, name: string): Millis | undefined {
   return Number(text) * 1000;
 }
 
-/** A moment that is over ends the answer once all that is remembered is told. */
+/** For a time in the past, the response ends as soon as the past events have been sent. */
 function endAt(moment: Millis): AbortSignal {
   return AbortSignal.timeout(Math.min(Math.max(0, Math.ceil(moment - Date.now())), timerMsMax));
 }

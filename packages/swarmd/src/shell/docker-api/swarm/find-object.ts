@@ -1,4 +1,4 @@
-// Objects by what users call them: the id, the name, or the beginning of the id.
+// Finds swarm objects by ID, name or ID prefix.
 import type { Config, Network, Node, Secret, Service, Task, Volume } from "@swarmkit/proto/types";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { ApiProblem } from "../http/api-problem.ts";
@@ -54,7 +54,7 @@ const lookups: { readonly [Kind in keyof Sought]: Lookup<Sought[Kind]> } = {
   },
 };
 
-/** Throws an `ApiProblem` when there is none, or more than one. */
+/** Throws an `ApiProblem` if no object matches, or more than one. */
 export async function findObject<Kind extends keyof Sought>(
   swarm: SwarmClient,
   kind: Kind,
@@ -74,7 +74,7 @@ export async function findObject<Kind extends keyof Sought>(
   throw new ApiProblem(404, `${kind} ${word} not found`);
 }
 
-/** What a request's path names, and the swarm that has it. */
+/** Returns the object that the request path names, and the client that found it. */
 export async function openObject<Kind extends keyof Sought>(
   node: DockerApiNode,
   call: ApiCall,

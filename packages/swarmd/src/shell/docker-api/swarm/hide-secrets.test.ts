@@ -14,7 +14,8 @@ const TaskTemplate = {
     Env: [`PASSWORD=${hidden}`],
     Mounts: [
       {
-        ...{ Type: "volume", Target: "/data" },
+        Type: "volume",
+        Target: "/data",
         VolumeOptions: { DriverConfig: { Name: "nfs", Options: { o: `password=${hidden}` } } },
       },
     ],

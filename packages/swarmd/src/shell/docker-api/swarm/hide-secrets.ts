@@ -1,4 +1,4 @@
-// What only those may see who may also change the swarm.
+// Redacts the data that read-only clients must not see.
 import type {
   Annotations,
   Cluster,
@@ -19,7 +19,7 @@ import { hideDriverOptions } from "../../../core/model/driver-options.ts";
 
 type Hide = (value: never) => unknown;
 
-/** By the fields in which answers have objects, one or many. */
+/** Redaction rules by response field. */
 const rules: Readonly<Record<string, Hide>> = {
   service: hideInService,
   services: hideInAll(hideInService),
@@ -35,7 +35,7 @@ const rules: Readonly<Record<string, Hide>> = {
   clusters: hideInAll(hideInCluster),
 };
 
-/** An answer of the Control API without environments, contents of configs, digests of contents and join tokens. */
+/** Returns a Control API response without environment variables, config data, content digests and join tokens. */
 export function hideSecrets<Answer extends object>(answer: Answer): Answer {
   const entries = Object.entries(answer).map(([field, value]) => {
     const hide = value === undefined ? undefined : rules[field];
@@ -87,7 +87,10 @@ function hideInTask(task: Task): Task {
   return { ...task, spec: hideInTaskSpec(spec), status: { ...status, err } };
 }
 
-/** Docker's agents and earlier releases report driver options. The output of a health check is in no log. */
+/**
+ * Docker's agents and earlier releases include driver options in errors. Health check output is also removed, since
+ * logs do not show it.
+ */
 function hideInMessage(message: string, spec: TaskSpec): string {
   const text = message.replace(/(unhealthy container): .*/s, "$1");
   return hideDigests(hideDriverOptions(text, spec));
@@ -98,7 +101,7 @@ function hideInTaskSpec(spec: TaskSpec): TaskSpec {
   return {
     ...spec,
     logDriver: logDriver && withoutOptions(logDriver),
-    // A plug-in's settings are its environment.
+    // A plugin's settings include its environment variables.
     generic: generic && { ...generic, payload: undefined },
     container: container && {
       ...container,
@@ -119,7 +122,7 @@ function hideInTaskSpec(spec: TaskSpec): TaskSpec {
   };
 }
 
-/** By default a file has the name of its secret or config. */
+/** The file name defaults to the name of the secret or config. */
 function hideInFile(file: FileTarget | undefined): FileTarget | undefined {
   return file && { ...file, name: hideDigests(file.name) };
 }
@@ -130,7 +133,7 @@ function hideInMount(mount: Mount): Mount {
   return { ...mount, volumeOptions: volumeOptions && { ...volumeOptions, driverConfig } };
 }
 
-/** Where storage and collectors of logs want a password, it is one of their options. */
+/** Volume and log driver options can contain passwords. */
 function withoutOptions(driver: Driver): Driver {
   return { ...driver, options: {} };
 }

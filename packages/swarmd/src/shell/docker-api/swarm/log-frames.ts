@@ -1,14 +1,14 @@
-// Tasks' output as Docker's API has it: a frame for each line, with what is known of the line before it.
+// Formats task logs for the Docker API: one frame per line, optionally prefixed with a timestamp and details.
 import type { LogMessage } from "@swarmkit/proto/types";
 
 export interface LineOptions {
   readonly timestamps: boolean;
   readonly details: boolean;
-  /** Without frames: the output of a terminal. */
+  /** Omits the framing, as for a container with a TTY. */
   readonly isRaw: boolean;
 }
 
-/** The stream of a frame: what a task writes, its errors, and what keeps us from sending more. */
+/** Stream IDs in the frame header: stdout, stderr, and errors of the log stream itself. */
 const streams = { output: 1, error: 2, failure: 3 } as const;
 const headBytes = 8;
 
@@ -33,14 +33,14 @@ function toFrame(stream: keyof typeof streams, content: Buffer): Buffer {
   return Buffer.concat([head, content]);
 }
 
-/** Always with nine digits, so that columns stand. */
+/** Always prints nine fractional digits, so that the columns align. */
 function formatTimestamp({ timestamp }: LogMessage): string {
   const { seconds, nanos } = timestamp ?? { seconds: 0, nanos: 0 };
   const moment = new Date(seconds * 1000).toISOString().slice(0, "2026-01-01T00:00:00".length);
   return `${moment}.${String(nanos).padStart(9, "0")}Z`;
 }
 
-/** Docker's client finds out by some of these whose line it is, and fails without. */
+/** Docker's client needs the node, service and task IDs to label each line, and fails without them. */
 function formatDetails({ attrs, context }: LogMessage): string {
   const details = new Map(attrs.map(({ key, value }) => [key, value]));
   details.set("com.docker.swarm.node.id", context.nodeId);
@@ -50,7 +50,7 @@ function formatDetails({ attrs, context }: LogMessage): string {
   return pairs.map((pair) => pair.map(toQuery).join("=")).join(",");
 }
 
-/** As in a URL's query. */
+/** Escapes text as in a URL query. */
 function toQuery(text: string): string {
   return new URLSearchParams({ "": text }).toString().slice(1);
 }

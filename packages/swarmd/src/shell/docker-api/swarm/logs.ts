@@ -9,7 +9,7 @@ import { openObject } from "./find-object.ts";
 import { type LineOptions, toFailureFrame, toLogLine } from "./log-frames.ts";
 import type { SwarmClient } from "./swarm-client.ts";
 
-/** From this version on clients hear by the type whether there are frames. */
+/** From this API version on, the content type tells the client whether the stream is multiplexed. */
 const typedSince = 42;
 
 export function logRoutes(node: DockerApiNode): readonly Route[] {
@@ -70,7 +70,7 @@ function readOptions(call: ApiCall): Parameters<SwarmClient["logs"]>[0]["options
   return { streams, follow: isAsked(call, "follow"), tail: readTail(call), ...since };
 }
 
-/** The protocol has the lines from the end below zero, and one more. */
+/** The protocol encodes "the last N lines" as -(N + 1). */
 function readTail({ query }: ApiCall): number {
   const text = query.get("tail") ?? "";
   if (text === "" || text === "all") return 0;
@@ -81,7 +81,7 @@ function readTail({ query }: ApiCall): number {
   return -(lines + 1);
 }
 
-/** Seconds since 1970, with a fraction. */
+/** Parses a Unix time in seconds, with an optional fraction. */
 function readMoment(text: string): { readonly since?: { seconds: number; nanos: number } } {
   if (text === "" || text === "0") return {};
   const [, seconds, fraction = ""] = /^(\d{1,12})(?:\.(\d{1,9}))?$/.exec(text) ?? [];
@@ -107,7 +107,7 @@ async function* writeLines(
       yield Buffer.concat(message.messages.map((line) => toLogLine(line, options)));
     }
   } catch (error) {
-    // The status is out: what went wrong is told as a last line of its own kind.
+    // The status line has been sent, so report the error in a final frame.
     if (!(error instanceof RefusalError) || options.isRaw) throw error;
     yield toFailureFrame(`Error grabbing logs: ${error.message}`);
   }

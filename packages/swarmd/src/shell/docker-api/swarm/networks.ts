@@ -21,7 +21,7 @@ import type { SwarmClient } from "./swarm-client.ts";
 
 const filterKeys = ["name", "id", "driver", "scope", "type", "label", "dangling"];
 
-/** `free` is called before a network is removed: what only seems to use it goes. */
+/** `free` runs before a network is removed, to remove exited containers that still reference it. */
 export function networkRoutes(
   node: DockerApiNode,
   free: (call: ApiCall, network: Network) => Promise<void>,
@@ -93,7 +93,7 @@ export function networkRoutes(
   ];
 }
 
-/** The names of those that nothing uses. */
+/** Removes the networks that are not in use, and returns their names. */
 async function removeUnused(
   swarm: SwarmClient,
   networks: readonly Network[],
@@ -119,7 +119,7 @@ async function createNetwork(
   try {
     return await swarm.call("CreateNetwork", { spec });
   } catch (error) {
-    // Docker's engines find this one out by themselves.
+    // Docker Engine detects this conflict itself, so its message has no gRPC prefix.
     if (!(error instanceof RefusalError) || error.code !== "already-exists") throw error;
     const message = `network with name ${spec.annotations.name} already exists`;
     throw new ApiProblem(409, message, { cause: error });

@@ -1,4 +1,4 @@
-// Which unused objects `prune` removes, by its filters `label`, `label!` and `until`.
+// Decides which unused objects `prune` removes, from the filters `label`, `label!` and `until`.
 import type { Timestamp } from "@swarmkit/proto/types";
 import { fromDuration } from "@swarmkit/spec";
 import { parseDuration } from "@swarmkit/spec/words";
@@ -21,7 +21,7 @@ export function readPruneRule(
   }
   const until = text === undefined ? Infinity : readMoment(text, now);
   if (Number.isNaN(until)) {
-    const example = "give a time as 2026-01-31T12:00:00Z, or a span before now as 24h";
+    const example = "use a timestamp such as 2026-01-31T12:00:00Z or a duration such as 24h";
     return refuse("invalid-argument", `invalid filter until=${text}: ${example}`);
   }
   const [wanted = [], kept = []] = [filters.get("label"), filters.get("label!")];
@@ -33,7 +33,7 @@ export function readPruneRule(
   );
 }
 
-/** Seconds since 1970, a span before now, or a date; NaN for anything else. */
+/** Parses a Unix time, a duration before now, or a date. Returns NaN for anything else. */
 function readMoment(text: string, now: Millis): Millis {
   if (/^\d{1,12}(\.\d+)?$/.test(text)) return Number(text) * 1000;
   const span = parseDuration(text);

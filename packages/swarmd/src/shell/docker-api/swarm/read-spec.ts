@@ -15,7 +15,7 @@ type Reader<Name extends SpecName> = (
   request: SpecRequest<SpecOf<Name>>,
 ) => Parsed<DeepPartial<SpecOf<Name>>>;
 
-/** A request's body as a spec. What Docker's JSON cannot say stays as it is stored. */
+/** Parses the request body as a spec. Fields that Docker's JSON cannot express keep their stored values. */
 export async function readSpec<Name extends SpecName>(
   call: ApiCall,
   name: Name,

@@ -1,4 +1,4 @@
-// Names for services whose makers gave none.
+// Generates names for services that are created without one.
 import { randomInt } from "node:crypto";
 
 const qualities = [

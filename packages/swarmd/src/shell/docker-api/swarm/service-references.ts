@@ -1,18 +1,18 @@
-// What a service's spec leaves to the engine that takes it: ids of networks, credentials, and for old clients the version
-// of the image.
+// Completes a service spec as Docker Engine does: resolves network IDs and registry credentials and, for old clients,
+// the image digest.
 import type { Network, NetworkAttachmentConfig, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { ApiProblem } from "../http/api-problem.ts";
 import type { ApiCall } from "../http/route.ts";
 import { findObject } from "./find-object.ts";
 import type { SwarmClient } from "./swarm-client.ts";
 
-/** Clients of this version and later ask the registry by themselves. */
+/** Clients resolve the image digest themselves from this API version on. */
 const resolvingSince = 30;
 
 interface Facts {
   readonly call: ApiCall;
   readonly swarm: SwarmClient;
-  /** The service as it is. */
+  /** The stored service, for an update. */
   readonly stored?: Service;
 }
 
@@ -32,7 +32,7 @@ export async function completeService(
   return { spec: { ...spec, task: { ...task, container, networks } }, warnings };
 }
 
-/** New ones come with the request; else those of the spec that it says stay. */
+/** Uses the request's credentials if it has any; otherwise those of the spec that `registryAuthFrom` names. */
 function chooseCredentials({ call, stored }: Facts): string {
   const header = call.request.headers["x-registry-auth"];
   if (typeof header === "string" && header !== "") return header;
@@ -55,7 +55,7 @@ async function findNetworks(
   return await Promise.all(networks.map(find));
 }
 
-/** An unknown network is another error here than where it is asked for. */
+/** Docker reports an unknown network in a service spec with status 500, not 404. */
 async function findNetwork(word: string, swarm: SwarmClient): Promise<Network> {
   try {
     return await findObject(swarm, "network", word);
@@ -76,7 +76,8 @@ async function resolveImage(
     return { image: (await swarm.resolveImage({ image, registryAuth })).image, warnings: [] };
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    const effect = "Each node will access it independently, and may run another version of it";
+    const effect =
+      "Each node will pull the image independently, and may run a different version of it";
     return { image, warnings: [`unable to pin image ${image} to digest: ${reason}. ${effect}`] };
   }
 }

@@ -14,7 +14,7 @@ import { chooseServiceName } from "./service-name.ts";
 import { completeService } from "./service-references.ts";
 import type { SwarmClient } from "./swarm-client.ts";
 
-/** From this version on a list may count tasks. */
+/** From this API version on, the service list can include task counts. */
 const statusSince = 41;
 
 export function serviceRoutes(node: DockerApiNode): readonly Route[] {
@@ -58,7 +58,7 @@ export function serviceRoutes(node: DockerApiNode): readonly Route[] {
   ];
 }
 
-/** `replicated-job`, as Docker calls it. */
+/** Returns the mode in Docker's spelling, such as `replicated-job`. */
 function wordOf(spec: ServiceSpec): string {
   return (modeOf(spec) ?? "").replace(/(?=Job$)/, "-").toLowerCase();
 }

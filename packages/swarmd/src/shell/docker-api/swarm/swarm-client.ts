@@ -1,4 +1,4 @@
-// The swarm, as the endpoints ask it: refusals are thrown, and what a request does not say is filled in.
+// The route handlers' client for the manager. It fills in request defaults and throws on errors.
 import { getCodec, type MessageName } from "@swarmkit/proto";
 import type {
   Config,
@@ -26,7 +26,7 @@ import type { ImageDescription } from "../../manager/registry/registry-client.ts
 import { ApiProblem } from "../http/api-problem.ts";
 import { hideSecrets, matchesDataFilters } from "./hide-secrets.ts";
 
-/** As with Docker's engines: whoever has no answer by then gets an error. */
+/** The same request timeout as Docker Engine. */
 const answerMsMax: Millis = 20_000;
 
 export class SwarmClient {
@@ -67,7 +67,8 @@ export class SwarmClient {
   }
 
   async unlockKey(): Promise<Uint8Array> {
-    if (this.#isReadOnly) throw new ApiProblem(403, "the unlock key is not for reading here");
+    if (this.#isReadOnly)
+      throw new ApiProblem(403, "the unlock key is not available on the read-only socket");
     return unwrap(await this.#api.unlockKey(this.#briefly())).unlockKey;
   }
 
@@ -93,7 +94,7 @@ export class SwarmClient {
     return this.#api.watch(whole, { ...this.#origin, deadlineMs: Infinity });
   }
 
-  /** With a node's engine. */
+  /** Proxies a request to a node's engine. */
   exchange(nodeId: string, call: EngineCall, signal: AbortSignal): Promise<EngineReply> {
     const { peer } = this.#origin;
     const caller = { peer, signal, deadlineMs: Infinity, socket: "Docker API" };

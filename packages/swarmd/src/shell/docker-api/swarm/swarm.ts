@@ -32,7 +32,7 @@ export function swarmRoutes(node: DockerApiNode): readonly Route[] {
     {
       method: "POST",
       path: "/swarm/unlock",
-      // A manager that is locked has its key before it serves.
+      // A locked manager starts this API only after it has been unlocked.
       answer: () => {
         throw new ApiProblem(409, "swarm is not locked");
       },
@@ -41,11 +41,12 @@ export function swarmRoutes(node: DockerApiNode): readonly Route[] {
   ];
 }
 
-/** A swarm has one cluster object. */
+/** Returns the swarm's only cluster object. */
 export async function findCluster(swarm: SwarmClient): Promise<Cluster> {
   const { clusters } = await swarm.call("ListClusters");
   const [cluster] = clusters;
-  if (cluster === undefined) throw new ApiProblem(503, "the swarm is being founded: try again");
+  if (cluster === undefined)
+    throw new ApiProblem(503, "the swarm is still initializing; try again");
   return cluster;
 }
 
@@ -79,7 +80,7 @@ async function leaveSwarm(node: DockerApiNode, call: ApiCall): Promise<Answer> {
   return answerEmpty();
 }
 
-/** What becomes of the swarm without this manager. */
+/** Describes the consequences for the swarm if this manager leaves. */
 async function describeLoss(swarm: SwarmClient): Promise<string> {
   const { nodes } = await swarm.call("ListNodes");
   const managers = nodes.flatMap(({ managerStatus }) => managerStatus ?? []);

@@ -42,8 +42,12 @@ test("a manager tells of the whole swarm, without its tokens", async () => {
     NCPU: 4,
     MemoryLimit: true,
     Swarm: {
-      ...{ NodeID: "node1", LocalNodeState: "active", ControlAvailable: true },
-      ...{ Nodes: 1, Managers: 1, RemoteManagers: [{ NodeID: "node1", Addr: "h:1" }] },
+      NodeID: "node1",
+      LocalNodeState: "active",
+      ControlAvailable: true,
+      Nodes: 1,
+      Managers: 1,
+      RemoteManagers: [{ NodeID: "node1", Addr: "h:1" }],
     },
   });
   expect(JSON.stringify(info)).not.toContain("SWMTKN");

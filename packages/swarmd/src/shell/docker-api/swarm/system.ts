@@ -1,4 +1,4 @@
-// What clients ask first: whether anybody is there, what it is, and how it is.
+// The ping, version and info endpoints, which clients call first.
 import { arch, cpus, release, totalmem } from "node:os";
 import type { Node } from "@swarmkit/proto/types";
 import { toDockerSwarm } from "@swarmkit/spec/docker";
@@ -10,24 +10,33 @@ import type { ApiCall, Route } from "../http/route.ts";
 import { type DockerApiNode, openSwarm } from "./context.ts";
 import { findCluster } from "./swarm.ts";
 
-/** Go's names of processors, as images have them. */
+/** Go's architecture names, as used in images. */
 const architectures: Readonly<Record<string, string>> = { x64: "amd64", ia32: "386" };
-/** The kernel's, as nodes have them. */
+/** The kernel's architecture names, as reported by nodes. */
 const machines: Readonly<Record<string, string>> = { x64: "x86_64", arm64: "aarch64" };
 const never = "0001-01-01T00:00:00Z";
 
-/** What nodes can limit. Old clients warn of all that is not here. */
+/** Supported resource limits. Old clients print a warning for each one that is missing. */
 const limits = {
-  ...{ MemoryLimit: true, SwapLimit: true, CpuCfsPeriod: true, CpuCfsQuota: true, CPUShares: true },
-  ...{ CPUSet: true, PidsLimit: true, OomKillDisable: true, IPv4Forwarding: true },
-  ...{ BridgeNfIptables: true, BridgeNfIp6tables: true, KernelMemory: true },
+  MemoryLimit: true,
+  SwapLimit: true,
+  CpuCfsPeriod: true,
+  CpuCfsQuota: true,
+  CPUShares: true,
+  CPUSet: true,
+  PidsLimit: true,
+  OomKillDisable: true,
+  IPv4Forwarding: true,
+  BridgeNfIptables: true,
+  BridgeNfIp6tables: true,
+  KernelMemory: true,
 };
 
 export function systemRoutes(node: DockerApiNode): readonly Route[] {
   return [
     { method: "GET", path: "/_ping", answer: () => ping(node, "OK") },
     { method: "HEAD", path: "/_ping", answer: () => ping(node) },
-    // Without a word on other sites: browsers go no further.
+    // The response has no CORS headers, so browsers block cross-origin requests.
     { method: "OPTIONS", path: "/{any...}", answer: () => answerEmpty() },
     { method: "GET", path: "/version", answer: () => answerJson({ entries: describeVersion() }) },
     {
@@ -68,7 +77,7 @@ function describeVersion(): Readonly<Record<string, TemplateValue>> {
   return { Platform: platform, Components: [engine], Version: version, ...facts };
 }
 
-/** The whole swarm as one machine, as Docker's first Swarm was. */
+/** Describes the whole swarm as one machine, as classic Swarm did. */
 async function describeSystem(
   node: DockerApiNode,
   call: ApiCall,
@@ -148,7 +157,7 @@ function sum(nodes: readonly Node[], read: (node: Node) => number): number {
   return Math.round(nodes.reduce((total, node) => total + read(node), 0));
 }
 
-/** What some node has. */
+/** Lists the plugins that at least one node has. */
 function describePlugins(nodes: readonly Node[]): TemplateValue {
   const plugins = nodes.flatMap(({ description }) => description?.engine?.plugins ?? []);
   const namesOf = (wanted: string): TemplateValue => [
@@ -158,7 +167,7 @@ function describePlugins(nodes: readonly Node[]): TemplateValue {
   return { entries: { ...types, Authorization: null } };
 }
 
-/** Whoever may ask for this need not be able to join. */
+/** Access to `/info` must not reveal the join tokens. */
 function withoutTokens({ fields, ...rest }: TemplateFields): TemplateFields {
   const { JoinTokens: _, ...others } = fields;
   return { ...rest, fields: others };

@@ -1,4 +1,4 @@
-// The Docker API of a node whose manager has a store of its own, on sockets of a test, and a client for it.
+// Test fixture: the Docker API on temporary sockets, backed by an in-memory store, with an HTTP client.
 import { type IncomingHttpHeaders, request } from "node:http";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
@@ -20,7 +20,7 @@ import type { ImageDescription } from "../../manager/registry/registry-client.ts
 import { DockerApi } from "../docker-api.ts";
 import type { AuthorizationPlugins } from "../http/authorization.ts";
 
-/** Of every image, as the registry has it. */
+/** The digest that the fake registry reports for every image. */
 export const testDigest: string = `sha256:${"0".repeat(64)}`;
 
 export interface HttpAnswer {
@@ -32,12 +32,12 @@ export interface HttpAnswer {
 export interface Question {
   readonly method?: string;
   readonly path: string;
-  /** Sent as JSON, or as it is when it is a text. */
+  /** An object is sent as JSON, and a string as is. */
   readonly body?: object | string;
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** One request on a connection of its own. */
+/** Sends one request on a new connection. */
 export function ask(socketPath: string, question: Question): Promise<HttpAnswer> {
   const { body, method = "GET", path } = question;
   const text = typeof body === "object" ? JSON.stringify(body) : body;
@@ -62,7 +62,7 @@ export function ask(socketPath: string, question: Question): Promise<HttpAnswer>
 
 export class DockerApiWorld {
   readonly control: ControlCaller = new ControlCaller();
-  /** What tasks have written, for whoever asks for output. */
+  /** The task logs that log requests return. */
   output: () => AsyncIterable<SubscribeLogsMessage> = async function* () {};
   describeImage: (image: string, registryAuth: string) => Promise<ImageDescription> = async () => {
     throw new RefusalError("unavailable", "no registry here");
@@ -109,7 +109,7 @@ export class DockerApiWorld {
     return this.#api.load.used;
   }
 
-  /** Has something happen to the swarm. */
+  /** Emits a watch event. */
   tell(message: WatchMessage): void {
     this.#changes.write(message);
   }
@@ -128,12 +128,12 @@ export class DockerApiWorld {
     return ask(this.socketPath, question);
   }
 
-  /** At the socket for those who only look. */
+  /** Sends a request to the read-only socket. */
   look(question: Question): Promise<HttpAnswer> {
     return ask(this.readOnlySocketPath, question);
   }
 
-  /** The JSON of an answer that has to be a good one. */
+  /** Returns the parsed body of a GET, and throws unless the status is 200. */
   async read(path: string): Promise<unknown> {
     const { status, text } = await this.ask({ path });
     if (status !== 200) throw new Error(`GET ${path}: ${status} ${text}`);
