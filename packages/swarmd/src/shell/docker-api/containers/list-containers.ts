@@ -1,4 +1,5 @@
 // `docker ps` for the whole swarm. For nodes whose engines are not accessible, it lists the tasks from the store.
+
 import type { Node, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import { hideDigests } from "../../../core/docker-api/content-digests.ts";
@@ -8,23 +9,13 @@ import { isAsked } from "../http/read-request.ts";
 import type { ApiCall } from "../http/route.ts";
 import { type Engines, hasEngine, hostOf } from "./engines.ts";
 import { parserFor } from "./for-readers.ts";
+import type { ListedContainer } from "./listed-container.ts";
 import { listRestingRuns } from "./resting-runs.ts";
 import { nameOf } from "./run-names.ts";
 import { containerOf, isOver, listRuns, type Run } from "./run-services.ts";
 
 /** Swarm sets this label on every container that it creates. */
 const serviceLabel = "com.docker.swarm.service.id";
-
-/** The fields of the engine's container summary that this module reads. */
-export interface ListedContainer {
-  readonly Id: string;
-  /** Each name starts with a slash. */
-  readonly Names: readonly string[];
-  /** Unix time in seconds. */
-  readonly Created: number;
-  readonly Labels?: Readonly<Record<string, string>>;
-  readonly Ports?: readonly { readonly IP?: string }[];
-}
 
 export async function listContainers(engines: Engines): Promise<readonly ListedContainer[]> {
   const { call, memory } = engines;

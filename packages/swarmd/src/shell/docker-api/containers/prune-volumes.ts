@@ -5,7 +5,7 @@ import { type Filters, readFilters } from "../../../core/docker-api/filters.ts";
 import { take } from "../http/api-problem.ts";
 import { readPruneRule } from "../swarm/prune-rule.ts";
 import type { Engines } from "./engines.ts";
-import type { PruneReport } from "./prune.ts";
+import type { PruneReport } from "./prune-report.ts";
 
 const namesStaySince = 42;
 /** Matches the generated names of anonymous volumes. */

@@ -1,4 +1,5 @@
 // `docker system prune` and the individual prune commands, on all nodes.
+
 import { readFilters } from "../../../core/docker-api/filters.ts";
 import { answerPlainJson } from "../http/answer.ts";
 import { take } from "../http/api-problem.ts";
@@ -6,16 +7,10 @@ import type { ApiCall, Route } from "../http/route.ts";
 import { readPruneRule } from "../swarm/prune-rule.ts";
 import { type Engines, hostOf, type NodeAnswer } from "./engines.ts";
 import { sum } from "./images.ts";
+import type { PruneReport } from "./prune-report.ts";
 import { pruneVolumes } from "./prune-volumes.ts";
 import { removeRun } from "./remove-run.ts";
 import { containerOf, hasEnded, listRuns } from "./run-services.ts";
-
-/** An engine's prune response. Empty lists are null. */
-export interface PruneReport {
-  readonly ImagesDeleted?: readonly object[] | null;
-  readonly VolumesDeleted?: readonly string[] | null;
-  readonly SpaceReclaimed: number;
-}
 
 export function pruneRoutes(open: (call: ApiCall) => Engines): readonly Route[] {
   return [

@@ -1,6 +1,6 @@
 import type { Task } from "@swarmkit/proto/types";
 import type { Engines } from "./engines.ts";
-import type { ListedContainer } from "./list-containers.ts";
+import type { ListedContainer } from "./listed-container.ts";
 import { awaitChange } from "./run-services.ts";
 
 /**

@@ -2,7 +2,7 @@
 import type { Service } from "@swarmkit/proto/types";
 import type { Filters } from "../../../core/docker-api/filters.ts";
 import { hasLabel, matches, matchesPart, matchesPrefix } from "../../../core/docker-api/filters.ts";
-import type { ListedContainer } from "./list-containers.ts";
+import type { ListedContainer } from "./listed-container.ts";
 import { nameOf } from "./run-names.ts";
 import type { Run } from "./run-services.ts";
 

@@ -18,8 +18,8 @@ import { version as softwareVersion } from "../../base/version.ts";
 import type { Answer } from "./answer.ts";
 import { ApiProblem, take, toProblem } from "./api-problem.ts";
 import type { AuthorizationPlugins } from "./authorization.ts";
-import { type BodyLimits, isJson, readJsonText } from "./read-request.ts";
-import { type ApiCall, type FoundRoute, type Route, Router } from "./route.ts";
+import { isJson, readJsonText } from "./read-request.ts";
+import { type ApiCall, type BodyLimits, type FoundRoute, type Route, Router } from "./route.ts";
 import { readOn, sendUpgraded } from "./upgrade.ts";
 
 export interface ApiServerLimits {

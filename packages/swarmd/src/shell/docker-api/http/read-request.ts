@@ -1,14 +1,7 @@
 // Reads request bodies and query parameters.
 import type { IncomingMessage } from "node:http";
-import type { Millis } from "../../../core/lib/time.ts";
 import { ApiProblem } from "./api-problem.ts";
-import type { ApiCall } from "./route.ts";
-
-export interface BodyLimits {
-  readonly bytesMax: number;
-  /** Timeout for receiving the entire body. */
-  readonly msMax: Millis;
-}
+import type { ApiCall, BodyLimits } from "./route.ts";
 
 /** The largest config is 1 MB, which base64 expands by a third. */
 const usualLimits: BodyLimits = { bytesMax: 4 * 1024 * 1024, msMax: 30_000 };

@@ -1,6 +1,12 @@
 import type { IncomingMessage } from "node:http";
+import type { Millis } from "../../../core/lib/time.ts";
 import type { Answer } from "./answer.ts";
-import type { BodyLimits } from "./read-request.ts";
+
+export interface BodyLimits {
+  readonly bytesMax: number;
+  /** Timeout for receiving the entire body. */
+  readonly msMax: Millis;
+}
 
 /** A request as route handlers see it. */
 export interface ApiCall {

@@ -1,0 +1,10 @@
+/** The fields of the engine's container summary that this module reads. */
+export interface ListedContainer {
+  readonly Id: string;
+  /** Each name starts with a slash. */
+  readonly Names: readonly string[];
+  /** Unix time in seconds. */
+  readonly Created: number;
+  readonly Labels?: Readonly<Record<string, string>>;
+  readonly Ports?: readonly { readonly IP?: string }[];
+}
