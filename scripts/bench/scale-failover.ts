@@ -22,7 +22,7 @@ const settleMs = 5000;
 /** The agents are busy coming back, and to count what they run is work for them. */
 const lookMs = 1000;
 const linesBeforeLoss = 5;
-const leadLostLine = '"msg":"this manager leads no more"';
+const leadLostLine = '"msg":"this manager is no longer the leader"';
 
 interface Times {
   readonly firstWriteMs: number;

@@ -62,7 +62,7 @@ export function makeSwarmdManual(help: string, version: string): string {
   const [head = "", examples = ""] = help.split("\n\nExamples:\n");
   const [, summary = ""] = head.split("\n\n");
   return [
-    ...beginPage("swarmd", 8, version, "run this host as a node of a swarm"),
+    ...beginPage("swarmd", 8, version, "run this host as a swarm node"),
     ".SH SYNOPSIS",
     ".B swarmd",
     escapeText("[options]"),

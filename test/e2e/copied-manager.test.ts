@@ -16,12 +16,12 @@ test("of two machines that are one manager one takes part, and the others say so
   copy.start();
 
   await copy.waitFor("step back", () =>
-    copy.logOfThisRun().includes("the manager on this one stops") ? true : undefined,
+    copy.logOfThisRun().includes("this manager is stopping") ? true : undefined,
   );
   const warnings = [leader, follower].map((node) => node.logOfThisRun());
-  expect(warnings.join("\n")).toContain("two machines are one manager");
+  expect(warnings.join("\n")).toContain("two hosts have the same manager identity");
   expect(warnings.join("\n")).toContain(`"address":"${original.address}"`);
-  expect(original.logOfThisRun()).not.toContain("two machines are one manager");
+  expect(original.logOfThisRun()).not.toContain("two hosts have the same manager identity");
 
   // The vote of the original counts, and no other.
   await leader.stop("SIGKILL");
@@ -46,5 +46,5 @@ test("a manager whose copy has taken part in its place hears that its log is out
   // Its own log says that the others know where it is, but they look for it where the copy was.
   original.start();
   await original.waitUntilEnded();
-  expect(original.logOfThisRun()).toMatch(/acknowledged are gone: .* join again \[wal-corrupt\]$/m);
+  expect(original.logOfThisRun()).toMatch(/acknowledged are gone: .* rejoin \[wal-corrupt\]$/m);
 }, 120_000);

@@ -17,7 +17,7 @@ test("of two machines with one state directory one runs the tasks, and managers 
   worker.start();
   copy.start();
   await manager.waitFor("warn of the copy", () =>
-    manager.logOfThisRun().includes("two machines are one node") ? true : undefined,
+    manager.logOfThisRun().includes("two hosts have the same node identity") ? true : undefined,
   );
   const { stdout } = await swarm.ctl("node", "ls");
   expect(stdout).toMatch(

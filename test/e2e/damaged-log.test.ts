@@ -24,8 +24,8 @@ import {
 const flags = ["--listen-remote-api", "127.0.0.1:0", "--executor", "fake"] as const;
 const names = ["alpha", "beta", "delta", "gamma"] as const;
 const remedy =
-  "Acknowledged data may be missing, so nothing was changed. When other managers are up, remove " +
-  "this node from the cluster and join it again with an empty state directory; otherwise restore " +
+  "Acknowledged data may be missing, so nothing was changed. If other managers are running, remove " +
+  "this node from the swarm and rejoin it with an empty state directory; otherwise restore " +
   "the state directory from a backup [wal-corrupt]";
 
 let folder: TestFolder;
@@ -92,8 +92,8 @@ test("a log that is gone is refused, and no new swarm takes its place", async ()
   const certificate = join(node.stateDirectory, "certificates", "swarm-node.crt");
   const before = readFileSync(certificate, "utf8");
   const line =
-    `this manager has been in a swarm, but the raft log ${directory} is gone; start it with ` +
-    "--join-addr, another manager's host:port, or restore the state directory from a backup " +
+    `this manager was a member of a swarm, but the Raft log ${directory} is missing; start it with ` +
+    "--join-addr set to another manager's host:port, or restore the state directory from a backup " +
     "[wal-corrupt]";
   expect(await runSwarmd(...node.flags)).toEqual(swarmdRefusal(1, line));
   rmSync(directory, { recursive: true });
@@ -105,8 +105,8 @@ test("a log that is gone is refused, and no new swarm takes its place", async ()
 async function expectRefusal(node: LocalNode, path: string): Promise<void> {
   const before = readFileSync(path);
   const { status, stderr } = await runSwarmd(...node.flags);
-  const [beginning, rest = ""] = stderr.split(" is damaged", 2);
-  expect(beginning).toBe(`swarmd: error: the raft log ${path}`);
+  const [beginning, rest = ""] = stderr.split(" is corrupt", 2);
+  expect(beginning).toBe(`swarmd: error: the Raft log ${path}`);
   expect(rest).toMatch(/^(?: at offset \d+)?: [^.]+\. /);
   expect(rest.slice(rest.indexOf(". ") + 2)).toBe(`${remedy}\n`);
   expect(status).toBe(1);

@@ -26,7 +26,7 @@ test("nodes get certificates from an external CA, wait while it is away, and lea
   // Nobody is there to sign: the request waits.
   const worker = await swarm.startWorker("worker-1");
   await manager.waitFor("miss the authority", () =>
-    manager.hasLogged("certificates wait for an external CA") ? true : undefined,
+    manager.hasLogged("certificate requests are waiting for an external CA") ? true : undefined,
   );
   await signer.start();
   // It would be tried again after ten seconds; a change of the cluster may be what it waits for.

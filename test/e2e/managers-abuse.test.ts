@@ -19,7 +19,7 @@ test("a manager that says it is where another one is does not become a member", 
   const liar = await swarm.local.addManager();
   liar.start(["--advertise-remote-api", swarm.local.managerAddress]);
   await liar.waitUntilEnded();
-  expect(liar.logOfThisRun()).toContain("another node answers there");
+  expect(liar.logOfThisRun()).toContain("a different node is running at this address");
   await swarm.write(swarm.manager(1), "alone");
   expect((await swarm.local.listManagers(swarm.manager(1))).length).toBe(1);
 });

@@ -52,7 +52,7 @@ test("a manager that was down follows a new unlock key, and unlocking, once it i
 
   // Its files are under the key that was in force when it was killed.
   await expectLockedOut(away, ["--unlock-key", newKey]);
-  const followed = "this manager's key file follows the swarm's unlock key";
+  const followed = "updated this manager's key file to match the swarm's unlock key";
   away.start(["--unlock-key", oldKey]);
   await away.waitFor("hear of the new key", () => (away.hasLogged(followed) ? true : undefined));
   await swarm.kill(away);
@@ -89,7 +89,7 @@ async function untilLocked(swarm: ManagersWorld, wanted: boolean): Promise<void>
 }
 
 async function untilRotated(node: LocalNode): Promise<void> {
-  const message = "the data key of the raft log was replaced";
+  const message = "rotated the data key of the Raft log";
   await node.waitFor("replace its data key", () => (node.hasLogged(message) ? true : undefined));
 }
 

@@ -25,7 +25,7 @@ async function startWorld(): Promise<World> {
 
 async function expectGone({ swarm, worker }: World): Promise<void> {
   await worker.waitUntilEnded();
-  expect(worker.logOfThisRun()).toContain("was removed from the swarm, and its tasks here have");
+  expect(worker.logOfThisRun()).toContain("was removed from the swarm, and its tasks have been");
   expect(worker.logOfThisRun()).toContain("[node-removed]");
   expect(await swarm.observe()).toEqual([]);
 }

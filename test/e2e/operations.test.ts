@@ -93,7 +93,7 @@ test("with the quorum lost, one manager goes on with all that it has", async () 
   await survivor.stop();
   survivor.start(["--force-new-cluster"]);
   await swarm.local.waitUntilServing();
-  expect(survivor.logOfThisRun()).toContain("goes on alone");
+  expect(survivor.logOfThisRun()).toContain("is now the only manager");
   expect(await swarm.names(survivor)).toEqual([...names].sort());
   expect(await inspectCluster(swarm)).toEqual(before);
   await swarm.expectSteadyKnown();
@@ -151,7 +151,7 @@ test("a damaged snapshot is put aside, and a lost log is fetched from the others
   flipBit(join(snapshots, snapshot), 0.5);
   node.start();
   await swarm.local.waitUntilServing(node);
-  expect(node.logOfThisRun()).toContain("a damaged snapshot was put aside");
+  expect(node.logOfThisRun()).toContain("set aside a corrupt snapshot");
   expect(await swarm.names(node)).toEqual([...names].sort());
 
   await node.stop();

@@ -53,7 +53,7 @@ test("secrets are found only where they are meant to be", async () => {
   await swarm.untilRunning(serviceId, 2);
   await swarm.local.mustCtl("cluster", "update", "default", "--autolock");
   const unlockKey = (await swarm.local.mustCtl("cluster", "unlock-key", "default", "-q")).trim();
-  const message = "the data key of the raft log was replaced";
+  const message = "rotated the data key of the Raft log";
   await manager.waitFor("replace its data key", () =>
     manager.hasLogged(message) ? true : undefined,
   );

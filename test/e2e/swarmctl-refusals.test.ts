@@ -248,7 +248,7 @@ test("where no manager takes commands swarmctl says how the node is", async () =
   const waiting = swarm.addNode("waiting", [...listen, "--join-addr", address]);
   waiting.start();
   await waiting.waitFor("ask to join", () =>
-    waiting.logOfThisRun().includes("waits to be accepted") ? true : undefined,
+    waiting.logOfThisRun().includes("is waiting to be accepted") ? true : undefined,
   );
   const listed = await swarm.mustCtl("node", "ls");
   // Where it asks from is all that is known of it.

@@ -37,7 +37,7 @@ async function untilWaiting(node: LocalNode): Promise<Waiting> {
     const line = node
       .logOfThisRun()
       .split("\n")
-      .find((text) => text.includes("waits to be accepted"));
+      .find((text) => text.includes("is waiting to be accepted"));
     return line === undefined ? undefined : (JSON.parse(line) as Waiting);
   };
   await node.waitFor("wait to be accepted", () => (find() === undefined ? undefined : true));
@@ -51,7 +51,7 @@ test("a node waits over restarts of both sides, and goes on as soon as it is acc
   const joiner = addStranger("joiner");
   joiner.start();
   const { node: id, fingerprint } = await untilWaiting(joiner);
-  expect(joiner.logOfThisRun()).toContain("trusted without proof");
+  expect(joiner.logOfThisRun()).toContain("without verification");
   expect(await listed(id)).toMatchObject({ role: "WORKER", spec: { membership: "PENDING" } });
   expect(await swarm.mustCtl("node", "inspect", id)).toContain(fingerprint);
 
@@ -77,12 +77,12 @@ test("a node that is rejected says so and ends, now and when it is started again
   const joiner = addStranger("rejected", "--ca-hash", cluster?.rootCa.caCertHash ?? "");
   joiner.start();
   const { node: id } = await untilWaiting(joiner);
-  expect(joiner.logOfThisRun()).not.toContain("trusted without proof");
+  expect(joiner.logOfThisRun()).not.toContain("without verification");
   await swarm.mustCtl("node", "reject", id);
   await joiner.waitUntilEnded();
   const refusal =
-    `the manager at ${swarm.managerAddress} refused this node: node ${id} was rejected by an operator; ` +
-    "to ask again, start it with an empty --state-dir [join-refused]";
+    `the manager at ${swarm.managerAddress} rejected this node: node ${id} was rejected by an operator; ` +
+    "to apply again, start it with an empty --state-dir [join-refused]";
   expect(joiner.logOfThisRun()).toContain(refusal);
   expect(await listed(id)).toBeUndefined();
   expect((await runSwarmd(...joiner.flags)).stderr).toContain(refusal);

@@ -47,22 +47,22 @@ const misused: readonly (readonly [string, readonly string[], string])[] = [
   [
     "an address without a port",
     ["--listen-remote-api", "0.0.0.0"],
-    '--listen-remote-api "0.0.0.0" is not host:port, such as 0.0.0.0:4242 [flag-invalid]',
+    '--listen-remote-api "0.0.0.0" is invalid: use host:port, such as 0.0.0.0:4242 [flag-invalid]',
   ],
   [
     "an engine that is not on this machine",
     ["--engine-addr", "tcp://10.0.0.1:2375"],
-    '--engine-addr "tcp://10.0.0.1:2375" is not a local engine: give unix:///PATH [flag-invalid]',
+    '--engine-addr "tcp://10.0.0.1:2375" is not a local socket: use unix:///PATH [flag-invalid]',
   ],
   [
     "what is no unlock key",
     ["--unlock-key", "SWMKEY-1-x"],
-    "--unlock-key is no unlock key: give the whole SWMKEY-1-... text [flag-invalid]",
+    "--unlock-key is not a valid unlock key: provide the complete SWMKEY-1-... value [flag-invalid]",
   ],
   [
     "a token without an address",
     ["--join-token", "SWMTKN-1-x-y"],
-    "--join-token needs --join-addr, a manager's host:port [flag-invalid]",
+    "--join-token requires --join-addr with a manager's host:port [flag-invalid]",
   ],
 ];
 

@@ -39,7 +39,7 @@ test("something that is no token is refused", async () => {
   expect(await joinWith("no-token", address, ["--join-token", "secret"])).toEqual(
     swarmdRefusal(
       1,
-      "--join-token is not a join token: give the whole SWMTKN-1-... text that " +
+      "--join-token is not a valid join token: use the complete SWMTKN-1-... value that " +
         "`swarmctl cluster inspect default` shows [join-token-invalid]",
     ),
   );
@@ -53,7 +53,7 @@ test("a token with a wrong secret is refused", async () => {
     swarmdRefusal(
       1,
       `cannot join the swarm at ${address}: A valid join token is necessary to join this cluster; ` +
-        "the swarm's tokens are shown by `swarmctl cluster inspect default` [join-failed]",
+        "run `swarmctl cluster inspect default` on a manager to see the current tokens [join-failed]",
     ),
   );
 });
@@ -63,8 +63,8 @@ test("a token of another swarm is refused before anything is sent", async () => 
   expect(await joinWith("wrong-root", address, ["--join-token", foreign])).toEqual(
     swarmdRefusal(
       1,
-      `the manager at ${address} has another root certificate than the join token names: ` +
-        "the token belongs to another swarm, or somebody is in between; " +
+      `the CA certificate of the manager at ${address} does not match the join token: ` +
+        "the token belongs to another swarm, or the connection is being intercepted; " +
         "check --join-addr and --join-token [root-mismatch]",
     ),
   );
@@ -87,7 +87,7 @@ test("a token that was replaced is refused, and the new one is good", async () =
   expect(next).toBe((await swarm.mustCtl("cluster", "join-token", "worker", "-q")).trim());
   const flags = ["--join-token", tokens.worker];
   expect((await joinWith("rotated", address, flags)).stderr).toContain(
-    "A valid join token is necessary to join this cluster; the swarm's tokens are shown by",
+    "A valid join token is necessary to join this cluster; run `swarmctl cluster inspect",
   );
   tokens = { ...tokens, worker: next };
 });
@@ -98,8 +98,8 @@ test("a manager that nobody can reach is an error", async () => {
   expect(await joinWith("unreachable", nowhere, flags)).toEqual(
     swarmdRefusal(
       1,
-      `cannot join the swarm at ${nowhere}: nothing answers there ` +
-        `(connect ECONNREFUSED ${nowhere}): check --join-addr and that a manager is up ` +
+      `cannot join the swarm at ${nowhere}: the manager is unreachable ` +
+        `(connect ECONNREFUSED ${nowhere}): check --join-addr and that the manager is running ` +
         "[join-failed]",
     ),
   );
@@ -114,8 +114,8 @@ test("a worker that starts again with --manager is refused", async () => {
   expect(await runSwarmd(...node.flags, "--manager")).toEqual(
     swarmdRefusal(
       1,
-      "--manager, but this node is a worker; start it without --manager, " +
-        "or join with the managers' token [role-mismatch]",
+      "--manager is set, but this node is a worker; start it without --manager, " +
+        "or join with the manager token [role-mismatch]",
     ),
   );
 });

@@ -49,7 +49,7 @@ describe("the state directory", () => {
         1,
         `cannot use the state directory ${path}: EACCES: permission denied, ` +
           `mkdir '${path}/certificates'; ` +
-          "give the user that runs swarmd write permission [state-dir-unwritable]",
+          "grant write permission to the user that runs swarmd [state-dir-unwritable]",
       ),
     );
     expect(readdirSync(path)).toEqual([]);
@@ -65,7 +65,7 @@ describe("the state directory", () => {
         1,
         `cannot use the state directory ${parent}/state: EACCES: permission denied, ` +
           `mkdir '${parent}/state'; ` +
-          "give the user that runs swarmd write permission [state-dir-unwritable]",
+          "grant write permission to the user that runs swarmd [state-dir-unwritable]",
       ),
     );
   });
@@ -78,7 +78,7 @@ describe("the state directory", () => {
     expect(await runSwarmd(...flags)).toEqual(
       swarmdRefusal(
         1,
-        `cannot use the state directory ${path}: there is a file where a directory is needed; ` +
+        `cannot use the state directory ${path}: a file exists where a directory is required; ` +
           "choose another --state-dir [state-dir-unwritable]",
       ),
     );
@@ -91,8 +91,8 @@ describe("the state directory", () => {
     expect(await runSwarmd(...flags)).toEqual(
       swarmdRefusal(
         1,
-        `the state directory ${stateDirectory} is in use by another swarmd: stop that one, ` +
-          "or start this one with another --state-dir [state-dir-locked]",
+        `the state directory ${stateDirectory} is in use by another swarmd: stop that process, ` +
+          "or use a different --state-dir [state-dir-locked]",
       ),
     );
   });
@@ -134,7 +134,7 @@ describe("the control socket", () => {
     expect(await runSwarmd(...flags)).toEqual(
       swarmdRefusal(
         1,
-        `cannot listen on the control socket ${path}: there is a file that is no socket; ` +
+        `cannot listen on the control socket ${path}: the path exists and is not a socket; ` +
           "choose another --listen-control-api [listen-failed]",
       ),
     );
@@ -167,7 +167,7 @@ describe("the remote port", () => {
       expect(await runSwarmd(...node.flags)).toEqual(
         swarmdRefusal(
           1,
-          `cannot listen on 127.0.0.1:${port}: it is in use; stop the program that holds it, ` +
+          `cannot listen on 127.0.0.1:${port}: the address is already in use; stop the program that is using it, ` +
             "or choose another --listen-remote-api [address-in-use]",
         ),
       );

@@ -2,13 +2,13 @@ import { chmod, open, readFile, rename, unlink } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { toDiskError } from "./disk-error.ts";
 
-/** Tells apart writes of one process; a crash's left-overs are overwritten by the next one's. */
+/** Makes temporary file names unique within a process. Files left by a crash are overwritten by the next process. */
 let writeCount = 0;
 
 /**
- * Replaces a file as a whole: after a crash at any moment there is the old content or the new one, and
- * once this resolves it is the new one. `mode` are the file's permission bits, whatever the umask.
- * Rejects with a SwarmdError (`disk-full`, `state-dir-unwritable`, `disk-failed`).
+ * Replaces a file atomically: a crash leaves either the old or the new content, and the new content is durable once
+ * this resolves. `mode` sets the permission bits regardless of the umask. Rejects with a SwarmdError (`disk-full`,
+ * `state-dir-unwritable` or `disk-failed`).
  */
 export async function atomicWrite(
   path: string,
@@ -16,7 +16,7 @@ export async function atomicWrite(
   mode: number,
 ): Promise<void> {
   const directory = dirname(path);
-  // SwarmKit's prefix for such files, which its programs know to pass over.
+  // SwarmKit uses the same prefix for temporary files and ignores them.
   const temporary = join(directory, `.tmp-${basename(path)}-${writeCount}`);
   writeCount += 1;
   try {
@@ -24,13 +24,13 @@ export async function atomicWrite(
     await rename(temporary, path);
     await syncDirectory(directory);
   } catch (error) {
-    // Best effort: the first failure is what is told, and a left-over does no harm.
+    // Best effort: the original error is reported, and a leftover temporary file is harmless.
     await unlink(temporary).catch(() => undefined);
     throw toDiskError(error, "write", path);
   }
 }
 
-/** The file's bytes, or undefined when there is no such file. */
+/** Reads a file, or returns undefined if it does not exist. */
 export async function readFileIfAny(path: string): Promise<Uint8Array | undefined> {
   try {
     return await readFile(path);
@@ -40,7 +40,7 @@ export async function readFileIfAny(path: string): Promise<Uint8Array | undefine
   }
 }
 
-/** Makes names created, renamed and removed in `directory` durable. */
+/** Makes the creation, renaming and removal of entries in `directory` durable. */
 export async function syncDirectory(directory: string): Promise<void> {
   const handle = await open(directory, "r");
   try {

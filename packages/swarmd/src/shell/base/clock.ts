@@ -1,25 +1,25 @@
 import type { Millis } from "../../core/lib/time.ts";
 
-/** Disarms a timer; harmless when it has fired already. */
+/** Cancels a timer. Has no effect if the timer has already fired. */
 export type CancelTimer = () => void;
 
-/** The one source of time and timers for the shell; tests and the simulator bring their own. */
+/** The shell's only source of time and timers. Tests and the simulator provide their own. */
 export interface Clock {
-  /** Milliseconds since the Unix epoch; never goes back. */
+  /** Milliseconds since the Unix epoch. Never decreases. */
   now(): Millis;
   /**
-   * Calls `fire` once when `now()` has reached `atMs`; in the past means as soon as possible. What has arrived by then
-   * is heard first, also after the process was held up: no answer is overdue that is there.
+   * Calls `fire` once when `now()` reaches `atMs`, or as soon as possible if that time has passed. Pending I/O is
+   * processed first, even after the process was stalled, so a response that has already arrived never times out.
    */
   setTimer(atMs: Millis, fire: () => void): CancelTimer;
 }
 
-/** Longest delay that Node's timers take; a later deadline is reached in several hops. */
+/** The longest delay that Node.js timers support. Later deadlines take several timers. */
 const timerDelayMsMax = 2 ** 31 - 1;
 
 /**
- * The machine's clock: wall time when the process began plus monotonic time since. A step of the wall
- * clock must neither expire every session at once nor freeze all timers, so it is not followed.
+ * The system clock: the wall time at process start plus the monotonic time since. Wall clock adjustments are ignored,
+ * because they could expire all sessions at once or freeze all timers.
  */
 export const systemClock: Clock = {
   now: () => performance.timeOrigin + performance.now(),
@@ -34,9 +34,9 @@ function armTimer(atMs: Millis, fire: () => void): CancelTimer {
     timer = setTimeout(check, Math.min(delayMs, timerDelayMsMax));
   };
   const check = (): void => {
-    // Node's timers may fire a fraction of a millisecond early, which a deadline must not.
+    // Node.js timers can fire a fraction of a millisecond early, which a deadline must not.
     if (systemClock.now() < atMs) arm();
-    // Node looks at its timers before it reads, and at its immediates after.
+    // Node.js runs timers before I/O callbacks and immediates after them.
     else turn = setImmediate(fire);
   };
   arm();

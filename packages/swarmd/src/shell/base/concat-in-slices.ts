@@ -1,9 +1,9 @@
 import { setImmediate } from "node:timers/promises";
 
-/** Copied between two turns of the event loop: a millisecond or two. */
+/** Bytes copied per event loop iteration, which takes one or two milliseconds. */
 const sliceBytes = 4 * 1024 * 1024;
 
-/** Joins parts that may be large together, the event loop free in between. */
+/** Concatenates large buffers, yielding to the event loop between slices. */
 export async function concatInSlices(parts: readonly Uint8Array[]): Promise<Uint8Array> {
   const [only] = parts;
   if (only !== undefined && parts.length === 1) return only;

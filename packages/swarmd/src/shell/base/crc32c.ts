@@ -1,14 +1,14 @@
 /**
- * CRC-32C (Castagnoli, reflected polynomial 0x82F63B78), the checksum of etcd's log. `node:zlib` has only
- * the IEEE polynomial. Eight bytes per step, by eight tables.
+ * CRC-32C (Castagnoli, reflected polynomial 0x82F63B78), the checksum used in etcd's log. `node:zlib` supports only the
+ * IEEE polynomial. This implementation uses slicing-by-8.
  */
 const polynomial = 0x82f63b78;
 const tables = makeTables();
 const [table0, table1, table2, table3, table4, table5, table6, table7] = tables;
 
 /**
- * Continues `crc` over `bytes`: `crc32c(b, crc32c(a))` is the checksum of a followed by b. Start at 0.
- * The result is an unsigned 32-bit number.
+ * Updates `crc` with `bytes`: `crc32c(b, crc32c(a))` is the checksum of a followed by b. The initial value is 0. The
+ * result is an unsigned 32-bit integer.
  */
 export function crc32c(bytes: Uint8Array, crc = 0): number {
   let state = ~crc;
@@ -57,7 +57,7 @@ type Tables = readonly [
   Uint32Array,
 ];
 
-/** Table k gives the effect of a byte that has k more bytes behind it in the step. */
+/** Table k holds the CRC contribution of a byte followed by k more bytes. */
 function makeTables(): Tables {
   const first = Uint32Array.from({ length: 256 }, (_, byte) => {
     let state = byte;

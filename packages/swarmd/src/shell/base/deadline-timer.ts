@@ -1,15 +1,15 @@
 import type { Millis } from "../../core/lib/time.ts";
 import type { CancelTimer, Clock } from "./clock.ts";
 
-/** What decides about something as time passes. */
+/** A state machine that acts as time passes. */
 export interface TimedMachine {
-  /** When it wants to be called again; undefined when only something else can change it. */
+  /** When `tick` is next due; undefined if only an external event can change the state. */
   nextDeadline(): Millis | undefined;
-  /** Called at that time. Whoever wants to go on arms the timer again. */
+  /** Called at the deadline. The owner must arm the timer again to continue. */
   tick(): void;
 }
 
-/** The one timer of a machine. */
+/** The single timer that drives a state machine. */
 export class DeadlineTimer {
   readonly #clock: Clock;
   readonly #machine: TimedMachine;
@@ -20,7 +20,7 @@ export class DeadlineTimer {
     this.#machine = machine;
   }
 
-  /** To be called after whatever may have moved the deadline; a timer that is right stays as it is. */
+  /** Call after anything that may have changed the deadline. A timer that is already correct is left as is. */
   arm(): void {
     const atMs = this.#machine.nextDeadline();
     if (this.#armed?.atMs === atMs) return;

@@ -1,13 +1,13 @@
 import { readFileSync } from "node:fs";
 
-/** How many files and connections this process may have open; Infinity where that is not known. */
+/** Returns the limit on open file descriptors, or Infinity if it is unknown. */
 export function descriptorsMax(): number {
   try {
     const limits = readFileSync("/proc/self/limits", "utf8");
     const soft = /^Max open files +([0-9]+) /m.exec(limits)?.[1];
     return soft === undefined ? Infinity : Number(soft);
   } catch {
-    // Not Linux, or no /proc: the kernel's own limit stands.
+    // Not Linux, or /proc is not mounted. The kernel still enforces its limit.
     return Infinity;
   }
 }

@@ -1,27 +1,27 @@
 import { SwarmdError } from "./errors.ts";
 
-/** Turns a failed file operation into a coded error; a coded one passes unchanged. */
+/** Converts a failed file operation into a coded error. Coded errors are returned unchanged. */
 export function toDiskError(cause: unknown, operation: string, path: string): SwarmdError {
   if (cause instanceof SwarmdError) return cause;
   const { code = "unknown", message } = cause as NodeJS.ErrnoException;
   if (code === "ENOSPC" || code === "EDQUOT") {
     return new SwarmdError(
       "disk-full",
-      `cannot ${operation} ${path}: no space is left on the disk; free some and start again, ` +
-        "nothing that was acknowledged is lost",
+      `cannot ${operation} ${path}: no space left on the disk; free some space and restart swarmd; ` +
+        "no acknowledged data was lost",
       { cause },
     );
   }
   if (code === "EACCES" || code === "EPERM" || code === "EROFS") {
     return new SwarmdError(
       "state-dir-unwritable",
-      `cannot ${operation} ${path}: ${message}; give the user that runs swarmd write permission`,
+      `cannot ${operation} ${path}: ${message}; grant write permission to the user that runs swarmd`,
       { cause },
     );
   }
   return new SwarmdError(
     "disk-failed",
-    `cannot ${operation} ${path}: ${message}; check the disk and the kernel's log, then start again`,
+    `cannot ${operation} ${path}: ${message}; check the disk and the kernel log, then restart swarmd`,
     { cause },
   );
 }

@@ -1,10 +1,10 @@
 import { randomFillSync } from "node:crypto";
 
-/** Drawn from the system at once, in bytes: asking for a few at a time costs more than what they are for. */
+/** Random bytes are fetched in bulk, because the overhead of many small requests would dominate. */
 const pool = new Uint8Array(4096);
 let position = pool.length;
 
-/** Random bytes for what is unique but no secret, such as ids and nonces; 4096 at most. */
+/** Returns up to 4096 random bytes for values that are unique but not secret, such as IDs and nonces. */
 export function drawBytes(count: number): Uint8Array {
   if (position + count > pool.length) {
     randomFillSync(pool);

@@ -1,68 +1,68 @@
 /**
- * The shell's coded errors. A message says what happened, why, and what to do, and names the file or the
- * address that it is about; never a secret.
+ * The shell's coded errors. A message says what failed, why, and what to do, and names the file or address involved. It
+ * never contains a secret.
  */
 
-/** Stable names, never reused. */
+/** Error codes are stable and never reused. */
 export type SwarmdErrorCode =
-  /** A port or socket that swarmd should listen on is taken. */
+  /** A port or socket that swarmd needs is already in use. */
   | "address-in-use"
-  /** A backup is not whole, or not a backup at all. */
+  /** The backup is incomplete or corrupt, or the file is not a backup. */
   | "backup-invalid"
-  /** A backup cannot be read with the unlock key that was given, or without one. */
+  /** The backup is encrypted, and the unlock key is missing or wrong. */
   | "backup-locked"
-  /** A backup was written by a newer version. */
+  /** The backup was written by a newer version. */
   | "backup-unsupported"
-  /** The node was off for so long that its certificate has expired, and the swarm does not renew it. */
+  /** The certificate expired while the node was down, and the swarm refuses to renew it. */
   | "certificate-expired"
-  /** The disk, or this user's share of it, is full. */
+  /** The disk is full, or the user's quota is exhausted. */
   | "disk-full"
-  /** A file could not be read, written or made durable. */
+  /** A file could not be read, written or synced. */
   | "disk-failed"
-  /** The Docker engine does not answer, or is not what swarmd can use. */
+  /** Docker Engine is unreachable or incompatible. */
   | "engine-unreachable"
-  /** The swarm wants FIPS mode, which this build does not have. */
+  /** The swarm requires FIPS mode, which this build does not support. */
   | "fips-required"
-  /** A flag's value does not parse, or flags contradict each other. */
+  /** A flag has an invalid value, or flags conflict. */
   | "flag-invalid"
-  /** The node's certificate files are damaged or do not belong together. */
+  /** The node's certificate files are corrupt or do not match each other. */
   | "identity-invalid"
-  /** The manager to join could not be reached, or answered with an error. */
+  /** The manager to join was unreachable or returned an error. */
   | "join-failed"
-  /** The manager to join refused this node. */
+  /** The manager rejected this node. */
   | "join-refused"
-  /** A join token that is none. */
+  /** The join token is malformed. */
   | "join-token-invalid"
-  /** A key file is not what a node's key file should be. */
+  /** The node's key file is corrupt or incomplete. */
   | "key-file-invalid"
-  /** A port or socket cannot be listened on. */
+  /** Listening on a port or socket failed. */
   | "listen-failed"
-  /** The node's key, or its data's key, is encrypted. */
+  /** The node's keys are encrypted, and the unlock key is missing or wrong. */
   | "node-locked"
-  /** The swarm does not know this node any more. */
+  /** The node is no longer a member of the swarm. */
   | "node-removed"
-  /** The log was written under another key. */
+  /** The Raft log was encrypted with a different key. */
   | "raft-key-wrong"
-  /** `--force-new-cluster` on a manager whose log holds no data of a swarm. */
+  /** `--force-new-cluster` was used on a manager whose log contains no swarm data. */
   | "recovery-impossible"
-  /** `--restore` with a state directory that is in use, or a backup that no swarm can be founded with. */
+  /** `--restore` was used with a nonempty state directory, or with a backup that cannot initialize a swarm. */
   | "restore-refused"
-  /** `--manager`, but the token or certificate makes this node a worker. */
+  /** `--manager` is set, but the token or certificate makes this node a worker. */
   | "role-mismatch"
-  /** A root certificate other than the join token's. */
+  /** The CA certificate does not match the join token. */
   | "root-mismatch"
-  /** No valid snapshot where one is needed. */
+  /** A required snapshot is missing or corrupt. */
   | "snapshot-corrupt"
-  /** Another process uses the state directory. */
+  /** Another process is using the state directory. */
   | "state-dir-locked"
   /** The state directory cannot be created, read or written. */
   | "state-dir-unwritable"
-  /** Acknowledged data in the log is damaged or missing. */
+  /** Acknowledged data in the Raft log is corrupt or missing. */
   | "wal-corrupt"
-  /** The log holds something that this version cannot read. */
+  /** The Raft log contains data that this version cannot read. */
   | "wal-unsupported";
 
-/** Thrown for what the user or the supervisor must learn; `code` is for programs, the message for people. */
+/** An error to report to the user or the process supervisor. `code` is machine-readable; the message is for people. */
 export class SwarmdError extends Error {
   override readonly name = "SwarmdError";
   readonly code: SwarmdErrorCode;

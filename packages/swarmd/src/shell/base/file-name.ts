@@ -1,7 +1,7 @@
-/** Ids come from a manager, and become names of files. */
+/** IDs received from a manager are used as file names. */
 const fileNamePattern = /^[0-9A-Za-z][0-9A-Za-z_.-]{0,127}$/;
 
-/** Whether an id can name a file, and only that. */
+/** Whether an ID is safe to use as a file name. */
 export function isFileName(id: string): boolean {
   return fileNamePattern.test(id);
 }

@@ -1,11 +1,12 @@
-// The IPv4 networks that this host is on or has a route to. Tasks cannot reach one that an overlay's subnet overlaps.
+// Finds the IPv4 subnets that this host is on or has routes to. Tasks cannot reach a subnet that overlaps an overlay
+// network.
 import { readFileSync } from "node:fs";
 import { endianness, networkInterfaces } from "node:os";
 import { isInSubnet, parseSubnet, type Subnet, subnetAt } from "@swarmkit/spec";
 
-/** swarmd's own devices, and bridges that the engine creates and removes with containers. */
+/** swarmd's own interfaces, and bridges that the engine creates and removes along with containers. */
 const transientDevice = /^(lo$|sk-|br-[0-9a-f]{12}$)/;
-/** Wider routes, such as a VPN's 0.0.0.0/1 or 10.0.0.0/8, do not say which addresses are in use. */
+/** Broader routes, such as a VPN's 0.0.0.0/1 or 10.0.0.0/8, do not indicate which addresses are in use. */
 const routePrefixBitsMin = 9;
 
 export interface DeviceSubnet {
@@ -17,7 +18,7 @@ export function readHostSubnets(): readonly Subnet[] {
   return chooseHostSubnets([...readInterfaces(), ...parseRoutes(readRoutes())]);
 }
 
-/** The widest first, without those that another contains. */
+/** Returns the subnets, largest first, omitting those contained in another. */
 export function chooseHostSubnets(found: readonly DeviceSubnet[]): readonly Subnet[] {
   const sorted = found
     .filter(({ device }) => !transientDevice.test(device))
@@ -31,7 +32,7 @@ export function chooseHostSubnets(found: readonly DeviceSubnet[]): readonly Subn
   return chosen.sort((left, right) => left.prefixBits - right.prefixBits);
 }
 
-/** From the text of /proc/net/route. */
+/** Parses the contents of /proc/net/route. */
 export function parseRoutes(table: string): readonly DeviceSubnet[] {
   return table.split("\n").flatMap((line) => {
     const [device = "", destination = "", , , , , , mask = ""] = line.split(/\s+/);

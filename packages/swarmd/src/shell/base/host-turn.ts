@@ -1,18 +1,18 @@
-// Work that processes of this host do one after the other, though they know nothing of each other.
+// A host-wide lock for serializing work between unrelated processes.
 //
-// A turn is a socket in Linux' abstract name space: one process can have it, and it goes with that process, however it
-// ends. Only processes of one network namespace see it, and other systems lack it. So work must also come out right
-// without a turn.
+// The lock is a socket in Linux's abstract namespace: only one process can bind it, and it is released however that
+// process exits. It is visible only within one network namespace and does not exist on other systems, so the work must
+// also be correct without the lock.
 import { once } from "node:events";
 import { createConnection, createServer, type Server, type Socket } from "node:net";
 import type { Millis } from "../../core/lib/time.ts";
 
-/** A process that keeps the others waiting for so long is stopped, or is none of ours. */
+/** A process that holds the lock this long is assumed to be suspended or not to be swarmd. */
 const turnMsMax: Millis = 30_000;
-/** Others that may come first, each once. A name that nobody can ever get costs no more than so many attempts. */
+/** How often another process may win the lock first. Also bounds the retries for a lock that can never be acquired. */
 const attemptsMax = 1000;
 
-/** Works while no other process of this host, and nobody else in this one, works under the same name. */
+/** Runs `work` while holding the host-wide lock `name`, which also excludes other callers in this process. */
 export async function inTurn<T>(
   name: string,
   signal: AbortSignal | undefined,
@@ -35,7 +35,7 @@ export interface Turn {
   end(): void;
 }
 
-/** Waits for the turn, and keeps it until it is ended. Undefined when there is none to be had. */
+/** Acquires the lock and holds it until it is released. Returns undefined if it cannot be acquired. */
 export async function takeTurn(name: string, signal: AbortSignal): Promise<Turn | undefined> {
   const path = `\0swarmd-${name}`;
   for (let attempt = 0; attempt < attemptsMax && !signal.aborted; attempt++) {
@@ -44,7 +44,7 @@ export async function takeTurn(name: string, signal: AbortSignal): Promise<Turn 
     server.listen(path);
     try {
       await once(server, "listening");
-      // A turn alone shall not keep the process alive.
+      // The lock must not keep the process alive.
       server.unref();
       return {
         end: () => {
@@ -60,12 +60,12 @@ export async function takeTurn(name: string, signal: AbortSignal): Promise<Turn 
   return undefined;
 }
 
-/** Those who wait for the end of a turn: they are connected until then. */
+/** Tracks the waiters, which stay connected until the lock is released. */
 function collectWaiting(server: Server): ReadonlySet<Socket> {
   const waiting = new Set<Socket>();
   server.on("connection", (socket) => {
     waiting.add(socket);
-    // It gave up waiting.
+    // The waiter gave up.
     socket.on("error", () => undefined);
     socket.on("close", () => waiting.delete(socket));
     socket.resume();
@@ -81,7 +81,7 @@ async function untilEnded(path: string, signal: AbortSignal): Promise<void> {
   };
   signal.addEventListener("abort", abort, { once: true });
   if (signal.aborted) abort();
-  // Refused: the turn has just ended.
+  // A refused connection means that the lock was just released.
   socket.on("error", () => undefined);
   socket.resume();
   await new Promise((resolve) => socket.once("close", resolve));

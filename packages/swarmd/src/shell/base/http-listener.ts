@@ -1,11 +1,11 @@
-// A small HTTP server for those who look at this node: it answers GET at a few paths, and changes nothing.
+// A minimal read-only HTTP server for monitoring. It serves GET requests on a few paths.
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { formatHostPort, type HostPort } from "./address.ts";
 import { SwarmdError } from "./errors.ts";
 
-/** Connections at a time; whoever looks needs one. */
+/** Maximum number of concurrent connections. A client needs only one. */
 const connectionsMax = 16;
 
 export interface Page {
@@ -13,7 +13,7 @@ export interface Page {
   readonly text: string;
 }
 
-/** An answer other than the page that was asked for. */
+/** An HTTP error response. */
 export class HttpRefusal extends Error {
   readonly status: number;
 
@@ -23,11 +23,11 @@ export class HttpRefusal extends Error {
   }
 }
 
-/** Makes a page; aborted when the caller has gone. */
+/** Renders a page. The signal is aborted when the client disconnects. */
 type PageMaker = (query: URLSearchParams, signal: AbortSignal) => Promise<Page> | Page;
 
 export interface HttpListenerOptions {
-  /** Which flag asked for it, for errors. */
+  /** The flag that enabled the listener, for error messages. */
   readonly flag: string;
   readonly address: HostPort;
   readonly pages: Readonly<Record<string, PageMaker>>;
@@ -36,7 +36,7 @@ export interface HttpListenerOptions {
 export class HttpListener {
   readonly #server: Server;
 
-  /** Listens. Rejects with a coded error. */
+  /** Starts listening. Rejects with a coded error. */
   static async open(options: HttpListenerOptions): Promise<HttpListener> {
     const listener = new HttpListener(options.pages);
     const { address, flag } = options;
@@ -46,7 +46,7 @@ export class HttpListener {
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;
       const isTaken = code === "EADDRINUSE";
-      const reason = isTaken ? "it is in use" : message;
+      const reason = isTaken ? "the address is already in use" : message;
       const text = `cannot listen on ${formatHostPort(address)}: ${reason}; choose another ${flag}`;
       throw new SwarmdError(isTaken ? "address-in-use" : "listen-failed", text, { cause: error });
     }
@@ -60,7 +60,7 @@ export class HttpListener {
     this.#server.maxConnections = connectionsMax;
   }
 
-  /** The port, which the kernel chose when it was to be 0. */
+  /** The bound port, which the kernel chooses if 0 was requested. */
   get port(): number {
     return (this.#server.address() as AddressInfo).port;
   }
@@ -79,11 +79,11 @@ async function answer(
   const gone = new AbortController();
   response.once("close", () => gone.abort());
   try {
-    if (request.method !== "GET") throw new HttpRefusal(405, "there is nothing but GET here");
+    if (request.method !== "GET") throw new HttpRefusal(405, "only GET is supported");
     const url = URL.parse(request.url ?? "", "http://localhost");
     const make = url && Object.hasOwn(pages, url.pathname) ? pages[url.pathname] : undefined;
     if (url === null || make === undefined) {
-      throw new HttpRefusal(404, `there is ${Object.keys(pages).join(", ")}`);
+      throw new HttpRefusal(404, `not found; available paths: ${Object.keys(pages).join(", ")}`);
     }
     const { contentType, text } = await make(url.searchParams, gone.signal);
     response.writeHead(200, { "content-type": contentType }).end(text);

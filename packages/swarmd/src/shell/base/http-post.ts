@@ -2,7 +2,7 @@ import type { ClientRequest, IncomingMessage, RequestOptions } from "node:http";
 import { readBody } from "./read-body.ts";
 import { findReason } from "./refusal-reason.ts";
 
-/** `request` of node:http or node:https. */
+/** The `request` function of node:http or node:https. */
 type Request = (
   options: RequestOptions,
   listener: (response: IncomingMessage) => void,
@@ -12,11 +12,11 @@ export interface PostOptions extends RequestOptions {
   readonly request: Request;
   /** JSON. */
   readonly body: string;
-  /** Longest answer that is read. */
+  /** Maximum size of the response body. */
   readonly answerBytesMax: number;
 }
 
-/** Posts JSON and gives the answer's text; rejects when there is none of use, with the reason that a refusal names. */
+/** Posts JSON and returns the response body. Rejects on failure, including the server's reason if it gave one. */
 export function post({ request, body, answerBytesMax, ...common }: PostOptions): Promise<string> {
   const { promise, resolve, reject } = Promise.withResolvers<string>();
   const headers = {
@@ -37,6 +37,6 @@ export function post({ request, body, answerBytesMax, ...common }: PostOptions):
 function understand({ statusCode }: IncomingMessage, text: string): string {
   if (statusCode === 200) return text;
   const reason = findReason(text);
-  const answered = `it answered with HTTP status ${statusCode}`;
+  const answered = `the server returned HTTP status ${statusCode}`;
   throw new Error(reason === "" ? answered : `${answered}: ${reason}`);
 }

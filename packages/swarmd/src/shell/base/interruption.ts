@@ -1,16 +1,18 @@
-/** Ends the waiting of one task, whatever it waits for. */
+/** Interrupts one asynchronous routine, whatever it is waiting for. */
 export class Interruption {
   #isOver = false;
   #wake: (() => void) | undefined;
 
-  /** Whoever waits goes on, and nobody waits any more. */
+  /** Wakes the current waiter and makes all later waits return immediately. */
   interrupt(): void {
     this.#isOver = true;
     this.#wake?.();
   }
 
-  /** Waits for the work, but no longer than until the interruption. A promise of its own each time: one for all would
-   * remember every wait. */
+  /**
+   * Waits for `work` or the interruption, whichever comes first. Uses a new promise each time, because a shared one
+   * would retain every wait in memory.
+   */
   until<T>(work: Promise<T>): Promise<T | "interrupted"> {
     return new Promise((resolve, reject) => {
       this.#wake = () => resolve("interrupted");

@@ -1,6 +1,9 @@
-// Reads JSON from other programs, which may have any shape.
+// Reads JSON of unknown shape from other programs.
 
-/** Undefined unless the bytes are a JSON object or array. The parser's error is dropped: it could quote a token. */
+/**
+ * Returns undefined unless the bytes are a JSON object or array. The parser's error is dropped because it could quote a
+ * token.
+ */
 export function parseObject(body: Buffer): object | undefined {
   try {
     const value: unknown = JSON.parse(body.toString("utf8"));
@@ -14,7 +17,7 @@ export function fieldOf(value: unknown, name: string): unknown {
   return typeof value === "object" && value !== null ? Reflect.get(value, name) : undefined;
 }
 
-/** Empty unless the field is a string. */
+/** Returns an empty string unless the field is a string. */
 export function textOf(value: unknown, name: string): string {
   const field = fieldOf(value, name);
   return typeof field === "string" ? field : "";

@@ -1,12 +1,12 @@
 import { destination, pino } from "pino";
 
-/** What a line is about, beside its text: ids, names, numbers. Never secrets. */
+/** Structured fields of a log entry, such as IDs, names and numbers. Must not contain secrets. */
 export type LogFields = Readonly<Record<string, unknown>>;
 
-/** Least severe first. */
+/** In increasing order of severity. */
 export type LogLevel = "debug" | "info" | "warn" | "error";
 
-/** Where the shell tells what happens; the core returns values instead. */
+/** The shell's logger. The core does not log; it returns values instead. */
 export interface Logger {
   debug(message: string, fields?: LogFields): void;
   info(message: string, fields?: LogFields): void;
@@ -14,7 +14,7 @@ export interface Logger {
   error(message: string, fields?: LogFields): void;
 }
 
-/** A logger that keeps nothing, for tests. */
+/** A logger that discards everything, for tests. */
 export const silentLogger: Logger = {
   debug: () => undefined,
   info: () => undefined,
@@ -22,7 +22,7 @@ export const silentLogger: Logger = {
   error: () => undefined,
 };
 
-/** JSON lines on stderr, written synchronously so that the last one before an exit is not lost. */
+/** Writes JSON lines to stderr, synchronously so that the last line before an exit is not lost. */
 export function createLogger(options: { readonly level: LogLevel }): Logger {
   const sink = pino(
     {

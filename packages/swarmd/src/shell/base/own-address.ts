@@ -1,4 +1,4 @@
-// The address that other nodes are told to dial.
+// Chooses the address that this node advertises to other nodes.
 import { readFileSync } from "node:fs";
 import { networkInterfaces } from "node:os";
 import { formatHostPort, isUnspecifiedHost } from "./address.ts";
@@ -8,8 +8,8 @@ const routesFile = "/proc/net/route";
 const defaultRoute = "00000000";
 
 /**
- * What the user says, or where this manager listens. One that listens everywhere names the address of the
- * interface with the default route, or another that leaves the host; nobody could dial 0.0.0.0.
+ * Returns the advertise address if set, otherwise the listen address. A wildcard listen address is replaced by the
+ * address of the interface with the default route, or else by another non-loopback address.
  */
 export function chooseOwnAddress(
   flags: Pick<SwarmdFlags, "advertiseRemoteApi" | "listenRemoteApi">,
@@ -40,7 +40,7 @@ function defaultInterface(): string | undefined {
     const fields = lines.map((line) => line.split(/\s+/));
     return fields.find(([, destination]) => destination === defaultRoute)?.[0];
   } catch {
-    // Hosts without this file have their addresses ranked without it.
+    // Without this file, addresses are ranked without regard to the default route.
     return undefined;
   }
 }

@@ -1,7 +1,7 @@
 import type { Millis } from "../../core/lib/time.ts";
 import type { Clock } from "./clock.ts";
 
-/** Resolves after a time, or as soon as the signal aborts. */
+/** Resolves after `durationMs`, or as soon as the signal is aborted. */
 export function pause(clock: Clock, durationMs: Millis, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const end = (): void => {

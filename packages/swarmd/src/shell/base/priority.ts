@@ -1,5 +1,6 @@
-// swarmd goes before the tasks of its host: a manager that waits for a processor for a second is taken for dead, and a
-// leader is lost with it. Linux decides by thread, and all that must not wait runs on the main one.
+// Gives swarmd a higher scheduling priority than the tasks on its host. A manager that waits a second for a CPU is
+// considered dead, which can cost the swarm its leader. Linux sets priority per thread, and all time-critical work runs
+// on the main thread.
 import { getPriority, setPriority } from "node:os";
 
 const ours = -10;
@@ -7,18 +8,18 @@ const usual = 0;
 
 let hasPriority = false;
 
-/** Whoever has started swarmd with a priority of another kind, or without the right to change it, has decided already. */
+/** Raises the priority, unless swarmd was started with a nondefault priority or lacks the permission. */
 export function goFirst(): void {
   if (getPriority() !== usual) return;
   try {
     setPriority(ours);
     hasPriority = true;
   } catch {
-    // Then it takes its turn.
+    // Keep the default priority.
   }
 }
 
-/** Starts a program that has no part in that, since whatever is started inherits it. */
+/** Starts a child process at the default priority, which it would otherwise inherit from swarmd. */
 export function startAsUsual<Started>(start: () => Started): Started {
   if (!hasPriority) return start();
   setPriority(usual);

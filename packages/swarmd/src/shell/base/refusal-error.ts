@@ -1,6 +1,9 @@
 import type { ApiCode, Outcome } from "../../core/lib/outcome.ts";
 
-/** A refusal where there is no room for an outcome, as at the end of a stream. Its code and text go to the caller. */
+/**
+ * A refusal as an exception, for places that cannot return an outcome, such as streams. The client receives its code
+ * and message.
+ */
 export class RefusalError extends Error {
   override readonly name: string = "RefusalError";
   readonly code: ApiCode;
@@ -11,7 +14,7 @@ export class RefusalError extends Error {
   }
 }
 
-/** The value of an outcome; throws its refusal as a `RefusalError`. */
+/** Returns the value of an outcome, or throws its refusal as a `RefusalError`. */
 export function unwrap<T>(outcome: Outcome<T>): T {
   if (!outcome.ok) throw new RefusalError(outcome.code, outcome.message);
   return outcome.value;

@@ -1,15 +1,15 @@
-// What a program that was asked by HTTP has to say about its refusal. It goes into logs and tasks' errors, so only
-// what is meant as a reason is taken, as one short line.
+// Extracts the reason from an HTTP error response. The reason appears in logs and task errors, so only text that is
+// meant as a reason is used, reduced to one short line.
 
 const reasonLengthMax = 500;
 
-/** Where JSON has the reason: Docker's plugins, cfssl, and what others are used to. */
+/** JSON fields that hold the reason in Docker plugins, cfssl and other common APIs. */
 const reasonFields = ["Err", "errors", "error", "message"] as const;
 
-/** The reason in a refusal's body; empty when it has none. */
+/** Returns the reason in an error response body, or an empty string. */
 export function findReason(body: string): string {
   const text = body.trim();
-  // A page of a proxy between, or a value: whatever it is, it is no reason.
+  // Markup, such as a proxy's error page, is not a usable reason.
   if (text.startsWith("<")) return "";
   if (!/^["[{]/.test(text)) return toReasonLine(text);
   try {
@@ -19,7 +19,7 @@ export function findReason(body: string): string {
   }
 }
 
-/** One line of limited length, without control characters and without the credentials of URLs. */
+/** Reduces text to one line of limited length, without control characters or URL credentials. */
 export function toReasonLine(text: string): string {
   const line = text.replace(/[\p{Cc}\s]+/gu, " ").replace(/:\/\/[^\s/@]*@/g, "://");
   return line.trim().slice(0, reasonLengthMax);

@@ -1,8 +1,8 @@
-// What PullOptions hold for a registry: JSON in base64, as in Docker's X-Registry-Auth header.
+// Registry credentials as stored in PullOptions: base64-encoded JSON, as in Docker's X-Registry-Auth header.
 import { defaultRegistry, parseImageName } from "@swarmkit/spec";
 import { parseObject, textOf } from "./json-fields.ts";
 
-/** Other names under which clients log in to Docker Hub. */
+/** Aliases that clients use when logging in to Docker Hub. */
 const dockerHubNames: ReadonlySet<string> = new Set([
   "index.docker.io",
   "registry-1.docker.io",
@@ -14,13 +14,13 @@ const dockerHubNames: ReadonlySet<string> = new Set([
 export interface RegistryCredentials {
   readonly username: string;
   readonly password: string;
-  /** Exchanged for a token, instead of username and password. */
+  /** Exchanged for an access token, in place of a username and password. */
   readonly identityToken: string;
-  /** Sent to the registry as it is. */
+  /** Sent to the registry unchanged. */
   readonly registryToken: string;
 }
 
-/** Undefined when the text has none. */
+/** Returns undefined if the text contains no credentials. */
 export function readRegistryCredentials(text: string): RegistryCredentials | undefined {
   const fields = decode(text);
   const [name, password] = splitAccount(textOf(fields, "auth"));
@@ -34,8 +34,8 @@ export function readRegistryCredentials(text: string): RegistryCredentials | und
 }
 
 /**
- * The text itself, or nothing if it names another registry than the image's. A service keeps its credentials when its
- * image moves to another registry, and Docker's engine sends whatever it is given to the image's registry.
+ * Returns the credentials, or an empty string if they are for a different registry than the image's. A service keeps
+ * its credentials when its image moves to another registry, and Docker Engine would send them there.
  */
 export function registryAuthFor(image: string, text: string): string {
   const address = textOf(decode(text), "serveraddress");
@@ -44,12 +44,12 @@ export function registryAuthFor(image: string, text: string): string {
   return toRegistry(address) === toRegistry(registry) ? text : "";
 }
 
-/** Clients use either alphabet of base64, with and without padding. */
+/** Clients use either base64 alphabet, with or without padding. */
 function decode(text: string): object | undefined {
   return parseObject(Buffer.from(text, "base64url"));
 }
 
-/** Clients write a host, or a URL with a path. */
+/** Clients send either a host name or a URL with a path. */
 function toRegistry(address: string): string {
   const [host = ""] = address
     .toLowerCase()

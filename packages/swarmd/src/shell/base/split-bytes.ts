@@ -1,4 +1,4 @@
-/** The same bytes in pieces of a length at most; they share their memory. */
+/** Splits bytes into views of at most `pieceBytesMax` bytes, without copying. */
 export function* splitBytes(
   bytes: Uint8Array,
   pieceBytesMax: number,

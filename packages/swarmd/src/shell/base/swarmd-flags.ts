@@ -1,35 +1,35 @@
-// What the command line says of this node, as every part of it is told.
+// The parsed command-line configuration, shared by all components of the node.
 import type { ExternalCA, GenericResource } from "@swarmkit/proto/types";
 import type { HostPort } from "./address.ts";
 import type { LogLevel } from "./log.ts";
 
-/** What runs a node's tasks. */
+/** How a node runs its tasks. */
 export type ExecutorKind = "docker" | "process" | "fake";
 
 export interface JoinFlags {
-  /** Managers' `host:port`, at least one. */
+  /** `host:port` of at least one manager. */
   readonly addresses: readonly string[];
-  /** Empty to ask without one. */
+  /** Empty to join without a token. */
   readonly token: string;
-  /** What the swarm's root certificate must be, as in join tokens, which have it themselves. */
+  /** The expected digest of the CA certificate, in join token format. Only used without a token. */
   readonly rootDigest: string | undefined;
 }
 
-/** Where the Docker API is served. */
+/** A listen address for the Docker API. */
 export type DockerApiAddress = {
-  /** For those who may look, and change nothing. */
+  /** Whether the address allows only read requests. */
   readonly isReadOnly: boolean;
 } & (
   | {
       readonly kind: "unix";
       readonly path: string;
-      /** The number of the group that may connect; undefined for that of this process. */
+      /** GID of the group that may connect. Defaults to the group of this process. */
       readonly group: number | undefined;
     }
   | {
       readonly kind: "tcp";
       readonly address: HostPort;
-      /** In PEM: of the server, and who signs the clients' certificates. */
+      /** The server's certificate and key, and the CA for client certificates, in PEM format. */
       readonly tls: Readonly<Record<"cert" | "key" | "ca", string>>;
     }
 );
@@ -39,42 +39,42 @@ export interface SwarmdFlags {
   readonly stateDir: string;
   readonly join: JoinFlags | undefined;
   readonly engineAddress: string;
-  /** True when the user named the engine: then it must be there. */
+  /** True if `--engine-addr` was given, in which case the engine must be reachable. */
   readonly isEngineExplicit: boolean;
   readonly executor: ExecutorKind | "auto";
   readonly hostname: string | undefined;
   /** Port 0 lets the kernel choose. */
   readonly listenRemoteApi: HostPort;
   readonly advertiseRemoteApi: string | undefined;
-  /** The IP address for overlay traffic; without it, the advertised one. */
+  /** The IP address for overlay traffic. Defaults to the advertised address. */
   readonly dataPathAddress?: string | undefined;
   readonly listenControlApi: string;
-  /** The number of the group that may use the control socket; undefined for that of this process. */
+  /** GID of the group that may use the control socket. Defaults to the group of this process. */
   readonly controlSocketGroup?: number | undefined;
   readonly listenDockerApi?: readonly DockerApiAddress[];
-  /** Names of plugins. */
+  /** Names of authorization plugins. */
   readonly dockerApiAuthorization?: readonly string[];
-  /** Where metrics are read, over HTTP; nowhere if undefined. */
+  /** HTTP address for metrics; undefined if disabled. */
   readonly listenMetrics: HostPort | undefined;
-  /** Where profiles are recorded, over HTTP; nowhere if undefined. */
+  /** HTTP address for profiles; undefined if disabled. */
   readonly listenDebug: HostPort | undefined;
   readonly heartbeatTicks: number;
   readonly electionTicks: number;
   readonly genericResources: readonly GenericResource[];
   readonly mustBeManager: boolean;
-  /** A swarm that this node founds has its managers locked. */
+  /** Enables autolock in a swarm that this node initializes. */
   readonly autolock: boolean;
-  /** A swarm that this node founds takes workers without a token and without asking. */
+  /** Makes a swarm that this node initializes accept workers without a token or approval. */
   readonly autoAcceptsWorkers: boolean;
-  /** Who signs certificates of a swarm that this node founds, in place of the managers. */
+  /** External CAs that sign certificates in a swarm that this node initializes. */
   readonly externalCas: readonly ExternalCA[];
-  /** Folder with the sockets of storage plug-ins. */
+  /** Directory that contains the sockets of storage plugins. */
   readonly csiDir: string;
-  /** Go on alone with this manager's data, without the other managers. */
+  /** Makes this node the only manager, keeping its data. */
   readonly forceNewCluster: boolean;
-  /** The backup to found the swarm with. */
+  /** The backup file to restore the swarm from. */
   readonly restore: string | undefined;
-  /** What opens this node's keys, if they are locked. */
+  /** The key that decrypts this node's keys, if they are locked. */
   readonly unlockKey: Uint8Array | undefined;
 }
 

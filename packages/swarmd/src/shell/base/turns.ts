@@ -1,4 +1,4 @@
-/** Spreads many pieces of work over turns of the event loop, so that Raft's messages and ticks come in between. */
+/** Spreads work over event loop iterations, so that Raft messages and ticks are processed in between. */
 export class Turns {
   readonly #perTurn: number;
   readonly #waiting: (() => void)[] = [];
@@ -7,7 +7,7 @@ export class Turns {
     this.#perTurn = perTurn;
   }
 
-  /** Resolves in a later turn, in the order of the calls. */
+  /** Resolves in a later iteration, in call order. */
   next(): Promise<void> {
     if (this.#waiting.length === 0) setImmediate(() => this.#letSomeGo());
     return new Promise((resolve) => this.#waiting.push(resolve));

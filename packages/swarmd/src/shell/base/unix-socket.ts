@@ -1,23 +1,23 @@
-// Listening on a unix socket whose file decides who may connect.
+// Listens on a Unix socket whose file permissions control access.
 import { chmodSync, chownSync, existsSync, lstatSync, mkdirSync, rmdirSync, rmSync } from "node:fs";
 import { connect, type Server } from "node:net";
 import { dirname } from "node:path";
 import { SwarmdError } from "./errors.ts";
 
-/** Whoever opens the socket's file commands the swarm: only the owner and the group may. */
+/** Access to the socket grants control of the swarm, so it is limited to the owner and the group. */
 const socketMode = 0o660;
 
 export interface UnixSocketOptions {
   readonly path: string;
-  /** The number of the group that may connect; undefined for that of this process. */
+  /** GID of the group that may connect. Defaults to the group of this process. */
   readonly group?: number | undefined;
-  /** For errors: what it is, and the flags that choose the path and the group. */
+  /** For error messages: the socket's name, and the flags that set its path and group. */
   readonly name: string;
   readonly flag: string;
   readonly groupFlag: string;
 }
 
-/** Rejects with a coded error. A socket file that nobody listens on any more is replaced. */
+/** Replaces a stale socket file. Rejects with a coded error. */
 export async function listenOnSocket(server: Server, options: UnixSocketOptions): Promise<void> {
   const { flag, name, path } = options;
   removeEmptyDirectory(path);
@@ -25,9 +25,9 @@ export async function listenOnSocket(server: Server, options: UnixSocketOptions)
     await listenPrivately(server, path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== "EADDRINUSE") throw toListenError(error, options);
-    // Nothing but a dead socket may be removed: the path could be a slip of the pen.
+    // Remove only a stale socket, because the path may be a typo that names another file.
     if (lstatSync(path, { throwIfNoEntry: false })?.isSocket() === false) {
-      const remedy = `there is a file that is no socket; choose another ${flag}`;
+      const remedy = `the path exists and is not a socket; choose another ${flag}`;
       const message = `cannot listen on the ${name} ${path}: ${remedy}`;
       throw new SwarmdError("listen-failed", message, { cause: error });
     }
@@ -42,7 +42,7 @@ export async function listenOnSocket(server: Server, options: UnixSocketOptions)
     });
   }
   giveToGroup(server, options);
-  // The umask has taken what was too much, and may have taken what the group needs.
+  // The umask removed excess permissions, but may also have removed those that the group needs.
   chmodSync(path, socketMode);
 }
 
@@ -54,11 +54,11 @@ export function createSocketDirectory(path: string): void {
   try {
     mkdirSync(dirname(path), { recursive: true, mode: 0o755 });
   } catch {
-    // The directory is still missing, and the listener says so.
+    // The listener reports the missing directory.
   }
 }
 
-/** Whether a path is under /run, where a missing directory is normal after a reboot and not a typing error. */
+/** Whether a path is under /run, where a missing directory is normal after a reboot and not a typo. */
 export function isRuntimePath(path: string): boolean {
   return /^(\/var)?\/run\//.test(path);
 }
@@ -68,11 +68,11 @@ function removeEmptyDirectory(path: string): void {
   try {
     rmdirSync(path);
   } catch {
-    // There is none.
+    // The path is not an empty directory.
   }
 }
 
-/** Whether somebody listens on a socket file; one who is too busy to answer does. */
+/** Whether a process is listening on the socket, even if it is too busy to accept. */
 export function isAlive(path: string): Promise<boolean> {
   return new Promise((resolve) => {
     const probe = connect(path);
@@ -90,7 +90,7 @@ export function isAlive(path: string): Promise<boolean> {
 export function listenPrivately(server: Server, path: string): Promise<void> {
   return new Promise((resolve, reject) => {
     server.once("error", reject);
-    // The file appears within this call, and with the right bits: nobody can be quicker.
+    // The file is created synchronously with the right permissions, so there is no race.
     const umask = process.umask(0o777 & ~socketMode);
     try {
       server.listen(path, () => {
@@ -109,19 +109,19 @@ function giveToGroup(server: Server, { group, groupFlag, name, path }: UnixSocke
     chownSync(path, lstatSync(path).uid, group);
   } catch (error) {
     server.close();
-    const remedy = `run swarmd as root or as a member of it, or leave ${groupFlag} out`;
-    const message = `cannot give the ${name} ${path} to group ${group}: ${remedy}`;
+    const remedy = `run swarmd as root or as a member of that group, or omit ${groupFlag}`;
+    const message = `cannot change the group of the ${name} ${path} to ${group}: ${remedy}`;
     throw new SwarmdError("listen-failed", message, { cause: error });
   }
 }
 
 function toListenError(error: unknown, { flag, name, path }: UnixSocketOptions): SwarmdError {
   const { code, message } = error as NodeJS.ErrnoException;
-  // The directory is asked for first: Node says EACCES when it is missing.
+  // Check the directory first, because Node.js reports EACCES when it is missing.
   const reason = !existsSync(dirname(path))
     ? `its directory does not exist; create it, or choose another ${flag}`
     : code === "EACCES" || code === "EPERM" || code === "EROFS"
-      ? `no permission to create it; run swarmd as root, or choose another ${flag}`
+      ? `permission denied; run swarmd as root, or choose another ${flag}`
       : message;
   const text = `cannot listen on the ${name} ${path}: ${reason}`;
   return new SwarmdError("listen-failed", text, { cause: error });

@@ -1,15 +1,14 @@
 /**
- * A small protobuf writer and reader for the few messages of the log whose coding is on the hot path or
- * that are no part of the published protocol (walpb, snappb). The reader is strict: what these files
- * never contain is damage.
+ * A minimal protobuf writer and reader for Raft log messages that are on the hot path or not part of the published
+ * protocol (walpb, snappb). The reader is strict and treats anything unexpected as corruption.
  */
 
-/** Thrown by the reader: the bytes are not the message they should be. */
+/** Thrown by the reader for a malformed message. */
 export class WireError extends Error {
   override readonly name = "WireError";
 }
 
-/** Appends fields to a buffer that grows. */
+/** Appends fields to a growable buffer. */
 export class WireWriter {
   #buffer: Uint8Array;
   #length = 0;
@@ -18,12 +17,12 @@ export class WireWriter {
     this.#buffer = new Uint8Array(capacityBytes);
   }
 
-  /** A safe whole number under `field`. */
+  /** Writes a safe integer as `field`. */
   number(field: number, value: number): this {
     return this.#raw(field << 3).#raw(value);
   }
 
-  /** A uint64, or its decimal form, under `field`. */
+  /** Writes a uint64, given as a bigint or decimal string, as `field`. */
   id(field: number, value: string | bigint): this {
     this.#raw(field << 3);
     let rest = BigInt(value);
@@ -31,12 +30,12 @@ export class WireWriter {
     return this.#byte(Number(rest));
   }
 
-  /** The beginning of a length-delimited field whose content is put behind by somebody else. */
+  /** Writes the header of a length-delimited field whose content the caller appends separately. */
   lengthOf(field: number, contentBytes: number): this {
     return this.#raw((field << 3) | 2).#raw(contentBytes);
   }
 
-  /** Length-delimited bytes under `field`. */
+  /** Writes length-delimited bytes as `field`. */
   bytes(field: number, value: Uint8Array): this {
     this.lengthOf(field, value.length).#reserve(value.length);
     this.#buffer.set(value, this.#length);
@@ -44,7 +43,7 @@ export class WireWriter {
     return this;
   }
 
-  /** What was written; valid until the next write. */
+  /** Returns the bytes written so far. The view is valid until the next write. */
   finish(): Uint8Array {
     return this.#buffer.subarray(0, this.#length);
   }
@@ -70,7 +69,7 @@ export class WireWriter {
   }
 }
 
-/** One field as read: its number, and its value by wire type. */
+/** A decoded field: its number, and its value according to the wire type. */
 export interface WireField {
   readonly field: number;
   /** Set for a length-delimited field. */
@@ -79,7 +78,7 @@ export interface WireField {
   readonly varint: bigint | number;
 }
 
-/** Reads all fields of a message in order. Only varints and length-delimited fields are known. */
+/** Reads all fields of a message in order. Supports only varints and length-delimited fields. */
 export function* readFields(message: Uint8Array): Generator<WireField> {
   const cursor = { position: 0 };
   while (cursor.position < message.length) {
@@ -95,24 +94,24 @@ export function* readFields(message: Uint8Array): Generator<WireField> {
       yield { field, bytes: message.subarray(cursor.position, end), varint: 0 };
       cursor.position = end;
     } else {
-      throw new WireError(`field ${field} has an unexpected form`);
+      throw new WireError(`field ${field} has an unexpected wire type`);
     }
   }
 }
 
-/** The field as a safe whole number. */
+/** Returns the field as a safe integer. */
 export function toNumber(field: WireField): number {
   if (field.bytes !== undefined) throw new WireError(`field ${field.field} is not a number`);
   return toSafeNumber(field.varint);
 }
 
-/** The field as a decimal uint64. */
+/** Returns a uint64 field as a decimal string. */
 export function toId(field: WireField): string {
   if (field.bytes !== undefined) throw new WireError(`field ${field.field} is not a number`);
   return String(field.varint);
 }
 
-/** The field as bytes: a view of the message, not a copy. */
+/** Returns the field's bytes as a view into the message, without copying. */
 export function toBytes(field: WireField): Uint8Array {
   if (field.bytes === undefined) throw new WireError(`field ${field.field} is not bytes`);
   return field.bytes;
@@ -120,17 +119,18 @@ export function toBytes(field: WireField): Uint8Array {
 
 function toSafeNumber(value: bigint | number): number {
   if (typeof value === "number") return value;
-  throw new WireError("a number is beyond the safe range");
+  throw new WireError("a number exceeds the safe integer range");
 }
 
-/** A number while it is safe, a bigint above. */
+/** Returns a number if the value is a safe integer, otherwise a bigint. */
 function readVarint(message: Uint8Array, cursor: { position: number }): bigint | number {
   const start = cursor.position;
   let value = 0;
   let scale = 1;
   for (let count = 0; count < 10; count += 1) {
     const byte = message[cursor.position];
-    if (byte === undefined) throw new WireError("the message ends within a number");
+    if (byte === undefined)
+      throw new WireError("the message is truncated in the middle of a number");
     cursor.position += 1;
     value += (byte & 0x7f) * scale;
     scale *= 0x80;

@@ -1,8 +1,8 @@
 import type { Writable } from "node:stream";
 
 /**
- * Resolves when a stream takes more without keeping it waiting, or when nobody reads it any more. Who sends
- * much waits for it between messages.
+ * Resolves when a stream can take more data without buffering, or when its reader is gone. Await it between messages
+ * when sending large amounts.
  */
 export async function drained(stream: Writable | undefined, signal: AbortSignal): Promise<void> {
   if (stream === undefined || signal.aborted || stream.destroyed) return;

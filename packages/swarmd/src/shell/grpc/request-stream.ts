@@ -1,14 +1,14 @@
-// The messages of a client's stream, one by one. Nothing is read ahead of the handler but what the
-// library holds of its own accord, so a slow handler slows the sender down through flow control.
+// Reads the messages of a client stream one at a time. Nothing is read ahead beyond the library's own buffer, so a slow
+// handler applies backpressure through flow control.
 import type { Readable } from "node:stream";
 import { RpcError } from "./rpc-error.ts";
 
 /**
- * The messages of a call as an iterable for one consumer. It ends when the sender is done, and throws
- * when the sender went away before: half a stream must not pass for a whole one.
+ * The messages of a call, as an iterable for a single consumer. It finishes when the client closes the stream and
+ * throws if the client disconnects first, so a partial stream is never mistaken for a complete one.
  *
- * Cheaper for each message than the streams' own iterator, and leaves the call open when the consumer
- * stops early, since the answer is still to be sent.
+ * It is cheaper per message than the stream's built-in iterator, and it leaves the call open if the consumer stops
+ * early, because the response still has to be sent.
  */
 export class RequestStream<Request> implements AsyncIterable<Request>, AsyncIterator<Request> {
   readonly #source: Readable;
@@ -16,7 +16,7 @@ export class RequestStream<Request> implements AsyncIterable<Request>, AsyncIter
   #isEnded = false;
   #wake: (() => void) | undefined;
 
-  /** `source` yields each message's bytes; `decode` may throw, and its error is the consumer's. */
+  /** `source` yields the bytes of each message. Errors from `decode` propagate to the consumer. */
   constructor(source: Readable, decode: (bytes: Uint8Array) => Request) {
     this.#source = source;
     this.#decode = decode;
@@ -27,7 +27,7 @@ export class RequestStream<Request> implements AsyncIterable<Request>, AsyncIter
     };
     source.on("readable", wake);
     source.on("close", wake);
-    // A reset looks like an end at first; that it was one is told within the same turn.
+    // A reset first looks like a normal end, and is reported within the same event loop iteration.
     source.on("end", () => {
       setImmediate(() => {
         this.#isEnded = !source.destroyed;
@@ -45,7 +45,7 @@ export class RequestStream<Request> implements AsyncIterable<Request>, AsyncIter
       const bytes: Uint8Array | null = this.#source.read();
       if (bytes !== null) return { done: false, value: this.#decode(bytes) };
       if (this.#isEnded) return { done: true, value: undefined };
-      if (this.#source.destroyed) throw new RpcError("aborted", "the caller went away");
+      if (this.#source.destroyed) throw new RpcError("aborted", "the client disconnected");
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
       });

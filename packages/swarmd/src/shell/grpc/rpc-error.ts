@@ -2,17 +2,17 @@ import { status } from "@grpc/grpc-js";
 import type { ApiCode } from "../../core/lib/outcome.ts";
 import { RefusalError } from "../base/refusal-error.ts";
 
-/** A refusal of an RPC: one that was made, or one that is being answered. */
+/** The failure of an RPC, either outgoing or being served. */
 export class RpcError extends RefusalError {
   override readonly name = "RpcError";
 }
 
-/** A status that another manager answered with, to be passed on as it is. */
+/** A status returned by another manager, to be forwarded unchanged. */
 export class StatusError extends Error {
   override readonly name = "StatusError";
-  /** gRPC's number. */
+  /** The gRPC status code. */
   readonly code: number;
-  /** True when the call certainly was not executed, by anybody. */
+  /** True if the call was definitely not executed by any manager. */
   readonly isUnexecuted: boolean;
 
   constructor(code: number, details: string, options?: { readonly isUnexecuted: boolean }) {
@@ -37,12 +37,12 @@ const statusOfCode: Readonly<Record<ApiCode, status>> = {
   aborted: status.ABORTED,
 };
 
-/** The gRPC status that a code travels as. */
+/** Maps an API code to its gRPC status. */
 export function toStatus(code: ApiCode): status {
   return statusOfCode[code];
 }
 
-/** The error that a call's status stands for; statuses that no peer of ours sends count as unknown. */
+/** Converts a call's status to an error. Statuses that swarm nodes never send map to `unknown`. */
 export function fromStatus(outcome: { readonly code: number; readonly details: string }): RpcError {
   const { code, details } = outcome;
   return new RpcError(codeOfStatus.get(code) ?? "unknown", details);
@@ -50,7 +50,7 @@ export function fromStatus(outcome: { readonly code: number; readonly details: s
 
 const codeOfStatus: ReadonlyMap<number, ApiCode> = new Map([
   ...Object.entries(statusOfCode)
-    // It never travels: who makes a call learns that it may be made again in another way.
+    // This code is never sent on the wire. A trailer tells the client that it can retry.
     .filter(([code]) => code !== "not-leader")
     .map(([code, value]) => [value, code as ApiCode] as const),
   [status.DEADLINE_EXCEEDED, "unavailable"],

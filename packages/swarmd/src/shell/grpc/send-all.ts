@@ -1,6 +1,6 @@
 import type { CallContext } from "./server/service.ts";
 
-/** Sends messages as fast as the caller reads them; resolves when there are no more, or the caller has gone. */
+/** Sends messages as fast as the client reads them. Resolves when all are sent or the client disconnects. */
 export async function sendAll<Message>(
   messages: AsyncIterable<Message>,
   { drained, signal }: Pick<CallContext, "drained" | "signal">,

@@ -1,4 +1,4 @@
-// Keeps a node's certificate fresh, and asks for the one that a change of its role calls for.
+// Renews the node's certificate before it expires and when the node's role changes.
 import type { NodeRole } from "@swarmkit/proto/types";
 import { RenewalSchedule } from "../../core/ca/renewal.ts";
 import type { Prng } from "../../core/lib/prng.ts";
@@ -10,26 +10,26 @@ import { type NodeIdentity, readCertificateFacts } from "./node-identity.ts";
 import type { SecurityConfig } from "./security-config.ts";
 
 /**
- * Longest time between two looks at the date, in milliseconds: certificates end by the date, which may be
- * set anew, and timers do not count while the machine sleeps.
+ * Maximum interval between checks of the wall clock, in milliseconds. Certificates expire by the wall clock, which can
+ * be changed, and timers do not advance while the host is suspended.
  */
 const lookIntervalMs = 3_600_000;
 
-/** The swarm has no certificate for this node any more. */
+/** Errors that mean the swarm no longer issues certificates to this node. */
 const outCodes: readonly string[] = ["node-removed", "certificate-expired"];
 
 export interface CertificateRenewerOptions {
   readonly security: SecurityConfig;
   readonly clock: Clock;
-  /** The machine's date: certificates are valid by it. */
+  /** The wall clock, against which certificates are validated. */
   readonly wallNow: () => Millis;
   readonly prng: Prng;
   readonly log: Logger;
-  /** Asks a manager; rejects when none can be asked. */
+  /** Requests a new certificate from a manager. Rejects if none is reachable. */
   readonly renew: (current: NodeIdentity) => Promise<NodeIdentity>;
-  /** Told when the swarm has no certificate for this node any more: `node-removed`, `certificate-expired`. */
+  /** Called when the swarm no longer issues certificates to this node: `node-removed` or `certificate-expired`. */
   readonly refused: (error: SwarmdError) => unknown;
-  /** Makes a new identity durable, and takes it into use. */
+  /** Saves a new identity and starts using it. */
   readonly adopt: (identity: NodeIdentity) => Promise<void>;
 }
 
@@ -50,13 +50,13 @@ export class CertificateRenewer {
     this.#arm();
   }
 
-  /** The swarm wants this node in a role; `isReady` when the next certificate will have it. */
+  /** Sets the node's desired role. `isReady` is true if the next certificate will have that role. */
   expectRole(role: NodeRole, isReady: boolean): void {
     this.#schedule.expectRole(role, isReady, this.#options.wallNow());
     this.#arm();
   }
 
-  /** A new certificate is wanted soon, whatever the age of this one. */
+  /** Schedules a renewal soon, regardless of the current certificate's age. */
   force(): void {
     this.#schedule.force(this.#options.wallNow());
     this.#arm();
@@ -97,14 +97,13 @@ export class CertificateRenewer {
       const facts = readCertificateFacts(next);
       this.#schedule.issued(facts, wallNow());
       const validUntil = new Date(facts.notAfter).toISOString();
-      log.info("this node has a new certificate", { role: next.role, validUntil });
+      log.info("renewed this node's certificate", { role: next.role, validUntil });
     } catch (error) {
       this.#schedule.failed(wallNow());
       const isOut = error instanceof SwarmdError && outCodes.includes(error.code);
       if (isOut) await refused(error);
       const reason = error instanceof Error ? error.message : String(error);
-      if (!this.#isStopped)
-        log.warn("the certificate could not be renewed; trying again", { reason });
+      if (!this.#isStopped) log.warn("failed to renew the certificate; retrying", { reason });
     }
   }
 }

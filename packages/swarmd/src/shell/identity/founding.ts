@@ -1,4 +1,4 @@
-// How a swarm begins: the first manager makes the root of all certificates, and its own.
+// Initializes a swarm: the first manager creates the root CA and its own certificate.
 import { createHash, createPublicKey, randomBytes } from "node:crypto";
 import type { ExternalCA } from "@swarmkit/proto/types";
 import { formatJoinToken, joinSecretBytes } from "../../core/ca/join-token.ts";
@@ -12,26 +12,26 @@ import { type NodeIdentity, toNodeIdentity } from "./node-identity.ts";
 /** SwarmKit's default validity of node certificates. */
 const certificateValidityMs = 90 * 24 * 3_600_000;
 
-/** A swarm that exists in memory only, until its cluster object is committed. */
+/** A new swarm, which exists only in memory until its cluster object is committed. */
 export interface Founding {
   readonly identity: NodeIdentity;
   readonly cluster: ClusterFounding;
 }
 
-/** What flags say of a new swarm. */
+/** The flags that configure a new swarm. */
 export interface FoundingFlags {
   readonly heartbeatTicks: number;
   readonly electionTicks: number;
   /**
-   * Whether the managers of the swarm are locked. This one's key file is locked when the cluster object
-   * says so: the key must not be needed before somebody can ask for it.
+   * Whether managers are locked. This manager's key file is encrypted only once the cluster object is committed, so
+   * that the unlock key is never required before it can be retrieved.
    */
   readonly autolock?: boolean;
   readonly autoAcceptsWorkers?: boolean;
   readonly externalCas?: readonly ExternalCA[];
 }
 
-/** Makes a new swarm with this node as its first manager. */
+/** Creates a new swarm with this node as its first manager. */
 export function foundSwarm(
   options: FoundingFlags & { readonly ids: IdSource; readonly nowMs: number },
 ): Founding {
@@ -55,8 +55,8 @@ export function foundSwarm(
 }
 
 /**
- * The cluster object of the swarm that an identity belongs to. Without the root's key an external authority has
- * issued that identity, and has to issue all others.
+ * Builds the cluster object for the swarm that an identity belongs to. Without the root key, the identity was issued by
+ * an external CA, which must also issue all other certificates.
  */
 export function foundCluster(
   { organization, rootPem }: NodeIdentity,

@@ -80,7 +80,7 @@ describe("a renewed certificate", () => {
 
   test("of another root is refused, and nothing changes", async () => {
     await begin(worker);
-    await expect(keeper.adopt(other.issue("swarm-worker"))).rejects.toThrow("of no use");
+    await expect(keeper.adopt(other.issue("swarm-worker"))).rejects.toThrow("is unusable");
     expect(security.identity).toBe(worker);
     expect(await onDisk()).toEqual(worker);
   });

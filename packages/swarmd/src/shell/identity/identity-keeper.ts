@@ -1,4 +1,4 @@
-// Takes new certificates and trust roots into use: first on disk, then in the process.
+// Installs new node certificates and CA certificates, first on disk and then in memory.
 import type { Millis } from "../../core/lib/time.ts";
 import type { UnlockKey } from "../../core/model/unlock-key.ts";
 import type { Logger } from "../base/log.ts";
@@ -11,10 +11,10 @@ import type { StatePaths } from "./state-dir/state-paths.ts";
 export interface IdentityKeeperOptions {
   readonly security: SecurityConfig;
   readonly paths: StatePaths;
-  /** The machine's date: certificates are valid by it. */
+  /** The wall clock, against which certificates are validated. */
   readonly wallNow: () => Millis;
   readonly log: Logger;
-  /** What the swarm's managers encrypt their keys with; asked when this node becomes one. */
+  /** Fetches the key with which managers encrypt their key files. Called when this node is promoted. */
   readonly fetchUnlockKey: (identity: NodeIdentity) => Promise<UnlockKey>;
 }
 
@@ -26,14 +26,14 @@ export class IdentityKeeper {
     this.#options = options;
   }
 
-  /** A renewed certificate. Rejects when it does not hold under the trust root of this moment. */
+  /** Installs a renewed certificate. Rejects if it is not valid under the current root CA. */
   adopt(renewed: NodeIdentity): Promise<void> {
     return this.#inTurn(async () => {
       const { paths, security, wallNow } = this.#options;
       const { identity: current, keys } = security;
       const identity = { ...renewed, rootPem: current.rootPem };
       const flaw = findFlaw(identity, wallNow());
-      if (flaw !== undefined) throw new Error(`the renewed certificate is of no use: ${flaw}`);
+      if (flaw !== undefined) throw new Error(`the renewed certificate is unusable: ${flaw}`);
       if (current.role !== identity.role) await this.#prepareRole(identity);
       await saveRenewal(paths, { identity, keys });
       security.replace(identity);
@@ -41,8 +41,8 @@ export class IdentityKeeper {
   }
 
   /**
-   * The trust root that a manager sent. It counts only if this node's own certificate holds under it: a
-   * node that does not trust itself would be shut out for good.
+   * Installs a CA certificate sent by a manager, but only if this node's certificate is valid under it. A node that
+   * does not trust its own certificate would be locked out permanently.
    */
   adoptRoot(bytes: Uint8Array): Promise<void> {
     return this.#inTurn(async () => {
@@ -51,18 +51,20 @@ export class IdentityKeeper {
       const { identity } = security;
       if (rootPem === identity.rootPem) return;
       if (!isIssuedUnder(identity.certificatePem, rootPem)) {
-        log.warn("a manager sent a trust root under which this node's certificate does not hold");
+        log.warn(
+          "ignoring a CA certificate from a manager: this node's certificate is not valid under it",
+        );
         return;
       }
       await saveRootCertificate(paths, rootPem);
       security.replace({ ...identity, rootPem });
-      log.info("the swarm has a new trust root");
+      log.info("the swarm has a new CA certificate");
     });
   }
 
   /**
-   * A root that somebody claims to be the swarm's. It counts only if each certificate of it is signed by its own
-   * key, and that key has issued this node's certificate: nobody but the swarm can make one. False when it does not.
+   * Installs a CA bundle from an unverified source, but only if each certificate in it is self-signed and its key
+   * signed this node's certificate. Only the swarm can produce such a bundle. Returns false if it is rejected.
    */
   async adoptUnprovenRoot(rootPem: string): Promise<boolean> {
     const { certificatePem } = this.#options.security.identity;
@@ -74,10 +76,12 @@ export class IdentityKeeper {
     return true;
   }
 
-  /** Before the certificate says so, all is as the new role needs it, or a crash could not be told from a loss. */
+  /**
+   * Prepares the state for the new role before the certificate is saved. Otherwise a crash would look like data loss.
+   */
   async #prepareRole(identity: NodeIdentity): Promise<void> {
     const { fetchUnlockKey, paths, security } = this.#options;
-    // Whatever a manager leaves behind goes when it has stopped.
+    // A demoted manager's state is deleted after the manager has stopped.
     if (identity.role === "swarm-worker") return;
     await security.keys.changeUnlockKey(await fetchUnlockKey(identity));
     await clearRaftState(paths, security.keys);

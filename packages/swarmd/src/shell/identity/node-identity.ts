@@ -1,4 +1,4 @@
-// A node's certificate files: what it is in its swarm, across restarts.
+// Reads and writes a node's certificate files, which preserve its identity across restarts.
 import { createPublicKey, createPrivateKey as readPrivateKey, X509Certificate } from "node:crypto";
 import { rename } from "node:fs/promises";
 import { join } from "node:path";
@@ -16,15 +16,15 @@ import type { StatePaths } from "./state-dir/state-paths.ts";
 
 const publicFileMode = 0o644;
 
-/** Who this node is, and how it proves it. */
+/** This node's identity and the credentials that prove it. */
 export interface NodeIdentity extends ServerIdentity {
   readonly nodeId: string;
   readonly role: CertificateRole;
-  /** The cluster's id. */
+  /** The cluster ID. */
   readonly organization: string;
 }
 
-/** Reads what a certificate says of its node. Throws `identity-invalid`. */
+/** Reads a node's identity from its certificate. Throws `identity-invalid`. */
 export function toNodeIdentity(files: ServerIdentity, source: string): NodeIdentity {
   const certificate = parse(files.certificatePem, source);
   const fields = new Map(
@@ -35,7 +35,7 @@ export function toNodeIdentity(files: ServerIdentity, source: string): NodeIdent
   );
   const [nodeId, role, organization] = [fields.get("CN"), fields.get("OU"), fields.get("O")];
   if (nodeId === undefined || organization === undefined) {
-    throw damaged(source, "its subject names no node or no swarm");
+    throw damaged(source, "its subject lacks a node ID or a swarm ID");
   }
   if (role !== "swarm-manager" && role !== "swarm-worker") {
     throw damaged(source, `its role "${role ?? ""}" is unknown`);
@@ -43,16 +43,16 @@ export function toNodeIdentity(files: ServerIdentity, source: string): NodeIdent
   return { ...files, nodeId, role, organization };
 }
 
-/** What a node has of its own: who it is, and the one store of its keys that everybody shares. */
+/** A node's identity and the key store shared by all its components. */
 export interface NodeCredentials {
   readonly identity: NodeIdentity;
   readonly keys: KeyStore;
 }
 
 /**
- * What the state directory holds, whether or not the certificate is still valid; undefined when the node has
- * never been in a swarm. Rejects with `identity-invalid` or `key-file-invalid` when its files are damaged or
- * do not belong together, and with `node-locked`.
+ * Loads the credentials from the state directory, even if the certificate has expired. Returns undefined if the node
+ * has never joined a swarm. Rejects with `identity-invalid` or `key-file-invalid` if the files are corrupt or do not
+ * match, or with `node-locked`.
  */
 export async function loadNodeCredentials(
   paths: StatePaths,
@@ -64,10 +64,10 @@ export async function loadNodeCredentials(
     readFileIfAny(pendingCertificatePath(paths)),
     KeyStore.open(paths.nodeKey, unlockKey),
   ]);
-  // As in SwarmKit, an incomplete set is none: a crash while joining leaves one behind.
+  // As in SwarmKit, an incomplete set of files is ignored. A crash while joining can leave one behind.
   if (root === undefined || keys === undefined) return undefined;
   const keyPem = keys.privateKeyPem;
-  // The key was written, and then the power went: its certificate has yet to take its place.
+  // A crash occurred after the key was written but before its certificate was moved into place.
   const isPendingDue = pending !== undefined && belongsToKey(toText(pending), keyPem);
   if (isPendingDue) await promotePending(paths);
   const own = isPendingDue ? pending : certificate;
@@ -79,8 +79,8 @@ export async function loadNodeCredentials(
 }
 
 /**
- * Writes the files of a node that is new in its swarm; an unlock key encrypts them. A crash in between
- * leaves an incomplete set, which counts as none.
+ * Writes the files of a node that has just joined, encrypting the key if an unlock key is given. A crash partway
+ * through leaves an incomplete set, which is ignored on the next start.
  */
 export async function createNodeCredentials(
   paths: StatePaths,
@@ -94,8 +94,8 @@ export async function createNodeCredentials(
 }
 
 /**
- * Replaces the certificate and its key. The new certificate waits beside the old one until its key is
- * there, so a crash at any moment leaves a certificate for the key (swarmkit ca/keyreadwriter.go).
+ * Replaces the certificate and its key. The new certificate is staged next to the old one until its key is saved, so a
+ * crash at any point leaves a certificate that matches the key (swarmkit ca/keyreadwriter.go).
  */
 export async function saveRenewal(
   paths: StatePaths,
@@ -106,24 +106,25 @@ export async function saveRenewal(
   await promotePending(paths);
 }
 
-/** Replaces the trust anchor; to be done only if the node's own certificate holds under it. */
+/** Replaces the CA certificate. The node's own certificate must be valid under the new one. */
 export async function saveRootCertificate(paths: StatePaths, rootPem: string): Promise<void> {
   await atomicWrite(paths.rootCertificate, rootPem, publicFileMode);
 }
 
-/** Why a certificate cannot be this node's under `rootPem`; undefined when it can. */
+/** Returns why the certificate is unusable for this node, or undefined if it is usable. */
 export function findFlaw(identity: ServerIdentity, nowMs: number): string | undefined {
-  if (!belongsToKey(identity.certificatePem, identity.keyPem)) return "it is for another key";
+  if (!belongsToKey(identity.certificatePem, identity.keyPem))
+    return "it was issued for a different key";
   if (!isIssuedUnder(identity.certificatePem, identity.rootPem)) {
-    return "it was not issued by this swarm's root";
+    return "it was not issued by this swarm's CA";
   }
   const { validToDate } = new X509Certificate(identity.certificatePem);
   return validToDate.getTime() <= nowMs ? `it expired at ${validToDate.toISOString()}` : undefined;
 }
 
 /**
- * Name and key of whoever issued this certificate, as the node reports them. During a rotation that is not the
- * trust root but an authority between the two.
+ * Returns the subject and public key of the certificate's issuer, which the node reports to managers. During a CA
+ * rotation the issuer is an intermediate, not the root.
  */
 export function readIssuerOf({ certificatePem, rootPem }: ServerIdentity): {
   readonly name: Uint8Array;
@@ -137,7 +138,7 @@ export function readIssuerOf({ certificatePem, rootPem }: ServerIdentity): {
   return readSubject(issuer ?? rootPem);
 }
 
-/** What the schedule of renewals has to know of a node's certificate. */
+/** Returns the certificate fields that determine the renewal schedule. */
 export function readCertificateFacts({ certificatePem, role }: NodeIdentity): CertificateFacts {
   const { validFromDate, validToDate } = new X509Certificate(certificatePem);
   return {
@@ -147,12 +148,12 @@ export function readCertificateFacts({ certificatePem, role }: NodeIdentity): Ce
   };
 }
 
-/** When a certificate ends to be valid; undefined when the bytes are none. */
+/** Returns a certificate's expiry time, or undefined if the bytes are not a node certificate. */
 export function findCertificateExpiry(certificatePem: Uint8Array): number | undefined {
   return readCertificateDetails(certificatePem)?.notAfter;
 }
 
-/** What a node's certificate says; undefined when the bytes are none. */
+/** Parses a node certificate, or returns undefined if the bytes are not one. */
 export function readCertificateDetails(bytes: Uint8Array): CertificateDetails | undefined {
   if (bytes.length === 0) return undefined;
   const certificatePem = toText(bytes);
@@ -168,12 +169,12 @@ export function readCertificateDetails(bytes: Uint8Array): CertificateDetails | 
       publicKey: publicKey.export({ type: "spki", format: "der" }),
     };
   } catch {
-    // A node object may hold what an older or foreign authority issued, and a stranger may send anything.
+    // A node object may hold a certificate from an older or external CA, and an unauthenticated peer may send anything.
     return undefined;
   }
 }
 
-/** Where a new certificate waits for its key; the name is SwarmKit's. */
+/** Where a new certificate is staged until its key is saved. The file name is SwarmKit's. */
 function pendingCertificatePath(paths: StatePaths): string {
   return join(paths.certificates, ".swarm-node.crt");
 }
@@ -189,7 +190,7 @@ function verify(identity: NodeIdentity, paths: StatePaths): void {
   parse(root, paths.rootCertificate);
   const publicKey = createPublicKey(readKey(identity.keyPem, paths.nodeKey));
   if (!certificate.publicKey.equals(publicKey)) {
-    throw damaged(paths.nodeCertificate, `it does not belong to the key in ${paths.nodeKey}`);
+    throw damaged(paths.nodeCertificate, `it does not match the key in ${paths.nodeKey}`);
   }
   if (!isIssuedUnder(identity.certificatePem, identity.rootPem)) {
     throw damaged(paths.nodeCertificate, `it was not issued by ${paths.rootCertificate}`);
@@ -213,7 +214,7 @@ function parse(pem: string, path: string): X509Certificate {
   try {
     return new X509Certificate(pem);
   } catch (error) {
-    throw damaged(path, "it holds no X.509 certificate", error);
+    throw damaged(path, "it contains no X.509 certificate", error);
   }
 }
 
@@ -221,13 +222,13 @@ function readKey(pem: string, path: string): ReturnType<typeof readPrivateKey> {
   try {
     return readPrivateKey(pem);
   } catch {
-    // OpenSSL's words say nothing to a user, and must not carry parts of a key anywhere.
-    throw damaged(path, "it holds no private key");
+    // OpenSSL's error is dropped: it does not help users, and it could contain key material.
+    throw damaged(path, "it contains no private key");
   }
 }
 
 function damaged(path: string, what: string, cause?: unknown): SwarmdError {
   const remedy =
-    "restore it from a backup, or remove the node from the swarm and join it again with an empty state directory";
+    "restore it from a backup, or remove the node from the swarm and rejoin it with an empty state directory";
   return new SwarmdError("identity-invalid", `cannot use ${path}: ${what}; ${remedy}`, { cause });
 }

@@ -2,11 +2,11 @@ import type { KeyStore } from "./keys/key-store.ts";
 import type { NodeCredentials, NodeIdentity } from "./node-identity.ts";
 
 /**
- * Who this node is now. Certificates are renewed, and the trust root may change, while connections and
- * listeners live on: whoever needs an identity takes it from here each time.
+ * The node's current identity. The certificate and the CA certificate can change while connections and listeners stay
+ * open, so components read the identity from here each time they need it.
  */
 export class SecurityConfig {
-  /** The node's key file. Whoever changes it goes through this store, as it is written whole. */
+  /** The node's key file. All changes must go through this store, because the file is rewritten in full. */
   readonly keys: KeyStore;
   readonly #listeners = new Set<(identity: NodeIdentity) => void>();
   #identity: NodeIdentity;
@@ -20,13 +20,13 @@ export class SecurityConfig {
     return this.#identity;
   }
 
-  /** Takes a new identity into use; it has been saved by now. */
+  /** Switches to a new identity, which must already be saved. */
   replace(identity: NodeIdentity): void {
     this.#identity = identity;
     for (const listener of [...this.#listeners]) listener(identity);
   }
 
-  /** Calls `listener` at each change; what is returned ends that. */
+  /** Calls `listener` on each change. Returns a function that unsubscribes it. */
   onChange(listener: (identity: NodeIdentity) => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

@@ -1,4 +1,4 @@
-// The parts of a manager, made and joined. Which of them begins and ends when is manager.ts's.
+// Creates and wires the components of a manager. manager.ts controls when they start and stop.
 import { randomBytes } from "node:crypto";
 import { ManagerCore, type ManagerObserver } from "../../core/manager/manager-core.ts";
 import { findCluster } from "../../core/store/find-cluster.ts";
@@ -26,22 +26,22 @@ import { ManagerListeners } from "./services/manager-listeners.ts";
 import { StoreClient } from "./store/store-client.ts";
 import type { Transport } from "./transport/transport.ts";
 
-/** What the parts have to do with the manager that they are of. */
+/** What the components need from the manager that owns them. */
 export interface ManagerLinks {
   readonly observer: ManagerObserver;
-  /** Tells this run of the manager from others. */
+  /** Identifies this run of the manager. */
   readonly processId: string;
   /** Aborted when the manager stops. */
   readonly signal: AbortSignal;
-  /** The lines to the other managers; undefined until the log is open. */
+  /** The transport to the other managers; undefined until the log is open. */
   transport(): Transport | undefined;
-  /** The manager cannot go on. */
+  /** Reports an unrecoverable error. */
   fail(error: Error): void;
 }
 
 export interface ManagerParts {
   readonly core: ManagerCore;
-  /** Calls the core when its next deadline has come. */
+  /** Ticks the core at its next deadline. */
   readonly timer: DeadlineTimer;
   readonly store: StoreClient;
   readonly secrets: SecretProvider;
@@ -59,7 +59,7 @@ export interface ManagerParts {
   readonly raftLog: ManagerLog;
 }
 
-/** Makes the parts; none of them does anything yet. */
+/** Creates the components without starting them. */
 export function assembleManager(options: ManagerOptions, links: ManagerLinks): ManagerParts {
   const { clock, flags, log, meter, security } = options;
   const core = createCore(options, links);
@@ -117,7 +117,7 @@ export function assembleManager(options: ManagerOptions, links: ManagerLinks): M
   };
 }
 
-/** How this manager reaches others, and knows them. */
+/** Returns the TLS settings for connecting to other managers. */
 export function trustOf({ security }: Pick<ManagerOptions, "security">): Trust {
   const { identity } = security;
   return { kind: "swarm", serverName: "swarm-manager", rootPem: identity.rootPem, identity };

@@ -1,4 +1,4 @@
-// All that a manager answers, whoever binds it. Each part is made once: its limits hold for all listeners together.
+// Creates a manager's APIs. Each exists once, so its limits apply across all listeners.
 import { TaskCounter } from "../../core/control/task-counter.ts";
 import { engineSocketOf } from "../base/swarmd-flags.ts";
 import { AdmissionApi } from "./api/admission-api.ts";
@@ -52,7 +52,7 @@ export function assembleServices(
   };
 }
 
-/** The same for those who do not speak gRPC. */
+/** Creates the API for clients that do not use gRPC. */
 export function createManagerApi(
   services: Omit<ManagerServices, "health">,
   { store }: ManagerParts,

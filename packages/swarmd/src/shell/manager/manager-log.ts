@@ -1,4 +1,4 @@
-// This manager's share of the Raft log: what is there, or what the others bring when it joins them.
+// Opens this manager's Raft log, first joining the Raft group if there is no log yet.
 import type { Cluster, JoinResponse } from "@swarmkit/proto/types";
 import type { DataKeys } from "../identity/keys/data-keys.ts";
 import {
@@ -11,22 +11,22 @@ import type { ManagerOptions } from "./manager-options.ts";
 import type { ManagerMembership } from "./membership/manager-membership.ts";
 import { RaftDriver, type RaftDriverOptions } from "./raft/raft-driver.ts";
 
-/** What the driver has to do with the rest of the manager. */
+/** The driver's callbacks into the rest of the manager. */
 type DriverParts = Pick<RaftDriverOptions, "host" | "keyRotated" | "patience" | "send" | "ticked">;
 
 export interface ManagerLogOptions {
   readonly manager: ManagerOptions;
   readonly membership: Pick<ManagerMembership, "join">;
   readonly driver: DriverParts;
-  /** It says when snapshots are taken; undefined while the store is empty. */
+  /** Returns the cluster object, which holds the snapshot settings; undefined while the store is empty. */
   readonly cluster: () => Cluster | undefined;
-  /** Aborted when the manager stops: a log is not opened any more then. */
+  /** Aborted when the manager stops, after which the log is not opened. */
   readonly signal: AbortSignal;
 }
 
 export interface OpenedLog {
   readonly raft: RaftDriver;
-  /** Members of the group that was joined just now; undefined when none was. */
+  /** The members of the group, if this manager just joined it. */
   readonly joinedMembers: JoinResponse["members"] | undefined;
 }
 
@@ -38,15 +38,17 @@ export class ManagerLog {
     this.#options = options;
   }
 
-  /** Rejects with a coded error when the node's key file has none. */
+  /** Rejects with a coded error if the key file has no data key. */
   async loadKeys(): Promise<DataKeys> {
     const { founding, paths, security } = this.#options.manager;
-    // Without a log there is nothing that an older key would be needed for.
+    // Without a log, no existing data depends on an older key.
     const create = !hasLog(paths) || founding !== undefined;
     return await security.keys.loadDataKeys({ create });
   }
 
-  /** Joins the group if there is no log yet and one to join, then opens the log. Rejects with coded errors. */
+  /**
+   * Joins the Raft group if there is no log and a join address is set, then opens the log. Rejects with a coded error.
+   */
   async open(keys: DataKeys, address: string): Promise<OpenedLog> {
     const { manager, membership, signal } = this.#options;
     const { joinAddress, paths } = manager;
@@ -67,7 +69,7 @@ export class ManagerLog {
     return { raft, joinedMembers: joined?.members };
   }
 
-  /** Closes it. One that is being opened is nobody's otherwise; why it cannot be opened, open() tells. */
+  /** Closes the log, even if it is still being opened. Errors from opening it are reported by `open`. */
   async stop(): Promise<void> {
     const raft = await this.#opening?.catch(() => undefined);
     await raft?.stop();

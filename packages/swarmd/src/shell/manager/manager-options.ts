@@ -13,13 +13,13 @@ import type { PluginFinder } from "../plugins/plugin-finder.ts";
 
 export interface ManagerOptions {
   readonly security: SecurityConfig;
-  /** What a new swarm is made of; undefined when this manager has been in one before, or joins one. */
+  /** The settings of a new swarm; undefined if this manager is already a member of a swarm or is joining one. */
   readonly founding: ClusterFounding | undefined;
-  /** This node has never got as far as to run tasks: its log may be of a founding that was cut short. */
+  /** True if this node has never run tasks, so its log may come from an interrupted initialization. */
   readonly mayBeUnfounded: boolean;
-  /** A manager to join the Raft group at, `host:port`, where there is no log yet. */
+  /** `host:port` of the manager through which to join the Raft group if there is no log yet. */
   readonly joinAddress: string | undefined;
-  /** Addresses of managers that this node knows, whether or not its log tells of them. */
+  /** Addresses of the managers known to this node, whether or not they are in its log. */
   readonly otherManagers: () => readonly string[];
   readonly flags: SwarmdFlags;
   readonly paths: StatePaths;
@@ -27,24 +27,24 @@ export interface ManagerOptions {
   readonly ids: IdSource;
   readonly prng: Prng;
   readonly plugins: PluginFinder;
-  /** By which Docker's engines carry networks. */
+  /** The gossip protocol that Docker Engine nodes use for overlay networks. */
   readonly gossip: Pick<SwarmGossip, "join">;
   readonly meter: Meter;
   readonly log: Logger;
-  /** What makes the cluster's volumes, when this manager leads. */
+  /** The plugins that create cluster volumes while this manager is the leader. */
   readonly storagePlugins: StoragePlugins;
-  /** Told when this manager cannot go on and the process has to end. */
+  /** Called on an unrecoverable error. The process must exit. */
   fatal(error: Error): void;
-  /** Told when the others have removed this manager from the Raft group. */
+  /** Called when this manager has been removed from the Raft group. */
   removed(): void;
-  /** Told when another machine is this manager, too, and the others listen to that one. */
+  /** Called when another host has this manager's identity and the other managers follow that host. */
   copied(): void;
-  /** Asks for a new certificate: this one's private key has been on disk in clear. */
+  /** Requests a new certificate, because the current private key was stored unencrypted. */
   renewCertificate(): void;
 }
 
-/** What starting a manager came to. */
+/** The result of starting a manager. */
 export type ManagerStart =
   | "serving"
-  /** The state directory is of a swarm whose founding was cut short: nobody has ever used it. */
+  /** Initialization of the swarm in this state directory was interrupted, and the swarm was never used. */
   | "never-founded";

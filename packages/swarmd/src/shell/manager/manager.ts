@@ -1,5 +1,5 @@
-// A manager: its share of the replicated store, the services on both listeners, and, while it leads,
-// the components that turn services into running tasks.
+// A manager: its replica of the store, the services on both listeners and, while it is the leader, the components that
+// turn services into running tasks.
 import type { ManagerObserver } from "../../core/manager/manager-core.ts";
 import type { ClusterMember } from "../../core/model/cluster-member.ts";
 import type { Replica } from "../../core/replica/replica.ts";
@@ -51,15 +51,15 @@ export class Manager {
   }
 
   /**
-   * Opens the log and serves. A founder leads by then; a manager that has served before resolves without
-   * knowing who leads, so that all of them can start at once. Rejects with coded errors; also when it is
-   * stopped meanwhile.
+   * Opens the log and starts serving. The first manager of a new swarm is the leader by the time this resolves. A
+   * restarted manager does not wait for a leader, so that all managers can start at once. Rejects with a coded error,
+   * or if the manager is stopped in the meantime.
    */
   async start(): Promise<ManagerStart> {
     try {
       return await this.#start();
     } catch (error) {
-      // What was about to listen when the stop came does so by now.
+      // A listener that was opening when the manager was stopped is open by now.
       if (this.#isStopped) this.#parts.listeners.close();
       throw error;
     }
@@ -90,22 +90,22 @@ export class Manager {
     if (joinedMembers !== undefined || !this.#options.mayBeUnfounded)
       this.#settled.resolve("serving");
     if ((await this.#settled.promise) === "never-founded") return "never-founded";
-    // Whoever can connect finds the keys as locked as the swarm says.
+    // Apply the swarm's autolock setting to the key file before local clients can connect.
     await keyKeeper.settled();
     signal.throwIfAborted();
     await listeners.serveLocally();
     signal.throwIfAborted();
     const shown = { remote: this.#address, control: flags.listenControlApi };
-    log.info("this manager serves", shown);
+    log.info("this manager is serving requests", shown);
     return "serving";
   }
 
-  /** What its users may ask for, once it has started. */
+  /** The API for users, available once the manager has started. */
   get api(): ManagerApi | undefined {
     return this.#api;
   }
 
-  /** Grows while the log goes on; undefined while there is none that should. */
+  /** A counter that increases while the log makes progress; undefined while the log is not running. */
   get raftProgress(): number | undefined {
     return this.#isStopped ? undefined : this.#raft?.progress;
   }
@@ -114,15 +114,15 @@ export class Manager {
     return this.#parts.core.members();
   }
 
-  /** Before a graceful shutdown: a write that is cut off leaves its client in doubt. */
+  /** Call before a graceful shutdown, because a client cannot tell whether an interrupted write was applied. */
   async drain(): Promise<void> {
     await this.#parts.listeners.drainLocal();
   }
 
-  /** Hands leadership over, ends all sessions and closes the log; what is committed stays so. */
+  /** Transfers leadership, ends all sessions and closes the log. Committed data is preserved. */
   async stop(): Promise<void> {
     if (this.#isStopped) return;
-    this.#stopping.abort(new Error("the manager was stopped while it started"));
+    this.#stopping.abort(new Error("the manager was stopped during startup"));
     const {
       endpoints,
       keyKeeper,
@@ -138,7 +138,7 @@ export class Manager {
     } = this.#parts;
     this.#options.meter.showManager(undefined);
     this.#forgetSecurity();
-    // Who waits for the swarm to be founded goes on, and finds that it is over.
+    // Wake a start that is waiting for the swarm to be initialized. It then sees that the manager has stopped.
     this.#settled.resolve("serving");
     if (this.#transport !== undefined) await leaderTracker.handOver();
     timer.cancel();
@@ -185,9 +185,9 @@ export class Manager {
         this.#showLeader();
         this.#settled.resolve("serving");
       },
-      componentsStarted: () => this.#options.log.info("this manager leads"),
+      componentsStarted: () => this.#options.log.info("this manager is now the leader"),
       leadLost: () => {
-        this.#options.log.info("this manager leads no more");
+        this.#options.log.info("this manager is no longer the leader");
         this.#parts.leaderServices.stop();
         this.#parts.timer.arm();
         this.#showLeader();
@@ -195,22 +195,22 @@ export class Manager {
       neverFounded: () => {
         this.#settled.resolve("never-founded");
         const { mayBeUnfounded, paths } = this.#options;
-        if (!mayBeUnfounded) this.#fail(lostLogError(paths, "holds no swarm"));
+        if (!mayBeUnfounded) this.#fail(lostLogError(paths, "contains no swarm data"));
       },
       committed: (commit) => this.#handleCommit(commit),
       leaderChanged: () => this.#showLeader(),
       membersChanged: () => {
         const members = this.#parts.core.replica.membership.members();
         this.#transport?.setMembers(members);
-        // A founding that was cut short has nobody else in its log.
+        // The log of an interrupted initialization has no other members.
         if (members.length > 1) this.#settled.resolve("serving");
         this.#parts.leaderServices.managersChanged();
-        // A member that has just joined hears of the leader before it learns its address.
+        // A member that has just joined learns the leader's ID before its address.
         this.#showLeader();
       },
       removed: () => this.#leaveGroup(),
       updateDropped: (dropped) => {
-        const message = "an update is too large for a Raft entry and was left out";
+        const message = "dropped an update that is too large for a Raft entry";
         this.#options.log.error(message, { ...dropped });
       },
     };
@@ -247,16 +247,16 @@ export class Manager {
 
   #leaveGroup(): void {
     if (this.#isStopped) return;
-    this.#options.log.warn("this manager was removed from the raft group");
+    this.#options.log.warn("this manager was removed from the Raft group");
     this.#options.removed();
   }
 
-  /** Raft holds only as long as each member is there once. The state stays: it may be the only one left some day. */
+  /** Raft is safe only if each member runs once. The state is kept, because it may one day be the only copy left. */
   #giveWay(reason: string): void {
     if (this.#isStopped) return;
     const message =
-      "two machines are one manager, as one has a copy of the other's state directory: the other one takes part, and " +
-      "the manager on this one stops. Stop swarmd here, empty its state directory, and join it again";
+      "two hosts have the same manager identity because a state directory was copied: the other host is the active member, so " +
+      "this manager is stopping. Stop swarmd on this host, empty its state directory, and rejoin it";
     this.#options.log.error(message, { reason, address: this.#address });
     this.#options.copied();
   }

@@ -2,7 +2,7 @@ import type { ManagerCore } from "../../core/manager/manager-core.ts";
 import type { RaftHost } from "./raft/raft-host.ts";
 import { encodeStoreSnapshotInSlices } from "./raft/snapshot/encode-in-slices.ts";
 
-/** What the Raft driver drives: the manager's core, and who is told when the log fails. */
+/** Adapts the manager's core and its fatal error handler to the Raft driver. */
 export function createRaftHost(core: ManagerCore, fatal: (error: Error) => void): RaftHost {
   return {
     applyEntry: (entry) => core.applyEntry(entry),

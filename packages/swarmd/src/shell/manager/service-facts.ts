@@ -1,4 +1,4 @@
-// What the API asks about the manager and its swarm at each call.
+// The state of the manager and its swarm that the API reads on each request.
 import { randomBytes } from "node:crypto";
 import type { AuthorizationContext } from "../../core/ca/authorize.ts";
 import type { ControlContext } from "../../core/control/context.ts";
@@ -24,7 +24,7 @@ interface Sources {
 export interface ServiceFacts {
   readonly authorization: AuthorizationContext;
   controlContext(): ControlContext;
-  /** For a backup: the whole state, after a read barrier. */
+  /** Takes a snapshot of the whole store after a read barrier, for a backup. */
   takeState(): Promise<Outcome<FreshState>>;
 }
 

@@ -16,15 +16,15 @@ function member(nodeId: string, isLeader: boolean): ClusterMember {
 
 test("a node is ready when it has started, or waits to be accepted", () => {
   const keeper = new ConditionKeeper();
-  expect(keeper.look(undefined)).toMatchObject({ isReady: false, text: "starts" });
+  expect(keeper.look(undefined)).toMatchObject({ isReady: false, text: "starting" });
   keeper.applied("abc");
-  const text = "waits to be accepted: swarmctl node accept abc, on a manager";
+  const text = "waiting to be accepted: run swarmctl node accept abc on a manager";
   expect(keeper.look(undefined)).toMatchObject({ isReady: true, text });
-  expect(keeper.look(worker)).toMatchObject({ isReady: false, text: "starts" });
+  expect(keeper.look(worker)).toMatchObject({ isReady: false, text: "starting" });
   keeper.started();
   expect(keeper.look(worker)).toMatchObject({
     isReady: true,
-    text: "worker of the manager at 10.0.0.1:4242",
+    text: "worker; connected to the manager at 10.0.0.1:4242",
   });
 });
 
@@ -34,22 +34,18 @@ test("a node says what its part is, and what it lacks", async () => {
   const tell = (facts: Partial<SwarmFacts>): string => keeper.look({ ...worker, ...facts }).text;
   const isManager = true;
   expect(tell({ managerAddress: undefined })).toBe(
-    "worker; no manager answers, and its tasks run on",
+    "worker; no manager is reachable, tasks keep running",
   );
-  expect(tell({ isManager })).toBe("manager, which does not serve yet");
+  expect(tell({ isManager })).toBe("manager; not serving yet");
   const led = [member("own", true), member("other", false)];
-  expect(tell({ isManager, members: led })).toBe("manager, and leads the swarm");
+  expect(tell({ isManager, members: led })).toBe("manager; this node is the leader");
   const followed = [member("own", false), member("other", true)];
-  expect(tell({ isManager, members: followed })).toBe(
-    "manager; the one at other:4242 leads the swarm",
-  );
-  expect(tell({ isManager, members: [member("own", false)] })).toContain(
-    "nobody leads the swarm yet",
-  );
+  expect(tell({ isManager, members: followed })).toBe("manager; the leader is at other:4242");
+  expect(tell({ isManager, members: [member("own", false)] })).toContain("no leader elected yet");
   const leaderless = [member("own", false), member("other", false)];
-  expect(tell({ isManager, members: leaderless })).toContain("more than half of its 2 managers");
+  expect(tell({ isManager, members: leaderless })).toContain("more than half of the 2 managers");
   await expect(keeper.hear(Promise.reject(new Error("no engine")))).rejects.toThrow("no engine");
-  expect(tell({})).toContain("; runs nothing until its Docker engine answers");
+  expect(tell({})).toContain("; cannot run tasks until Docker Engine is reachable");
   expect(await keeper.hear(Promise.resolve(1))).toBe(1);
   expect(tell({})).not.toContain("engine");
 });

@@ -55,7 +55,7 @@ test("files are read in the encodings in which editors save them", () => {
   const little = Buffer.from(`\ufeff${text}`, "utf16le");
   for (const bytes of [`\ufeff${text}`, little, Buffer.from(little).swap16()])
     expect(flagsOf(bytes)).toEqual(expected);
-  const none = "is no text in UTF-8: save it in that encoding";
+  const none = "is not valid UTF-8 text: save it as UTF-8";
   expect(() => flagsOf(Buffer.from(text, "latin1"))).toThrow(none);
   expect(() => flagsOf(Buffer.from(text, "utf16le"))).toThrow(none);
 });
@@ -68,11 +68,17 @@ test("the command line wins, and replaces all values of a flag", () => {
 });
 
 test.each([
-  ["\nlisten-remote-api = 4242", ':2: --listen-remote-api "4242" is not host:port, such as'],
+  [
+    "\nlisten-remote-api = 4242",
+    ':2: --listen-remote-api "4242" is invalid: use host:port, such as',
+  ],
   ["\n\nexecutor = qemu", ":3: option '--executor <kind>' argument 'qemu' is invalid"],
   ["external-ca = protocol=cfssl,url=https://a\nexternal-ca = x", ":2: invalid field 'x' must be"],
-  ["hostname = a\njoin-token = x", ":2: --join-token needs --join-addr"],
-  ["election-tick = 5\nheartbeat-tick = 7", ": --election-tick 5 is not above --heartbeat-tick"],
+  ["hostname = a\njoin-token = x", ":2: --join-token requires --join-addr"],
+  [
+    "election-tick = 5\nheartbeat-tick = 7",
+    ": --election-tick 5 must be greater than --heartbeat-tick",
+  ],
   ["config-file = /a", ':1: unknown flag "config-file"'],
   ["hostnam = a", ':1: unknown flag "hostnam": did you mean hostname?'],
 ])("%j is refused with its place", (content, refusal) => {
@@ -80,20 +86,20 @@ test.each([
 });
 
 test("what is wrong on the command line is not the file's fault", () => {
-  expect(() => run("hostname = a", "--election-tick", "1")).toThrow(/^--election-tick 1 is not/);
+  expect(() => run("hostname = a", "--election-tick", "1")).toThrow(/^--election-tick 1 must/);
 });
 
 test("a file that is missing, or another one, is refused with what to do", () => {
   const missing = join(folder, "none");
-  expect(() => parseFlags(["--config-file", missing])).toThrow(`${missing} does not exist: write`);
+  expect(() => parseFlags(["--config-file", missing])).toThrow(`${missing} does not exist: create`);
   expect(() => parseFlags(["--config-file", folder])).toThrow(`${folder} cannot be read: EISDIR`);
-  expect(() => run("#".repeat(1_000_001))).toThrow("has more than 1000000 bytes");
+  expect(() => run("#".repeat(1_000_001))).toThrow("is larger than 1000000 bytes");
 });
 
 test("a secret that everybody can read is warned of, without the secret", () => {
   expect(run(text).warning).toBeUndefined();
   chmodSync(file, 0o644);
-  const warning = `every user of this host can read the join-token in ${file}: chmod 600 ${file}`;
+  const warning = `the join-token in ${file} is readable by every user on this host: run chmod 600 ${file}`;
   expect(parseFlags(["--config-file", file])).toMatchObject({ warning });
   writeFileSync(file, "hostname = a");
   expect(run("hostname = a").warning).toBeUndefined();

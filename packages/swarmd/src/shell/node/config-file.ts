@@ -1,24 +1,24 @@
-// Flags from a file, where no list of processes shows them: they count as if they were on the command line, which wins.
+// Reads flags from a file, which keeps them out of the process list. Command-line flags take precedence.
 import { readFileSync, statSync } from "node:fs";
 import { type KnownSetting, parseSettings, type Setting } from "@swarmkit/spec/swarmd-settings";
 import type { Command, Option } from "commander";
 import { SwarmdError } from "../base/errors.ts";
 
-/** A file with a line for each flag has some 2000. */
+/** A file that sets every flag is about 2 kB. */
 const fileBytesMax = 1_000_000;
 
-/** Those that say what to do with the command line, not how the node is. */
+/** Flags that control the invocation instead of configuring the node. */
 const commandLineOnly: readonly string[] = ["config-file", "help", "version"];
 
-/** Who reads them may take part in the swarm, or open a manager's keys. */
+/** Flags whose values let a reader join the swarm or decrypt a manager's keys. */
 const secrets: readonly string[] = ["join-token", "unlock-key"];
 
 export interface FileFlagsOptions<T> {
   readonly path: string;
-  /** As parsed, to see what it has already. */
+  /** The parsed command line, used to find out which flags it already sets. */
   readonly command: Command;
   readonly argv: readonly string[];
-  /** Checks arguments; throws `flag-invalid`. */
+  /** Validates arguments; throws `flag-invalid`. */
   readonly read: (argv: readonly string[]) => T;
 }
 
@@ -27,7 +27,7 @@ export interface FileFlags<T> {
   readonly warning: string | undefined;
 }
 
-/** What the file and the command line say together. Throws `flag-invalid`, with the line if it is that of the file. */
+/** Merges the file with the command line. Throws `flag-invalid`, with a line number if the error is in the file. */
 export function readWithFile<T>(options: FileFlagsOptions<T>): FileFlags<T> {
   const { command, path } = options;
   const flags = command.options.filter(({ long }) => !commandLineOnly.includes(toName(long)));
@@ -53,7 +53,7 @@ function readTogether<T>(
     if (refuses(argv) || (error instanceof SwarmdError && error.code !== "flag-invalid"))
       throw error;
     const culprit = settings.find((setting) => refuses(toArguments(setting)));
-    // Flags that contradict each other are no single line's fault.
+    // A conflict between flags cannot be attributed to a single line.
     const place = culprit === undefined ? path : `${path}:${culprit.line}`;
     throw invalid(`${place}: ${(error as Error).message}`, error);
   }
@@ -63,7 +63,7 @@ function findExposure(settings: readonly Setting[], path: string): string | unde
   const secret = settings.find(({ name }) => secrets.includes(name));
   const isOpenToAll = (statSync(path).mode & 0o004) !== 0;
   if (secret === undefined || !isOpenToAll) return undefined;
-  return `every user of this host can read the ${secret.name} in ${path}: chmod 600 ${path}`;
+  return `the ${secret.name} in ${path} is readable by every user on this host: run chmod 600 ${path}`;
 }
 
 function refusesAlike(error: unknown, act: () => unknown): boolean {
@@ -89,7 +89,7 @@ function toName(long: string | undefined): string {
   return (long ?? "").replace(/^--/, "");
 }
 
-/** In UTF-8, or UTF-16 with its mark, as editors save it. */
+/** Accepts UTF-8, and UTF-16 with a byte order mark, which some editors write. */
 function readText(path: string): string {
   const bytes = readBytes(path);
   const mark = bytes.toString("latin1", 0, 2);
@@ -98,9 +98,9 @@ function readText(path: string): string {
     const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
     if (!text.includes("\0")) return text;
   } catch {
-    // Told below.
+    // Reported below.
   }
-  throw invalid(`--config-file ${path} is no text in UTF-8: save it in that encoding`);
+  throw invalid(`--config-file ${path} is not valid UTF-8 text: save it as UTF-8`);
 }
 
 function readBytes(path: string): Buffer {
@@ -109,13 +109,16 @@ function readBytes(path: string): Buffer {
     bytes = readFileSync(path);
   } catch (error) {
     const reason = (error as Error).message;
-    const remedy = "write a flag on each line, such as: listen-remote-api = 10.0.0.1:4242";
+    const remedy =
+      "create it with one flag per line, for example: listen-remote-api = 10.0.0.1:4242";
     const isMissing = (error as NodeJS.ErrnoException).code === "ENOENT";
     const what = isMissing ? `does not exist: ${remedy}` : `cannot be read: ${reason}`;
     throw invalid(`--config-file ${path} ${what}`, error);
   }
   if (bytes.length <= fileBytesMax) return bytes;
-  throw invalid(`--config-file ${path} has more than ${fileBytesMax} bytes: it is another file`);
+  throw invalid(
+    `--config-file ${path} is larger than ${fileBytesMax} bytes: check that the path is correct`,
+  );
 }
 
 function invalid(message: string, cause?: unknown): SwarmdError {

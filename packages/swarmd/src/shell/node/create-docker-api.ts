@@ -1,4 +1,4 @@
-// Connects the Docker API to the parts of a node.
+// Wires the Docker API to the components of a node.
 import { systemClock } from "../base/clock.ts";
 import type { Logger } from "../base/log.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
@@ -16,7 +16,7 @@ export interface DockerApiParts extends Pick<DockerApiNode, "manager" | "leave">
   readonly ready: Promise<void>;
 }
 
-/** Undefined unless a flag asks for the API. */
+/** Returns undefined unless a flag enables the API. */
 export function createDockerApi(
   flags: SwarmdFlags,
   { leave, manager, ready, route, security }: DockerApiParts,

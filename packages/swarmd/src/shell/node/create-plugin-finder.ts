@@ -11,23 +11,23 @@ import { StoragePlugins } from "../plugins/csi/storage-plugins.ts";
 import { PluginFinder } from "../plugins/plugin-finder.ts";
 import { Engine } from "../worker/docker/engine.ts";
 
-/** For the engine's list of storage plug-ins: the node's description waits for it. */
+/** Timeout for listing the engine's storage plugins, which delays the node's description. */
 const listLimitMs: Millis = 2000;
 
-/** Finds the plugins of this host, also when its tasks do not run on the engine. */
+/** Finds the plugins on this host, even if its tasks do not run on Docker Engine. */
 export function createPluginFinder(flags: SwarmdFlags): PluginFinder {
   const managed = () => askEngine(flags, (engine) => engine.plugins());
   return new PluginFinder({ clock: systemClock, managed });
 }
 
-/** The same for storage plug-ins, which may also be sockets in a folder of their own. */
+/** Finds storage plugins, both those of the engine and those with a socket in `--csi-dir`. */
 export function createStoragePlugins(
   flags: SwarmdFlags,
   paths: StatePaths,
   log: Logger,
 ): StoragePlugins {
   const ofEngine = () => withinLimit(askEngine(flags, listStoragePlugins), listLimitMs);
-  // Plug-ins are processes with a folder of their own.
+  // The path must be absolute, because plugins have their own working directory.
   const volumeFolder = resolve(paths.worker, "volumes");
   return new StoragePlugins({ socketFolder: flags.csiDir, volumeFolder, ofEngine, log });
 }
@@ -39,7 +39,7 @@ async function listStoragePlugins(engine: Engine): Promise<readonly StoragePlugi
   return plugins.map((plugin) => toStoragePlugin(plugin, DockerRootDir));
 }
 
-/** It may be another engine, or none, each time. */
+/** Connects for each request, because the engine may have been stopped or replaced in between. */
 async function askEngine<T>(flags: SwarmdFlags, ask: (engine: Engine) => Promise<T>): Promise<T> {
   const engine = new Engine(engineSocketOf(flags));
   try {

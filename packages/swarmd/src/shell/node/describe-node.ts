@@ -10,16 +10,18 @@ import type { NodePlugins } from "../plugins/csi/node-plugins.ts";
 import type { Executor } from "../worker/executor/port.ts";
 import { resolveAdvertised } from "./node-addresses.ts";
 
-/** A node is described three times a minute, and to find its issuer costs more than all the rest. */
+/** Caches the issuer: a node is described three times a minute, and finding the issuer is the most expensive part. */
 const issuers = new WeakMap<NodeIdentity, ReturnType<typeof readIssuerOf>>();
 
-/** What the node tells its managers of itself: the parts of executor, flags, certificate and storage plug-ins. */
+/**
+ * Builds the description that the node reports to managers from its executor, flags, certificate and storage plugins.
+ */
 export async function describeNode(
   executor: Executor,
   options: {
     readonly identity: NodeIdentity;
     readonly flags: SwarmdFlags;
-    /** Without it the node has no storage plug-ins. */
+    /** If absent, the node reports no storage plugins. */
     readonly storage?: NodePlugins;
   },
 ): Promise<NodeDescription> {

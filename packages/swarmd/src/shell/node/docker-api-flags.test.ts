@@ -42,7 +42,7 @@ test.each(["unix://docker.sock", "docker.sock", "http://host:1", "tcp://host", "
   "%j is no place to listen",
   (text) => {
     expect(refusalOf("--listen-docker-api", text)).toBe(
-      `flag-invalid: --listen-docker-api "${text}" is neither unix:///PATH nor tcp://HOST:PORT`,
+      `flag-invalid: --listen-docker-api "${text}" is invalid: use unix:///PATH or tcp://HOST:PORT`,
     );
   },
 );
@@ -86,23 +86,24 @@ describe("over TCP", () => {
     "%s without them is refused with the reason",
     (flag) => {
       const missing = "--docker-api-tls-cert, --docker-api-tls-key, --docker-api-tls-ca";
-      const why = "whoever reaches this API is root on every node, so it asks for certificates";
+      const why =
+        "access to this API is equivalent to root on every node, so client certificates are required";
       expect(refusalOf(flag, "tcp://127.0.0.1:2375")).toBe(
-        `flag-invalid: ${flag} on TCP needs ${missing}: ${why}`,
+        `flag-invalid: ${flag} on TCP requires ${missing}: ${why}`,
       );
     },
   );
 
   test("clients without certificates cannot be allowed", () => {
     const { ca: _, ...half } = files;
-    expect(refusalOf(...listen, ...flagsFor(half))).toContain("needs --docker-api-tls-ca: ");
+    expect(refusalOf(...listen, ...flagsFor(half))).toContain("requires --docker-api-tls-ca: ");
   });
 
   test.each([
-    ["another key", { key: other.keyPem }, "are no certificate with its key"],
-    ["no key at all", { key: "nonsense" }, "are no certificate with its key"],
-    ["no certificate", { cert: "nonsense" }, "are no certificate with its key"],
-    ["nobody to trust", { ca: "nonsense" }, "has no certificate"],
+    ["another key", { key: other.keyPem }, "are not a valid certificate and key pair"],
+    ["no key at all", { key: "nonsense" }, "are not a valid certificate and key pair"],
+    ["no certificate", { cert: "nonsense" }, "are not a valid certificate and key pair"],
+    ["nobody to trust", { ca: "nonsense" }, "contains no certificate"],
   ])("%s is noticed at once", (_, wrong, reason) => {
     const refusal = refusalOf(...listen, ...flagsFor({ ...files, ...wrong }));
     expect(refusal).toContain(reason);

@@ -1,4 +1,4 @@
-// Where the Docker API is served, and to whom.
+// Flags for the Docker API's listen addresses and access control.
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createSecureContext } from "node:tls";
@@ -23,26 +23,30 @@ export function defineDockerApiFlags(command: Command): Command {
   return command
     .option(
       "--listen-docker-api <address>",
-      "serve Docker's API: unix:///PATH, or tcp://HOST:PORT with certificates; may come several times",
+      "serve the Docker API on unix:///PATH, or on tcp://HOST:PORT with TLS (repeatable)",
       collect,
       [],
     )
     .option(
       "--listen-docker-api-readonly <address>",
-      "the same for those who only look; secrets, environments and tokens are hidden",
+      "serve a read-only Docker API that hides secrets, environment variables and tokens (repeatable)",
       collect,
       [],
     )
     .option(
       "--docker-api-authorization <plugin>",
-      "plugin of Docker's that has a say in each request; may come several times",
+      "Docker authorization plugin that must approve each request (repeatable)",
       collect,
       [],
     )
-    .option("--docker-api-group <group>", "group that may use the sockets of Docker's API, too", "")
-    .option("--docker-api-tls-cert <path>", "certificate of Docker's API on TCP, in PEM", "")
-    .option("--docker-api-tls-key <path>", "its key", "")
-    .option("--docker-api-tls-ca <path>", "who signs the certificates of its clients", "");
+    .option("--docker-api-group <group>", "group that may use the Docker API sockets", "")
+    .option("--docker-api-tls-cert <path>", "TLS certificate for the Docker API on TCP (PEM)", "")
+    .option("--docker-api-tls-key <path>", "TLS private key for the Docker API on TCP (PEM)", "")
+    .option(
+      "--docker-api-tls-ca <path>",
+      "CA certificate for verifying Docker API clients (PEM)",
+      "",
+    );
 }
 
 /** Throws `flag-invalid`. */
@@ -58,7 +62,7 @@ export function readDockerApiFlags(raw: RawDockerApiFlags): readonly DockerApiAd
       const address = parseHostPort(/^tcp:\/\/([^/]+)\/?$/.exec(text)?.[1] ?? "");
       if (address !== undefined)
         return { kind: "tcp", address, tls: readTls(flag, raw), isReadOnly };
-      throw invalid(`${flag} "${text}" is neither unix:///PATH nor tcp://HOST:PORT`);
+      throw invalid(`${flag} "${text}" is invalid: use unix:///PATH or tcp://HOST:PORT`);
     });
   return [
     ...read("--listen-docker-api", raw.listenDockerApi),
@@ -66,7 +70,7 @@ export function readDockerApiFlags(raw: RawDockerApiFlags): readonly DockerApiAd
   ];
 }
 
-/** Longest path that a socket address holds on Linux, in bytes. */
+/** Maximum length of a Unix socket path on Linux, in bytes. */
 const socketPathBytesMax = 107;
 
 export function checkSocketPath(flag: string, path: string): string {
@@ -85,8 +89,9 @@ function readTls(
   };
   const missing = Object.entries(files).flatMap(([name, path]) => (path === "" ? [name] : []));
   if (missing.length > 0) {
-    const why = "whoever reaches this API is root on every node, so it asks for certificates";
-    throw invalid(`${flag} on TCP needs ${missing.join(", ")}: ${why}`);
+    const why =
+      "access to this API is equivalent to root on every node, so client certificates are required";
+    throw invalid(`${flag} on TCP requires ${missing.join(", ")}: ${why}`);
   }
   const [cert = "", key = "", ca = ""] = Object.entries(files).map(([name, path]) =>
     readPem(name, path),
@@ -95,13 +100,14 @@ function readTls(
     createSecureContext({ cert, key, minVersion: "TLSv1.2" });
   } catch (error) {
     const pair = "--docker-api-tls-cert and --docker-api-tls-key";
-    throw invalid(`${pair} are no certificate with its key: ${(error as Error).message}`);
+    throw invalid(`${pair} are not a valid certificate and key pair: ${(error as Error).message}`);
   }
-  if (!isCertificate(ca)) throw invalid(`--docker-api-tls-ca ${dockerApiTlsCa} has no certificate`);
+  if (!isCertificate(ca))
+    throw invalid(`--docker-api-tls-ca ${dockerApiTlsCa} contains no certificate`);
   return { cert, key, ca };
 }
 
-/** Without one nobody would get in, and no client would hear why. */
+/** Without a CA certificate, every client would be rejected with no explanation. */
 function isCertificate(pem: string): boolean {
   try {
     return new X509Certificate(pem).raw.length > 0;

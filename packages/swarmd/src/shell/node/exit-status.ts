@@ -1,18 +1,18 @@
-// How swarmd ends. Supervisors go by it.
+// The exit statuses of swarmd. Process supervisors use them to decide whether to restart it.
 import { SwarmdError, type SwarmdErrorCode } from "../base/errors.ts";
 
-/** Exit statuses beside 0, for a node that has stopped in order. */
+/** Nonzero exit statuses. A graceful shutdown exits with 0. */
 export const exitStatuses = {
   failed: 1,
-  /** The command line or the settings file is wrong. */
+  /** The command line or the configuration file is invalid. */
   misused: 2,
-  /** For systemd only, which does not start swarmd again then: others know such ends as failures. */
+  /** Used only under systemd, where it prevents a restart. Elsewhere these errors exit with `failed`. */
   needsOperator: 3,
 } as const;
 
 /**
- * Whoever starts it again without a change gets the same answer. What time may mend is not here: a manager that is
- * still off, a disk that is not there yet, a clock that is not set.
+ * Errors that a restart alone cannot fix. Errors that may resolve over time are not listed, such as a manager that is
+ * still down, a disk that is not mounted yet or a clock that is not set.
  */
 const lasting: ReadonlySet<SwarmdErrorCode> = new Set<SwarmdErrorCode>([
   "backup-invalid",
@@ -33,7 +33,7 @@ const lasting: ReadonlySet<SwarmdErrorCode> = new Set<SwarmdErrorCode>([
   "wal-unsupported",
 ]);
 
-/** The status for an error that ended the node. */
+/** Returns the exit status for a fatal error. */
 export function exitStatusOf(
   error: unknown,
   { isSystemd }: { readonly isSystemd: boolean },

@@ -36,15 +36,17 @@ test("the unlock key comes from a flag, a file, or else the environment", () => 
 });
 
 test("what is wrong with a key's source is said without the key", () => {
-  const none = "no unlock key: give the whole SWMKEY-1-... text";
-  expect(() => keyOf([], "SWMKEY-1-x")).toThrow(`$SWARMD_UNLOCK_KEY has ${none}`);
+  const none = "a valid unlock key: provide the complete SWMKEY-1-... value";
+  expect(() => keyOf([], "SWMKEY-1-x")).toThrow(`$SWARMD_UNLOCK_KEY does not contain ${none}`);
   writeFileSync(file, "");
-  expect(() => keyOf(["--unlock-key-file", file])).toThrow(`--unlock-key-file has ${none}`);
+  expect(() => keyOf(["--unlock-key-file", file])).toThrow(
+    `--unlock-key-file does not contain ${none}`,
+  );
   expect(() => keyOf(["--unlock-key-file", join(folder, "none")])).toThrow(
     "cannot be read: ENOENT",
   );
   const both = ["--unlock-key", first, "--unlock-key-file", file];
-  expect(() => keyOf(both)).toThrow("--unlock-key and --unlock-key-file are one too many");
+  expect(() => keyOf(both)).toThrow("--unlock-key and --unlock-key-file cannot be used together");
 });
 
 test("a group is named by its name or number", () => {
@@ -56,7 +58,7 @@ test("a group is named by its name or number", () => {
   expect(groupOf("4242")).toBe(4242);
   expect(() => groupOf("no-such-group")).toThrow(
     '--control-socket-group: /etc/group has no group "no-such-group": create it with ' +
-      "'groupadd no-such-group', or give its number if it is kept elsewhere",
+      "'groupadd no-such-group', or use its numeric ID if it is defined elsewhere",
   );
   expect(() => groupOf("4294967295")).toThrow("has no group");
 });

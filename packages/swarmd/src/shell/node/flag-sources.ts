@@ -1,13 +1,13 @@
-// What flags name instead of saying it: a key in a file or in the environment, a group of this host.
+// Resolves flag values that refer to something else: a key in a file or the environment, or a group on this host.
 import { readFileSync } from "node:fs";
 import { SwarmdError } from "../base/errors.ts";
 
-/** What an unlock key may come by, so that it is in no list of processes. */
+/** Environment variable that supplies the unlock key without exposing it in the process list. */
 export const unlockKeyVariable = "SWARMD_UNLOCK_KEY";
 
 const groupFile = "/etc/group";
 
-/** The text of a file without the blanks around it. Throws `flag-invalid`. */
+/** Reads a file and trims surrounding whitespace. Throws `flag-invalid`. */
 export function readTextFile(flag: string, path: string): string {
   try {
     return readFileSync(path, "utf8").trim();
@@ -16,12 +16,12 @@ export function readTextFile(flag: string, path: string): string {
   }
 }
 
-/** The number of a group that was given by its name or number. Throws `flag-invalid`. */
+/** Resolves a group name or number to a GID. Throws `flag-invalid`. */
 export function findGroupId(flag: string, group: string): number {
   const number = /^\d{1,10}$/.test(group) ? Number(group) : findInFile(flag, group);
-  // The last one means "leave it as it is" to the kernel.
+  // The kernel interprets the largest value as "leave the group unchanged".
   if (number !== undefined && number < 0xffff_ffff) return number;
-  const remedy = `create it with 'groupadd ${group}', or give its number if it is kept elsewhere`;
+  const remedy = `create it with 'groupadd ${group}', or use its numeric ID if it is defined elsewhere`;
   throw invalid(`${flag}: ${groupFile} has no group "${group}": ${remedy}`);
 }
 

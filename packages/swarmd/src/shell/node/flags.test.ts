@@ -95,15 +95,18 @@ describe("joining", () => {
   });
 
   test.each([
-    [["--join-token", "x"], "flag-invalid: --join-token needs --join-addr, a manager's host:port"],
-    [["--ca-hash", "x"], "flag-invalid: --ca-hash needs --join-addr, a manager's host:port"],
+    [
+      ["--join-token", "x"],
+      "flag-invalid: --join-token requires --join-addr with a manager's host:port",
+    ],
+    [["--ca-hash", "x"], "flag-invalid: --ca-hash requires --join-addr with a manager's host:port"],
     [
       ["--join-addr", "host:1", "--ca-hash", "x"],
-      'flag-invalid: --ca-hash "x" is no hash of a certificate: give the sha256:... that `swarmctl cluster inspect default` shows on a manager',
+      'flag-invalid: --ca-hash "x" is not a valid certificate hash: use the sha256:... value that `swarmctl cluster inspect default` shows on a manager',
     ],
     [
       ["--join-addr", "host:1", "--join-token", "x", "--ca-hash", "x"],
-      "flag-invalid: --ca-hash is in the --join-token already: leave it out",
+      "flag-invalid: --ca-hash cannot be used with --join-token, which already contains the hash: remove --ca-hash",
     ],
     [
       ["--auto-accept", "manager"],
@@ -123,31 +126,31 @@ describe("refusals", () => {
     ],
     [
       ["--listen-remote-api", "4242"],
-      'flag-invalid: --listen-remote-api "4242" is not host:port, such as 0.0.0.0:4242',
+      'flag-invalid: --listen-remote-api "4242" is invalid: use host:port, such as 0.0.0.0:4242',
     ],
     [
       ["--join-addr", "010.0.0.1:4242"],
-      'flag-invalid: --join-addr "010.0.0.1:4242" is no address: an octet has a leading zero, which some programs read as octal',
+      'flag-invalid: --join-addr "010.0.0.1:4242" is not a valid address: an octet has a leading zero, which some programs read as octal',
     ],
     [
       ["--listen-remote-api", "0.0.0.0:70000"],
-      'flag-invalid: --listen-remote-api "0.0.0.0:70000" is not host:port, such as 0.0.0.0:4242',
+      'flag-invalid: --listen-remote-api "0.0.0.0:70000" is invalid: use host:port, such as 0.0.0.0:4242',
     ],
     [
       ["--advertise-remote-api", "0.0.0.0:4242"],
-      'flag-invalid: --advertise-remote-api "0.0.0.0:4242" is nothing that other nodes could dial',
+      'flag-invalid: --advertise-remote-api "0.0.0.0:4242" is not reachable by other nodes: use a specific host and a nonzero port',
     ],
     [
       ["--engine-addr", "tcp://10.0.0.1:2375"],
-      'flag-invalid: --engine-addr "tcp://10.0.0.1:2375" is not a local engine: give unix:///PATH',
+      'flag-invalid: --engine-addr "tcp://10.0.0.1:2375" is not a local socket: use unix:///PATH',
     ],
     [
       ["--election-tick", "1"],
-      "flag-invalid: --election-tick 1 is not above --heartbeat-tick: a follower must hear several heartbeats before it calls an election",
+      "flag-invalid: --election-tick 1 must be greater than --heartbeat-tick: a follower must wait for several heartbeats before it starts an election",
     ],
     [
       ["--heartbeat-tick", "zero"],
-      'flag-invalid: --heartbeat-tick "zero" is not a whole number from 1 to 10000',
+      'flag-invalid: --heartbeat-tick "zero" must be an integer from 1 to 10000',
     ],
     [
       ["--generic-node-resources", "gpu"],
@@ -155,23 +158,26 @@ describe("refusals", () => {
     ],
     [
       ["--restore", "/backup", "--join-addr", "host:1"],
-      "flag-invalid: --restore founds a swarm with a backup, which --join-addr contradicts: give one of both",
+      "flag-invalid: --restore initializes a swarm from a backup and cannot be used with --join-addr: remove one of them",
     ],
     [
       ["--restore", "/backup", "--force-new-cluster"],
-      "flag-invalid: --restore founds a swarm with a backup, which --force-new-cluster contradicts: give one of both",
+      "flag-invalid: --restore initializes a swarm from a backup and cannot be used with --force-new-cluster: remove one of them",
     ],
     [
       ["--unlock-key", "SWMKEY-1-x"],
-      "flag-invalid: --unlock-key is no unlock key: give the whole SWMKEY-1-... text",
+      "flag-invalid: --unlock-key is not a valid unlock key: provide the complete SWMKEY-1-... value",
     ],
     ...(
       [
         ["cfssl", "invalid field 'cfssl' must be a key=value pair"],
         ["url=https://a", "the external-ca option needs a protocol= parameter"],
         ["protocol=cfssl", "the external-ca option needs a url= parameter"],
-        ["protocol=x,url=https://a", "unrecognized external CA protocol x: cfssl is the only one"],
-        ["protocol=cfssl,url=http://a", "--external-ca: http://a is no https URL"],
+        [
+          "protocol=x,url=https://a",
+          "unrecognized external CA protocol x: only cfssl is supported",
+        ],
+        ["protocol=cfssl,url=http://a", "--external-ca: http://a is not an https URL"],
       ] as const
     ).map(([text, refusal]) => [["--external-ca", text], `flag-invalid: ${refusal}`] as const),
     [

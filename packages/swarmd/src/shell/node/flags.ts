@@ -1,4 +1,4 @@
-// swarmd's command line: SwarmKit's flags and defaults (swarmkit cmd/swarmd/main.go), and a few of ours.
+// swarmd's command line: SwarmKit's flags and defaults (swarmkit cmd/swarmd/main.go), plus a few additions.
 import { resolve } from "node:path";
 import type { ExternalCA, GenericResource } from "@swarmkit/proto/types";
 import { findLeadingZero } from "@swarmkit/spec";
@@ -22,16 +22,16 @@ import { findGroupId, readTextFile, unlockKeyVariable } from "./flag-sources.ts"
 import { checkHostname } from "./hostname-flag.ts";
 import { resolveDataPath } from "./node-addresses.ts";
 
-/** What the command line asks for. */
+/** The action that the command line requests. */
 export type SwarmdCommand =
   | {
       readonly kind: "run";
       readonly flags: SwarmdFlags;
-      /** What the user should mend, though it works. */
+      /** A problem that the user should fix but that does not prevent startup. */
       readonly warning?: string | undefined;
     }
   | { readonly kind: "prepare-upgrade" }
-  /** Help or version was asked for: print it and end. */
+  /** Print the help or version text and exit. */
   | { readonly kind: "print"; readonly text: string };
 
 const logLevels = ["debug", "info", "warn", "error", "fatal", "panic"] as const;
@@ -69,7 +69,7 @@ interface RawFlags extends RawDockerApiFlags {
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Reads the arguments after the program's name, and the file that they name. Throws `flag-invalid`. */
+/** Parses the command-line arguments and the configuration file that they name. Throws `flag-invalid`. */
 export function parseFlags(argv: readonly string[], environment: Environment = {}): SwarmdCommand {
   if (argv.length === 1 && argv[0] === "prepare-upgrade") return { kind: "prepare-upgrade" };
   const printed: string[] = [];
@@ -79,7 +79,7 @@ export function parseFlags(argv: readonly string[], environment: Environment = {
   if (path === "") return toRun(check(command, environment));
   const read = (words: readonly string[]): SwarmdFlags => {
     const whole = parseArguments(words, printed);
-    if (whole === undefined) throw new Error("help is asked for on the command line only");
+    if (whole === undefined) throw new Error("help can only be requested on the command line");
     return check(whole, environment);
   };
   const { flags, warning } = readWithFile({ path, command, argv, read });
@@ -91,7 +91,7 @@ function toRun(flags: SwarmdFlags, fileWarning?: string): SwarmdCommand {
   return { kind: "run", flags, warning: orUndefined(warnings.join("; ")) };
 }
 
-/** Undefined when there is only something to print. */
+/** Returns undefined if the arguments only request help or the version. */
 function parseArguments(argv: readonly string[], printed: string[]): Command | undefined {
   const command = defineCommand().configureOutput({
     writeOut: (text) => printed.push(text),
@@ -109,80 +109,152 @@ function parseArguments(argv: readonly string[], printed: string[]): Command | u
 
 const examples = `
 Examples:
-  swarmd -d /tmp/node-1 --hostname node-1                                founds a swarm
-  swarmd -d /tmp/node-2 --hostname node-2 --join-addr 127.0.0.1:4242     asks to join it
-  swarmctl node accept ID                                                lets node-2 in
-  swarmd prepare-upgrade                                                 keeps DNS up while an older swarmd is replaced`;
+  swarmd -d /tmp/node-1 --hostname node-1                                Initialize a swarm
+  swarmd -d /tmp/node-2 --hostname node-2 --join-addr 127.0.0.1:4242     Ask to join it
+  swarmctl node accept ID                                                Accept node-2
+  swarmd prepare-upgrade                                                 Keep DNS working while upgrading an older swarmd`;
 
 function defineCommand(): Command {
   const command = new Command("swarmd")
-    .description("Runs this host as a node of a swarm: a worker, and a manager if it is one.")
+    .description(
+      "Run this host as a swarm node. Every node runs tasks; managers also manage the swarm.",
+    )
     .version(`swarmd swarmkit ${version}`, "-v, --version", "print the version and exit")
     .allowExcessArguments(false)
-    .exitOverride()
-    .option("--config-file <path>", "file with more flags; the command line wins", "")
+    .exitOverride();
+  defineNodeFlags(command);
+  defineListenFlags(command);
+  defineSwarmFlags(command);
+  defineTuningFlags(command);
+  return defineDockerApiFlags(command).addHelpText("after", examples);
+}
+
+/** Flags for the node's configuration, the swarm to join and the executor. */
+function defineNodeFlags(command: Command): void {
+  command
+    .option(
+      "--config-file <path>",
+      "read flags from a file; command-line flags take precedence",
+      "",
+    )
     .addOption(
-      new Option("-l, --log-level <level>", "least severe messages to log, on stderr")
+      new Option("-l, --log-level <level>", "minimum level of the messages logged to stderr")
         .choices(logLevels)
         .default("info"),
     )
-    .option("-d, --state-dir <path>", "directory of this node's state", "/var/lib/swarmd")
+    .option("-d, --state-dir <path>", "directory for this node's state", "/var/lib/swarmd")
     .option(
       "--join-addr <address>",
-      "host:port of a manager of the swarm to join; others follow after commas",
+      "host:port of a manager of the swarm to join; separate several with commas",
       "",
     )
-    .option("--join-token <token>", "joins at once, in the token's role; else somebody accepts", "")
-    .option("--ca-hash <hash>", "root certificate of the swarm to join, if there is no token", "")
+    .option(
+      "--join-token <token>",
+      "token that sets the node's role; without one, an operator must accept the node",
+      "",
+    )
+    .option(
+      "--ca-hash <hash>",
+      "expected hash of the swarm's CA certificate when joining without a token",
+      "",
+    )
     .option(
       "--engine-addr <address>",
-      "Docker engine to run tasks on",
+      "address of the Docker Engine that runs the tasks",
       "unix:///var/run/docker.sock",
     )
     .addOption(
-      new Option("--executor <kind>", "what runs the tasks; auto: docker if there is an engine")
+      new Option(
+        "--executor <kind>",
+        "how to run tasks; auto uses the executor selected earlier, or else docker",
+      )
         .choices(["auto", "docker", "process", "fake"])
         .default("auto"),
     )
-    .option("--hostname <name>", "name that this node reports, instead of the host's", "")
-    .option("--listen-remote-api <address>", "host:port for other nodes", "0.0.0.0:4242")
-    .option("--advertise-remote-api <address>", "host:port that other nodes should dial", "")
-    .option("--data-path-addr <address>", "IP address or interface for overlay traffic", "")
-    .option("--listen-control-api <path>", "socket for swarmctl", "/var/run/swarmd.sock")
-    .option("--control-socket-group <group>", "group that may use the control socket, too", "")
-    .option("--listen-metrics <address>", "host:port for Prometheus, which reads /metrics", "")
+    .option("--hostname <name>", "node name to report instead of the host's name", "");
+}
+
+/** Flags for the addresses that the node listens on and advertises. */
+function defineListenFlags(command: Command): void {
+  command
     .option(
-      "--listen-debug <address>",
-      "host:port for profiles; this host's own without a host",
+      "--listen-remote-api <address>",
+      "host:port to listen on for other nodes",
+      "0.0.0.0:4242",
+    )
+    .option(
+      "--advertise-remote-api <address>",
+      "host:port that other nodes use to reach this node",
       "",
     )
-    .option("--force-new-cluster", "go on without the other managers, when most of them are lost")
-    .option("--restore <file>", "found a swarm with a backup, in an empty state directory", "")
-    .option("--autolock", "found a swarm whose managers need an unlock key to start again")
+    .option("--data-path-addr <address>", "IP address or interface for overlay traffic", "")
+    .option(
+      "--listen-control-api <path>",
+      "path of the control socket for swarmctl",
+      "/var/run/swarmd.sock",
+    )
+    .option("--control-socket-group <group>", "group that may use the control socket", "")
+    .option(
+      "--listen-metrics <address>",
+      "host:port on which to serve Prometheus metrics at /metrics",
+      "",
+    )
+    .option(
+      "--listen-debug <address>",
+      "host:port on which to serve profiles; the host defaults to 127.0.0.1",
+      "",
+    );
+}
+
+/** Flags for initializing, unlocking and recovering a swarm. */
+function defineSwarmFlags(command: Command): void {
+  command
+    .option(
+      "--force-new-cluster",
+      "recover from a loss of quorum by making this node the only manager",
+    )
+    .option(
+      "--restore <file>",
+      "restore a swarm from a backup; requires an empty state directory",
+      "",
+    )
+    .option("--autolock", "initialize a swarm whose managers require an unlock key to restart")
     .addOption(
       new Option(
         "--auto-accept <role>",
-        "found a swarm that anybody who reaches it may join as a worker",
+        "initialize a swarm that accepts any host as a worker, without a token",
       ).choices(["worker"]),
     )
-    .option("--unlock-key <key>", "opens the keys of a manager that is locked: SWMKEY-1-...", "")
+    .option("--unlock-key <key>", "key to unlock a locked manager (SWMKEY-1-...)", "")
     .option(
       "--unlock-key-file <path>",
-      "the same from a file, which no list of processes shows",
+      "read the unlock key from a file, which keeps it out of the process list",
       "",
     )
     .option(
       "--external-ca <list>",
-      "who signs a new swarm's certificates: protocol=cfssl,url=https://...; may come several times",
+      "external CA for a new swarm: protocol=cfssl,url=https://... (repeatable)",
       (text: string, before: readonly string[]) => [...before, text],
       [],
+    );
+}
+
+/** Flags for the role check, Raft timing and host resources. */
+function defineTuningFlags(command: Command): void {
+  command
+    .option("--manager", "exit with an error unless this node is a manager")
+    .option("--heartbeat-tick <ticks>", "interval between Raft heartbeats, in ticks of 100 ms", "1")
+    .option("--election-tick <ticks>", "Raft election timeout, in ticks of 100 ms", "10")
+    .option(
+      "--generic-node-resources <list>",
+      "custom resources to advertise, for example fpga=2,gpu=UUID1,gpu=UUID2",
+      "",
     )
-    .option("--manager", "fail unless this node is a manager")
-    .option("--heartbeat-tick <ticks>", "raft ticks of 100 ms between heartbeats", "1")
-    .option("--election-tick <ticks>", "raft ticks without a leader before an election", "10")
-    .option("--generic-node-resources <list>", "for example fpga=2,gpu=UUID1,gpu=UUID2", "")
-    .option("--csi-dir <path>", "sockets of storage plug-ins, NAME.sock", "/var/run/swarmd/csi");
-  return defineDockerApiFlags(command).addHelpText("after", examples);
+    .option(
+      "--csi-dir <path>",
+      "directory of CSI plugin sockets, named NAME.sock",
+      "/var/run/swarmd/csi",
+    );
 }
 
 function check(command: Command, environment: Environment): SwarmdFlags {
@@ -190,8 +262,10 @@ function check(command: Command, environment: Environment): SwarmdFlags {
   const heartbeatTicks = positiveInteger("--heartbeat-tick", raw.heartbeatTick);
   const electionTicks = positiveInteger("--election-tick", raw.electionTick);
   if (electionTicks <= heartbeatTicks) {
-    const rule = "a follower must hear several heartbeats before it calls an election";
-    throw invalid(`--election-tick ${electionTicks} is not above --heartbeat-tick: ${rule}`);
+    const rule = "a follower must wait for several heartbeats before it starts an election";
+    throw invalid(
+      `--election-tick ${electionTicks} must be greater than --heartbeat-tick: ${rule}`,
+    );
   }
   const isEngineExplicit = command.getOptionValueSource("engineAddr") === "cli";
   return {
@@ -235,23 +309,27 @@ function checkJoin(raw: RawFlags): SwarmdFlags["join"] {
   if (raw.joinAddr === "") {
     const needy = raw.joinToken !== "" ? "--join-token" : "--ca-hash";
     if (raw.joinToken === "" && raw.caHash === "") return undefined;
-    throw invalid(`${needy} needs --join-addr, a manager's host:port`);
+    throw invalid(`${needy} requires --join-addr with a manager's host:port`);
   }
   const addresses = raw.joinAddr.split(",").map((text) => text.trim());
   for (const address of addresses) {
     const { host, port } = parseTcpAddress("--join-addr", address);
-    if (host === "" || port === 0) throw invalid("--join-addr needs a host and a port above 0");
+    if (host === "" || port === 0) throw invalid("--join-addr requires a host and a nonzero port");
   }
   return { addresses, token: raw.joinToken, rootDigest: checkRootHash(raw) };
 }
 
 function checkRootHash({ caHash, joinToken }: RawFlags): string | undefined {
   if (caHash === "") return undefined;
-  if (joinToken !== "") throw invalid("--ca-hash is in the --join-token already: leave it out");
+  if (joinToken !== "")
+    throw invalid(
+      "--ca-hash cannot be used with --join-token, which already contains the hash: remove --ca-hash",
+    );
   const digest = parseRootDigest(caHash);
   if (digest !== undefined) return digest;
-  const remedy = "give the sha256:... that `swarmctl cluster inspect default` shows on a manager";
-  throw invalid(`--ca-hash "${caHash}" is no hash of a certificate: ${remedy}`);
+  const remedy =
+    "use the sha256:... value that `swarmctl cluster inspect default` shows on a manager";
+  throw invalid(`--ca-hash "${caHash}" is not a valid certificate hash: ${remedy}`);
 }
 
 function checkRestore(raw: RawFlags): string | undefined {
@@ -259,16 +337,16 @@ function checkRestore(raw: RawFlags): string | undefined {
   const other = raw.joinAddr !== "" ? "--join-addr" : "--force-new-cluster";
   if (raw.joinAddr === "" && raw.forceNewCluster !== true) return raw.restore;
   throw invalid(
-    `--restore founds a swarm with a backup, which ${other} contradicts: give one of both`,
+    `--restore initializes a swarm from a backup and cannot be used with ${other}: remove one of them`,
   );
 }
 
 function checkEngine(address: string): string {
   if (address.startsWith("unix:///")) return address;
-  throw invalid(`--engine-addr "${address}" is not a local engine: give unix:///PATH`);
+  throw invalid(`--engine-addr "${address}" is not a local socket: use unix:///PATH`);
 }
 
-/** `host` is meant where the text has none. */
+/** `host` is the default for an address without a host. */
 function checkListen(flag: string, text: string, host: string): HostPort | undefined {
   if (text === "") return undefined;
   const address = parseTcpAddress(flag, text);
@@ -279,23 +357,25 @@ function checkAdvertised(address: string): string | undefined {
   if (address === "") return undefined;
   const { host, port } = parseTcpAddress("--advertise-remote-api", address);
   if (host !== "" && !isUnspecifiedHost(host) && port !== 0) return address;
-  throw invalid(`--advertise-remote-api "${address}" is nothing that other nodes could dial`);
+  throw invalid(
+    `--advertise-remote-api "${address}" is not reachable by other nodes: use a specific host and a nonzero port`,
+  );
 }
 
-/** Splits `host:port`; IPv6 hosts stand in brackets, which are removed. */
+/** Splits `host:port` and removes the brackets around an IPv6 host. */
 function parseTcpAddress(flag: string, text: string): HostPort {
   const match = /^(\[[0-9a-fA-F:.]+\]|[^:[\]]*):([0-9]{1,5})$/.exec(text);
   const port = Number(match?.[2] ?? Number.NaN);
   if (match === null || port > 65_535) {
-    throw invalid(`${flag} "${text}" is not host:port, such as 0.0.0.0:4242`);
+    throw invalid(`${flag} "${text}" is invalid: use host:port, such as 0.0.0.0:4242`);
   }
   const host = (match[1] ?? "").replace(/^\[|\]$/g, "");
   const cause = findLeadingZero(host);
-  if (cause !== undefined) throw invalid(`${flag} "${text}" is no address: ${cause}`);
+  if (cause !== undefined) throw invalid(`${flag} "${text}" is not a valid address: ${cause}`);
   return { host, port };
 }
 
-/** The environment's is for when no flag has one: it may be there for another node. */
+/** Flags take precedence over the environment variable, which may be meant for another node. */
 function findUnlockKey(raw: RawFlags, environment: Environment): Uint8Array | undefined {
   const { unlockKey, unlockKeyFile } = raw;
   if (unlockKeyFile === "") {
@@ -303,20 +383,20 @@ function findUnlockKey(raw: RawFlags, environment: Environment): Uint8Array | un
     const text = environment[unlockKeyVariable]?.trim() ?? "";
     return text === "" ? undefined : checkUnlockKey(`$${unlockKeyVariable}`, text);
   }
-  if (unlockKey !== "") throw invalid("--unlock-key and --unlock-key-file are one too many");
+  if (unlockKey !== "") throw invalid("--unlock-key and --unlock-key-file cannot be used together");
   const flag = "--unlock-key-file";
   return checkUnlockKey(flag, readTextFile(flag, unlockKeyFile));
 }
 
-/** The text is never repeated: a mistyped key is nearly the key. */
+/** The error never includes the value, because a mistyped key reveals most of the real one. */
 function checkUnlockKey(source: string, text: string): Uint8Array {
   const key = parseUnlockKey(text);
   if (key !== undefined) return key;
-  const what = source === "--unlock-key" ? "is" : "has";
-  throw invalid(`${source} ${what} no unlock key: give the whole SWMKEY-1-... text`);
+  const what = source === "--unlock-key" ? "is not" : "does not contain";
+  throw invalid(`${source} ${what} a valid unlock key: provide the complete SWMKEY-1-... value`);
 }
 
-/** SwarmKit's form, with its refusals. */
+/** Uses SwarmKit's syntax and error messages. */
 function parseExternalCa(text: string): ExternalCA {
   const fields = new Map<string, string>();
   for (const field of text.split(",")) {
@@ -327,10 +407,10 @@ function parseExternalCa(text: string): ExternalCA {
   const { protocol = "", url = "", ...options } = Object.fromEntries(fields);
   if (protocol === "") throw invalid("the external-ca option needs a protocol= parameter");
   if (protocol.toLowerCase() !== "cfssl") {
-    throw invalid(`unrecognized external CA protocol ${protocol}: cfssl is the only one`);
+    throw invalid(`unrecognized external CA protocol ${protocol}: only cfssl is supported`);
   }
   if (url === "") throw invalid("the external-ca option needs a url= parameter");
-  if (!url.startsWith("https://")) throw invalid(`--external-ca: ${url} is no https URL`);
+  if (!url.startsWith("https://")) throw invalid(`--external-ca: ${url} is not an https URL`);
   return { protocol: "CFSSL", url, options, caCert: new Uint8Array() };
 }
 
@@ -343,7 +423,7 @@ function checkGenericResources(text: string): readonly GenericResource[] {
 function positiveInteger(flag: string, text: string): number {
   const value = Number(text);
   if (Number.isInteger(value) && value > 0 && value <= 10_000) return value;
-  throw invalid(`${flag} "${text}" is not a whole number from 1 to 10000`);
+  throw invalid(`${flag} "${text}" must be an integer from 1 to 10000`);
 }
 
 function toLogLevel(level: RawFlags["logLevel"]): LogLevel {

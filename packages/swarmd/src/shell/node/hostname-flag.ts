@@ -1,4 +1,4 @@
-// A node's name ends up on the terminals and command lines of those who operate the swarm.
+// Validates `--hostname`, because node names appear in operators' terminals and shell commands.
 import { existsSync } from "node:fs";
 import { unsafeNameCharacter } from "@swarmkit/spec/swarmd-settings";
 import { SwarmdError } from "../base/errors.ts";

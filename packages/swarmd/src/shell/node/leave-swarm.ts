@@ -1,4 +1,4 @@
-// A node that leaves its swarm at the word of this machine's administrator.
+// Removes this node from its swarm at the request of the host's administrator.
 import type { LeaveSwarmRequest, LeaveSwarmResponse } from "@swarmkit/proto/types";
 import { type Outcome, refuse, succeed } from "../../core/lib/outcome.ts";
 import { whyManagerStays } from "../../core/model/manager-departure.ts";
@@ -15,7 +15,7 @@ export interface LeavingNode {
   readonly supervisor: ManagerSupervisor;
 }
 
-/** Answers when nothing of the swarm is left here. The process is to end then. */
+/** Resolves when all swarm state has been removed from this node. The process must then exit. */
 export async function leaveSwarm(
   { force }: LeaveSwarmRequest,
   { paths, removal, security, supervisor }: LeavingNode,
@@ -26,7 +26,8 @@ export async function leaveSwarm(
   if (isManager && !force) {
     return refuse("failed-precondition", whyManagerStays(members, nodeId));
   }
-  if (!(await removal.leave())) return refuse("unavailable", "this node is leaving already");
+  if (!(await removal.leave()))
+    return refuse("unavailable", "this node is already leaving the swarm");
   await supervisor.stop();
   await clearStateDir(paths);
   const isAlone = isManager && members?.length === 1;

@@ -1,4 +1,4 @@
-// swarmd: from the command line to a running node, and back on a signal.
+// Entry point of swarmd: parses the command line, runs the node and shuts it down on a signal.
 import { forgetIdleMessages, idleMessagesMs } from "@swarmkit/proto";
 import { systemClock } from "../base/clock.ts";
 import { SwarmdError } from "../base/errors.ts";
@@ -13,7 +13,7 @@ import { SwarmNode } from "./node.ts";
 import { ServiceManager } from "./service-manager.ts";
 import { tuneCollector } from "./tune-collector.ts";
 
-/** Of the file that starts the built program: the next start has what is compiled by then. */
+/** Defined by the launcher of the bundled program. Saves the compiled code so that the next start is faster. */
 declare const keepCompiled: (() => Promise<void>) | undefined;
 
 async function main(): Promise<void> {
@@ -21,7 +21,7 @@ async function main(): Promise<void> {
   let warning: string | undefined;
   try {
     const command = parseFlags(process.argv.slice(2), process.env);
-    // Whatever is started from here has no business with it.
+    // Child processes must not inherit the unlock key.
     delete process.env[unlockKeyVariable];
     if (command.kind === "print") {
       process.stdout.write(command.text);
@@ -47,27 +47,32 @@ async function main(): Promise<void> {
 /** Run by the new release before the old swarmd is stopped. */
 async function prepareUpgrade(): Promise<void> {
   const count = await setUpStandbyEverywhere().catch((error) => fail(error, exitStatuses.failed));
-  process.stdout.write(`Overlay networks that hold DNS queries while swarmd restarts: ${count}\n`);
+  process.stdout.write(
+    `Overlay networks that will queue DNS queries while swarmd restarts: ${count}\n`,
+  );
 }
 
-/** Runs the node until a signal or a failure ends it, when its tasks keep running, or until it leaves its swarm. */
+/**
+ * Runs the node until a signal arrives, an error occurs or it leaves the swarm. In the first two cases tasks keep
+ * running.
+ */
 async function run(flags: SwarmdFlags, log: Logger): Promise<void> {
   const stopping = Promise.withResolvers<void>();
   for (const signal of ["SIGTERM", "SIGINT"] as const) {
     process.once(signal, () => {
-      log.info("stopping; tasks keep running", { signal });
+      log.info("shutting down; tasks keep running", { signal });
       stopping.resolve();
     });
   }
   const service = new ServiceManager({ clock: systemClock, log, environment: process.env });
-  let lastWords = "stopped; its tasks run on";
+  let lastWords = "stopped; tasks keep running";
   const left = (): void => {
-    log.info("this node has left its swarm; stopping");
-    lastWords = "has left its swarm";
+    log.info("this node has left the swarm; shutting down");
+    lastWords = "left the swarm";
     stopping.resolve();
   };
   const fatal = (error: unknown): never => {
-    service.end(`ended: ${toLine(error)}`);
+    service.end(`failed: ${toLine(error)}`);
     fail(error, exitStatusOf(error, { isSystemd: service.isListening }));
   };
   const node = new SwarmNode({ flags, log, left, fatal });
@@ -79,22 +84,22 @@ async function run(flags: SwarmdFlags, log: Logger): Promise<void> {
   await stopping.promise;
   await node.stop();
   service.end(lastWords);
-  // Nothing may keep the process alive now, whatever still holds a handle.
+  // Exit even if some handles are still open.
   process.exit(0);
 }
 
-/** A defect leaves the state in doubt: the process ends, and its supervisor starts it afresh. */
+/** An unhandled error leaves the state uncertain, so the process exits and its supervisor restarts it. */
 function endOnDefects(log: Logger): void {
   for (const event of ["uncaughtException", "unhandledRejection"] as const) {
     process.on(event, (error: unknown) => {
       const stack = error instanceof Error ? error.stack : undefined;
-      log.error("swarmd has a defect and ends", { error: String(error), stack });
+      log.error("swarmd is exiting because of an internal error", { error: String(error), stack });
       process.exit(exitStatuses.failed);
     });
   }
 }
 
-/** Ends the process with one line that says what, why and what to do. */
+/** Prints a one-line error message and exits. */
 function fail(error: unknown, status: number): never {
   process.stderr.write(`swarmd: error: ${toLine(error)}\n`);
   process.exit(status);

@@ -1,4 +1,4 @@
-// The calls that a node makes to whichever manager it turns to.
+// Requests that a node sends to any available manager.
 
 import { services } from "@swarmkit/proto";
 import type { Millis } from "../../core/lib/time.ts";
@@ -11,16 +11,17 @@ import type { NodeIdentity } from "../identity/node-identity.ts";
 import { dialDispatcher } from "../worker/agent/dispatcher-client.ts";
 import { DispatcherError } from "../worker/agent/dispatcher-connection.ts";
 
-/** One question whether this node is a member, in milliseconds. */
+/** Timeout for checking whether this node is still a member, in milliseconds. */
 const memberTimeoutMs = 5000;
 
-/** The agent's line to a manager. Rejects with `unavailable` when none is known. */
+/** Connects the agent to a manager's dispatcher. Rejects with `unavailable` if no manager is known. */
 export async function connectDispatcher(
   target: RenewalTarget | undefined,
   identity: NodeIdentity,
 ): Promise<ReturnType<typeof dialDispatcher>> {
   if (target === undefined) {
-    const message = "no manager is known: start swarmd with --join-addr, a manager's host:port";
+    const message =
+      "no manager is known: start swarmd with --join-addr set to a manager's host:port";
     throw new DispatcherError("unavailable", message);
   }
   const { nodeId, rootPem } = identity;
@@ -31,8 +32,8 @@ export async function connectDispatcher(
 }
 
 /**
- * Whether the manager at `address` has this node on its list of those that were removed. Only an operator's command puts
- * it there. A heartbeat without a session changes nothing, and managers of all kinds answer it.
+ * Checks whether the manager at `address` lists this node as removed, which only happens on an operator's command. Uses
+ * a heartbeat without a session, which has no side effects and which both Go and TypeScript managers answer.
  */
 export async function isRemovedBy(address: string, identity: NodeIdentity): Promise<boolean> {
   const { nodeId, rootPem } = identity;
@@ -50,8 +51,8 @@ export async function isRemovedBy(address: string, identity: NodeIdentity): Prom
 }
 
 /**
- * Asks one manager after the other until one answers; rejects with what the last of them said, or with what one of them
- * knows for certain.
+ * Tries the managers in order until one responds. Rejects with a definitive error if there is one, otherwise with the
+ * last error.
  */
 export async function askInTurn<Answer>(
   targets: readonly RenewalTarget[],
@@ -66,9 +67,9 @@ export async function askInTurn<Answer>(
         targets.filter((other) => other !== target),
       );
     } catch (error) {
-      // A manager that was left behind, as when the swarm was restored elsewhere, may take a member for removed.
+      // A stale manager, such as one left behind when the swarm was restored elsewhere, may wrongly report a removal.
       if (error instanceof SwarmdError && error.code === "node-removed") removal ??= error;
-      // What else one knows for certain, the others need not be asked.
+      // Other definitive errors make it unnecessary to try the remaining managers.
       else if (isCertain(error)) throw error;
       failure = error;
     }
@@ -76,7 +77,7 @@ export async function askInTurn<Answer>(
   throw removal ?? failure;
 }
 
-/** The next certificate, from whichever of the managers answers. */
+/** Renews the certificate at the first manager that responds. */
 export function renewAtAny(
   targets: readonly RenewalTarget[],
   current: NodeIdentity,
@@ -86,8 +87,8 @@ export function renewAtAny(
 }
 
 /**
- * What the swarm has said of this node, and not one manager of itself; also a certificate that is of no use,
- * which is the leader's, or the clock's.
+ * Whether every manager would return the same error: it concerns this node's standing in the swarm, or an unusable
+ * certificate caused by the leader or the clock.
  */
 export function isCertain(error: unknown): boolean {
   const codes = ["node-removed", "certificate-expired", "identity-invalid"];

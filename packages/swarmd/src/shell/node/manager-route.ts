@@ -1,18 +1,18 @@
-// Which manager this node turns to: its own while it has one, else one of those it knows, and not twice in
-// a row to one that does not answer.
+// Selects the manager that this node connects to: the local one if there is one, otherwise a known remote one. An
+// unresponsive manager is not tried twice in a row.
 import type { Prng } from "../../core/lib/prng.ts";
 import type { RenewalTarget } from "../identity/join/renew.ts";
 import type { SecurityConfig } from "../identity/security-config.ts";
 import type { Remotes } from "./remotes.ts";
 
-/** Managers that are asked for one certificate before it counts as failed. */
+/** Maximum number of remote managers to try for one certificate request. */
 const triesMax = 5;
 
 export interface ManagerRouteOptions {
   readonly security: SecurityConfig;
   readonly remotes: Remotes;
   readonly prng: Prng;
-  /** The control socket, while the manager in this process takes calls. */
+  /** The control socket, while the local manager is serving. */
   readonly ownSocket: () => string | undefined;
 }
 
@@ -26,18 +26,18 @@ export class ManagerRoute {
     this.#options = options;
   }
 
-  /** The manager of the session, or of the attempt at one. */
+  /** The manager of the current session or connection attempt. */
   get current(): RenewalTarget | undefined {
     return this.#current;
   }
 
-  /** The other manager that the session is with; undefined without a session. */
+  /** The address of the remote manager of the current session, if any. */
   get reachedAddress(): string | undefined {
     const target = this.#isReached ? this.#current : undefined;
     return target?.kind === "remote" ? target.address : undefined;
   }
 
-  /** For the agent's next session; undefined when no manager is known. */
+  /** Selects the manager for the agent's next session; undefined if no manager is known. */
   next(): RenewalTarget | undefined {
     const own = this.#own();
     const isOwnFirst = own !== undefined && !this.#isOwnPassedOver;
@@ -46,47 +46,48 @@ export class ManagerRoute {
     return this.#current;
   }
 
-  /** The session stands. */
+  /** Records that the session is established. */
   reached(): void {
     this.#isReached = true;
     this.#isOwnPassedOver = false;
     this.#options.remotes.markReached();
   }
 
-  /** The session is over, and the next one is with the same manager. */
+  /** Records that the session ended because the leader was lost. The next session uses the same manager. */
   leaderLost(): void {
     this.#isReached = false;
   }
 
-  /** The session, or the attempt at one, is over. */
+  /** Records that the session or connection attempt failed. */
   lost(): void {
     const target = this.#current;
     this.#current = undefined;
     if (target === undefined) return;
     if (target.kind === "remote") this.#options.remotes.markFailed(target.address);
-    // The own manager is still there when a session has ended: it was the leader that changed.
+    // If an established session with the local manager ends, the leader has changed and the local manager is still
+    // usable.
     this.#isOwnPassedOver = target.kind === "local" && !this.#isReached;
   }
 
-  /** Whether there is a session now. */
+  /** Whether a session is established. */
   get isReached(): boolean {
     return this.#isReached && this.#current !== undefined;
   }
 
-  /** Where to ask for a certificate: one after the other, until one answers. */
+  /** The managers to request a certificate from, in order. */
   renewalTargets(): readonly RenewalTarget[] {
     const own = this.#own();
     const remotes = this.remotes().map((address) => ({ kind: "remote", address }) as const);
     return [...(own === undefined ? [] : [own]), ...remotes.slice(0, triesMax)];
   }
 
-  /** Some other manager. */
+  /** The preferred remote manager. */
   remote(): (RenewalTarget & { readonly kind: "remote" }) | undefined {
     const [address] = this.remotes();
     return address === undefined ? undefined : { kind: "remote", address };
   }
 
-  /** The addresses of all other managers that are known, the best first. */
+  /** The addresses of all known remote managers, in order of preference. */
   remotes(): readonly string[] {
     const { prng, remotes, security } = this.#options;
     return remotes.inOrder(prng, { except: security.identity.nodeId });

@@ -1,5 +1,5 @@
-// Runs a manager in this process while the node is one: its certificate's role says so, and promotions
-// and demotions come while tasks run (swarmkit node/node.go, superviseManager).
+// Runs a manager in this process while the node's certificate has the manager role. Promotion and demotion do not
+// interrupt running tasks (swarmkit node/node.go, superviseManager).
 import type { Millis } from "../../core/lib/time.ts";
 import type { ClusterMember } from "../../core/model/cluster-member.ts";
 import type { Clock } from "../base/clock.ts";
@@ -7,45 +7,45 @@ import { SwarmdError } from "../base/errors.ts";
 import type { Logger } from "../base/log.ts";
 import type { SecurityConfig } from "../identity/security-config.ts";
 
-/** How long a worker's certificate may take after the removal from the Raft group (SwarmKit: 16 s). */
+/** How long to wait for a worker certificate after removal from the Raft group (SwarmKit: 16 s). */
 export const roleChangeTimeoutMs: Millis = 16_000;
-/** Between attempts to start a manager on a node that was promoted, in milliseconds. */
+/** Delay between attempts to start the manager on a promoted node, in milliseconds. */
 export const restartDelayMs: Millis = 5000;
 
 export interface SupervisedManager {
   start(): Promise<"serving" | "never-founded">;
-  /** The Raft group, once it has started. */
+  /** The Raft members, once the manager has started. */
   members(): readonly ClusterMember[];
-  /** Hands leadership over, and stops. To be called whether or not it has started. */
+  /** Transfers leadership and stops. Must be called even if the manager did not start. */
   stop(): Promise<void>;
 }
 
-/** How the node's first manager came out. */
+/** The result of the first attempt to start the manager. */
 export type FirstStart = "serving" | "starting" | "never-founded" | "not-a-manager";
 
 export interface ManagerSupervisorOptions {
   readonly security: SecurityConfig;
   readonly clock: Clock;
   readonly log: Logger;
-  /** `end` is to be called when the others do not take the manager for a member of the Raft group any more. */
+  /** The manager calls `end` when the other managers no longer accept it as a Raft member. */
   create(end: (why: Expulsion) => void): SupervisedManager;
-  /** The manager has its log. */
+  /** Called once the manager has a Raft log. */
   started(): Promise<void>;
-  /** The node has left the Raft group: forget what was its share. */
+  /** Deletes the node's Raft state after it has left the Raft group. */
   forget(): Promise<void>;
-  /** The certificate's role may be out of date. */
+  /** Called when the role in the certificate may be out of date. */
   renewCertificate(): void;
-  /** Whether the swarm wants this node as a manager, by what was last heard. */
+  /** Whether the node's desired role is manager, according to the latest session message. */
   isWanted(): boolean;
 }
 
-/** Why the others have nothing to do with a manager. */
+/** Why the other managers reject this one. */
 export type Expulsion =
   | "removed"
-  /** Another machine is the same manager. */
+  /** Another host is running with the same manager identity. */
   | "copied";
 
-/** Why a manager ended. */
+/** Why a manager stopped. */
 type End = "stopped" | "demoted" | Expulsion;
 
 export class ManagerSupervisor {
@@ -61,25 +61,25 @@ export class ManagerSupervisor {
     this.#options = options;
   }
 
-  /** Whether the manager in this process takes calls. */
+  /** Whether the local manager is serving requests. */
   get isServing(): boolean {
     return this.#isServing;
   }
 
-  /** The Raft group as the manager in this process sees it; undefined while that takes no calls. */
+  /** The Raft members as seen by the local manager; undefined while it is not serving. */
   get members(): readonly ClusterMember[] | undefined {
     return this.#isServing ? this.#manager?.members() : undefined;
   }
 
-  /** Resolves when the first manager has started or failed, or it is known that there is none. */
+  /** Resolves when the first start of the manager succeeds or fails, or when the node turns out to be a worker. */
   get firstStart(): Promise<void> {
     return this.#firstStart.promise;
   }
 
   /**
-   * Starts the manager if the node is one, and from then on follows its role. Rejects with coded errors
-   * when the first start fails; later ones are tried again, as the node has tasks to run meanwhile. So is
-   * the first of a patient start, which does not wait for it.
+   * Starts the manager if the node is one, and then follows role changes. Rejects with a coded error if the first start
+   * fails. Later starts are retried, because the node has tasks to run in the meantime. With `isPatient`, the first
+   * start is also retried and is not awaited.
    */
   async start(options: { readonly isPatient: boolean }): Promise<FirstStart> {
     if (!this.#isManager()) {
@@ -100,7 +100,7 @@ export class ManagerSupervisor {
     return "serving";
   }
 
-  /** Stops the manager and ends. */
+  /** Stops the manager and the supervisor. */
   async stop(): Promise<void> {
     this.#isStopped = true;
     this.#stopping.resolve();
@@ -119,7 +119,7 @@ export class ManagerSupervisor {
         current = this.#startManager();
       }
       const end = await this.#follow(current);
-      // A copy has no other part to play before it is started again.
+      // A duplicate manager stays stopped until the process is restarted.
       if (end === "stopped" || end === "copied") return;
       current = undefined;
       if (end === "removed") await this.#awaitWorkerCertificate();
@@ -141,12 +141,12 @@ export class ManagerSupervisor {
       return outcome;
     };
     const outcome = start();
-    // Whoever awaits it hears of a failure; nobody does while the process stops.
+    // The code that awaits the outcome handles a failure, but nothing awaits it during shutdown.
     outcome.catch(() => undefined).finally(() => this.#firstStart.resolve());
     return { manager, outcome, expelled: expelled.promise };
   }
 
-  /** Waits until the manager has to end, and ends it. */
+  /** Waits until the manager has to stop, and stops it. */
   async #follow({ manager, outcome, expelled }: StartedManager): Promise<End> {
     const { log, forget } = this.#options;
     const demotion = this.#until(() => !this.#isManager());
@@ -165,18 +165,18 @@ export class ManagerSupervisor {
     await manager.stop();
     this.#manager = undefined;
     if (why instanceof Error) {
-      log.error("the manager on this node could not start; trying again", describe(why));
+      log.error("failed to start the manager on this node; retrying", describe(why));
       await this.#pause(restartDelayMs);
       return this.#isStopped ? "stopped" : "demoted";
     }
-    log.info("the manager on this node has ended; the node goes on", { why });
+    log.info("the manager on this node has stopped; the node keeps running", { why });
     if (why !== "copied") await forget();
     return why;
   }
 
   /**
-   * A node that was removed becomes a worker by its next certificate. One that is wanted as a manager by
-   * then, or gets no other certificate, joins anew.
+   * A node removed from the Raft group becomes a worker with its next certificate. If it has been promoted again by
+   * then, or receives no new certificate, it rejoins the group.
    */
   async #awaitWorkerCertificate(): Promise<void> {
     const { isWanted, renewCertificate, security } = this.#options;
@@ -193,7 +193,7 @@ export class ManagerSupervisor {
     return this.#options.security.identity.role === "swarm-manager";
   }
 
-  /** Resolves when the identity meets the condition, or the supervisor stops. */
+  /** Resolves when the identity meets the condition or the supervisor stops. */
   async #until(isMet: () => boolean): Promise<void> {
     if (isMet()) return;
     const met = Promise.withResolvers<void>();

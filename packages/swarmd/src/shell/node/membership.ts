@@ -1,5 +1,4 @@
-// Who the node is when it starts: what its state directory says, or a new member of a swarm, or the
-// founder of one.
+// Determines the node's identity at startup: loads it from the state directory, joins a swarm, or initializes one.
 import type { IdSource } from "../../core/lib/ids.ts";
 import type { Millis } from "../../core/lib/time.ts";
 import type { ClusterFounding } from "../../core/model/new-cluster.ts";
@@ -29,19 +28,19 @@ export interface MembershipOptions {
   readonly ids: IdSource;
   readonly nowMs: Millis;
   readonly log: Logger;
-  /** Told when an operator has to accept the node. */
+  /** Called when the node has to wait for an operator to accept it. */
   readonly applied?: (nodeId: string) => void;
 }
 
 export interface NodeMembership {
   readonly credentials: NodeCredentials;
-  /** The swarm that the node is about to found; undefined in any other. */
+  /** The swarm that this node is about to initialize, if any. */
   readonly founding: ClusterFounding | undefined;
-  /** The manager that has just let the node in. */
+  /** The manager that just admitted the node. */
   readonly entrance?: string;
 }
 
-/** Rejects with coded errors. Takes as long as an operator does when the node asks without a token. */
+/** Rejects with a coded error. Without a join token, waits until an operator accepts or rejects the node. */
 export async function findMembership(options: MembershipOptions): Promise<NodeMembership> {
   const { flags, paths } = options;
   const known = await loadNodeCredentials(paths, flags.unlockKey);
@@ -61,12 +60,12 @@ async function join(options: MembershipOptions, target: JoinFlags): Promise<Node
     target.token === ""
       ? await askToJoin({ ...options, ...target, managers, mustBeManager, wallNow: Date.now })
       : await joinSwarm({ ...target, managers, mustBeManager });
-  let identity = toNodeIdentity(files, "the certificate that the manager issued");
+  let identity = toNodeIdentity(files, "the certificate issued by the manager");
   let unlockKey: UnlockKey | undefined;
   if (identity.role === "swarm-manager") {
     const manager = { kind: "remote", address: managers.current } as const;
     unlockKey = await fetchUnlockKey(manager, identity);
-    // The key of one that had to wait is on disk in clear, which a locked manager's must never have been.
+    // While the node waited, its key was stored unencrypted. A locked manager must not use such a key.
     const isTainted = target.token === "" && unlockKey.key !== undefined;
     if (isTainted) identity = await renewIdentity(identity, manager, Date.now());
     await markJoining(paths);
@@ -76,8 +75,8 @@ async function join(options: MembershipOptions, target: JoinFlags): Promise<Node
 }
 
 /**
- * A manager's certificate without a log, and an external authority: that one issued it, for the first manager of
- * a swarm. On later starts the flag says nothing new.
+ * A manager certificate with `--external-ca` and no Raft log means that the external CA issued it for the first manager
+ * of a new swarm. The flag has no effect on later starts.
  */
 function foundAround(
   { identity }: NodeCredentials,
@@ -96,13 +95,13 @@ async function found({ flags, ids, nowMs, paths }: MembershipOptions): Promise<N
 }
 
 function needsCertificates({ certificates }: StatePaths): SwarmdError {
-  const remedy = `put what the authority has issued into ${certificates} (swarm-root-ca.crt, swarm-node.crt, swarm-node.key), or found the swarm without the flag and use \`swarmctl cluster update --external-ca\``;
-  const message = `--external-ca founds a swarm around a manager's certificate, and there is none: ${remedy}`;
+  const remedy = `copy the files issued by the CA to ${certificates} (swarm-root-ca.crt, swarm-node.crt, swarm-node.key), or initialize the swarm without the flag and then run \`swarmctl cluster update --external-ca\``;
+  const message = `--external-ca requires an existing manager certificate to initialize a swarm: ${remedy}`;
   return new SwarmdError("flag-invalid", message);
 }
 
-/** Whoever waits for one swarm must not found another because a flag was forgotten. */
+/** A node that is waiting to join must not initialize its own swarm just because `--join-addr` was omitted. */
 function waitsElsewhere({ root }: StatePaths): SwarmdError {
-  const message = `the node in ${root} waits to be accepted by a swarm: start it with --join-addr again, or found a swarm with another --state-dir`;
+  const message = `the node in ${root} is waiting to be accepted into a swarm: start it with --join-addr again, or use another --state-dir to initialize a new swarm`;
   return new SwarmdError("flag-invalid", message);
 }

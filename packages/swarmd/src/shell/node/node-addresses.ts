@@ -1,4 +1,4 @@
-// The IP addresses that `--data-path-addr` and `--advertise-remote-api` stand for.
+// Resolves `--data-path-addr` and `--advertise-remote-api` to IP addresses.
 import { lookup } from "node:dns/promises";
 import { isIP } from "node:net";
 import { type NetworkInterfaceInfo, networkInterfaces } from "node:os";
@@ -10,7 +10,7 @@ type Interfaces = Readonly<
 
 /** Unspecified, loopback, link-local, multicast and broadcast addresses. */
 const unreachable = /^(0\.|127\.|169\.254\.|2(2[4-9]|[3-5]\d)\.|[0:]+1?$|(fe[89ab].|ff..):)/i;
-/** Linux allows 15 characters. Digits and dots alone are a mistyped address. */
+/** Linux allows 15 characters. A name of only digits, dots and colons is a mistyped address. */
 const interfaceName = /^(?![\d.:]+$)[\w.@-]{1,15}(:\w+)?$/;
 
 /** The value of `--data-path-addr` as an IP address. */
@@ -22,20 +22,21 @@ export function resolveDataPath(
   const isAddress = isIP(text) !== 0;
   if (isAddress && !unreachable.test(text) && !text.includes("%")) return text;
   if (isAddress || !interfaceName.test(text)) {
-    const remedy = "give an IP address that other nodes can reach, without a port, or an interface";
+    const remedy =
+      "use an interface name, or an IP address without a port that other nodes can reach";
     throw new SwarmdError("flag-invalid", `${flag} is invalid: ${remedy}`);
   }
   const address = chooseReachable(Object.hasOwn(interfaces, text) ? interfaces[text] : []);
   if (address !== undefined) return address;
   const usable = Object.keys(interfaces).filter((name) => chooseReachable(interfaces[name]));
-  // Not `flag-invalid`: systemd has to try again, as a VPN's interface may come up after swarmd.
+  // Not `flag-invalid`: systemd must retry, because a VPN interface may come up after swarmd.
   throw new SwarmdError(
     "listen-failed",
     `${flag} is not an interface that is up and has a routable address: bring it up, or choose one of: ${usable.join(", ")}`,
   );
 }
 
-/** The last answer for the advertised name: a DNS outage must not change the node's address. */
+/** Caches the address of the advertised name, so that a DNS outage does not change the node's address. */
 const resolved = new Map<string, string>();
 
 /** The host of `--advertise-remote-api` as an IP address; undefined if other nodes could not reach it. */
@@ -48,7 +49,7 @@ export async function resolveAdvertised(hostPort: string | undefined): Promise<s
   return address;
 }
 
-/** IPv4 if there is one. */
+/** Prefers IPv4. */
 function chooseReachable(found: Interfaces[string] = []): string | undefined {
   const usable = found.map(({ address }) => address).filter((text) => !unreachable.test(text));
   return usable.find((address) => isIP(address) === 4) ?? usable[0];

@@ -1,5 +1,6 @@
-// Where this machine's administrator commands the node itself, whether or not it is a manager. It is beside the control
-// socket, whose absence programs take for "no manager here", and the same users may open it.
+// A socket for commands from the host's administrator to the node itself, on both managers and workers. It is separate
+// from the control socket, because clients take a missing control socket to mean that the node is not a manager. The
+// same users may open both.
 import type { LeaveSwarmRequest, LeaveSwarmResponse } from "@swarmkit/proto/types";
 import type { Outcome } from "../../core/lib/outcome.ts";
 import type { Millis } from "../../core/lib/time.ts";
@@ -10,11 +11,11 @@ import { createServer, strangerLimits } from "../grpc/server/create-server.ts";
 import { addService } from "../grpc/server/service.ts";
 import type { NodeIdentity } from "../identity/node-identity.ts";
 
-/** Whoever waits for an answer has it by then, or has gone. */
+/** How long clients have to read their response during shutdown. */
 const answerMsMax: Millis = 1000;
 
 export interface NodeSocketOptions {
-  /** Where a manager's control socket would be. */
+  /** The path of the control socket, whether or not it exists. */
   readonly controlSocket: string;
   readonly group?: number | undefined;
   readonly identity: NodeIdentity;
@@ -41,17 +42,20 @@ export class NodeSocket {
     this.#listener = new LocalListener(server, { path: this.#path, group, identity, log });
   }
 
-  /** Never rejects: a node does its work without it too. */
+  /** Never rejects, because the node works without this socket. */
   async open(): Promise<void> {
     try {
       await this.#listener.listen();
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      this.#options.log.warn("this node takes no commands of its own", { reason });
+      this.#options.log.warn(
+        "cannot open the node socket; local commands such as leave are unavailable",
+        { reason },
+      );
     }
   }
 
-  /** Takes no more commands, and lets go of whoever has had an answer. */
+  /** Stops accepting commands and closes the connections once pending responses are sent. */
   async close(): Promise<void> {
     await this.#listener.drain(answerMsMax);
   }

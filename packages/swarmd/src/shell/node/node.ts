@@ -1,5 +1,4 @@
-// One node of a swarm: its identity, its agent, and the manager while it is one. The place where the
-// parts are put together.
+// A swarm node. Assembles its identity, its agent and, while it has the manager role, its manager.
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -64,13 +63,13 @@ import { type NodeStatus, StatusSocket } from "./status-socket.ts";
 export interface SwarmNodeOptions {
   readonly flags: SwarmdFlags;
   readonly log: Logger;
-  /** Told when the node cannot go on and the process has to end. */
+  /** Called on an unrecoverable error. The process must exit. */
   fatal(error: Error): void;
-  /** Told when the node has left its swarm and the process has nothing more to do. */
+  /** Called when the node has left the swarm. The process can exit. */
   left(): void;
 }
 
-/** What exists once the node knows who it is. */
+/** The components that exist once the node has an identity. */
 interface Parts {
   readonly paths: StatePaths;
   readonly executor: Executor;
@@ -102,7 +101,7 @@ export class SwarmNode {
   #executor: Executor | undefined;
   #parts: Parts | undefined;
   #agent: Agent | undefined;
-  /** The manager that let this node in, if that was at this start. */
+  /** The manager that admitted this node, if it joined during this run. */
   #entrance: string | undefined;
 
   constructor(options: SwarmNodeOptions) {
@@ -112,7 +111,7 @@ export class SwarmNode {
     this.#status = new StatusSocket(flags.listenControlApi, () => this.#describeStatus(), log);
   }
 
-  /** Resolves when the node is in its swarm and runs its tasks. Rejects with coded errors. */
+  /** Resolves when the node is a swarm member and is running its tasks. Rejects with a coded error. */
   async start(): Promise<void> {
     const { flags, log } = this.#options;
     await this.#observation.open(flags, log);
@@ -130,7 +129,7 @@ export class SwarmNode {
     log.info("node is ready", { node: nodeId, role });
   }
 
-  /** For the service manager of this host. */
+  /** The status reported to the host's service manager. */
   get condition(): NodeCondition {
     const parts = this.#parts;
     if (parts === undefined) return this.#condition.look(undefined);
@@ -145,7 +144,7 @@ export class SwarmNode {
     });
   }
 
-  /** Leaves no connection and no lock behind. Tasks keep running. */
+  /** Closes all connections and releases all locks. Tasks keep running. */
   async stop(): Promise<void> {
     this.#parts?.renewer.stop();
     await this.#agent?.stop();
@@ -160,7 +159,7 @@ export class SwarmNode {
     await this.#stateDir?.close();
   }
 
-  /** Those that a worker, too, takes from this machine's administrator. */
+  /** Serves the administrator's local commands, which workers accept too. */
   async #takeCommands(parts: Parts): Promise<void> {
     const { flags, log } = this.#options;
     const leave = (request: LeaveSwarmRequest): Promise<Outcome<LeaveSwarmResponse>> =>
@@ -175,7 +174,7 @@ export class SwarmNode {
     await this.#nodeSocket.open();
   }
 
-  /** Comes before the agent: a task that mounts the socket is rejected while the file does not exist. */
+  /** Runs before the agent starts, because a task that mounts the socket is rejected if the file does not exist. */
   async #serveDockerApi(parts: Parts): Promise<void> {
     const { flags, log } = this.#options;
     const { executor, route, security, supervisor } = parts;
@@ -198,13 +197,13 @@ export class SwarmNode {
       if (outcome.ok) left();
       return outcome;
     } catch (error) {
-      // Its tasks have ended: there is no way back.
+      // The tasks have already been stopped, so the node cannot continue.
       fatal(error instanceof Error ? error : new Error(String(error)));
       throw error;
     }
   }
 
-  /** For programs that find no control socket, or that ask whose it is. */
+  /** The status for clients that find no control socket or need to know which node it belongs to. */
   #describeStatus(): NodeStatus {
     const parts = this.#parts;
     if (parts === undefined) {
@@ -217,7 +216,7 @@ export class SwarmNode {
     return { state, managers: route.remotes(), nodeId, isRegistered: route.isReached };
   }
 
-  /** Becomes a member, runs tasks, and serves if a manager. */
+  /** Joins or initializes the swarm, starts the agent, and starts the manager if the node is one. */
   async #enterSwarm(paths: StatePaths): Promise<Parts> {
     const { flags, log } = this.#options;
     const nowMs = Date.now();
@@ -258,7 +257,7 @@ export class SwarmNode {
     if (isAgentFirst) await runTasks();
     const isPatient = isAgentFirst && !plan.awaitsManager;
     if ((await parts.supervisor.start({ isPatient })) === "never-founded") {
-      if (hasServed) throw lostLogError(paths, "holds no swarm");
+      if (hasServed) throw lostLogError(paths, "contains no swarm data");
       return await this.#foundAgain(paths);
     }
     if (!isAgentFirst) await runTasks();
@@ -267,8 +266,8 @@ export class SwarmNode {
   }
 
   /**
-   * Nobody takes an expired certificate for one. The renewer was made with the old one: as soon as it starts, it
-   * asks for the next, which has a new key.
+   * Managers do not accept an expired certificate. The renewer was created with the expired one, so as soon as it
+   * starts it requests another certificate, this time with a new key.
    */
   async #renewExpired({ keeper, paths, route, security }: Parts): Promise<void> {
     const { flags, log } = this.#options;
@@ -279,8 +278,10 @@ export class SwarmNode {
 
   async #foundAgain(paths: StatePaths): Promise<Parts> {
     const { flags, log } = this.#options;
-    log.warn("the last start was cut short before a swarm was founded; founding it now");
-    // Certificates of an external authority were there before the first start.
+    log.warn(
+      "the previous start was interrupted before the swarm was initialized; initializing it now",
+    );
+    // Certificates from an external CA were provided before the first start and must be kept.
     const isOwn = flags.externalCas.length === 0;
     for (const path of isOwn ? [paths.certificates, paths.raft] : [paths.raft]) {
       await rm(path, { recursive: true, force: true });
@@ -325,7 +326,7 @@ export class SwarmNode {
       renew: (current) => renewAtAny(route.renewalTargets(), current, Date.now),
       refused: async (error) => {
         if (error.code === "node-removed" && (await removal.judge())) return;
-        // A worker's tasks go on; a manager has nothing left to do.
+        // A worker keeps its tasks running; a manager cannot continue.
         if (security.identity.role === "swarm-manager") fatal(error);
       },
       adopt: (identity) => keeper.adopt(identity),
@@ -341,7 +342,7 @@ export class SwarmNode {
   ): Promise<Pick<Parts, "executor" | "remotes" | "storagePlugins">> {
     const { flags, log } = this.#options;
     const executor = this.#executor;
-    if (executor === undefined) throw new Error("the executor is chosen first");
+    if (executor === undefined) throw new Error("the executor has not been chosen yet");
     return {
       executor,
       remotes: await Remotes.open(paths.stateFile, flags.join?.addresses),
@@ -399,7 +400,7 @@ export class SwarmNode {
       forget: async () => {
         const { identity, keys } = security;
         if (identity.role === "swarm-worker") return await becomeWorker(paths, keys);
-        // Removed, and still a manager by its certificate: it may join anew.
+        // The node was removed from Raft but still has a manager certificate, so it may rejoin.
         await markJoining(paths);
         await clearRaftState(paths, keys);
       },
@@ -408,19 +409,20 @@ export class SwarmNode {
     });
   }
 
-  /** Where a manager without a log gets in: where the node was let in just now, or by any other manager. */
+  /** The address through which a manager without a log joins Raft: the manager that just admitted it, or any other. */
   #joinAddress(route: ManagerRoute, paths: StatePaths): string | undefined {
     const mayJoin = this.#options.flags.join !== undefined || isJoining(paths);
     return this.#entrance ?? (mayJoin ? route.remote()?.address : undefined);
   }
 
-  /** For a node that has no part in the swarm any more. */
+  /** Stops all tasks of a node that is no longer a swarm member. */
   async #endTasks(): Promise<void> {
     const parts = this.#parts;
     if (parts === undefined) return;
     parts.renewer.stop();
     await this.#startAgent(parts);
-    // It may never have had a session, by which the executor hears whose traces to look for.
+    // The executor needs the node ID to find this node's containers. It normally comes from a session, but there may
+    // not have been one.
     const { nodeId: id } = parts.security.identity;
     await parts.executor.configure(getCodec("Node").create({ id }));
     await this.#agent?.leave();
@@ -431,8 +433,8 @@ export class SwarmNode {
     if (this.#agent !== undefined) return;
     const { executor, news, paths, renewer, route, security, supervisor } = parts;
     const { fatal, flags, log } = this.#options;
-    // With --join-addr there are no other managers to try: if these belong to another swarm, the node stops. A
-    // manager can go on from its own log.
+    // With --join-addr there are no other managers to try, so the node exits if these belong to another swarm. A
+    // manager can continue from its own log.
     let hasOtherWays = flags.join === undefined || security.identity.role === "swarm-manager";
     const recovery = {
       keeper: parts.keeper,
@@ -443,7 +445,7 @@ export class SwarmNode {
     const connect = async (): ReturnType<typeof connectDispatcher> => {
       const target = route.next();
       if (target !== undefined) return await connectDispatcher(target, security.identity);
-      // There may be none but the one in this process, which takes its time to start.
+      // The only manager may be the local one, which is still starting.
       await supervisor.firstStart;
       return await connectDispatcher(route.next(), security.identity);
     };
@@ -476,24 +478,24 @@ export class SwarmNode {
           const { current } = route;
           route.lost();
           if (current?.kind === "remote") void recoverRoot(code, current.address, recovery);
-          // To know for certain, a certificate is asked for.
+          // Request a certificate to confirm the removal.
           if (code === "node-removed") renewer.force();
         },
       },
     });
-    // Certificate and trust root are part of it: a rotation of the root waits for them.
+    // The description includes the certificate issuer and the CA certificate, and CA rotation waits for both.
     security.onChange(() => this.#agent?.describeAgain());
     await this.#agent.start();
   }
 }
 
 function refusal(why: (StartPlan & { kind: "refuse" })["why"], paths: StatePaths): SwarmdError {
-  if (why === "lost-log") return lostLogError(paths, "is gone");
-  const remedy = "start it without --manager, or join with the managers' token";
-  return new SwarmdError("role-mismatch", `--manager, but this node is a worker; ${remedy}`);
+  if (why === "lost-log") return lostLogError(paths, "is missing");
+  const remedy = "start it without --manager, or join with the manager token";
+  return new SwarmdError("role-mismatch", `--manager is set, but this node is a worker; ${remedy}`);
 }
 
-/** Made when a node has entered its swarm for the first time. */
+/** The journal is created when the node first joins a swarm. */
 function journalPath(paths: StatePaths): string {
   return join(paths.worker, "tasks");
 }

@@ -1,4 +1,4 @@
-// What others may see of this node, if its operator wants: metrics, and what a developer asks for.
+// The optional HTTP endpoints for metrics and debugging.
 import { createDebugPages } from "../base/debug/debug-pages.ts";
 import { HttpListener, type HttpListenerOptions } from "../base/http-listener.ts";
 import type { Logger } from "../base/log.ts";
@@ -10,7 +10,7 @@ export class Observation {
   readonly #listeners: HttpListener[] = [];
   #metrics: Metrics | undefined;
 
-  /** Listens where the flags say, if they do. Rejects with coded errors. */
+  /** Opens the listeners that the flags enable. Rejects with a coded error. */
   async open(
     { listenDebug, listenMetrics }: Pick<SwarmdFlags, "listenDebug" | "listenMetrics">,
     log: Logger,
@@ -32,7 +32,7 @@ export class Observation {
     return this.#metrics ?? idleMeter;
   }
 
-  /** The node has entered its swarm. */
+  /** Adds the node's metrics once it has joined a swarm. */
   showNode(look: () => NodeFacts): void {
     this.#metrics?.showNode(look);
   }
@@ -45,6 +45,6 @@ export class Observation {
     const listener = await HttpListener.open(options);
     this.#listeners.push(listener);
     const { address, flag } = options;
-    log.info("answers HTTP", { flag, host: address.host, port: listener.port });
+    log.info("listening for HTTP requests", { flag, host: address.host, port: listener.port });
   }
 }

@@ -1,4 +1,4 @@
-// The managers that this node knows, kept in `state.json` as SwarmKit keeps them.
+// The managers known to this node, stored in `state.json` in SwarmKit's format.
 import type { Peer, WeightedPeer } from "@swarmkit/proto/types";
 import type { Prng } from "../../core/lib/prng.ts";
 import { isUnspecifiedHost, parseHostPort } from "../base/address.ts";
@@ -6,9 +6,9 @@ import { atomicWrite, readFileIfAny } from "../base/atomic-file.ts";
 import { SwarmdError } from "../base/errors.ts";
 
 const stateFileMode = 0o600;
-/** Managers remembered; SwarmKit's own advice is seven at most. */
+/** Maximum number of managers to remember. SwarmKit recommends at most seven. */
 const peersMax = 100;
-/** Of a manager of which none was told; SwarmKit's. */
+/** SwarmKit's default weight, used until the leader reports one. */
 const weightDefault = 10;
 
 interface StoredPeer {
@@ -18,11 +18,11 @@ interface StoredPeer {
 
 export class Remotes {
   readonly #path: string;
-  /** Addresses by manager; those that were given to join with stand for themselves. */
+  /** Addresses by node ID. Join addresses are their own key. */
   #addresses: ReadonlyMap<string, string>;
-  /** Addresses that were tried in vain since one was reached, the last of them last. */
+  /** Addresses that have failed since the last successful connection, oldest failure first. */
   readonly #failed = new Set<string>();
-  /** By address, as the leader has last told. */
+  /** The weights last reported by the leader, by address. */
   #weights: ReadonlyMap<string, number> = new Map();
 
   private constructor(path: string, addresses: ReadonlyMap<string, string>) {
@@ -30,7 +30,7 @@ export class Remotes {
     this.#addresses = addresses;
   }
 
-  /** Reads the file; addresses to join by come instead of it, as in SwarmKit. */
+  /** Reads the file, unless join addresses are given, which replace it as in SwarmKit. */
   static async open(path: string, joinAddresses: readonly string[] = []): Promise<Remotes> {
     if (joinAddresses.length > 0) {
       return new Remotes(path, new Map(joinAddresses.map((address) => [address, address])));
@@ -41,8 +41,8 @@ export class Remotes {
   }
 
   /**
-   * The managers other than the node `except`, in the order in which to try them: drawn by their weights, those that
-   * were tried in vain lately after the others, and the last of them last.
+   * Returns all managers other than `except` in the order to try them: a weighted random order, followed by those that
+   * failed recently, oldest failure first.
    */
   inOrder(prng: Prng, options: { readonly except?: string } = {}): readonly string[] {
     const known = [...this.#addresses]
@@ -53,12 +53,12 @@ export class Remotes {
     return [...this.#draw(untried, prng), ...failed];
   }
 
-  /** The first of them; undefined when none is known. */
+  /** Returns the first manager to try, or undefined if none is known. */
   pick(prng: Prng, options: { readonly except?: string } = {}): string | undefined {
     return this.inOrder(prng, options)[0];
   }
 
-  /** The others come first next time. */
+  /** Moves the address to the end of the order. */
   markFailed(address: string): void {
     this.#failed.delete(address);
     this.#failed.add(address);
@@ -68,14 +68,14 @@ export class Remotes {
     this.#failed.clear();
   }
 
-  /** The leader gives more weight to managers that have fewer agents. */
+  /** The leader gives a higher weight to managers with fewer agents. */
   weigh(managers: readonly WeightedPeer[]): void {
     this.#weights = new Map(managers.map(({ peer, weight }) => [peer?.addr ?? "", weight]));
   }
 
   /**
-   * Takes over the list that a manager sent. Addresses that nobody can dial are left out: a manager
-   * that was not told its own address says 0.0.0.0, and the one that we reached it by is better.
+   * Adopts the list sent by a manager, skipping unusable addresses. A manager without an advertised address reports
+   * 0.0.0.0, and the address that was used to reach it is better.
    */
   async observe(peers: readonly Peer[]): Promise<void> {
     const dialable = peers.filter(({ addr }) => isDialable(addr));
@@ -88,7 +88,7 @@ export class Remotes {
     await atomicWrite(this.#path, json, stateFileMode);
   }
 
-  /** Each comes first as often as its weight says (Efraimidis and Spirakis, 2006). */
+  /** Weighted random sampling without replacement (Efraimidis and Spirakis, 2006). */
   #draw(addresses: readonly string[], prng: Prng): readonly string[] {
     const weightOf = (address: string): number =>
       Math.max(this.#weights.get(address) ?? weightDefault, 1);
@@ -99,7 +99,7 @@ export class Remotes {
   }
 }
 
-/** One address that makes no sense must not cost us those of the other managers. */
+/** One invalid address must not invalidate the addresses of the other managers. */
 function isDialable(address: string): boolean {
   const parsed = parseHostPort(address);
   return parsed !== undefined && !isUnspecifiedHost(parsed.host);
@@ -111,10 +111,14 @@ function parse(text: string, path: string): readonly StoredPeer[] {
     if (!Array.isArray(peers)) throw new Error("not a list");
     return peers as readonly StoredPeer[];
   } catch (error) {
-    const remedy = "remove the file and start swarmd with --join-addr, a manager's host:port";
-    throw new SwarmdError("identity-invalid", `cannot use ${path}: it is no JSON list; ${remedy}`, {
-      cause: error,
-    });
+    const remedy = "remove the file and start swarmd with --join-addr set to a manager's host:port";
+    throw new SwarmdError(
+      "identity-invalid",
+      `cannot use ${path}: it is not a JSON array; ${remedy}`,
+      {
+        cause: error,
+      },
+    );
   }
 }
 

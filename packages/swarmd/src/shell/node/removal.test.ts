@@ -35,7 +35,7 @@ test("a node that was removed ends its tasks first, and itself once", async () =
   sure = ["two"];
   const removal = createRemoval();
   expect(await Promise.all([removal.judge(), removal.judge()])).toEqual([true, true]);
-  expect(steps).toEqual(["tasks end", expect.stringContaining("node1, was removed from")]);
+  expect(steps).toEqual(["tasks end", expect.stringContaining("(node1) was removed from")]);
 });
 
 test("a node that is taken out ends its tasks once, and whoever asked ends the process", async () => {

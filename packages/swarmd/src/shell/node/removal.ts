@@ -1,22 +1,22 @@
-// A node that its swarm has removed, or that its administrator takes out, ends its tasks, and then itself.
+// Stops the tasks and then the process when the node is removed from the swarm or told to leave it.
 //
-// Tasks that end by mistake are worse than tasks that run on, so for a removal two things have to come together. No manager
-// that answers has a certificate for the node. And one of them has it on its list of removed nodes, where only an operator's
-// command puts it. A manager that was restored from a backup of before the node joined does not know the node either,
-// but has it on no list: then the tasks run on.
+// Stopping tasks by mistake is worse than leaving them running, so a removal requires two conditions: no reachable
+// manager issues a certificate to the node, and at least one manager lists it as removed, which only happens on an
+// operator's command. A manager restored from a backup that predates the node does not know the node but does not list
+// it as removed either, so the tasks keep running.
 import { SwarmdError } from "../base/errors.ts";
 import type { Logger } from "../base/log.ts";
 
 export interface RemovalOptions {
   readonly nodeId: string;
   readonly log: Logger;
-  /** Addresses of the other managers; asked each time. */
+  /** Returns the current addresses of the other managers. */
   readonly managers: () => readonly string[];
-  /** Whether a manager has this node on its list. */
+  /** Whether a manager lists this node as removed. */
   readonly isRemovedBy: (address: string) => Promise<boolean>;
-  /** Ends all tasks of this node; resolves when nothing of them is left. */
+  /** Stops all tasks on this node. Resolves when they have been cleaned up. */
   readonly endTasks: () => Promise<void>;
-  /** Ends the process. */
+  /** Exits the process. */
   readonly fatal: (error: Error) => void;
 }
 
@@ -28,7 +28,9 @@ export class Removal {
     this.#options = options;
   }
 
-  /** To be called when no manager has a certificate for this node. True when the node was removed, and leaves. */
+  /**
+   * Call when no manager issues a certificate to this node. Returns true if the node was removed and is shutting down.
+   */
   async judge(): Promise<boolean> {
     const { isRemovedBy, managers } = this.#options;
     if (this.#isLeaving) return true;
@@ -38,12 +40,14 @@ export class Removal {
     return true;
   }
 
-  /** For a node whose administrator takes it out. Resolves when its tasks have ended; false when it leaves already. */
+  /** Handles a request to leave. Resolves when the tasks have stopped, with false if the node is already leaving. */
   async leave(): Promise<boolean> {
     if (this.#isLeaving) return false;
     this.#isLeaving = true;
     const { endTasks, log, nodeId } = this.#options;
-    log.warn("this node leaves its swarm: it ends its tasks, and then itself", { node: nodeId });
+    log.warn("this node is leaving the swarm: stopping its tasks and shutting down", {
+      node: nodeId,
+    });
     await endTasks();
     return true;
   }
@@ -52,13 +56,12 @@ export class Removal {
     if (this.#isLeaving) return;
     this.#isLeaving = true;
     const { endTasks, fatal, log, nodeId } = this.#options;
-    log.warn("this node was removed from its swarm: it ends its tasks, and then itself", {
+    log.warn("this node was removed from the swarm: stopping its tasks and shutting down", {
       node: nodeId,
     });
     await endTasks();
-    const remedy =
-      "to join again, start it with an empty --state-dir, --join-addr and --join-token";
-    const message = `this node, ${nodeId}, was removed from the swarm, and its tasks here have ended; ${remedy}`;
+    const remedy = "to rejoin, start it with an empty --state-dir, --join-addr and --join-token";
+    const message = `this node (${nodeId}) was removed from the swarm, and its tasks have been stopped; ${remedy}`;
     fatal(new SwarmdError("node-removed", message));
   }
 }

@@ -1,5 +1,4 @@
-// A node that was off for long, and whose certificate has expired: it gets a new one before it does anything
-// else.
+// Renews a certificate that expired while the node was down, before the node does anything else.
 import type { Millis } from "../../core/lib/time.ts";
 import type { Logger } from "../base/log.ts";
 import type { IdentityKeeper } from "../identity/identity-keeper.ts";
@@ -11,26 +10,27 @@ import type { StatePaths } from "../identity/state-dir/state-paths.ts";
 import { cannotIssue, issueFromOwnLog } from "../manager/backup/renew-expired.ts";
 import { isCertain, renewAtAny } from "./manager-calls.ts";
 
-/** Between two rounds in which no manager had a certificate to give, in milliseconds. */
+/** Delay before retrying when no manager issued a certificate, in milliseconds. */
 const pauseMs = 5000;
 
 export interface RenewAtStartOptions {
   readonly security: SecurityConfig;
   readonly keeper: Pick<IdentityKeeper, "adopt">;
   readonly paths: StatePaths;
-  /** The managers to ask; asked anew for each round. */
+  /** Returns the managers to try. Called for each attempt. */
   readonly targets: () => readonly RenewalTarget[];
-  /** The operator wants this manager to go on without the others. */
+  /** Whether `--force-new-cluster` is set. */
   readonly isForced: boolean;
   readonly wallNow: () => Millis;
   readonly log: Logger;
 }
 
 /**
- * Resolves when the certificate is valid, at once if it is. A worker waits for its managers. A manager that
- * reaches none issues itself a certificate: they may all have been off. Rejects with `certificate-expired`,
- * `node-removed`, or as reading the log does; with `identity-invalid` when the managers' new certificate has
- * expired as well, as the clock is wrong then, and a supervisor may find it right in a moment.
+ * Resolves once the certificate is valid. A worker waits for a manager. A manager that cannot reach any other issues
+ * its own certificate, because all managers may have been down.
+ *
+ * Rejects with `certificate-expired`, `node-removed` or an error from reading the log. Rejects with `identity-invalid`
+ * if the new certificate is also expired: the clock is wrong, and a restart may succeed once it is set.
  */
 export async function renewAtStart(options: RenewAtStartOptions): Promise<void> {
   const { keeper, log, security, wallNow } = options;
@@ -39,12 +39,12 @@ export async function renewAtStart(options: RenewAtStartOptions): Promise<void> 
     const { nodeId } = security.identity;
     try {
       await keeper.adopt(await renew(options));
-      log.info("this node's certificate had expired; it has a new one", { node: nodeId });
+      log.info("renewed this node's expired certificate", { node: nodeId });
     } catch (error) {
       if (!(error instanceof NobodyAnswers)) throw error;
       const { message: reason } = error;
       if (reason !== toldReason) {
-        log.warn("this node's certificate has expired, and no manager answers; trying again", {
+        log.warn("this node's certificate has expired and no manager is reachable; retrying", {
           node: nodeId,
           reason,
         });
@@ -82,6 +82,6 @@ async function issueOwn(options: RenewAtStartOptions): Promise<NodeIdentity | un
   const keys = await keyStore.loadDataKeys({ create: false });
   const own = await issueFromOwnLog({ identity, isForced, keys, nowMs: wallNow(), paths });
   if (own !== undefined)
-    log.warn("this manager has issued itself a certificate, as no other answers");
+    log.warn("this manager issued its own certificate because no other manager is reachable");
   return own;
 }

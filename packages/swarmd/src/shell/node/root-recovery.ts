@@ -1,5 +1,5 @@
-// A node that was away when the swarm's root was replaced, and for so long that no manager shows what the old
-// root has signed any more: it asks for the root that its own certificate is of (swarmkit ca/renewer.go).
+// Recovers a node that was down during a CA rotation, for so long that no manager still presents a certificate signed
+// by the old CA. The node fetches the CA certificate that its own certificate belongs to (swarmkit ca/renewer.go).
 import type { ManagerFailureCode } from "../../core/agent/manager-failure.ts";
 import { SwarmdError } from "../base/errors.ts";
 import type { Logger } from "../base/log.ts";
@@ -9,14 +9,14 @@ import { fetchRoot } from "../identity/join/join.ts";
 export interface RootRecoveryOptions {
   readonly keeper: Pick<IdentityKeeper, "adoptUnprovenRoot">;
   readonly log: Logger;
-  /** Told when the manager's root has nothing to do with this node's certificate. */
+  /** Called when the manager's CA did not issue this node's certificate. */
   foreign(error: SwarmdError): void;
 }
 
 /**
- * To be called when a session with the manager at `address` could not be had, with the reason. Whoever answers is not
- * verified: a root is taken only if its key has issued this node's certificate. That proves it, so managers ask too;
- * SwarmKit's never do, and have to join again.
+ * Call with the failure code when a session with the manager at `address` could not be established. The server is not
+ * verified, so its CA certificate is accepted only if that CA's key signed this node's certificate. This is sufficient
+ * proof, so managers use it too. SwarmKit's managers do not, and have to rejoin.
  */
 export async function recoverRoot(
   code: ManagerFailureCode,
@@ -29,13 +29,13 @@ export async function recoverRoot(
     if (!isAdopted) foreign(foreignSwarm(address));
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    log.warn("the swarm's trust root cannot be had", { address, reason });
+    log.warn("cannot fetch the swarm's CA certificate", { address, reason });
   }
 }
 
 function foreignSwarm(address: string): SwarmdError {
-  const why = "it belongs to another swarm, or has a new root since this node was there last";
-  const remedy = "start with an empty --state-dir to join it, or with another --join-addr";
+  const why = "it belongs to another swarm, or the CA was rotated while this node was down";
+  const remedy = "start with an empty --state-dir to join that swarm, or use another --join-addr";
   const message = `the manager at ${address} did not issue this node's certificate: ${why}; ${remedy}`;
   return new SwarmdError("root-mismatch", message);
 }

@@ -90,7 +90,7 @@ test("what may not have arrived is told again, and the log hears of it once", as
   await clock.looked();
   await clock.lookAgain();
   expect(told()).toEqual(["READY=1 STATUS=a worker", "READY=1 STATUS=a worker"]);
-  expect(warnings).toEqual(["systemd could not be told how this node is"]);
+  expect(warnings).toEqual(["failed to notify systemd"]);
 });
 
 test("without systemd's program the node says so once, and goes on", async () => {
@@ -99,7 +99,7 @@ test("without systemd's program the node says so once, and goes on", async () =>
   const environment = { PATH: folder, NOTIFY_SOCKET: "/notify" };
   const manager = new ServiceManager({ clock: new LookClock(), log, environment });
   manager.follow(() => worker);
-  expect(await warned.promise).toContain("as this host lacks systemd-notify: install it, or");
+  expect(await warned.promise).toContain("because systemd-notify is not installed: install it, or");
   manager.end("gone");
 });
 

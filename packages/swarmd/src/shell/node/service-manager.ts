@@ -1,5 +1,5 @@
-// Tells systemd, if it has started this process, how the node is. Node has no datagram sockets of the unix kind, so
-// systemd's own program takes the news there.
+// Reports the node's status to systemd, if systemd started this process. Uses `systemd-notify`, because Node.js does
+// not support Unix datagram sockets.
 import { execFile, execFileSync } from "node:child_process";
 import { promisify } from "node:util";
 import type { Millis } from "../../core/lib/time.ts";
@@ -7,11 +7,11 @@ import { type NodeCondition, ServiceReport } from "../../core/model/service-repo
 import type { CancelTimer, Clock } from "../base/clock.ts";
 import type { Logger } from "../base/log.ts";
 
-/** Between two looks at the node, in milliseconds. */
+/** Interval between status checks, in milliseconds. */
 const lookEveryMs: Millis = 1000;
-/** One piece of news on its way, in milliseconds. */
+/** Timeout for sending one notification, in milliseconds. */
 const newsLimitMs: Millis = 20_000;
-/** The last, for which the process waits. */
+/** Timeout for the final notification, which delays the exit. */
 const lastWordsLimitMs: Millis = 2000;
 /** `systemctl status` shows one line. */
 const textCharactersMax = 400;
@@ -35,7 +35,9 @@ export class ServiceManager {
   #hasFailed = false;
   #wasStuck = false;
 
-  /** Takes its variables out of the environment: whatever is started from here is not to speak for the node. */
+  /**
+   * Removes systemd's variables from the environment, so that child processes cannot send notifications for the node.
+   */
   constructor(options: ServiceManagerOptions) {
     const { environment } = options;
     const {
@@ -52,12 +54,12 @@ export class ServiceManager {
     this.#report = new ServiceReport(this.#watchdogMs);
   }
 
-  /** Whether systemd has started this process, and wants to hear of it. */
+  /** Whether systemd started this process and expects notifications. */
   get isListening(): boolean {
     return this.#socket !== undefined;
   }
 
-  /** Looks at the node from now on; does nothing where nobody wants to know. */
+  /** Starts reporting the node's status. Does nothing if systemd expects no notifications. */
   follow(look: () => NodeCondition): void {
     if (this.#socket === undefined) return;
     const tell = async (): Promise<void> => {
@@ -69,7 +71,10 @@ export class ServiceManager {
     void tell();
   }
 
-  /** The last words, which systemd shows as long as the process is gone. Blocks, as the end may not wait. */
+  /**
+   * Sends the final status, which systemd shows after the process exits. Synchronous, because the exit may follow
+   * immediately.
+   */
   end(text: string): void {
     if (this.#socket === undefined || this.#isSilent) return;
     this.#isSilent = true;
@@ -80,7 +85,7 @@ export class ServiceManager {
         stdio: "ignore",
       });
     } catch {
-      // The log has them, too.
+      // The same information is in the log.
     }
   }
 
@@ -88,8 +93,8 @@ export class ServiceManager {
     const { clock, log } = this.#options;
     const { assignments, isStuck } = this.#report.step(clock.now(), condition);
     if (isStuck && !this.#wasStuck) {
-      const remedy = "look at the disk; systemd starts swarmd again if this lasts";
-      log.error(`the raft log does not go on: ${remedy}`);
+      const remedy = "check the disk; systemd will restart swarmd if this persists";
+      log.error(`the Raft log is not making progress: ${remedy}`);
     }
     this.#wasStuck = isStuck;
     if (assignments.length > 0) await this.#send(assignments);
@@ -101,23 +106,23 @@ export class ServiceManager {
       await run(program, this.#words(assignments), this.#spawning(newsLimitMs));
       this.#hasFailed = false;
     } catch (error) {
-      // Nobody knows what has arrived: all is told again.
+      // It is unknown which notifications arrived, so send everything again.
       this.#report = new ServiceReport(this.#watchdogMs);
       const { code, message: reason } = error as NodeJS.ErrnoException;
       if (code === "ENOENT") {
         this.#isSilent = true;
-        const remedy = "install it, or take Type=notify and WatchdogSec= out of the unit";
-        log.warn(`systemd is not told how this node is, as this host lacks ${program}: ${remedy}`);
+        const remedy = "install it, or remove Type=notify and WatchdogSec= from the unit";
+        log.warn(`cannot notify systemd because ${program} is not installed: ${remedy}`);
       } else if (!this.#hasFailed) {
         this.#hasFailed = true;
-        log.warn("systemd could not be told how this node is", { reason });
+        log.warn("failed to notify systemd", { reason });
       }
     }
   }
 
-  /** With this process as the sender: systemd listens to a unit's main process, and not to its tasks. */
+  /** Names this process as the sender, because systemd only accepts notifications from a unit's main process. */
   #words(assignments: readonly string[]): readonly string[] {
-    // A line more would be another assignment.
+    // A newline would start another assignment.
     const lines = assignments.map((text) => text.replace(/\s+/g, " ").slice(0, textCharactersMax));
     return [`--pid=${process.pid}`, ...lines];
   }

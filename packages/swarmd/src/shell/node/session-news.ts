@@ -1,4 +1,4 @@
-// What a session's messages mean for the node itself: managers, role, certificate, trust root.
+// Applies the parts of session messages that concern the node itself: managers, role, certificate and CA certificate.
 import type { SessionMessage } from "@swarmkit/proto/types";
 import type { Logger } from "../base/log.ts";
 import type { CertificateRenewer } from "../identity/certificate-renewer.ts";
@@ -16,7 +16,7 @@ export interface SessionNewsOptions {
 
 export class SessionNews {
   readonly #options: SessionNewsOptions;
-  /** The certificate that the swarm wants replaced. */
+  /** The certificate that the swarm has asked this node to replace. */
   #rejectedPem: string | undefined;
   #isManagerWanted = false;
 
@@ -24,7 +24,7 @@ export class SessionNews {
     this.#options = options;
   }
 
-  /** Whether the swarm has this node as a manager and wants it so, by the last message. */
+  /** Whether both the current and the desired role are manager, according to the latest message. */
   get isManagerWanted(): boolean {
     return this.#isManagerWanted;
   }
@@ -34,7 +34,7 @@ export class SessionNews {
     const peers = message.managers.flatMap(({ peer }) => (peer === undefined ? [] : [peer]));
     remotes.weigh(message.managers);
     remotes.observe(peers).catch((error: Error) => {
-      log.warn("cannot remember the managers", { reason: error.message });
+      log.warn("failed to save the list of managers", { reason: error.message });
     });
     if (message.RootCA.length > 0) this.#observeRoot(message.RootCA);
     if (message.node !== undefined) this.#observeNode(message.node);
@@ -44,7 +44,7 @@ export class SessionNews {
     const { keeper, log, security } = this.#options;
     if (Buffer.from(security.identity.rootPem).equals(bytes)) return;
     keeper.adoptRoot(bytes).catch((error: Error) => {
-      log.warn("cannot keep the swarm's new trust root", { reason: error.message });
+      log.warn("failed to save the swarm's new CA certificate", { reason: error.message });
     });
   }
 
@@ -53,7 +53,7 @@ export class SessionNews {
     renewer.expectRole(spec.desiredRole, role === spec.desiredRole);
     this.#isManagerWanted = role === "MANAGER" && spec.desiredRole === "MANAGER";
     if (certificate.status.state !== "ROTATE") return;
-    // It stays so until our request is there; and is so again when the next root is followed by another.
+    // The state stays ROTATE until the renewal request arrives, and returns to it on the next CA rotation.
     const { certificatePem } = security.identity;
     if (certificatePem !== this.#rejectedPem) renewer.force();
     this.#rejectedPem = certificatePem;

@@ -1,25 +1,25 @@
-// Where swarmd says which node this is and how it is, also while there is no control socket, which only managers have.
-// Whoever connects is told at once, as one JSON object, and the connection ends. It is beside the control socket, whose
-// absence programs take for "no manager here".
+// A socket that reports the node's identity and status, even when there is no control socket. Each client receives one
+// JSON object and is disconnected. It is separate from the control socket, because clients take a missing control
+// socket to mean that the node is not a manager.
 import { chmodSync, lstatSync, rmSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import type { Logger } from "../base/log.ts";
 import { isAlive } from "../base/unix-socket.ts";
 
 export interface NodeStatus {
-  /** `joining` is before the node is in a swarm, and `manager` is one that takes no commands yet. */
+  /** `joining`: not a swarm member yet. `manager`: a manager, which may not be accepting commands yet. */
   readonly state: "joining" | "worker" | "manager";
-  /** `host:port` of the managers that it knows. */
+  /** `host:port` of each known manager. */
   readonly managers: readonly string[];
-  /** Missing before the node is in a swarm. */
+  /** Absent until the node has joined a swarm. */
   readonly nodeId?: string;
-  /** Whether a manager has this node's session: without one the node is DOWN for the swarm, or soon will be. */
+  /** Whether the node has a session with a manager. Without one, the swarm marks it DOWN after a while. */
   readonly isRegistered?: boolean;
 }
 
-/** Nothing in it is secret, and who may not command the swarm still wants to know why. */
+/** The status is not secret, and users without access to the control socket need it to understand errors. */
 const socketMode = 0o666;
-/** Connections at once: each lasts for one answer. */
+/** Maximum number of concurrent connections. Each lasts for one response. */
 const connectionsMax = 64;
 
 export class StatusSocket {
@@ -27,33 +27,33 @@ export class StatusSocket {
   readonly #log: Logger;
   readonly #server: Server;
 
-  /** `controlSocket` is where a manager's control socket would be. */
+  /** `controlSocket` is the path of the control socket, whether or not it exists. */
   constructor(controlSocket: string, look: () => NodeStatus, log: Logger) {
     this.#path = `${controlSocket}.status`;
     this.#log = log;
     this.#server = createServer((socket) => {
       socket.on("error", () => socket.destroy());
       socket.end(`${JSON.stringify(look())}\n`);
-      // What is sent to it is nobody's, but an end that is not read is never seen.
+      // Discard any input. The socket must be read for the client's disconnect to be noticed.
       socket.resume();
     });
     this.#server.maxConnections = connectionsMax;
-    // Nothing of it may keep the process alive.
+    // The socket must not keep the process alive.
     this.#server.unref();
   }
 
-  /** Never rejects: a node does its work without it too. */
+  /** Never rejects, because the node works without this socket. */
   async open(): Promise<void> {
     try {
       const isSocket = lstatSync(this.#path, { throwIfNoEntry: false })?.isSocket() === true;
-      // A process that was killed has left it behind.
+      // Remove a stale socket left by a killed process.
       if (isSocket && !(await isAlive(this.#path))) rmSync(this.#path, { force: true });
       await this.#listen();
       chmodSync(this.#path, socketMode);
       this.#server.on("error", () => undefined);
     } catch (error) {
       const reason = error instanceof Error ? error.message : String(error);
-      this.#log.debug("no socket for this node's status", { path: this.#path, reason });
+      this.#log.debug("cannot open the status socket", { path: this.#path, reason });
     }
   }
 

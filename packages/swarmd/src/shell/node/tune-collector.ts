@@ -1,11 +1,12 @@
 import { setFlagsFromString } from "node:v8";
 
 /**
- * Has V8 collect the whole heap when that has doubled. Left alone, V8 13 does so after every 64 MiB of buffers, however
- * large the heap: a fifth of the time of a manager with 100,000 tasks. Without that it would let the heap grow fourfold.
+ * Makes V8 run a full garbage collection when the heap has doubled. By default, V8 13 runs one after every 64 MiB of
+ * buffer allocations regardless of heap size, which takes a fifth of the time of a manager with 100,000 tasks. Without
+ * that trigger, it would let the heap grow fourfold.
  *
- * These are no options of the command line, where Node would refuse to start for one that it does not know any more. V8
- * takes compiled code only under the flags that it was compiled with, so this comes after a start has kept its own.
+ * The flags are not passed on the command line, because Node.js refuses to start with a flag that it no longer knows.
+ * V8 accepts cached code only under the flags it was compiled with, so call this after the code cache has been saved.
  */
 export function tuneCollector(): void {
   if (!process.versions.v8.startsWith("13.")) return;

@@ -116,9 +116,9 @@ test("a plugin that fails says why, as most do, by an error of HTTP", async () =
   await get();
   plugin.status = 500;
   answer = { Err: "vault: permission denied" };
-  expect(await get()).toBe("it answered with HTTP status 500: vault: permission denied");
+  expect(await get()).toBe("the server returned HTTP status 500: vault: permission denied");
   answer = { Value: Buffer.from("hunter2").toString("base64") };
-  expect(await get()).toBe("it answered with HTTP status 500");
+  expect(await get()).toBe("the server returned HTTP status 500");
 });
 
 test("a plugin that is starting again does not cost a task its secret", async () => {

@@ -1,26 +1,26 @@
-// Whether certificates lead to a root that we trust.
+// Verifies that certificates chain to a trusted root CA.
 import { X509Certificate } from "node:crypto";
 
-/** The certificates of a PEM text, in order. */
+/** Splits PEM text into its certificates, in order. */
 export function splitPem(text: string): readonly string[] {
   return text.match(/-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----/g) ?? [];
 }
 
 /**
- * Whether a certificate, with the intermediate ones that may follow it in its PEM text, leads to one of
- * the roots in a bundle. Dates do not count. False for what is no certificate.
+ * Whether a certificate, with any intermediates that follow it in the PEM text, chains to one of the roots in a bundle.
+ * Ignores validity periods. Returns false for input that is not a certificate.
  */
 export function isIssuedUnder(certificatePem: string, rootPem: string): boolean {
   try {
     const chain = splitPem(certificatePem).map((pem) => new X509Certificate(pem));
     return leadsToRoot(chain, rootPem);
   } catch {
-    // Whatever is wrong with the bytes, nothing can be verified with them.
+    // A malformed certificate cannot be verified.
     return false;
   }
 }
 
-/** The same for parsed certificates; the dates of all of them count when there is a time. */
+/** Like `isIssuedUnder`, for parsed certificates. If `nowMs` is given, every certificate must be valid at that time. */
 export function leadsToRoot(
   chain: readonly X509Certificate[],
   rootPem: string,
@@ -33,7 +33,7 @@ export function leadsToRoot(
     if (!isInTime(certificate)) return false;
     if (roots.some((root) => isInTime(root) && certificate.verify(root.publicKey))) return true;
     const issuer = chain[index + 1];
-    // A node's certificate must not sign others.
+    // A node certificate must not be used to sign other certificates.
     if (!issuer?.ca || !certificate.verify(issuer.publicKey)) return false;
   }
   return false;

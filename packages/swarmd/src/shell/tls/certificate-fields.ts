@@ -1,4 +1,4 @@
-// Parts of X.509 certificates as they stand in them: what other certificates repeat, and nodes report.
+// Extracts raw fields from X.509 certificates, to be copied into other certificates or reported by nodes.
 import { createHash } from "node:crypto";
 import {
   type Asn1,
@@ -31,7 +31,7 @@ export const oids = {
   clientAuthentication: "1.3.6.1.5.5.7.3.2",
 } as const;
 
-/** What the certificates that an authority issues take from its own. */
+/** Returns the fields of a CA certificate that go into the certificates it issues. */
 export function readIssuer(certificatePem: string): {
   readonly name: Asn1;
   /** SubjectPublicKeyInfo, DER. */
@@ -45,7 +45,7 @@ export function readIssuer(certificatePem: string): {
   const identifier = extensionsOf(fields).find(
     (item) => extensionId(item) === oids.subjectKeyIdentifier,
   );
-  // A root that was made elsewhere may number its key in another way, and verifiers compare.
+  // An imported CA may derive its key identifier differently, and verifiers compare identifiers.
   const keyId =
     identifier === undefined
       ? keyIdentifier(publicKey)
@@ -53,7 +53,7 @@ export function readIssuer(certificatePem: string): {
   return { name, publicKey, keyIdentifier: keyId };
 }
 
-/** The parts of a certificate that its signature covers. */
+/** Returns the signed fields of a certificate (TBSCertificate). */
 export function fieldsOf(certificatePem: string): readonly Asn1[] {
   const der = fromPem("CERTIFICATE", certificatePem);
   if (der === undefined) throw new Error("no certificate in the PEM text");
@@ -73,7 +73,7 @@ export function notX509(): Error {
   return new Error("not an X.509 v3 certificate");
 }
 
-/** A certificate's subject name and public key (both DER), as a node reports its issuer with. */
+/** Returns a certificate's subject and public key in DER, the form in which a node reports its issuer. */
 export function readSubject(certificatePem: string): { name: Uint8Array; publicKey: Uint8Array } {
   const { name, publicKey } = readIssuer(certificatePem);
   return { name: encodeDer(name), publicKey };

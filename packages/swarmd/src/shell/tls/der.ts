@@ -1,9 +1,9 @@
-// Short words for the ASN.1 structures that certificates are made of, over node-forge.
+// Helpers over node-forge for the ASN.1 structures used in certificates.
 import forge from "node-forge";
 
 declare module "node-forge" {
   namespace asn1 {
-    /** The library takes options, which its published types leave out. */
+    /** The library accepts options that its published types omit. */
     function fromDer(
       bytes: Bytes,
       options: { readonly strict: boolean; readonly decodeBitStrings: boolean },
@@ -29,7 +29,7 @@ export function objectIdentifier(dotted: string): Asn1 {
   return asn1.create(Class.UNIVERSAL, Type.OID, false, asn1.oidToDer(dotted).getBytes());
 }
 
-/** `1.2.840...` of an object identifier. */
+/** Returns the dotted form of an object identifier, such as `1.2.840...`. */
 export function toDotted(node: Asn1 | undefined): string {
   return asn1.derToOid(toBinary(contentOf(node)));
 }
@@ -55,7 +55,7 @@ export function octetString(bytes: Uint8Array): Asn1 {
   return asn1.create(Class.UNIVERSAL, Type.OCTETSTRING, false, toBinary(bytes));
 }
 
-/** Bits in whole bytes, of which the last `unusedBits` do not count. */
+/** A bit string from bytes, of which the last `unusedBits` bits are padding. */
 export function bitString(bytes: Uint8Array, unusedBits = 0): Asn1 {
   const content = String.fromCharCode(unusedBits) + toBinary(bytes);
   return asn1.create(Class.UNIVERSAL, Type.BITSTRING, false, content);
@@ -65,7 +65,7 @@ export function printableString(text: string): Asn1 {
   return asn1.create(Class.UNIVERSAL, Type.PRINTABLESTRING, false, text);
 }
 
-/** `[number]` of the context; `content` is raw bytes, or nested nodes when constructed. */
+/** A context-specific tag `[number]`. `content` is raw bytes, or nested nodes for a constructed value. */
 export function contextTag(number: number, content: Uint8Array | readonly Asn1[]): Asn1 {
   const isPrimitive = content instanceof Uint8Array;
   const value = isPrimitive ? toBinary(content) : [...content];
@@ -76,7 +76,7 @@ export function isContextTag(node: Asn1, number: number): boolean {
   return node.tagClass === Class.CONTEXT_SPECIFIC && (node.type as number) === number;
 }
 
-/** UTCTime until 2049, GeneralizedTime from then on (RFC 5280 §4.1.2.5); whole seconds. */
+/** UTCTime through 2049, GeneralizedTime afterwards (RFC 5280 §4.1.2.5), truncated to seconds. */
 export function time(instantMs: number): Asn1 {
   const date = new Date(Math.floor(instantMs / 1000) * 1000);
   return date.getUTCFullYear() < 2050
@@ -86,7 +86,7 @@ export function time(instantMs: number): Asn1 {
 
 /** Parses exactly one DER structure; throws on anything else. */
 export function decodeDer(der: Uint8Array): Asn1 {
-  // Left as bytes, a bit string that happens to hold DER (a key, a signature) stays a bit string.
+  // Do not decode bit strings, which may happen to contain DER (a key or a signature).
   return asn1.fromDer(toBinary(der), { decodeBitStrings: false, strict: true });
 }
 
@@ -94,20 +94,20 @@ export function encodeDer(node: Asn1): Uint8Array {
   return Buffer.from(asn1.toDer(node).getBytes(), "latin1");
 }
 
-/** The parts of a constructed node; throws when it is not one. */
+/** Returns the children of a constructed node; throws for any other node. */
 export function childrenOf(node: Asn1 | undefined): readonly Asn1[] {
   if (node === undefined || !Array.isArray(node.value)) throw new Error("not a constructed value");
   return node.value;
 }
 
-/** The raw content of a primitive node; throws when it is not one. */
+/** Returns the raw content of a primitive node; throws for any other node. */
 export function contentOf(node: Asn1 | undefined): Uint8Array {
   if (node === undefined || typeof node.value !== "string")
     throw new Error("not a primitive value");
   return Buffer.from(node.value, "latin1");
 }
 
-/** Wraps DER in PEM, 64 columns, with a final newline as Go writes it. */
+/** Wraps DER in PEM with 64 columns and a trailing newline, as Go does. */
 export function toPem(label: string, der: Uint8Array): string {
   const lines =
     Buffer.from(der)
@@ -116,7 +116,7 @@ export function toPem(label: string, der: Uint8Array): string {
   return `-----BEGIN ${label}-----\n${lines.join("\n")}\n-----END ${label}-----\n`;
 }
 
-/** DER of the first PEM block with this label; undefined when there is none. */
+/** Returns the DER of the first PEM block with this label, or undefined if there is none. */
 export function fromPem(label: string, pem: string): Uint8Array | undefined {
   const pattern = new RegExp(`-----BEGIN ${label}-----([^-]*)-----END ${label}-----`);
   const body = pattern.exec(pem)?.[1];

@@ -1,33 +1,33 @@
-// Whether what the other end of a connection has shown leads to a root that we trust. OpenSSL judges that in
-// the handshake; here it is judged again, where OpenSSL is wrong or the roots have changed since.
+// Verifies that a peer's certificate chains to a trusted root CA. OpenSSL checks this during the handshake. This module
+// checks again where OpenSSL gets it wrong or the roots have changed since.
 import { X509Certificate } from "node:crypto";
 import type { DetailedPeerCertificate, PeerCertificate, TLSSocket } from "node:tls";
 import type { Millis } from "../../core/lib/time.ts";
 import { leadsToRoot, splitPem } from "./certificate-chain.ts";
 
-/** A leaf and the authorities between it and a root: a rotation needs one. */
+/** Maximum length of a chain, including the leaf. CA rotation needs one intermediate. */
 const chainLengthMax = 4;
 
-/** The other end's certificate does not lead to our root, or is not valid now. */
+/** The peer's certificate does not chain to the swarm's CA, or is not currently valid. */
 export class UntrustedServerError extends Error {
   override readonly name: string = "UntrustedServerError";
 
   constructor(reason: string) {
-    super(`the certificate of the other end is refused: ${reason}`);
+    super(`the server's certificate was rejected: ${reason}`);
   }
 }
 
-/** The other end's certificate is not valid at this machine's time: the clock of one of the two is wrong. */
+/** The peer's certificate is not valid at this host's current time, so one of the two clocks is wrong. */
 export class WrongTimeError extends UntrustedServerError {
   override readonly name = "WrongTimeError";
 
   constructor({ validFromDate, validToDate }: X509Certificate, nowMs: Millis) {
     const isEarly = nowMs < validFromDate.getTime();
     const validity = isEarly
-      ? `begins at ${toMinute(validFromDate)}`
-      : `ended at ${toMinute(validToDate)}`;
+      ? `is not valid until ${toMinute(validFromDate)}`
+      : `expired at ${toMinute(validToDate)}`;
     super(
-      `by this machine's clock it is ${toMinute(new Date(nowMs))}, and the swarm's certificate ${validity}`,
+      `this host's clock reads ${toMinute(new Date(nowMs))}, and the swarm's certificate ${validity}`,
     );
   }
 }
@@ -36,15 +36,15 @@ function toMinute(date: Date): string {
   return `${date.toISOString().slice(0, 16).replace("T", " ")} UTC`;
 }
 
-/** OpenSSL's name for the one error that may be a mistake. */
+/** The only OpenSSL verification error that can be a false positive. */
 const selfSigned = "SELF_SIGNED_CERT_IN_CHAIN";
 const timeReasons: ReadonlySet<string> = new Set(["CERT_NOT_YET_VALID", "CERT_HAS_EXPIRED"]);
 const wrongName = "ERR_TLS_CERT_ALTNAME_INVALID";
 
 /**
- * For a socket whose handshake is over. While SwarmKit rotates the root, its nodes show the next root's
- * certificate as signed by the old one. Both are called swarm-ca and nothing in it names the signing key,
- * so OpenSSL takes it for self-signed and looks no further.
+ * Call after the handshake. During a CA rotation, SwarmKit nodes present the new CA certificate cross-signed by the old
+ * CA. Both are named swarm-ca and the certificate does not identify the signing key, so OpenSSL treats it as
+ * self-signed and stops there.
  */
 export function isPeerTrusted(socket: TLSSocket, rootPem: string): boolean {
   if (socket.authorized) return true;
@@ -52,8 +52,8 @@ export function isPeerTrusted(socket: TLSSocket, rootPem: string): boolean {
 }
 
 /**
- * Whether one of these roots, which are not those of the handshake, has issued the peer's certificate itself.
- * Node does not tell servers of the certificates between the two; after a rotation there are none.
+ * Whether the peer's certificate was issued directly by one of these roots, which may differ from those used in the
+ * handshake. Node.js does not expose intermediates to servers, but there are none after a completed rotation.
  */
 export function isIssuedByRoot(socket: TLSSocket, rootPem: string): boolean {
   return isTrusted(() => [socket.getPeerX509Certificate() as X509Certificate], rootPem);
@@ -63,14 +63,14 @@ function isTrusted(read: () => readonly X509Certificate[], rootPem: string): boo
   try {
     return leadsToRoot(read(), rootPem, Date.now());
   } catch {
-    // Whatever is wrong with a stranger's bytes, they prove nothing.
+    // A malformed certificate from an untrusted peer proves nothing.
     return false;
   }
 }
 
 /**
- * Why a server must not be spoken to: it is not of this swarm, or not whom we called. For connections that
- * are made with `rejectUnauthorized: false`, when they are there and before anything is sent.
+ * Returns why a server must be rejected: it does not belong to this swarm, or it is not the expected server. For
+ * connections made with `rejectUnauthorized: false`; call after the handshake and before sending anything.
  */
 export function findServerFlaw(
   socket: TLSSocket,
@@ -80,7 +80,7 @@ export function findServerFlaw(
   if (socket.authorized) return undefined;
   const reason = findReason(socket);
   const refusal = new UntrustedServerError(reason);
-  // Of a wrong name Node keeps the code only, and not which one was wanted.
+  // For a name mismatch, Node.js keeps only the error code and not the expected name.
   if (reason === wrongName) return checkName(socket.getPeerCertificate()) ?? refusal;
   if (isPeerTrusted(socket, rootPem)) return checkName(socket.getPeerCertificate());
   return timeReasons.has(reason) ? (findTimeFlaw(socket, rootPem) ?? refusal) : refusal;
@@ -96,7 +96,9 @@ function findTimeFlaw(socket: TLSSocket, rootPem: string): WrongTimeError | unde
   return late === undefined ? undefined : new WrongTimeError(late, nowMs);
 }
 
-/** Why the handshake's judgement went against the peer; Node gives a text, its types say an error. */
+/**
+ * Returns why the handshake failed to verify the peer. Node.js provides a string, although its types declare an Error.
+ */
 export function findReason(socket: TLSSocket): string {
   const reason: unknown = socket.authorizationError;
   return reason instanceof Error ? reason.message : String(reason ?? "");

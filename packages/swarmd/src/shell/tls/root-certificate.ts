@@ -1,4 +1,4 @@
-// Root certificates as the core's rules want to know them, and as people may bring them along.
+// Parses root CA certificates for the core and validates those supplied by users.
 import {
   createHash,
   createPublicKey,
@@ -13,22 +13,22 @@ import { fieldsOf, oids, readSubject } from "./certificate-fields.ts";
 import { childrenOf, toDotted } from "./der.ts";
 import { isStrongKey } from "./x509.ts";
 
-/** Undefined for bytes that are no certificate. */
+/** Returns undefined if the bytes are not a certificate. */
 export function readRoot(certificatePem: Uint8Array): RootFacts | undefined {
   try {
     const { name, publicKey } = readSubject(Buffer.from(certificatePem).toString("latin1"));
     const digest = createHash("sha256").update(certificatePem).digest();
     return { subject: name, publicKey, digest };
   } catch {
-    // Another manager let it through: nothing can be compared with it.
+    // Another manager accepted this certificate, but it cannot be parsed for comparison.
     return undefined;
   }
 }
 
 /**
- * Whether a certificate, and its key if there is one, can be a swarm's root; the value is when it ends to be
- * valid. Weak signatures are refused because SwarmKit's nodes would. One that is to follow `currentPem` needs a key of
- * its own: Go accepts no chain that has one name and key twice, so SwarmKit's managers could not sign certificates.
+ * Checks that a certificate, and its key if given, can be a swarm's root CA, and returns its expiry time. Weak
+ * signatures are rejected because SwarmKit nodes would reject them. A successor to `currentPem` needs a new key: Go
+ * rejects a chain that contains the same name and key twice, so SwarmKit managers could not sign certificates.
  */
 export function checkRoot(
   certificatePem: Uint8Array,
@@ -39,19 +39,21 @@ export function checkRoot(
   if (pems.length > 1) return invalid("cannot contain multiple certificates");
   const [pem = ""] = pems;
   const certificate = parse(pem);
-  if (certificate === undefined) return invalid("is no X.509 certificate in PEM");
-  if (!certificate.ca) return invalid("is not one of an authority: it must have CA:TRUE");
-  if (!certificate.verify(certificate.publicKey)) return invalid("is not signed by itself");
+  if (certificate === undefined) return invalid("is not a PEM-encoded X.509 certificate");
+  if (!certificate.ca) return invalid("is not a CA certificate: it must have CA:TRUE");
+  if (!certificate.verify(certificate.publicKey)) return invalid("is not self-signed");
   const algorithm = toDotted(childrenOf(fieldsOf(pem)[2])[0]);
   if (!strongSignatures.has(algorithm) || !isStrongKey(certificate.publicKey)) {
-    return invalid("is too weak: use ECDSA, or RSA of 2048 bits or more, with SHA-256 or better");
+    return invalid(
+      "is too weak: use ECDSA, or RSA with at least 2048 bits, and SHA-256 or stronger",
+    );
   }
   if (keyPem.length > 0 && !isKeyOf(certificate, keyPem)) {
-    return refuse("invalid-argument", "the signing CA key does not belong to the signing CA cert");
+    return refuse("invalid-argument", "the signing CA key does not match the signing CA cert");
   }
   const current = currentPem && parse(Buffer.from(currentPem).toString("latin1"));
   if (current?.publicKey.equals(certificate.publicKey) === true) {
-    return invalid("has the key of the current one: make it with a new key");
+    return invalid("uses the same key as the current one: create it with a new key");
   }
   return succeed(certificate.validToDate.getTime());
 }
@@ -73,7 +75,7 @@ function isKeyOf(certificate: X509Certificate, keyPem: Uint8Array): boolean {
   try {
     return certificate.publicKey.equals(createPublicKey(readPrivateKey(Buffer.from(keyPem))));
   } catch {
-    // Not even a key, or an encrypted one. OpenSSL's words must not carry parts of it anywhere.
+    // The key is malformed or encrypted. OpenSSL's error is dropped because it could contain key material.
     return false;
   }
 }

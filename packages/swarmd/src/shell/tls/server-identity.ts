@@ -1,4 +1,4 @@
-/** The PEM texts that one end of a TLS connection presents and trusts. */
+/** The PEM certificate and key that one end of a TLS connection presents, and the CA that it trusts. */
 export interface ServerIdentity {
   readonly certificatePem: string;
   readonly keyPem: string;

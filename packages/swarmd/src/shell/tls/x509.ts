@@ -1,5 +1,5 @@
-// X.509 as SwarmKit issues it: ECDSA P-256 keys, certificates equal in structure to Go's
-// (reference: SwarmKit's ca/certificates.go). node-forge builds the structures, node:crypto signs.
+// Issues X.509 certificates as SwarmKit does (ca/certificates.go): ECDSA P-256 keys and the same structure as Go's.
+// node-forge builds the structures and node:crypto signs them.
 import {
   createPublicKey,
   generateKeyPairSync,
@@ -39,25 +39,25 @@ import {
 } from "./der.ts";
 
 const hourMs = 3_600_000;
-/** SwarmKit's root certificates live 20 years of 365 days. */
+/** SwarmKit's root certificates are valid for 20 years of 365 days. */
 const rootValidityMs = 20 * 365 * 24 * hourMs;
-/** Leaf certificates start an hour in the past, so that clocks may differ a little. */
+/** Leaf certificates are backdated by an hour to tolerate clock skew. */
 const leafBackdateMs = hourMs;
-/** Common name of every cluster's root, and the server name for first certificate requests. */
+/** Common name of every swarm's root CA, and the server name used for a node's first certificate request. */
 export const rootCommonName = "swarm-ca";
 
-/** A signing authority: its certificate and private key. */
+/** A CA's certificate and private key. */
 export interface Authority {
   readonly certificatePem: string;
   readonly key: KeyObject;
 }
 
-/** What a node certificate says. */
+/** The subject of a node certificate. */
 export interface LeafSubject {
   readonly nodeId: string;
   /** Organizational unit: `swarm-manager` or `swarm-worker`. */
   readonly role: string;
-  /** The cluster's id. */
+  /** The cluster ID. */
   readonly organization: string;
 }
 
@@ -66,16 +66,16 @@ export interface LeafOptions {
   readonly publicKey: KeyObject;
   readonly subject: LeafSubject;
   readonly nowMs: number;
-  /** How long the certificate is valid from now, in milliseconds; 90 days by default in SwarmKit. */
+  /** Validity period from now, in milliseconds. SwarmKit's default is 90 days. */
   readonly validityMs: number;
 }
 
-/** A fresh P-256 private key. */
+/** Generates a P-256 private key. */
 export function createPrivateKey(): KeyObject {
   return generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey;
 }
 
-/** A self-signed root as a new cluster makes it. */
+/** Creates a self-signed root CA for a new swarm. */
 export function createRootAuthority(nowMs: number, key: KeyObject = createPrivateKey()): Authority {
   const spki = encodePublicKey(key);
   const name = distinguishedName([[oids.commonName, rootCommonName]]);
@@ -96,7 +96,7 @@ export function createRootAuthority(nowMs: number, key: KeyObject = createPrivat
   return { certificatePem: toPem("CERTIFICATE", certificate), key };
 }
 
-/** A request for a node certificate. The subject is empty: the authority decides it. */
+/** Creates a certificate signing request (CSR) for a node. The subject is empty because the CA sets it. */
 export function createCertificateRequest(key: KeyObject): string {
   const info = sequence(
     integer(Uint8Array.of(0)),
@@ -107,7 +107,7 @@ export function createCertificateRequest(key: KeyObject): string {
   return toPem("CERTIFICATE REQUEST", encodeDer(signed(key, info)));
 }
 
-/** The key of a request whose signature holds; undefined when it is malformed or forged. */
+/** Returns the public key of a CSR, or undefined if the CSR is malformed or its signature is invalid. */
 export function readCertificateRequest(pem: string): KeyObject | undefined {
   const der = fromPem("CERTIFICATE REQUEST", pem);
   if (der === undefined) return undefined;
@@ -120,7 +120,7 @@ export function readCertificateRequest(pem: string): KeyObject | undefined {
       format: "der",
       type: "spki",
     });
-    // The first byte of a bit string counts its unused bits.
+    // The first byte of a bit string is the number of unused bits.
     const bytes = contentOf(signature).subarray(1);
     if (!isStrongKey(publicKey)) return undefined;
     const isGenuine = verify(
@@ -131,14 +131,14 @@ export function readCertificateRequest(pem: string): KeyObject | undefined {
     );
     return isGenuine ? publicKey : undefined;
   } catch {
-    // Whatever is wrong with a stranger's bytes, the answer is the same: not a request.
+    // The input is untrusted, and every parse error means that it is not a valid CSR.
     return undefined;
   }
 }
 
-/** Named curves of a request's key: those whose certificates Go's TLS takes. */
+/** The curves allowed in a CSR, which are those that Go's TLS accepts. */
 const curves: ReadonlySet<string> = new Set(["prime256v1", "secp384r1", "secp521r1"]);
-/** Larger keys only cost time, and it is a stranger's request. */
+/** The upper limit bounds the time that an untrusted CSR can consume. */
 const rsaBitsMin = 2048;
 const rsaBitsMax = 8192;
 
@@ -152,7 +152,7 @@ export function isStrongKey({
   return asymmetricKeyType === "rsa" && modulusLength >= rsaBitsMin && modulusLength <= rsaBitsMax;
 }
 
-/** Issues a node certificate, PEM. */
+/** Issues a node certificate in PEM format. */
 export function issueLeaf(options: LeafOptions): string {
   const { authority, publicKey, subject, nowMs, validityMs } = options;
   const { nodeId, role, organization } = subject;
@@ -193,16 +193,16 @@ export function issueLeaf(options: LeafOptions): string {
 }
 
 /**
- * The root `certificatePem` as a certificate that `authority` issued: same name, key and dates. Whoever
- * trusts only the authority then also trusts what the root signs.
+ * Reissues the root `certificatePem` under `authority`, with the same name, key and validity period. Peers that trust
+ * only `authority` then also trust certificates signed by that root.
  */
 export function crossSign(authority: Authority, certificatePem: string): string {
   const issuer = readIssuer(authority.certificatePem);
   const fields = fieldsOf(certificatePem);
   const [version, serial, , , validity, subject, spki] = fields;
   if (!version || !serial || !validity || !subject || !spki) throw notX509();
-  // OpenSSL takes a certificate for self-signed when its names are equal, as those of two roots of one
-  // swarm are, unless this extension names another key.
+  // OpenSSL treats a certificate as self-signed if issuer and subject are equal, as they are for two roots of one
+  // swarm, unless this extension identifies a different key.
   const ownExtensions = extensionsOf(fields).filter(
     (item) => extensionId(item) !== oids.authorityKeyIdentifier,
   );
@@ -249,13 +249,13 @@ function signCertificate(key: KeyObject, fields: CertificateFields): Uint8Array 
   return encodeDer(signed(key, toBeSigned));
 }
 
-/** The common shape of certificates and requests: content, algorithm, signature. */
+/** The structure shared by certificates and CSRs: content, algorithm and signature. */
 function signed(key: KeyObject, content: Asn1): Asn1 {
   const signature = sign("sha256", encodeDer(content), { key, dsaEncoding: "der" });
   return sequence(content, algorithmOf(key), bitString(signature));
 }
 
-/** How this key signs; the swarm's own are elliptic, a root that was brought along may be RSA. */
+/** Returns the signature algorithm for a key. Generated keys use ECDSA; an imported root CA may use RSA. */
 function algorithmOf({ asymmetricKeyType }: KeyObject): Asn1 {
   return asymmetricKeyType === "rsa"
     ? sequence(objectIdentifier(oids.sha256WithRsa), asNull())

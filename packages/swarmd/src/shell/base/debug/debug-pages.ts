@@ -3,7 +3,7 @@ import type { HttpListenerOptions } from "../http-listener.ts";
 import { version } from "../version.ts";
 import { Profiler } from "./profiles.ts";
 
-/** What `--listen-debug` answers, at the paths that Go's programs have. */
+/** The pages served by `--listen-debug`, at the same paths as in Go programs. */
 export function createDebugPages(): HttpListenerOptions["pages"] {
   const profiler = new Profiler();
   const eventLoopDelay = monitorEventLoopDelay();
@@ -11,7 +11,7 @@ export function createDebugPages(): HttpListenerOptions["pages"] {
   return {
     "/debug/pprof/profile": (query, signal) => profiler.record("cpu", query, signal),
     "/debug/pprof/heap": (query, signal) => profiler.record("heap", query, signal),
-    // Neither command line nor environment: both may have keys and tokens.
+    // Omits the command line and the environment, which may contain keys and tokens.
     "/debug/vars": () => {
       const { max, mean } = eventLoopDelay;
       eventLoopDelay.reset();
@@ -21,7 +21,7 @@ export function createDebugPages(): HttpListenerOptions["pages"] {
         uptimeSeconds: process.uptime(),
         memoryBytes: process.memoryUsage(),
         cpuMicroseconds: process.cpuUsage(),
-        /** Since the last look. */
+        /** Since the previous request. */
         eventLoopDelayMs: { max: max / 1e6, mean: mean / 1e6 },
         activeResources: countEach(process.getActiveResourcesInfo()),
       };

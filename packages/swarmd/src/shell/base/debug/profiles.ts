@@ -1,5 +1,5 @@
-// Profiles of the running process by V8's inspector: where its time goes, and what allocates its memory. They
-// name functions and files, and hold no values: a snapshot of the heap would have every secret in it.
+// Records CPU and allocation profiles of the running process with V8's inspector. Profiles contain function and file
+// names but no values. Heap snapshots are not offered because they would contain every secret.
 import { Session } from "node:inspector/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { HttpRefusal, type Page } from "../http-listener.ts";
@@ -12,13 +12,14 @@ type Kind = "cpu" | "heap";
 export class Profiler {
   #isBusy = false;
 
-  /** Records for `seconds` of the query, 30 if it does not say. One profile at a time. */
+  /** Records for the query's `seconds` (default 30). Only one profile is recorded at a time. */
   async record(kind: Kind, query: URLSearchParams, signal: AbortSignal): Promise<Page> {
     const seconds = Number(query.get("seconds") ?? secondsDefault);
     if (!(seconds > 0 && seconds <= secondsMax)) {
-      throw new HttpRefusal(400, `seconds must be above 0, and ${secondsMax} at most`);
+      throw new HttpRefusal(400, `seconds must be greater than 0 and at most ${secondsMax}`);
     }
-    if (this.#isBusy) throw new HttpRefusal(409, "a profile is being recorded: try again later");
+    if (this.#isBusy)
+      throw new HttpRefusal(409, "another profile is being recorded: try again later");
     this.#isBusy = true;
     const session = new Session();
     session.connect();

@@ -5,24 +5,24 @@ type Listener = Parameters<ServerInterceptingCall["start"]>[0];
 
 const labels = ["grpc_type", "grpc_service", "grpc_method"];
 
-/** Counts a server's calls by the names of go-grpc-prometheus, which dashboards know. */
+/** Counts a server's calls under the metric names of go-grpc-prometheus, which existing dashboards use. */
 export function countCalls(registry: Registry): ServerInterceptor {
   const registers = [registry];
   const started = new Counter({
     name: "grpc_server_started_total",
-    help: "Calls that began.",
+    help: "Total number of RPCs started.",
     labelNames: labels,
     registers,
   });
   const handled = new Counter({
     name: "grpc_server_handled_total",
-    help: "Calls that ended, by status.",
+    help: "Total number of RPCs completed, by status code.",
     labelNames: [...labels, "grpc_code"],
     registers,
   });
   const seconds = new Histogram({
     name: "grpc_server_handling_seconds",
-    help: "How long calls took.",
+    help: "Duration of RPCs in seconds.",
     labelNames: labels,
     registers,
   });
@@ -64,7 +64,9 @@ function typeOf(method: { readonly requestStream: boolean; readonly responseStre
   return method.responseStream ? "bidi_stream" : "client_stream";
 }
 
-/** `INVALID_ARGUMENT` is `InvalidArgument` to Go, and `CANCELLED` has one L. */
+/**
+ * Converts a status to Go's spelling: `INVALID_ARGUMENT` becomes `InvalidArgument`, and `CANCELLED` becomes `Canceled`.
+ */
 function toGoName(code: status): string {
   if (code === status.OK) return "OK";
   if (code === status.CANCELLED) return "Canceled";

@@ -3,7 +3,7 @@ import type { Load } from "../../../core/lib/load.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { ReadView } from "../../../core/store/types.ts";
 
-/** What is timed, by the names of SwarmKit's metrics. */
+/** The timed operations, named as in SwarmKit's metrics. */
 export type Timed =
   | "raft_transaction_latency"
   | "raft_snapshot_latency"
@@ -12,23 +12,23 @@ export type Timed =
   | "store_batch_latency"
   | "dispatcher_scheduling_delay";
 
-/** What a manager shows whenever somebody looks. */
+/** The manager state that is read on each scrape. */
 export interface ManagerFacts {
   readonly view: ReadView;
   readonly isLeading: boolean;
   readonly loads: readonly Load[];
 }
 
-/** Where a manager tells what it is doing. */
+/** Receives a manager's metrics. */
 export interface Meter {
   observe(what: Timed, durationMs: Millis): void;
-  /** The manager in this process; undefined when there is none any more. */
+  /** Registers the local manager, or unregisters it if undefined. */
   showManager(look: (() => ManagerFacts) | undefined): void;
   /** Counts the calls of a gRPC server. */
   readonly interceptors: readonly ServerInterceptor[];
 }
 
-/** For a node whose metrics nobody reads. */
+/** A no-op meter for nodes without `--listen-metrics`. */
 export const idleMeter: Meter = {
   observe: () => undefined,
   showManager: () => undefined,

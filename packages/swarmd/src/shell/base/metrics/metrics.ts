@@ -1,5 +1,5 @@
-// The node's metrics for Prometheus, by SwarmKit's names. Loaded only when somebody wants them: the library
-// takes long to load.
+// The node's Prometheus metrics, named as in SwarmKit. Loaded only when metrics are enabled, because the library is
+// slow to load.
 import type { ServerInterceptor } from "@grpc/grpc-js";
 import { enumNumbers } from "@swarmkit/proto";
 import type { NodeStatusState, TaskState } from "@swarmkit/proto/types";
@@ -11,49 +11,58 @@ import { countCalls } from "./count-calls.ts";
 import type { ManagerFacts, Meter, Timed } from "./meter.ts";
 
 const timed: Readonly<Record<Timed, string>> = {
-  raft_transaction_latency: "Time until a transaction is committed.",
+  raft_transaction_latency: "Time to commit a Raft transaction.",
   raft_snapshot_latency: "Time to encode and save a snapshot of the store.",
-  store_write_tx_latency: "Time until a call's transaction is committed.",
-  store_read_tx_latency: "Time until a quorum has confirmed a read.",
-  store_batch_latency: "Time until updates of the leader's own are committed.",
-  dispatcher_scheduling_delay: "Time that a task takes to go from NEW to RUNNING.",
+  store_write_tx_latency: "Time to commit the transaction of an API request.",
+  store_read_tx_latency: "Time for a quorum to confirm a read.",
+  store_batch_latency: "Time to commit a batch of the leader's internal updates.",
+  dispatcher_scheduling_delay: "Time for a task to go from NEW to RUNNING.",
 };
 
-/** Tables that are counted whole. */
+/** Tables for which only the total count is exported. */
 const counted = ["service", "network", "secret", "config"] as const satisfies readonly TableName[];
 
-/** Of the swarm's networks on a node. */
+/** Overlay network statistics of a node. */
 export interface NetworkFacts {
   readonly networks: number;
-  /** Places of tasks and nodes that it knows of. */
+  /** Known endpoints of tasks and nodes. */
   readonly endpoints: number;
-  /** How often the kernel refused what a network needs. */
+  /** Network changes that the kernel rejected. */
   readonly failures: number;
-  /** Names that tasks have asked for. */
+  /** DNS queries from tasks. */
   readonly questions: number;
   readonly unreachedNodes: number;
   readonly takenPorts: number;
 }
 
 const networkFacts: Readonly<Record<keyof NetworkFacts, readonly [string, string]>> = {
-  networks: ["swarm_node_networks", "Networks between hosts that this node carries."],
-  endpoints: ["swarm_node_network_endpoints", "Tasks and nodes in the networks of this node."],
-  failures: ["swarm_node_network_failures_total", "Changes of networks that this host refused."],
-  questions: ["swarm_node_network_questions_total", "Names that tasks have asked for."],
-  unreachedNodes: ["swarm_node_network_unreached_nodes", "Nodes that do not answer in them."],
+  networks: ["swarm_node_networks", "Number of overlay networks on this node."],
+  endpoints: [
+    "swarm_node_network_endpoints",
+    "Number of task and node endpoints in this node's overlay networks.",
+  ],
+  failures: [
+    "swarm_node_network_failures_total",
+    "Total number of network changes that failed on this host.",
+  ],
+  questions: ["swarm_node_network_questions_total", "Total number of DNS queries from tasks."],
+  unreachedNodes: [
+    "swarm_node_network_unreached_nodes",
+    "Number of nodes that are unreachable over overlay networks.",
+  ],
   takenPorts: [
     "swarm_node_network_taken_ports",
-    "Published ports that other programs of this host have.",
+    "Number of published ports in use by other programs on this host.",
   ],
 };
 
 export interface NodeFacts {
-  /** Missing where the node carries none. */
+  /** Absent if the node does not support overlay networks. */
   readonly networks?: NetworkFacts;
   readonly swarmId: string;
   readonly nodeId: string;
   readonly isManager: boolean;
-  /** Of what the node has beside its manager. */
+  /** Loads of the components other than the manager. */
   readonly loads?: readonly Load[];
 }
 
@@ -61,7 +70,7 @@ export class Metrics implements Meter {
   readonly interceptors: readonly ServerInterceptor[];
   readonly #registry = new Registry();
   readonly #timers: Readonly<Record<string, Histogram>>;
-  /** Undefined until the node is in a swarm. */
+  /** Undefined until the node has joined a swarm. */
   #lookAtNode: (() => NodeFacts) | undefined;
   #lookAtManager: (() => ManagerFacts) | undefined;
 
@@ -93,7 +102,7 @@ export class Metrics implements Meter {
     this.#lookAtManager = look;
   }
 
-  /** Everything, in Prometheus' text format. */
+  /** Returns all metrics in the Prometheus text format. */
   async read(): Promise<{ readonly contentType: string; readonly text: string }> {
     return { contentType: this.#registry.contentType, text: await this.#registry.metrics() };
   }
@@ -101,7 +110,7 @@ export class Metrics implements Meter {
   #addNode(): void {
     this.#addGauge({
       name: "swarm_node_info",
-      help: "Which node of which swarm this is.",
+      help: "Swarm ID and node ID of this node.",
       labelNames: ["swarm_id", "node_id"],
       collect: (gauge) => {
         const { swarmId, nodeId } = this.#lookAtNode?.() ?? {};
@@ -123,23 +132,23 @@ export class Metrics implements Meter {
     }
   }
 
-  /** All are 0 on a worker, as in SwarmKit. */
+  /** On a worker these metrics are all 0, as in SwarmKit. */
   #addManager(): void {
     this.#addGauge({
       name: "swarm_manager_leader",
-      help: "Whether this manager leads.",
+      help: "Whether this manager is the leader.",
       collect: (gauge) => gauge.set(Number(this.#lookAtManager?.().isLeading ?? false)),
     });
     for (const table of counted) {
       this.#addGauge({
         name: `swarm_manager_${table}s_total`,
-        help: `Objects of the kind ${table} in the store.`,
+        help: `Number of ${table} objects in the store.`,
         collect: (gauge) => gauge.set(this.#lookAtManager?.().view.count(table) ?? 0),
       });
     }
     this.#addGauge({
       name: "swarm_manager_nodes",
-      help: "Nodes in the store, by state.",
+      help: "Number of nodes in the store, by state.",
       labelNames: ["state"],
       collect: (gauge) => {
         const nodes = this.#lookAtManager?.().view.find("node", { by: "all" }) ?? [];
@@ -148,7 +157,7 @@ export class Metrics implements Meter {
     });
     this.#addGauge({
       name: "swarm_manager_tasks_total",
-      help: "Tasks in the store, by state.",
+      help: "Number of tasks in the store, by state.",
       labelNames: ["state"],
       collect: (gauge) => {
         const tasks = this.#lookAtManager?.().view.find("task", { by: "all" }) ?? [];
@@ -170,8 +179,8 @@ export class Metrics implements Meter {
           }
         },
       });
-    add("swarm_manager_load", "What is in a bounded queue, table or buffer.", "used");
-    add("swarm_manager_load_max", "How much that queue, table or buffer holds.", "max");
+    add("swarm_manager_load", "Current usage of a bounded queue, table or buffer.", "used");
+    add("swarm_manager_load_max", "Capacity of a bounded queue, table or buffer.", "max");
   }
 
   #addGauge(options: {
@@ -198,7 +207,7 @@ function namesOf<State extends string>(name: "NodeStatusState" | "TaskState"): r
   return Object.keys(enumNumbers[name]) as State[];
 }
 
-/** States that nothing is in are shown too. */
+/** States with a count of zero are exported too. */
 function showStates<State extends string>(
   gauge: Gauge,
   states: readonly State[],

@@ -2,20 +2,20 @@ import { status } from "@grpc/grpc-js";
 import { fromStatus, RpcError } from "../rpc-error.ts";
 import type { CallListener, CallStatus, RawCall } from "./raw-call.ts";
 
-/** A call whose requests are sent one after the other, and answered once. */
+/** A client-streaming call: many requests and one response. */
 export interface ClientStream<Request, Response> {
   /**
-   * Sends a message. False: more waits than the other end takes; wait for `drained` before the next.
-   * What is sent after the call has ended is dropped, and `response` tells why it has.
+   * Sends a message. Returns false on backpressure; wait for `drained` before sending more. Messages sent after the
+   * call has ended are dropped, and `response` reports why it ended.
    */
   send(message: Request): boolean;
-  /** Resolves when there is room again, or the call has ended. */
+  /** Resolves when more messages can be sent or the call has ended. */
   drained(): Promise<void>;
-  /** Says that nothing follows; resolves with the answer. */
+  /** Closes the request stream and resolves with the response. */
   finish(): Promise<Response>;
-  /** Gives the call up: the other end never takes what it has for the whole. */
+  /** Cancels the call. The server never mistakes the partial stream for a complete one. */
   cancel(): void;
-  /** The answer, which may come before all was sent; rejects with an `RpcError` when the call fails. */
+  /** The response, which may arrive before all requests are sent. Rejects with an `RpcError` if the call fails. */
   readonly response: Promise<Response>;
 }
 
@@ -23,14 +23,14 @@ export interface ClientStreamOptions<Request, Response> {
   encode(message: Request): Uint8Array;
   decode(bytes: Uint8Array): Response;
   readonly signal: AbortSignal | undefined;
-  /** Starts the call once there is a connection. */
+  /** Starts the call once a connection is available. */
   open(listener: CallListener): Promise<RawCall>;
 }
 
-/** Messages that wait for a connection before senders are asked to wait. */
+/** Number of messages buffered while connecting before backpressure applies. */
 const earlyMessagesMax = 16;
 
-/** A stream of requests that begins at once, and waits by itself for its connection. */
+/** A request stream that accepts messages immediately and buffers them until it is connected. */
 export class EncodedClientStream<Request, Response> implements ClientStream<Request, Response> {
   readonly response: Promise<Response>;
   readonly #options: ClientStreamOptions<Request, Response>;
@@ -48,7 +48,7 @@ export class EncodedClientStream<Request, Response> implements ClientStream<Requ
     this.#options = options;
     this.#settle = Promise.withResolvers();
     this.response = this.#settle.promise;
-    // A failure is told to those that wait for the answer. If nobody does, it must not end the process.
+    // Failures are reported to code that awaits the response. If none does, avoid an unhandled rejection.
     this.response.catch(() => {});
     options.signal?.addEventListener("abort", this.#cancelBySignal, { once: true });
     if (options.signal?.aborted) this.cancel();
@@ -80,7 +80,7 @@ export class EncodedClientStream<Request, Response> implements ClientStream<Requ
 
   cancel(): void {
     if (this.#call !== undefined) this.#call.cancel();
-    else this.#fail(new RpcError("aborted", "the call was cancelled"));
+    else this.#fail(new RpcError("aborted", "the call was canceled"));
   }
 
   #start(): void {
@@ -113,7 +113,7 @@ export class EncodedClientStream<Request, Response> implements ClientStream<Requ
     if (outcome.code !== status.OK) {
       this.#fail(fromStatus(outcome));
     } else if (this.#answer === undefined) {
-      this.#fail(new RpcError("internal", "the call was answered without a message"));
+      this.#fail(new RpcError("internal", "the response contains no message"));
     } else {
       this.#end();
       try {

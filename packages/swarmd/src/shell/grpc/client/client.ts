@@ -1,4 +1,4 @@
-// The calling side of gRPC: plain values in, promises and async iterables out.
+// The gRPC client. Takes plain values and returns promises and async iterables.
 import { status } from "@grpc/grpc-js";
 import { getCodec, type Method } from "@swarmkit/proto";
 import type { MessageName, MessageTypes } from "@swarmkit/proto/types";
@@ -13,18 +13,18 @@ export type { ClientStream } from "./client-stream.ts";
 export type { Trust } from "./connection.ts";
 
 /**
- * A manager that calls are made to. It is connected to when a call wants it, and again after the
- * connection was lost; no call is ever made twice. Errors of calls are `RpcError`.
+ * A client for one manager. It connects on demand and reconnects after a lost connection, but never retries a call.
+ * Calls fail with `RpcError`.
  */
 export class RpcClient {
   readonly #pool: ConnectionPool;
 
-  /** `target` is `host:port`, or `unix:` and a path. */
+  /** `target` is `host:port` or `unix:PATH`. */
   constructor(target: string, trust: Trust) {
     this.#pool = new ConnectionPool(target, trust);
   }
 
-  /** Connects without calling; see `ConnectionPool.reach`. */
+  /** Connects without making a call; see `ConnectionPool.reach`. */
   reach(): Promise<void> {
     return this.#pool.reach();
   }
@@ -39,7 +39,7 @@ export class RpcClient {
     return getCodec(method.response).decode(answer);
   }
 
-  /** As `call`, in encoded messages. */
+  /** Like `call`, but with encoded messages. */
   async callEncoded(
     path: string,
     request: Uint8Array,
@@ -52,7 +52,7 @@ export class RpcClient {
     return await promise;
   }
 
-  /** Messages of a server stream until it ends; aborting the signal cancels it without an error. */
+  /** Yields the messages of a server stream. Aborting the signal cancels the stream without an error. */
   async *stream<Q extends MessageName, R extends MessageName>(
     method: Method<Q, R>,
     request: MessageTypes[Q],
@@ -80,8 +80,8 @@ export class RpcClient {
   }
 
   /**
-   * Opens a stream of requests. Without a time it lasts until it is finished or cancelled; aborting the
-   * signal cancels it. What is sent while there is no connection yet waits for one.
+   * Opens a request stream. Without a timeout, it stays open until it is finished or canceled. Aborting the signal
+   * cancels it. Messages are buffered until a connection is available.
    */
   openClientStream<Q extends MessageName, R extends MessageName>(
     method: Method<Q, R>,
@@ -100,7 +100,7 @@ export class RpcClient {
     });
   }
 
-  /** Opens a stream in both directions. It lasts until both ends are done; aborting the signal cancels it. */
+  /** Opens a bidirectional stream, which stays open until both sides finish. Aborting the signal cancels it. */
   async converse<Q extends MessageName, R extends MessageName>(
     method: Method<Q, R>,
     signal: AbortSignal,
@@ -122,12 +122,12 @@ export class RpcClient {
     this.#pool.close();
   }
 
-  /** Takes no new calls; those under way go on, unless the other end is silent already. */
+  /** Stops accepting new calls. Calls in progress continue unless the server is unresponsive. */
   retire(): void {
     this.#pool.retire();
   }
 
-  /** Starts a call; rejects when there is no connection in time. */
+  /** Starts a call. Rejects if connecting times out. */
   #open(
     path: string,
     options: CallOptions & { readonly timeoutMs: number | undefined },
@@ -140,12 +140,12 @@ export class RpcClient {
     const signal = AbortSignal.timeout(timeoutMs);
     return this.#pool.open(path, { ...options, signal }, listener).catch((error: unknown) => {
       if (!signal.aborted) throw error;
-      throw new RpcError("unavailable", "deadline exceeded before there was a connection");
+      throw new RpcError("unavailable", "deadline exceeded while connecting");
     });
   }
 }
 
-/** Listens to a call that is answered with one message. */
+/** Returns a listener for a call with a single response message. */
 function answerOnce(
   resolve: (answer: Uint8Array) => void,
   reject: (error: RpcError) => void,
@@ -153,13 +153,13 @@ function answerOnce(
   let answer: Uint8Array | undefined;
   return {
     onMessage: (message) => {
-      // Decoded values may keep parts of it.
+      // Copy the buffer, because decoded values may keep references into it.
       answer = Buffer.from(message);
     },
     onEnd: (outcome: CallStatus) => {
       if (outcome.code !== status.OK) reject(fromStatus(outcome));
       else if (answer !== undefined) resolve(answer);
-      else reject(new RpcError("internal", "the call was answered without a message"));
+      else reject(new RpcError("internal", "the response contains no message"));
     },
   };
 }

@@ -95,7 +95,7 @@ test("of connections on which calls waited in vain, only one that does not answe
   await new Promise(setImmediate);
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2100);
   while (silent.lostReason === undefined) await new Promise(setImmediate);
-  expect(silent.lostReason).toContain("it does not answer");
+  expect(silent.lostReason).toContain("the server is not responding");
   expect(answering.lostReason).toBeUndefined();
   for (const connection of [answering, silent]) connection.close();
   silentServer.close();

@@ -1,8 +1,8 @@
-// HTTP/2 connections to a gRPC server, made when a call wants one.
+// HTTP/2 connections to a gRPC server, opened on demand.
 //
-// Of our own, because two things must be known that grpc-js does not tell: whether a failed call can
-// have been executed, and, to the server, whether a stream of requests ended or was given up. Node's
-// HTTP/2 says first that the stream has ended when it is cancelled, unless trailers are awaited.
+// This replaces the grpc-js client, which hides two things: whether a failed call may have been executed, and, on the
+// server, whether a request stream was completed or canceled. Node.js HTTP/2 sends end-of-stream before a cancellation
+// unless the stream is waiting for trailers.
 import {
   type ClientHttp2Session,
   connect as connectHttp2,
@@ -24,57 +24,59 @@ import { askForHeaders } from "../header-answer.ts";
 import { RpcError } from "../rpc-error.ts";
 import { type CallListener, type CallOwner, RawCall } from "./raw-call.ts";
 
-/** How to reach and trust the other end. */
+/** How to connect to and authenticate the server. */
 export type Trust =
-  /** The control socket in plain HTTP/2. */
+  /** The control socket, over unencrypted HTTP/2. */
   | { readonly kind: "local" }
-  /** Nothing is verified: only to fetch a root certificate, which a token's digest then proves. */
+  /** No verification. Used only to fetch the CA certificate, which is then checked against a token's digest. */
   | { readonly kind: "unverified" }
-  /** The server must prove `serverName` under the swarm's root; we show a certificate if we have one. */
+  /** The server must have a certificate for `serverName` from the swarm's CA. The client presents `identity` if set. */
   | {
       readonly kind: "swarm";
       readonly serverName: "swarm-manager" | "swarm-ca";
       readonly rootPem: string;
       readonly identity?: ServerIdentity | undefined;
-      /** Nobody but this node will do; any that proves the name when absent. */
+      /** If set, the server must be this node. */
       readonly nodeId?: string | undefined;
     };
 
 export interface CallOptions {
-  /** Wall-clock time at which the call is given up; Infinity for never. */
+  /** Wall-clock deadline of the call, or Infinity for none. */
   readonly deadlineMs: number;
-  /** True when more than one request is sent. */
+  /** True if the call sends more than one request. */
   readonly isStreaming: boolean;
   readonly metadata?: OutgoingHttpHeaders | undefined;
 }
 
 export interface ConnectionOptions {
-  /** What may be on its way for each call, and wait here for a slow reader, in bytes. Default: HTTP/2's 64 KiB. */
+  /** Flow control window of each call, in bytes. Defaults to HTTP/2's 64 KiB. */
   readonly callWindowBytes?: number;
 }
 
-/** A connection that the other machine has not taken after this time is given up, in milliseconds. */
+/** Timeout for establishing the TCP connection, in milliseconds. */
 const connectTimeoutMs = 20_000;
-/** The same for one that is taken and not ready: a manager that a whole swarm turns to answers one after the other. */
+/**
+ * Timeout for the TLS and HTTP/2 handshakes. It is long because a manager may have a whole swarm connecting at once.
+ */
 const readyTimeoutMs = 60_000;
-/** A connection on which a call waited in vain must answer within this time, in milliseconds. */
+/** After a call times out, the connection must answer a ping within this time, in milliseconds. */
 const pingTimeoutMs = 2000;
-/** Calls at once on one connection, whatever the other end allows. */
+/** Maximum number of concurrent calls on one connection, even if the server allows more. */
 const callsMax = 900;
-/** Connections to one server; together they carry more calls than a swarm has agents. */
+/** Maximum number of connections to one server. Together they can carry more calls than a swarm has agents. */
 const connectionsMax = 100;
 /**
- * What may be on its way for all calls of a connection, in bytes. By HTTP/2 it is as little as for one of them, and hundreds would
- * take turns with each round trip.
+ * Flow control window of a connection, in bytes. The HTTP/2 default is the same as for a single stream, so hundreds of
+ * calls would compete for it on each round trip.
  */
 const connectionWindowBytes = 1024 * 1024;
 const minVersion = "TLSv1.2";
 
-/** One connection, and the calls on it. */
+/** A single connection and its calls. */
 export class Connection implements CallOwner {
-  /** Resolves when calls can be made; rejects with an `RpcError` when none ever can. */
+  /** Resolves when the connection is ready for calls. Rejects with an `RpcError` if it fails. */
   readonly ready: Promise<void>;
-  /** Resolves when the other machine has taken the connection, whatever its program does; rejects as `ready`. */
+  /** Resolves when the TCP connection is established, even if the server is unresponsive. Rejects like `ready`. */
   readonly reached: Promise<void>;
   readonly #session: ClientHttp2Session;
   readonly #authority: string;
@@ -102,22 +104,22 @@ export class Connection implements CallOwner {
       reject(error);
       reached.reject(error);
     };
-    // Before the session's own listeners: its streams ask for the reason.
+    // Registered before the session's own listeners, because its streams read the reason.
     socket.on("error", (error) => lose(error.message, error));
-    socket.on("close", () => lose(`the connection to ${target} is lost`));
+    socket.on("close", () => lose(`the connection to ${target} was lost`));
     this.#session = connectHttp2("http://localhost", {
       createConnection: () => socket,
       settings: { enablePush: false, initialWindowSize: callWindowBytes },
       maxSessionMemory: Number.MAX_SAFE_INTEGER,
     });
-    const giveUp = (): void => this.#drop("it did not get ready in time");
+    const giveUp = (): void => this.#drop("the connection attempt timed out");
     let timer = setTimeout(giveUp, connectTimeoutMs);
     socket.once("connect", () => {
       clearTimeout(timer);
       timer = setTimeout(giveUp, readyTimeoutMs);
       reached.resolve();
     });
-    // With its settings the other end shows that it speaks HTTP/2 and takes calls.
+    // The server's SETTINGS frame shows that it speaks HTTP/2 and accepts calls.
     this.#session.once("remoteSettings", () => {
       clearTimeout(timer);
       this.#session.setLocalWindowSize(connectionWindowBytes);
@@ -128,26 +130,26 @@ export class Connection implements CallOwner {
       this.#isLeaving = true;
     });
     this.#session.on("error", (error) => lose(error.message, error));
-    this.#session.on("close", () => lose(`the connection to ${target} is closed`));
+    this.#session.on("close", () => lose(`the connection to ${target} was closed`));
   }
 
   get lostReason(): string | undefined {
     return this.#lostReason;
   }
 
-  /** True when it is over, or takes no new calls. */
+  /** True if the connection is closed or no longer accepts new calls. */
   get isSpent(): boolean {
     return this.#isLeaving || this.#lostReason !== undefined || this.#session.closed;
   }
 
-  /** True when a call can be made now. */
+  /** True if the connection can take another call now. */
   get hasRoom(): boolean {
     if (!this.#isReady || this.isSpent) return false;
     const { maxConcurrentStreams = callsMax } = this.#session.remoteSettings;
     return this.#callCount < Math.min(callsMax, maxConcurrentStreams);
   }
 
-  /** Starts a call; there must be room. */
+  /** Starts a call. Requires `hasRoom`. */
   call(path: string, options: CallOptions, listener: CallListener): RawCall {
     const { deadlineMs, isStreaming, metadata } = options;
     const headers: OutgoingHttpHeaders = {
@@ -178,29 +180,31 @@ export class Connection implements CallOwner {
     if (this.#isSuspect || this.isSpent) return;
     this.#isSuspect = true;
     const answerBy = systemClock.now() + pingTimeoutMs;
-    const cancelTimer = systemClock.setTimer(answerBy, () => this.#drop("it does not answer"));
+    const cancelTimer = systemClock.setTimer(answerBy, () =>
+      this.#drop("the server is not responding"),
+    );
     this.#session.ping(() => {
       cancelTimer();
       this.#isSuspect = false;
     });
   }
 
-  /** A machine that has forgotten the connection, as by a reboot, says so when something comes on it. */
+  /** Sends a ping. A host that has lost the connection, for example in a reboot, responds with a reset. */
   probe(): void {
     if (this.#isReady && !this.isSpent) this.#session.ping(() => {});
   }
 
-  /** Takes no new calls, and ends once those on it have. */
+  /** Stops accepting new calls, and closes the connection once the current ones finish. */
   retire(): void {
     this.#isLeaving = true;
     if (this.#callCount === 0) this.close();
-    // Nobody makes calls on it any more who would notice.
+    // No new calls will detect a dead connection, so check it now.
     else this.suspect();
   }
 
-  /** Ends the connection and all calls on it. */
+  /** Closes the connection and fails all its calls. */
   close(): void {
-    this.#drop("it was closed");
+    this.#drop("the connection was closed");
   }
 
   #drop(reason: string): void {
@@ -209,7 +213,7 @@ export class Connection implements CallOwner {
   }
 }
 
-/** Connections to one server: one, as long as all calls have room on it. */
+/** Connections to one server. The pool opens another connection only when the existing ones are full. */
 export class ConnectionPool {
   readonly #target: string;
   readonly #trust: Trust;
@@ -224,19 +228,19 @@ export class ConnectionPool {
     this.#options = options;
   }
 
-  /** Whether what connections it had are over; the next call makes another. */
+  /** Whether all connections have been lost. The next call opens a new one. */
   get isLost(): boolean {
     return this.#connections.length > 0 && this.#connections.every(({ isSpent }) => isSpent);
   }
 
-  /** A connection with room for a call, if there is one already. */
+  /** Returns an existing connection that can take another call, if any. */
   find(): Connection | undefined {
     return this.#connections.find((connection) => connection.hasRoom);
   }
 
   /**
-   * Starts a call, on a new connection if need be. Rejects with an `RpcError` when there is none to be
-   * had, or the signal is aborted before: then nothing was sent.
+   * Starts a call, connecting if necessary. Rejects with an `RpcError` if connecting fails or the signal is aborted
+   * first, in which case nothing was sent.
    */
   async open(
     path: string,
@@ -245,38 +249,39 @@ export class ConnectionPool {
   ): Promise<RawCall> {
     const { signal } = options;
     for (;;) {
-      // On a busy machine the connection may come later than the deadline, and before its timer.
+      // On a busy host, the connection may complete after the deadline but before its timer fires.
       if (options.deadlineMs <= Date.now()) {
-        throw new RpcError("unavailable", "deadline exceeded before there was a connection");
+        throw new RpcError("unavailable", "deadline exceeded while connecting");
       }
-      // Others who waited for the same connection may have filled it.
+      // Other calls that waited for the same connection may have filled it.
       const connection = this.find();
       if (connection !== undefined) return connection.call(path, options, listener);
       if (this.#isRetired) throw new RpcError("unavailable", "the connection was closed");
       await unlessAborted(this.#dialing ?? this.#dial(), signal);
-      if (signal?.aborted) throw new RpcError("aborted", "cancelled before it was sent");
+      if (signal?.aborted)
+        throw new RpcError("aborted", "the call was canceled before it was sent");
     }
   }
 
-  /** Connects, if need be. Resolves when the other machine has taken the connection; rejects with an `RpcError`. */
+  /** Connects if necessary. Resolves when the TCP connection is established, or rejects with an `RpcError`. */
   async reach(): Promise<void> {
     if (this.#connections.length === 0) this.#dial().catch(() => {});
     await this.#connections[0]?.reached;
   }
 
-  /** Connects if there is no connection, and probes those that there are. A failure is left to the next call. */
+  /** Connects if there is no connection, and probes the existing ones. Failures surface on the next call. */
   prepare(): void {
     for (const connection of this.#connections) connection.probe();
     if (this.#connections.every(({ isSpent }) => isSpent)) this.#dial().catch(() => {});
   }
 
-  /** Nothing can be called any more; calls under way go on. */
+  /** Stops accepting new calls. Calls in progress continue. */
   retire(): void {
     this.#isRetired = true;
     for (const connection of this.#connections) connection.retire();
   }
 
-  /** Ends all connections; nothing can be called any more. */
+  /** Closes all connections and stops accepting calls. */
   close(): void {
     this.#isRetired = true;
     for (const connection of this.#connections) connection.close();
@@ -285,7 +290,7 @@ export class ConnectionPool {
   #dial(): Promise<void> {
     this.#connections = this.#connections.filter(({ lostReason }) => lostReason === undefined);
     if (this.#connections.length >= connectionsMax) {
-      return Promise.reject(new RpcError("resource-exhausted", "too many calls are under way"));
+      return Promise.reject(new RpcError("resource-exhausted", "too many concurrent calls"));
     }
     const connection = new Connection(this.#target, this.#trust, this.#options);
     this.#connections.push(connection);
@@ -297,7 +302,7 @@ export class ConnectionPool {
   }
 }
 
-/** Waits for a promise, but no longer than until the signal is aborted. */
+/** Waits until the promise settles or the signal is aborted. */
 async function unlessAborted(work: Promise<void>, signal: AbortSignal | undefined): Promise<void> {
   if (signal === undefined) return await work;
   const { promise, resolve } = Promise.withResolvers<void>();
@@ -329,14 +334,14 @@ function dial(target: string, trust: Trust): Socket {
   socket.once("secureConnect", () => {
     const flaw = findServerFlaw(socket, rootPem, (certificate) => verify(serverName, certificate));
     if (flaw === undefined) return;
-    // HTTP/2 begins with this same event and must find the socket whole. No call is made before the other
-    // end has answered, and its answer is not read any more.
+    // The HTTP/2 session starts on this same event and needs an intact socket. No call is sent before the server
+    // responds, and that response is never read.
     process.nextTick(() => socket.destroy(flaw));
   });
   return socket;
 }
 
-/** To read certificates and key takes a third of what a connection costs its caller. */
+/** Caches TLS contexts, because parsing the certificates and key is a third of the client's cost of connecting. */
 const contexts = new WeakMap<ServerIdentity, { rootPem: string; context: SecureContext }>();
 
 function contextOf(identity: ServerIdentity, rootPem: string): SecureContext {
@@ -350,19 +355,19 @@ function contextOf(identity: ServerIdentity, rootPem: string): SecureContext {
 
 function checkNode({ subject }: PeerCertificate, nodeId: string | undefined): Error | undefined {
   if (nodeId === undefined || subject.CN === nodeId) return undefined;
-  return new Error(`another node answers there: ${subject.CN}`);
+  return new Error(`a different node is running at this address: ${subject.CN}`);
 }
 
 function splitAddress(target: string): { readonly host: string; readonly port: number } {
   const [, bracketed, plain, port] = /^(?:\[(.+)\]|(.*)):(\d+)$/.exec(target) ?? [];
   const host = bracketed ?? plain;
   if (host === undefined || port === undefined) {
-    throw new RpcError("invalid-argument", `${target} is not an address: give host:port`);
+    throw new RpcError("invalid-argument", `${target} is not a valid address: use host:port`);
   }
   return { host: host === "" ? "localhost" : host, port: Number(port) };
 }
 
-/** gRPC's form of a duration: at most eight digits and a unit. */
+/** Formats a gRPC timeout: at most eight digits and a unit. */
 function formatTimeout(timeoutMs: number): string {
   const rounded = Math.max(1, Math.ceil(timeoutMs));
   return rounded < 1e8 ? `${rounded}m` : `${Math.min(99_999_999, Math.ceil(rounded / 1000))}S`;

@@ -1,19 +1,19 @@
 import type { CallListener, CallStatus, RawCall } from "./raw-call.ts";
 import { ResponseStream } from "./response-stream.ts";
 
-/** A call with a stream of messages in each direction. Slow readers at either end slow the other down. */
+/** A bidirectional streaming call, with backpressure in both directions. */
 export interface Conversation<Request, Response> {
-  /** Resolves when there is room for more, or the call has ended: what is sent after that is dropped. */
+  /** Resolves when more can be sent or the call has ended. Messages sent after the end are dropped. */
   send(message: Request): Promise<void>;
-  /** Says that nothing follows. The other end may go on. */
+  /** Closes the request stream. The server may continue to send. */
   finish(): void;
-  /** Gives the call up: the other end never takes what it has for the whole. */
+  /** Cancels the call. The server never mistakes the partial stream for a complete one. */
   cancel(): void;
-  /** What the other end sends, for one reader. Throws an `RpcError` when the call fails. */
+  /** The server's messages, for a single reader. Throws an `RpcError` if the call fails. */
   readonly responses: AsyncIterable<Response>;
 }
 
-/** Starts a call by `open` once there is a connection. */
+/** Starts a call with `open` once a connection is available. */
 export async function openConversation<Request, Response>(options: {
   encode(message: Request): Uint8Array;
   decode(bytes: Uint8Array): Response;

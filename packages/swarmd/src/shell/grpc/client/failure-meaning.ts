@@ -1,17 +1,17 @@
-// What a failed call means where its gRPC code does not say it: a code stands for several refusals, and SwarmKit's
-// managers tell them apart by their texts alone. The texts are read here, so that everybody else decides by a value.
+// Classifies failed calls whose gRPC code is ambiguous. SwarmKit managers distinguish these errors only by their
+// message, so the messages are matched here and the rest of the code uses the resulting value.
 import type { ApiCode } from "../../../core/lib/outcome.ts";
 import { UntrustedServerError } from "../../tls/peer-chain.ts";
 import type { RpcError } from "../rpc-error.ts";
 
 export type FailureMeaning =
-  /** The leader has gone, and not the manager that was called. */
+  /** The leader was lost, but the manager that received the call is still running. */
   | "leader-lost"
-  /** The swarm has removed the node that called. */
+  /** The calling node has been removed from the swarm. */
   | "node-removed"
-  /** The caller has no certificate that counts, and so needs a token. */
+  /** The client has no valid certificate and therefore needs a join token. */
   | "token-needed"
-  /** The manager's certificate does not lead to the caller's trust root: nothing was sent. */
+  /** The manager's certificate does not chain to the client's CA. Nothing was sent. */
   | "untrusted-manager";
 
 interface Saying {
@@ -20,20 +20,22 @@ interface Saying {
   readonly meaning: FailureMeaning;
 }
 
-/** How a manager begins to tell that the leader has gone with a call that was passed on to it. */
+/**
+ * Prefix of the error that a manager returns when the leader is lost during a forwarded call. Released agents match it.
+ */
 export const leaderLost = "the leader's answer was lost";
 
 const sayings: readonly Saying[] = [
   { code: "unavailable", text: leaderLost, meaning: "leader-lost" },
-  // The same code refuses a certificate whose role does not allow the call.
+  // The same code is used when the certificate's role does not allow the call.
   { code: "permission-denied", text: "was removed from swarm", meaning: "node-removed" },
-  // The same code refuses a request that makes no sense.
+  // The same code is used for a malformed request.
   { code: "invalid-argument", text: "join token", meaning: "token-needed" },
 ];
 
 /**
- * Undefined when the code says it all. A manager that passes a call on may have been removed itself, and gets the same
- * refusal for it: with `nodeId`, the caller's, only a text that names the caller counts.
+ * Returns undefined if the code needs no interpretation. A forwarding manager that was itself removed gets the same
+ * error as a removed client, so if the client's `nodeId` is given, the message must name that node.
  */
 export function meaningOf(
   { cause, code, message }: RpcError,

@@ -1,5 +1,5 @@
-// One outgoing call on an HTTP/2 stream, in encoded messages. It knows what a proxy has to know of a
-// call that failed: whether anybody at the other end can have seen it.
+// An outgoing call on an HTTP/2 stream, with encoded messages. It tracks whether the server may have seen a failed
+// call, which a proxy needs to know before retrying.
 import { type ClientHttp2Stream, constants, type IncomingHttpHeaders } from "node:http2";
 import { status } from "@grpc/grpc-js";
 import { encodeFrame, FrameDecoder } from "@swarmkit/proto";
@@ -7,49 +7,49 @@ import { type CancelTimer, systemClock } from "../../base/clock.ts";
 import { fromHeaders } from "../header-answer.ts";
 
 /**
- * Trailer by which a manager of ours says that it has not executed a call, because it does not lead:
- * the call may be made elsewhere. Others do not know it and see UNAVAILABLE.
+ * Trailer with which a swarmd manager reports that it did not execute a call because it is not the leader, so the call
+ * can be retried elsewhere. Other clients ignore it and see only UNAVAILABLE.
  */
 export const notExecutedTrailer = "swarmkit-not-executed";
 
-/** How a call ended. */
+/** The result of a call. */
 export interface CallStatus {
-  /** gRPC's number. */
+  /** The gRPC status code. */
   readonly code: number;
   readonly details: string;
   readonly knowledge: CallKnowledge;
 }
 
-/** What is known of a call that has ended. */
+/** What is known about the execution of a finished call. */
 export type CallKnowledge =
-  /** The other end has said how it ended. */
+  /** The server returned a status. */
   | "answered"
-  /** It certainly was not executed: it may be made again without being made twice. */
+  /** The call was definitely not executed, so it is safe to retry. */
   | "not-executed"
-  /** It may have been executed, and may still be. */
+  /** The call may have been executed, or may still be executing. */
   | "unknown";
 
-/** What a call tells its owner. Nothing is told after `onEnd`. */
+/** Receives the events of a call. No events follow `onEnd`. */
 export interface CallListener {
-  /** The memory may be shared with other messages; what is kept must be copied. */
+  /** The buffer may be shared with other messages, so copy anything that is retained. */
   onMessage(message: Buffer): void;
   onEnd(status: CallStatus): void;
-  /** There is room again after `write` has answered false. */
+  /** Called when more can be sent after `write` returned false. */
   onDrain?(): void;
 }
 
-/** The connection that a call is on. */
+/** The connection that carries a call. */
 export interface CallOwner {
-  /** Why its streams end, when it is because the connection has. */
+  /** Why the connection was lost, if it was. */
   readonly lostReason: string | undefined;
-  /** Largest message that is taken, where that is less than of any call. */
+  /** Maximum response message size, if lower than the general limit. */
   readonly answerBytesMax?: number;
   callEnded(): void;
-  /** A call waited in vain: the connection may be dead. */
+  /** Reports that a call timed out, so the connection may be dead. */
   suspect(): void;
 }
 
-/** Largest message that is taken. Lists of a large swarm's tasks are the largest there are. */
+/** Maximum response message size. The largest responses are the task lists of large swarms. */
 const messageBytesMax = 1024 * 1024 * 1024;
 
 export class RawCall {
@@ -80,10 +80,10 @@ export class RawCall {
     stream.on("drain", () => {
       if (!this.#isFinished) listener.onDrain?.();
     });
-    // What went wrong is told by the close that follows.
+    // The close event that follows reports the error.
     stream.on("error", () => {});
     stream.on("close", () => this.#finish(this.#trailers ?? this.#statusOfClose()));
-    // Without this the library would end our side by itself, also that of a cancelled call.
+    // Otherwise the library would end the request stream automatically, even for a canceled call.
     stream.on("wantTrailers", () => {
       if (this.#isSendingDone) stream.sendTrailers({});
     });
@@ -92,21 +92,21 @@ export class RawCall {
     this.#cancelTimer = systemClock.setTimer(expireAt, () => this.#expire());
   }
 
-  /** Bytes that wait to be sent. */
+  /** Number of bytes waiting to be sent. */
   get waitingBytes(): number {
     return this.#stream.writableLength;
   }
 
   /**
-   * Sends a message; false when more waits than the other end takes. `written` is told when it has left,
-   * or cannot, unless the call is over already.
+   * Sends a message. Returns false on backpressure. `written` is called when the message has been flushed or has
+   * failed, unless the call has already ended.
    */
   write(message: Uint8Array, written?: () => void): boolean {
     if (this.#isFinished || this.#isSendingDone) return true;
     return this.#stream.write(encodeFrame(message), written);
   }
 
-  /** Says that nothing follows, `message` being the last. */
+  /** Closes the request stream, optionally with a final message. */
   end(message?: Uint8Array): void {
     if (this.#isFinished || this.#isSendingDone) return;
     this.#isSendingDone = true;
@@ -122,7 +122,7 @@ export class RawCall {
     this.#stream.resume();
   }
 
-  /** Gives the call up, with what it is to end as. */
+  /** Cancels the call with the given status. */
   cancel(code: status = status.CANCELLED, details = "cancelled"): void {
     this.#fail(code, details);
   }
@@ -139,7 +139,7 @@ export class RawCall {
       if (answer !== undefined && !this.#isFinished) this.#listener.onMessage(answer);
       this.#handleTrailers(headers);
     } else if (headers[":status"] !== 200) {
-      const details = `the other end answered with HTTP status ${headers[":status"]}`;
+      const details = `the server returned HTTP status ${headers[":status"]}`;
       this.#trailers = { code: status.UNAVAILABLE, details, knowledge: "unknown" };
     }
   }
@@ -165,23 +165,23 @@ export class RawCall {
     }
   }
 
-  /** All that was sent has been read. Without trailers the reason comes with the stream's close. */
+  /** Handles the end of the response stream. Without trailers, the status is determined when the stream closes. */
   #handleEnd(): void {
     const trailers = this.#trailers;
     if (trailers === undefined) return;
     const isTorn = trailers.code === status.OK && !this.#decoder.isAtBoundary;
-    if (isTorn) this.#fail(status.INTERNAL, "the last message is not whole");
+    if (isTorn) this.#fail(status.INTERNAL, "the last message is truncated");
     else this.#finish(trailers);
   }
 
   #statusOfClose(): CallStatus {
     const { lostReason } = this.#owner;
-    // A stream without a number has never left this process.
+    // A stream without an ID was never sent.
     if (
       this.#stream.id === undefined ||
       this.#stream.rstCode === constants.NGHTTP2_REFUSED_STREAM
     ) {
-      const details = lostReason ?? "the other end takes no more calls";
+      const details = lostReason ?? "the server is not accepting new calls";
       return { code: status.UNAVAILABLE, details, knowledge: "not-executed" };
     }
     if (lostReason !== undefined) {
@@ -189,7 +189,7 @@ export class RawCall {
     }
     const [code, details] = resetMeanings[this.#stream.rstCode ?? 0] ?? [
       status.INTERNAL,
-      `the other end reset the call with code ${this.#stream.rstCode}`,
+      `the server reset the stream with code ${this.#stream.rstCode}`,
     ];
     return { code, details, knowledge: "unknown" };
   }
@@ -204,7 +204,7 @@ export class RawCall {
     this.#cancelTimer?.();
     const stream = this.#stream;
     const isComplete = this.#trailers === outcome && this.#isSendingDone;
-    // Whatever is still under way, in either direction, is of no use any more.
+    // Discard any data still in flight in either direction.
     if (!stream.closed && (!isComplete || stream.writableLength > 0)) {
       stream.close(constants.NGHTTP2_CANCEL);
     }
@@ -214,21 +214,24 @@ export class RawCall {
   }
 }
 
-/** What a reset without trailers says, as gRPC defines it. */
+/** Maps stream reset codes to statuses, as defined by gRPC. */
 const resetMeanings: Readonly<Record<number, readonly [status, string]>> = {
-  [constants.NGHTTP2_NO_ERROR]: [status.UNAVAILABLE, "the other end ended the call unanswered"],
-  [constants.NGHTTP2_CANCEL]: [status.CANCELLED, "the other end cancelled the call"],
+  [constants.NGHTTP2_NO_ERROR]: [
+    status.UNAVAILABLE,
+    "the server closed the stream without a response",
+  ],
+  [constants.NGHTTP2_CANCEL]: [status.CANCELLED, "the server canceled the call"],
   [constants.NGHTTP2_ENHANCE_YOUR_CALM]: [
     status.RESOURCE_EXHAUSTED,
-    "the other end asks for fewer calls",
+    "the server is rate limiting calls",
   ],
   [constants.NGHTTP2_INADEQUATE_SECURITY]: [
     status.PERMISSION_DENIED,
-    "the other end asks for better encryption",
+    "the server requires stronger encryption",
   ],
 };
 
-/** gRPC sends texts percent-encoded; one that is not is shown as it came. */
+/** gRPC messages are percent-encoded. Text that cannot be decoded is returned unchanged. */
 function decodeText(text: string): string {
   if (!text.includes("%")) return text;
   try {

@@ -2,17 +2,17 @@ import { status } from "@grpc/grpc-js";
 import { fromStatus } from "../rpc-error.ts";
 import type { CallListener, CallStatus, RawCall } from "./raw-call.ts";
 
-/** Messages that wait for their reader before the sender is made to wait. */
+/** Number of unread messages at which backpressure is applied. */
 const queuedMessagesMax = 16;
 
-/** The messages of a server stream, for one reader: a slow reader slows the sender down. */
+/** The messages of a server stream, for a single reader, with backpressure. */
 export class ResponseStream implements CallListener, AsyncIterable<Uint8Array> {
   readonly #queue: Uint8Array[] = [];
   #call: RawCall | undefined;
   #end: CallStatus | undefined;
   #wake: (() => void) | undefined;
 
-  /** Tells which call is listened to. */
+  /** Sets the call to pause and resume. */
   attach(call: RawCall): void {
     this.#call = call;
   }
@@ -28,7 +28,7 @@ export class ResponseStream implements CallListener, AsyncIterable<Uint8Array> {
     this.#wake?.();
   }
 
-  /** Ends with the call; throws an `RpcError` when it fails. */
+  /** Finishes when the call ends. Throws an `RpcError` if it fails. */
   async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array, void, undefined> {
     for (;;) {
       const message = this.#queue.shift();

@@ -1,15 +1,14 @@
-// The metadata by which a manager that passes a call on tells whose call it is. The names and their
-// meaning are SwarmKit's.
+// The metadata with which a forwarding manager identifies the original client. Names and semantics are SwarmKit's.
 import type { OutgoingHttpHeaders } from "node:http2";
 import { Metadata } from "@grpc/grpc-js";
 import type { Caller, ForwardedMetadata, Peer } from "../../../core/ca/authorize.ts";
 
-/** Carries the address of whom a manager passed the call on for. */
+/** Holds the address of the client on whose behalf the call was forwarded. */
 const redirectKey = "redirect";
-/** What stands for the control socket there. */
+/** The redirect value for a client on the control socket. */
 const localRedirect = "@";
 
-/** What only a manager may say of a call: whoever else says it is not believed, and not quoted. */
+/** Keys that only a manager may set. They are neither trusted nor forwarded when they come from other clients. */
 const ownKeys: ReadonlySet<string> = new Set([
   redirectKey,
   "forwarded_cert",
@@ -19,7 +18,7 @@ const ownKeys: ReadonlySet<string> = new Set([
   "remote_addr",
 ]);
 
-/** Headers that belong to the connection or to HTTP, and not to the call. */
+/** Headers that belong to the connection or to HTTP rather than to the call. */
 const transportKeys: ReadonlySet<string> = new Set([
   "accept-encoding",
   "connection",
@@ -36,7 +35,7 @@ const transportKeys: ReadonlySet<string> = new Set([
   "user-agent",
 ]);
 
-/** A call that nobody has passed on. */
+/** The metadata of a call that was not forwarded. */
 export const notForwarded: ForwardedMetadata = {
   isForwarded: false,
   nodeId: "",
@@ -45,7 +44,7 @@ export const notForwarded: ForwardedMetadata = {
   address: "",
 };
 
-/** What the metadata of a call say of its origin; whether to believe it depends on who sent them. */
+/** Reads the original client from a call's metadata. Whether to trust it depends on the sender. */
 export function readForwarded(metadata: Pick<Metadata, "get">): ForwardedMetadata {
   const texts = (key: string): readonly string[] => metadata.get(key).map(String);
   const flag = texts("forwarded_cert");
@@ -60,12 +59,12 @@ export function readForwarded(metadata: Pick<Metadata, "get">): ForwardedMetadat
   };
 }
 
-/** The callers for which a call has been passed on already; empty when it comes from the caller itself. */
+/** Returns the clients on whose behalf the call was already forwarded; empty for a direct call. */
 export function readRedirects(metadata: Pick<Metadata, "get">): readonly string[] {
   return metadata.get(redirectKey).map(String);
 }
 
-/** The metadata of a call that is passed on to the leader: the caller's own, and who the caller is. */
+/** Builds the metadata for forwarding a call to the leader: the client's own metadata plus its identity. */
 export function toForwarded(
   metadata: Pick<Metadata, "toHttp2Headers">,
   peer: Peer,
@@ -75,18 +74,18 @@ export function toForwarded(
   for (const [key, value] of Object.entries(metadata.toHttp2Headers())) {
     if (ownKeys.has(key) || transportKeys.has(key)) continue;
     if (key.startsWith("grpc-") || key.startsWith(":")) continue;
-    // The library cut it at commas, dates too; and some names may stand only once.
+    // The library splits values at commas, even dates, and some headers may appear only once.
     headers[key] = Array.isArray(value) ? value.join(", ") : value;
   }
   return { ...headers, ...nameCaller(peer, caller) };
 }
 
 /**
- * The metadata that tell the leader who calls.
+ * Builds the metadata that identifies the client to the leader.
  *
- * The leader sees our certificate, a manager's. For the control socket that is right, since whoever
- * may open it commands this manager. Every other caller must be named. One whose certificate does not
- * count (`caller` then has no node id) is named by blanks: else it would inherit what we may do.
+ * The leader sees this manager's certificate. That is correct for the control socket, because access to it grants
+ * control of this manager. Every other client must be identified. A client without a valid certificate (`caller` has no
+ * node ID) is sent with empty fields, because it would otherwise inherit this manager's privileges.
  */
 export function nameCaller(peer: Peer, caller: Caller): OutgoingHttpHeaders {
   if (peer.kind === "local") return { [redirectKey]: localRedirect };
@@ -102,7 +101,7 @@ export function nameCaller(peer: Peer, caller: Caller): OutgoingHttpHeaders {
   };
 }
 
-/** Trailers with one entry. */
+/** Creates trailers with a single entry. */
 export function aTrailer(key: string, value: string): Metadata {
   const metadata = new Metadata();
   metadata.set(key, value);

@@ -1,5 +1,5 @@
-// Calls for the leader whose callers do not speak gRPC: messages in, messages out. This manager answers them if it
-// leads; else they are passed on as every other call is.
+// Sends calls to the leader on behalf of clients that do not use gRPC. This manager handles them if it is the leader,
+// and otherwise forwards them like any other call.
 import { PassThrough } from "node:stream";
 import { getCodec, type Method } from "@swarmkit/proto";
 import {
@@ -18,30 +18,30 @@ import { callLeader } from "./leader-proxy.ts";
 import type { LeaderRoute } from "./leader-route.ts";
 import { type CallerOutput, createRelay } from "./relay.ts";
 
-/** Who calls, as found out by the protocol that the caller speaks. */
+/** The client, as identified by the protocol that it uses. */
 export interface Origin {
   readonly peer: Peer;
-  /** Aborted when the caller went away. */
+  /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
-  /** Wall-clock time at which the caller gives up; Infinity when it never does. */
+  /** The client's wall-clock deadline, or Infinity for none. */
   readonly deadlineMs: number;
 }
 
 export interface LeaderCall {
   readonly method: Method;
-  /** A whole message, as the codec makes it. */
+  /** A complete message, as created by the codec. */
   readonly request: object;
   readonly origin: Origin;
 }
 
-/** A call whose caller goes on sending while it is answered. */
+/** A bidirectional streaming call. */
 export interface Conversation<Request> {
   readonly method: Method;
   readonly requests: AsyncIterable<Request>;
   readonly origin: Origin;
 }
 
-/** One of both. */
+/** Either kind of call. */
 type AnyCall = Pick<LeaderCall, "method" | "origin"> &
   Partial<Pick<LeaderCall, "request"> & Pick<Conversation<object>, "requests">>;
 
@@ -54,7 +54,7 @@ export class LeaderClient {
     this.#context = context;
   }
 
-  /** Has a call answered with one message; `serve` does it on this manager. */
+  /** Makes a unary call. `serve` handles it if this manager is the leader. */
   async call<Answer>(
     call: LeaderCall,
     serve: () => Promise<Outcome<Answer>>,
@@ -64,11 +64,12 @@ export class LeaderClient {
     const refusal = await this.#ask(call, sink, async (send) => send(unwrap(await serve())));
     if (refusal !== undefined) return refusal;
     const [answer] = answers;
-    if (answer === undefined) return refuse("internal", "the leader answered without a message");
+    if (answer === undefined)
+      return refuse("internal", "the leader's response contains no message");
     return succeed(answer);
   }
 
-  /** Has a call answered with a stream, which ends with a `RefusalError` if the call is refused. */
+  /** Makes a server-streaming call. The stream throws a `RefusalError` if the call is rejected. */
   stream<Answer>(
     call: LeaderCall,
     serve: (signal: AbortSignal) => AsyncIterable<Answer>,
@@ -76,7 +77,7 @@ export class LeaderClient {
     return this.#read(call, (_, signal) => serve(signal));
   }
 
-  /** As `stream`, for a caller that sends a stream, too: it is read as fast as the leader takes it. */
+  /** Like `stream`, but the client also sends a stream, which is read only as fast as the leader consumes it. */
   converse<Request extends object, Answer>(
     call: Conversation<Request>,
     serve: (requests: AsyncIterable<Request>, signal: AbortSignal) => AsyncIterable<Answer>,
@@ -98,7 +99,7 @@ export class LeaderClient {
     const ended = this.#ask<Answer>({ ...call, origin }, answers, (send, requests) =>
       sendAll(serve(requests, signal), pace, send),
     ).finally(() => answers.end());
-    // A defect is thrown below, once the answers before it have been read.
+    // An unexpected error is thrown below, after the preceding responses have been read.
     ended.catch(() => undefined);
     try {
       for await (const answer of answers) yield answer;
@@ -110,7 +111,7 @@ export class LeaderClient {
     }
   }
 
-  /** Resolves when all answers are in the sink; with the refusal, if there was one. */
+  /** Resolves when all responses have been written to the sink, with the refusal if there was one. */
   async #ask<Answer>(
     { method, request, requests, origin }: AnyCall,
     sink: CallerOutput<Answer>,
@@ -118,14 +119,14 @@ export class LeaderClient {
   ): Promise<Refusal | undefined> {
     const { peer, signal, deadlineMs } = origin;
     const progress = { hasTaken: false, hasSent: false };
-    // As everywhere, the leader alone knows for certain who was promoted or demoted.
+    // Only the leader reliably knows about promotions and demotions.
     const { isDemoted: _, ...byCertificate } = this.#context;
     const send = (answer: Answer): boolean => {
       progress.hasSent = true;
       return sink.write(answer);
     };
     const output = {
-      // The memory of what arrives is shared, and decoded values may keep parts of it.
+      // Copy the shared receive buffer, because decoded values may keep references into it.
       write: (bytes: Uint8Array) => send(decode<Answer>(method, Buffer.from(bytes))),
       once: sink.once.bind(sink),
     };
@@ -157,7 +158,7 @@ export class LeaderClient {
   }
 }
 
-/** The identity with which the caller may make the call; throws a `RefusalError` when it may not. */
+/** Authorizes the client and returns its identity. Throws a `RefusalError` if the call is not allowed. */
 export function identify(method: Method, peer: Peer, context: AuthorizationContext): Caller {
   return unwrap(authorize(method.authorization, peer, notForwarded, context));
 }
@@ -173,7 +174,7 @@ async function* encodeAll(
   for await (const request of requests) yield encode(method, request);
 }
 
-/** A stream of requests is not there a second time. */
+/** Records that the request stream has been consumed, because it cannot be replayed. */
 async function* noteTaken<Request>(
   requests: AsyncIterable<Request> | Iterable<Request>,
   progress: { hasTaken: boolean },
@@ -182,12 +183,12 @@ async function* noteTaken<Request>(
   yield* requests;
 }
 
-/** The caller knows the method, and so the type of its answers. */
+/** The caller knows the method and therefore the response type. */
 function decode<Answer>(method: Method, bytes: Uint8Array): Answer {
   return getCodec(method.response).decode(bytes) as Answer;
 }
 
-/** Defects are no refusals, and are thrown on. */
+/** Rethrows unexpected errors. */
 function toRefusal(error: unknown): Refusal {
   if (error instanceof RefusalError) return refuse(error.code, error.message);
   if (!(error instanceof StatusError)) throw error;

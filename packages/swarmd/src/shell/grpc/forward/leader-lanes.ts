@@ -1,16 +1,17 @@
-// The connections on which calls are passed on to one other manager.
+// The connections used to forward calls to one other manager, separated by type of traffic.
 //
-// After a change of leaders thousands of agents open streams. They fill connection after connection, and each new one waits for
-// its handshake behind those of all other agents. Users and heartbeats must wait neither for that nor behind what the streams carry.
+// After a leader change, thousands of agents open streams. They fill one connection after another, and each new
+// connection waits for its handshake behind those of all other agents. User requests and heartbeats must not be delayed
+// by these handshakes or by the streams' traffic.
 import type { Method } from "@swarmkit/proto";
 import { ConnectionPool, type Trust } from "../client/connection.ts";
 
 type Lane = "users" | "nodeCalls" | "nodeStreams";
 
-/** Lists and backups of a large swarm have tens of megabytes, and a round trip carries no more of them than this. */
+/** Flow control window for user requests. Lists and backups of a large swarm are tens of megabytes. */
 const userWindowBytes = 512 * 1024;
 
-/** The part of a pool that calls need. */
+/** The subset of a pool that calls use. */
 export type LeaderPool = Pick<ConnectionPool, "find" | "open">;
 
 export class LeaderLanes {
@@ -24,7 +25,7 @@ export class LeaderLanes {
     };
   }
 
-  /** Whether the connections of a lane are over. */
+  /** Whether any lane has lost all its connections. */
   get isLost(): boolean {
     return Object.values(this.#pools).some(({ isLost }) => isLost);
   }
@@ -33,12 +34,12 @@ export class LeaderLanes {
     return this.#pools[laneOf(method)];
   }
 
-  /** Gives each lane a connection before a call needs it, and finds out about those that have ended unnoticed. */
+  /** Connects each lane in advance and detects connections that were lost silently. */
   prepare(): void {
     for (const pool of Object.values(this.#pools)) pool.prepare();
   }
 
-  /** Nothing can be called any more; calls under way go on. */
+  /** Stops accepting new calls. Calls in progress continue. */
   retire(): void {
     for (const pool of Object.values(this.#pools)) pool.retire();
   }

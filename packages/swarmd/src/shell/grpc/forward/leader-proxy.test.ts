@@ -175,7 +175,7 @@ describe("slow and many", () => {
     // A thousand messages wait at the leader, and only a few on the way.
     expect(await refused.promise).toBeLessThan(1200);
     call.resume();
-    expect((await ended.promise).details).toMatch(/^the reader is too slow/);
+    expect((await ended.promise).details).toMatch(/^the client is reading too slowly/);
   });
 
   test("a slow leader is felt by the sender", async () => {

@@ -1,11 +1,9 @@
-// Calls for the leader, whichever manager they reach: here when it is this one, else on its
-// connections. Messages pass as bytes; who the caller is goes with them, and the leader judges.
-// Nothing here knows by which protocol a call has come.
+// Routes calls to the leader, which is either this manager or a remote one. Messages are forwarded as bytes along with
+// the client's identity, and the leader authorizes them. This module is independent of the client's protocol.
 //
-// A call is made again, through the leader of then, only while it certainly was not executed: nothing
-// was sent, or it was sent and refused unread, or refused by a manager that does not lead. Once an
-// answer may have been lost the caller is told so, since a second try could do twice what was meant
-// once.
+// A call is retried on the current leader only if it was definitely not executed: nothing was sent, it was refused
+// unread, or it was rejected by a manager that is not the leader. If the response may have been lost, the client gets
+// an error, because a retry could apply the change twice.
 import type { OutgoingHttpHeaders } from "node:http2";
 import { status } from "@grpc/grpc-js";
 import type { Method } from "@swarmkit/proto";
@@ -16,56 +14,56 @@ import { RpcError, StatusError } from "../rpc-error.ts";
 import type { LeaderPool } from "./leader-lanes.ts";
 import type { Leader, LeaderRoute } from "./leader-route.ts";
 
-/** A call that is looking for the leader, which answers with an `Answer`. */
+/** A call being routed to the leader, which responds with an `Answer`. */
 export interface RoutedCall<Answer> {
   readonly method: Method;
   readonly isStreaming: boolean;
-  /** Wall-clock time at which the caller gives up; Infinity when it never does. */
+  /** The client's wall-clock deadline, or Infinity for none. */
   readonly deadlineMs: number;
-  /** Aborted when the caller went away. */
+  /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
-  /** True when another manager has passed it on already. */
+  /** True if another manager has already forwarded the call. */
   readonly isRedirected: boolean;
-  /** False once the call's messages have been taken, or some were answered. */
+  /** False once the request stream has been consumed or a response has been sent. */
   canRepeat(): boolean;
-  /** Runs it on this manager; a `RefusalError` "not-leader" says that nothing was done. */
+  /** Handles the call on this manager. A "not-leader" `RefusalError` means that nothing was done. */
   serve(): Promise<Answer>;
-  /** Metadata to pass it on with; throws when it must not be. */
+  /** Returns the metadata for forwarding. Throws if the call must not be forwarded. */
   toMetadata(): OutgoingHttpHeaders;
-  /** What passes its messages on, in both directions. */
+  /** Creates the relay that forwards messages in both directions. */
   relay(): Relay<Answer>;
 }
 
-/** Carries the messages of one call between its caller and the leader. */
+/** Relays the messages of one call between the client and the leader. */
 export interface Relay<Answer> {
-  /** Sends what the caller sends. Rejects when the caller went away. */
+  /** Forwards the client's messages. Rejects if the client disconnects. */
   feed(call: RawCall): Promise<void>;
   onMessage(message: Buffer): void;
   onDrain(): void;
-  /** The answer of a call that is answered once; throws when the leader gave none. */
+  /** Returns the single response of the call. Throws if the leader sent none. */
   takeAnswer(): Answer;
 }
 
-/** Without a leader for this time, calls are refused at once, in milliseconds. */
+/** After this long without a leader, calls are rejected immediately. In milliseconds. */
 const leaderlessMsMax = 10_000;
-/** A call looks for a leader that takes it for this time at most, in milliseconds. */
+/** Maximum time that a call spends looking for a leader to accept it, in milliseconds. */
 const searchMsMax = 30_000;
 /**
- * A call from another manager waits here for this time at most, in milliseconds: less than that manager
- * leaves to a leader that it thinks is none any more.
+ * Maximum time that a forwarded call waits here, in milliseconds. It is shorter than the drain time that the forwarding
+ * manager allows a former leader.
  */
 const redirectedSearchMsMax = 500;
-/** A leader that does not take calls is asked again after this time, in milliseconds. */
+/** Delay before retrying a leader that did not accept the call, in milliseconds. */
 const repeatDelayMs = 100;
 
-/** SwarmKit's words, which users look for. */
+/** SwarmKit's message, which users search for and clients match. */
 const noLeader =
   "The swarm does not have a leader. It's possible that too few managers are online. " +
   "Make sure more than half of the managers are online.";
 
-const lostAnswer = `${leaderLost}; if the call was to change something, look whether it has`;
+const lostAnswer = `${leaderLost}; if the request made a change, check whether it was applied`;
 
-/** Makes a call where the leader is, and answers what it answered. */
+/** Executes a call on the leader and returns its response. */
 export async function callLeader<Answer>(
   route: LeaderRoute,
   call: RoutedCall<Answer>,
@@ -83,7 +81,7 @@ export async function callLeader<Answer>(
   }
 }
 
-/** Waits for a leader, but not for ever. */
+/** Waits for a leader, up to a deadline. */
 async function findLeader(
   route: LeaderRoute,
   call: Pick<RoutedCall<unknown>, "signal">,
@@ -91,13 +89,13 @@ async function findLeader(
   refusal: Error | undefined,
 ): Promise<Leader> {
   for (;;) {
-    if (call.signal.aborted) throw new RpcError("aborted", "the caller went away");
+    if (call.signal.aborted) throw new RpcError("aborted", "the client disconnected");
     const { leader } = route;
     if (leader !== undefined) return leader;
     const leaderlessUntilMs = (route.leaderlessSinceMs ?? route.now()) + leaderlessMsMax;
     const waitMs = Math.min(leaderlessUntilMs, endMs) - route.now();
     if (waitMs <= 0) {
-      // After so long it is of no interest how the last leader could not be reached.
+      // After this long, the error from the previous leader is no longer relevant.
       const isLost = refusal === undefined || leaderlessUntilMs <= endMs;
       if (!isLost) throw refusal;
       const text = describeNoLeader(route.unreachedAddresses ?? []);
@@ -109,13 +107,14 @@ async function findLeader(
 
 function describeNoLeader(unreached: readonly string[]): string {
   if (unreached.length === 0) return noLeader;
-  const remedy = "if they have moved, start each manager with --join-addr and where the others are";
-  return `${noLeader} This one cannot reach ${unreached.join(", ")}: ${remedy}.`;
+  const remedy =
+    "if their addresses have changed, start each manager with --join-addr set to the addresses of the others";
+  return `${noLeader} This manager cannot reach ${unreached.join(", ")}: ${remedy}.`;
 }
 
 type Attempt<Answer> =
   | { readonly isDone: true; readonly answer: Answer }
-  /** It certainly was not executed. */
+  /** The call was definitely not executed. */
   | { readonly isDone: false; readonly refusal: Error };
 
 async function tryLeader<Answer>(

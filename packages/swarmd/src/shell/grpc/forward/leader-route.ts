@@ -1,55 +1,55 @@
-// Where the leader is, and the connections to it.
+// Tracks the current leader and the connections to it.
 import type { Load } from "../../../core/lib/load.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Trust } from "../client/connection.ts";
 import { RpcError } from "../rpc-error.ts";
 import { LeaderLanes } from "./leader-lanes.ts";
 
-/** Who leads, as a manager that has calls for the leader sees it. */
+/** The leader, as seen by a manager that routes calls to it. */
 export type Leader =
   | { readonly kind: "self" }
   | { readonly kind: "remote"; readonly lanes: Pick<LeaderLanes, "poolFor"> };
 
-/** What the services of a manager ask to find the leader. */
+/** The interface through which a manager's services find the leader. */
 export interface LeaderRoute {
-  /** The leader, the same object as long as it is the same; undefined while none is known. */
+  /** The leader, or undefined if none is known. The object stays the same until the leader changes. */
   readonly leader: Leader | undefined;
-  /** Since when none is known, on the clock's time; undefined while one is. */
+  /** The clock time since which no leader has been known; undefined while there is one. */
   readonly leaderlessSinceMs: number | undefined;
   /** Addresses of managers that this one cannot reach. */
   readonly unreachedAddresses?: readonly string[];
   /**
-   * Resolves at the next change, after `timeoutMs`, or when the signal is aborted; rejects with an
-   * `RpcError` when too many wait already.
+   * Resolves on the next leader change, after `timeoutMs`, or when the signal is aborted. Rejects with an `RpcError` if
+   * too many calls are already waiting.
    */
   changed(timeoutMs: number, signal: AbortSignal): Promise<void>;
   now(): number;
 }
 
-/** A member that leads. */
+/** A remote member that is the leader. */
 export interface RemoteLeader {
   readonly nodeId: string;
-  /** Its `host:port`. */
+  /** The member's `host:port`. */
   readonly addr: string;
 }
 
 /**
- * Calls under way on a leader that leads no more have this time to be answered, in milliseconds: one that
- * is alive says that it lost the lead, and of one that is dead nothing will come.
+ * Time allowed for calls in progress on a former leader to finish, in milliseconds. A live manager quickly reports that
+ * it lost leadership, and a dead one never responds.
  */
 const drainMs = 1000;
-/** Calls that may wait for a change at once; after a failover all agents call. */
+/** Maximum number of calls waiting for a leader. After a failover, all agents call at once. */
 const waitingMax = 10_000;
 
-/** The route of a manager, fed with what Raft knows. */
+/** A manager's route to the leader, updated from Raft. */
 export class LeaderConnections implements LeaderRoute {
   readonly #clock: Clock;
   readonly #trust: () => Trust;
   readonly #findUnreached: () => readonly string[];
   readonly #waiting = new Set<() => void>();
-  /** Lanes that take no new calls, of leaders that still lead or led a moment ago. */
+  /** Lanes to current or recent leaders that no longer accept new calls. */
   readonly #retired = new Set<LeaderLanes>();
-  /** Ready connections to managers that may lead next, by `keyOf`. */
+  /** Standby connections to managers that may become the leader, keyed by `keyOf`. */
   readonly #spares = new Map<string, LeaderLanes>();
   #others: readonly RemoteLeader[] = [];
   #remote: { readonly member: RemoteLeader; readonly lanes: LeaderLanes } | undefined;
@@ -57,7 +57,7 @@ export class LeaderConnections implements LeaderRoute {
   #leaderlessSinceMs: number | undefined;
   #isClosed = false;
 
-  /** `trust` gives the certificate to show, as it is when a connection to a new leader is made. */
+  /** `trust` supplies the current certificate whenever a connection to a new leader is opened. */
   constructor(options: {
     readonly clock: Clock;
     readonly trust: () => Trust;
@@ -81,7 +81,7 @@ export class LeaderConnections implements LeaderRoute {
     return this.#findUnreached();
   }
 
-  /** Calls that wait for a change. */
+  /** The number of calls waiting for a leader. */
   get load(): Load {
     return { name: "calls-without-leader", used: this.#waiting.size, max: waitingMax };
   }
@@ -91,9 +91,9 @@ export class LeaderConnections implements LeaderRoute {
   }
 
   /**
-   * Tells who leads: "self" once this manager can answer as the leader, and not before; until then
-   * calls wait. Without a leader the connections to the last one stay: it may turn out that it
-   * has led all the time, and its streams need not be opened anew.
+   * Sets the leader. Pass "self" only once this manager can serve as the leader; calls wait until then. While there is
+   * no leader, the connections to the previous one stay open, so that its streams survive if it turns out to still be
+   * the leader.
    */
   setLeader(leader: RemoteLeader | "self" | undefined): void {
     if (this.#isClosed) return;
@@ -114,8 +114,8 @@ export class LeaderConnections implements LeaderRoute {
   }
 
   /**
-   * Has connections to the other managers ready: whoever leads next has the agents of a whole swarm at its door, and
-   * would take a new connection after theirs.
+   * Opens standby connections to the other managers. A new leader is flooded with connections from agents, and a new
+   * connection from this manager would queue behind them.
    */
   prepare(others: readonly RemoteLeader[]): void {
     if (this.#isClosed) return;
@@ -131,12 +131,12 @@ export class LeaderConnections implements LeaderRoute {
       if (this.#spares.has(key)) continue;
       const lanes = new LeaderLanes(addr, this.#trust());
       this.#spares.set(key, lanes);
-      // One that cannot be reached is tried again with the next change.
+      // An unreachable manager is retried on the next change.
       lanes.prepare();
     }
   }
 
-  /** New connections show the certificate as it is from now on; streams go on where they are. */
+  /** Makes new connections use the current certificate. Existing streams stay on their connections. */
   identityChanged(): void {
     this.#closeSpares();
     const remote = this.#remote;
@@ -151,7 +151,7 @@ export class LeaderConnections implements LeaderRoute {
   changed(timeoutMs: number, signal: AbortSignal): Promise<void> {
     if (signal.aborted) return Promise.resolve();
     if (this.#waiting.size >= waitingMax) {
-      const message = "too many calls wait for a leader; try again in a moment";
+      const message = "too many requests are waiting for a leader; try again shortly";
       return Promise.reject(new RpcError("resource-exhausted", message));
     }
     return new Promise((resolve) => {
@@ -167,7 +167,7 @@ export class LeaderConnections implements LeaderRoute {
     });
   }
 
-  /** Ends all connections. */
+  /** Closes all connections. */
   close(): void {
     this.#isClosed = true;
     this.#closeSpares();
@@ -206,7 +206,7 @@ export class LeaderConnections implements LeaderRoute {
     this.#change({ kind: "remote", lanes });
   }
 
-  /** The leader so far is one no more. */
+  /** Retires the connections to the previous leader. */
   #leave(): void {
     if (this.#remote !== undefined) this.#retire(this.#remote.lanes);
     this.#remote = undefined;

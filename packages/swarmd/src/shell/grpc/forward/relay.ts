@@ -1,24 +1,24 @@
-// Carries the messages of a call that is passed on, as bytes. Whichever side is slow slows the other
-// down: nothing is kept here but what the two streams' own buffers hold.
+// Relays the messages of a forwarded call as bytes, with backpressure in both directions. Nothing is buffered beyond
+// the two streams' own buffers.
 import { status } from "@grpc/grpc-js";
 import type { RawCall } from "../client/raw-call.ts";
 import { StatusError } from "../rpc-error.ts";
 import type { Relay } from "./leader-proxy.ts";
 
-/** The caller's end of a stream of answers. As Node's streams do, it says when it has had enough for now. */
+/** The client's end of a response stream. It signals backpressure like a Node.js stream. */
 export interface CallerOutput<Answer = Uint8Array> {
   write(answer: Answer): boolean;
   once(event: "drain", listener: () => void): unknown;
 }
 
 export interface RelayOptions {
-  /** The one request, of calls that have one. */
+  /** The request, if the call has a single one. */
   readonly request: Uint8Array | undefined;
-  /** Begins to read the requests, of calls that have many: each request's bytes. */
+  /** Starts reading the encoded requests, if the call streams them. */
   readonly requests: (() => AsyncIterable<Uint8Array>) | undefined;
-  /** Where answers go, of calls that may have many. */
+  /** The destination of the responses, if the call streams them. */
   readonly output: CallerOutput | undefined;
-  /** Told when the requests have been asked for, and when an answer has gone out. */
+  /** Records whether the requests have been consumed and whether a response has been sent. */
   readonly progress: { hasTaken: boolean; hasSent: boolean };
 }
 
@@ -28,7 +28,7 @@ export function createRelay(options: RelayOptions): Relay<Uint8Array | undefined
   let answer: Uint8Array | undefined;
   let wake: (() => void) | undefined;
   let isPaused = false;
-  /** A caller's stream outlives many attempts: nothing may stay with it that is not waited for. */
+  /** The client's stream outlives many attempts, so only add a listener that is actually needed. */
   const pauseUntilDrained = (): void => {
     if (isPaused) return;
     isPaused = true;
@@ -63,7 +63,7 @@ export function createRelay(options: RelayOptions): Relay<Uint8Array | undefined
     },
     takeAnswer: () => {
       if (output === undefined && answer === undefined) {
-        throw new StatusError(status.INTERNAL, "the leader answered without a message");
+        throw new StatusError(status.INTERNAL, "the leader's response contains no message");
       }
       return answer;
     },

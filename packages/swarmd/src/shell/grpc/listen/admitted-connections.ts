@@ -1,4 +1,4 @@
-// The connections of other nodes that were let in: who is at the other end, and how many each may have.
+// Tracks accepted connections from other nodes: the identity of each peer, and per-peer connection limits.
 import type { TLSSocket } from "node:tls";
 import { networkOf } from "@swarmkit/spec";
 import type { Peer } from "../../../core/ca/authorize.ts";
@@ -6,34 +6,34 @@ import type { Load } from "../../../core/lib/load.ts";
 import { ConnectionShares } from "./connection-shares.ts";
 
 /**
- * Connections without a certificate at once. Nodes that join hold one for seconds, and strangers must not take
- * the members' places. When one more comes, the network that has most of them loses its oldest.
+ * Maximum number of connections without a certificate. Joining nodes need one for a few seconds, and unauthenticated
+ * peers must not crowd out members. At the limit, the oldest connection from the network with the most is evicted.
  */
 const strangersMax = 1000;
-/** After this time a connection without a certificate is ended, in milliseconds. */
+/** Maximum lifetime of a connection without a certificate, in milliseconds. */
 const strangerLifetimeMs = 300_000;
 /**
- * Connections of one worker at once; its agent holds some. The oldest is ended for a new one: it may be dead, and a
- * thief who has the worker's key must not lock the worker out.
+ * Maximum number of connections per worker; an agent uses a few. At the limit the oldest is evicted, because it may be
+ * dead, and an attacker with the worker's key must not be able to lock the worker out.
  */
 const workerConnectionsMax = 16;
 
-/** A connection that was let in. */
+/** An accepted connection. */
 export interface Admitted {
   readonly socket: TLSSocket;
   readonly peer: Peer;
-  /** When the certificate that it has shown expires; Infinity without one. */
+  /** Expiry time of the peer's certificate, or Infinity if it has none. */
   readonly expiresMs: number;
 }
 
 export class AdmittedConnections {
   readonly #byAddress = new Map<string, Admitted>();
-  /** By node id. */
+  /** Keyed by node ID. */
   readonly #workers = new ConnectionShares();
-  /** Without a certificate, by the network that they come from. */
+  /** Connections without a certificate, keyed by source network. */
   readonly #strangers = new ConnectionShares();
 
-  /** All that there are now. */
+  /** All current connections. */
   get all(): readonly Admitted[] {
     return [...this.#byAddress.values()];
   }
@@ -46,14 +46,16 @@ export class AdmittedConnections {
     return { name: "connections-of-strangers", used: this.#strangers.count, max: strangersMax };
   }
 
-  /** Who calls from this address; undefined once that connection is gone. */
+  /** Returns the peer at this address, or undefined if its connection has closed. */
   peerOf(address: string): Peer | undefined {
     return this.#byAddress.get(address)?.peer;
   }
 
-  /** Lets a connection in until it closes; answers why it must not be used, if so. */
+  /** Tracks a connection until it closes. Returns a reason if the connection must be rejected. */
   admit(socket: TLSSocket, peer: Peer): string | undefined {
-    const refusal = socket.destroyed ? "it has ended" : this.#findRefusal(socket, peer);
+    const refusal = socket.destroyed
+      ? "the connection is already closed"
+      : this.#findRefusal(socket, peer);
     if (refusal !== undefined) return refusal;
     const address = addressOf(socket);
     const expiresMs = peer.kind === "node" ? expiryOf(socket) : Infinity;
@@ -64,20 +66,20 @@ export class AdmittedConnections {
   }
 
   /**
-   * Calls are told apart by the address that they come from. A caller may use one port towards two of
-   * our addresses; the second of them would then be taken for the first, or the first for the second.
+   * Calls are attributed to peers by source address and port. A client can connect from one port to two local
+   * addresses, and the two connections would then be confused.
    */
   #findRefusal(socket: TLSSocket, peer: Peer): string | undefined {
     if (this.#byAddress.has(addressOf(socket))) {
-      return "another connection comes from the same address and port";
+      return "another connection has the same source address and port";
     }
     if (peer.kind === "node" || this.#strangers.count < strangersMax) return undefined;
     const network = networkOf(socket.remoteAddress ?? "");
     if (this.#strangers.makeRoomFor(network)) return undefined;
-    return `there are ${strangersMax} connections without a certificate`;
+    return `the limit of ${strangersMax} unauthenticated connections has been reached`;
   }
 
-  /** Managers pass on the calls of many, and need more than a worker. */
+  /** Managers are exempt from the limit, because they forward the calls of many nodes. */
   #share(socket: TLSSocket, peer: Peer): void {
     if (peer.kind === "node") {
       const { nodeId, roles } = peer.certificate;
@@ -98,6 +100,6 @@ function addressOf(socket: TLSSocket): string {
 }
 
 function expiryOf(socket: TLSSocket): number {
-  // Reads this one field; the other way to ask makes an object of all that the certificate says.
+  // Reads just this field; `getPeerCertificate` would convert the entire certificate to an object.
   return socket.getPeerX509Certificate()?.validToDate.getTime() ?? 0;
 }

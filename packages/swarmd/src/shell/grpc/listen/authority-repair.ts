@@ -1,17 +1,17 @@
-// Go's gRPC clients put the socket's path into `:authority`. Node's HTTP/2 refuses the slashes in it
-// before any code of ours runs, and has no option to relax that. So the bytes of such a client pass
-// through here: frames are followed, and each `:authority` is made acceptable.
+// Go's gRPC clients put the socket path in `:authority`. Node.js HTTP/2 rejects the slashes before any application code
+// runs, and has no option to allow them. This module parses the frames from such clients and sanitizes each
+// `:authority`.
 import { Duplex, Transform, type TransformCallback } from "node:stream";
 import { rewriteAuthority } from "./rewrite-authority.ts";
 
-/** "PRI * HTTP/2.0" and so on: every HTTP/2 client begins with these bytes (RFC 9113 §3.4). */
+/** Length of the connection preface ("PRI * HTTP/2.0...") that every HTTP/2 client sends first (RFC 9113 §3.4). */
 const prefaceBytes = 24;
 const frameHeaderBytes = 9;
-/** Frames above this size are refused by every HTTP/2 server that has not asked for more. */
+/** The default maximum frame size of an HTTP/2 server. */
 const frameBytesMax = 16_384;
-/** Compressed headers of one request; Node's own limit is far below. */
+/** Maximum size of one request's compressed headers. The limit in Node.js is much lower. */
 const headerBlockBytesMax = 65_536;
-/** Frames that they may come in: empty ones would add up for ever. */
+/** Maximum number of frames per header block. Without it, empty frames could accumulate indefinitely. */
 const headerFramesMax = 64;
 
 const frameTypes = { headers: 1, continuation: 9 } as const;
@@ -24,15 +24,15 @@ interface Frame {
   readonly payload: Buffer;
 }
 
-/** The same connection, with what the other end sends made fit for Node's HTTP/2 server. */
+/** Wraps a connection so that the incoming data is acceptable to the Node.js HTTP/2 server. */
 export function repairAuthority(connection: Duplex): Duplex {
   return new RepairedConnection(connection);
 }
 
 /**
- * Closes as a whole, whichever end goes first: Node's HTTP/2 over a stream that is no socket of the
- * kernel's fails an assertion when it writes after one direction has ended, and never learns that a
- * pending write came to nothing. Without errors of its own: those are the connection's.
+ * Closes both directions as soon as either ends. On a stream that is not a kernel socket, Node.js HTTP/2 fails an
+ * assertion if it writes after one direction has ended, and it is never told that a pending write failed. Errors are
+ * emitted on the underlying connection, not on this wrapper.
  */
 class RepairedConnection extends Duplex {
   readonly #connection: Duplex;
@@ -69,11 +69,11 @@ class RepairedConnection extends Duplex {
   }
 }
 
-/** Follows the frames of one client. */
+/** Parses and rewrites the frames from one client. */
 export class AuthorityRepair extends Transform {
   #buffered: Buffer = Buffer.alloc(0);
   #isPrefacePending = true;
-  /** A request's headers that continue in further frames. */
+  /** A header block that continues in further frames. */
   #open: { readonly frame: Frame; readonly blocks: Buffer[] } | undefined;
 
   override _transform(chunk: Buffer, _encoding: BufferEncoding, done: TransformCallback): void {
@@ -117,16 +117,15 @@ export class AuthorityRepair extends Transform {
       return;
     }
     if (this.#open.blocks.length > headerFramesMax)
-      throw new Error("the headers of a request come in too many frames");
+      throw new Error("the request headers span too many frames");
     const block = Buffer.concat(this.#open.blocks);
-    if (block.length > headerBlockBytesMax)
-      throw new Error("the headers of a request are too large");
+    if (block.length > headerBlockBytesMax) throw new Error("the request headers are too large");
     if ((frame.flags & flags.endHeaders) === 0) return;
     this.#emitHeaders(this.#open.frame, rewriteAuthority(block, makeAcceptable));
     this.#open = undefined;
   }
 
-  /** Writes a header block in as many frames as it takes; padding and priority are left out. */
+  /** Writes a header block in as many frames as necessary, without padding or priority. */
   #emitHeaders(first: Frame, block: Uint8Array): void {
     for (let begin = 0; begin === 0 || begin < block.length; begin += frameBytesMax) {
       const payload = block.subarray(begin, begin + frameBytesMax);
@@ -154,11 +153,11 @@ function headerBlock({ flags: frameFlags, payload }: Frame): Buffer {
   const isPadded = (frameFlags & flags.padded) !== 0;
   const begin = (isPadded ? 1 : 0) + ((frameFlags & flags.priority) !== 0 ? 5 : 0);
   const end = payload.length - (isPadded ? (payload[0] ?? 0) : 0);
-  if (begin > end) throw new Error("an HTTP/2 HEADERS frame is all padding");
+  if (begin > end) throw new Error("an HTTP/2 HEADERS frame has more padding than payload");
   return payload.subarray(begin, end);
 }
 
-/** Every byte that an authority may not hold becomes a dash; the length stays. */
+/** Replaces each byte that is invalid in an authority with a dash, preserving the length. */
 function makeAcceptable(authority: Uint8Array): Uint8Array {
   const text = Buffer.from(authority).toString("latin1");
   return Buffer.from(text.replace(/[^A-Za-z0-9.:_[\]-]/g, "-"), "latin1");

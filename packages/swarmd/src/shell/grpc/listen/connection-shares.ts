@@ -1,17 +1,17 @@
-// Whose connections there are, so that nobody takes the places of all others.
+// Tracks connections by owner, so that no owner can crowd out the others.
 import type { Socket } from "node:net";
 
 export class ConnectionShares {
-  /** The oldest first. */
+  /** Each owner's connections, oldest first. */
   readonly #shares = new Map<string, Set<Socket>>();
   #count = 0;
 
-  /** All that there are. */
+  /** The total number of connections. */
   get count(): number {
     return this.#count;
   }
 
-  /** Counts a connection until it closes. */
+  /** Tracks a connection until it closes. */
   add(owner: string, socket: Socket): void {
     const share = this.#shares.get(owner) ?? new Set();
     this.#shares.set(owner, share.add(socket));
@@ -23,13 +23,13 @@ export class ConnectionShares {
     });
   }
 
-  /** Ends the owner's oldest connection if there are more than `max`. */
+  /** Closes the owner's oldest connection if it has more than `max`. */
   trim(owner: string, max: number): void {
     const share = this.#shares.get(owner) ?? new Set();
     if (share.size > max) endOldest(share);
   }
 
-  /** Ends the oldest connection of the owner that has most; false when that is the one that wants another. */
+  /** Evicts the oldest connection of the owner with the most. Returns false if `owner` would then have the most. */
   makeRoomFor(owner: string): boolean {
     let largest: ReadonlySet<Socket> = new Set();
     for (const share of this.#shares.values()) if (share.size > largest.size) largest = share;

@@ -1,18 +1,18 @@
-// Ends connections that were good when they began and are not any more.
+// Closes connections that have become dead, expired or untrusted.
 import { isIssuedByRoot } from "../../tls/peer-chain.ts";
 import type { Admitted, AdmittedConnections } from "./admitted-connections.ts";
 
 /**
- * How often the connections are looked at, in milliseconds. One on which nothing has come in the meantime is dead:
- * live ones answer the server's pings (`QuietPings`).
+ * Interval between sweeps, in milliseconds. A connection that received nothing during an interval is dead, because live
+ * peers answer the server's pings (`QuietPings`).
  */
 const sweepMs = 60_000;
-/** Connections whose certificates are verified again in one go, after a change of the trust root. */
+/** Number of certificates to reverify per event loop iteration after the CA changes. */
 const checksPerTurn = 20;
 
 export class ConnectionSweeper {
   readonly #connections: Pick<AdmittedConnections, "all">;
-  /** What had come on each at the last look. */
+  /** Bytes received on each connection as of the previous sweep. */
   readonly #bytesRead = new WeakMap<Admitted, number>();
   #timer: NodeJS.Timeout | undefined;
 
@@ -30,9 +30,9 @@ export class ConnectionSweeper {
   }
 
   /**
-   * Ends connections whose certificate has expired, and those on which nothing has come since the last sweep. Node
-   * does not always notice that the other end has gone: it stops reading while it writes, and once the other end has
-   * said goodbye it does not begin again.
+   * Closes connections whose certificate has expired or that received nothing since the previous sweep. Node.js does
+   * not always notice that a peer is gone: it stops reading while it writes, and does not resume once the peer has
+   * closed.
    */
   sweep(nowMs: number): void {
     for (const connection of this.#connections.all) {
@@ -44,8 +44,8 @@ export class ConnectionSweeper {
   }
 
   /**
-   * Ends connections whose certificate does not hold under the trust root, which is asked for each time as it may change
-   * again. A few at a time: each takes a signature's verification, and calls wait for this process.
+   * Closes connections whose certificate is not valid under the root CA, which is read each time because it may change
+   * again. Works in small batches, because each check verifies a signature and would delay calls.
    */
   async endUntrusted(rootPem: () => string): Promise<void> {
     let checkedCount = 0;

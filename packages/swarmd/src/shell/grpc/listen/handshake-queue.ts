@@ -1,18 +1,18 @@
-// Lets new connections begin their TLS handshake a few at a time.
+// Limits the rate at which new connections start their TLS handshake.
 //
-// After a power cut or a failover every node of a swarm calls at once. All of their handshakes together would
-// hold up the event loop, Raft's heartbeats included, and all would end so late that the callers had given up.
+// After a power outage or a failover, every node connects at once. Running all handshakes together would block the
+// event loop, including Raft heartbeats, and they would all finish after the clients had timed out.
 import { createServer, type Server, type Socket } from "node:net";
 import { WaitingLine } from "../../../core/lib/waiting-line.ts";
 import { systemClock } from "../../base/clock.ts";
 
-/** Handshakes that begin in one turn of the event loop; each takes about a millisecond of it. */
+/** Handshakes started per event loop iteration. Each takes about a millisecond. */
 const handshakesPerTurn = 4;
-/** Nobody waits for longer, in milliseconds: an agent gives up after this time, SwarmKit's sooner. */
+/** Maximum time in the queue, in milliseconds. Agents time out after this long, and SwarmKit's agents sooner. */
 const patienceMs = 60_000;
 
 export class HandshakeQueue {
-  /** Accepts connections, and reads nothing from them. */
+  /** Accepts connections without reading from them. */
   readonly acceptor: Server = createServer({ pauseOnConnect: true }, (socket) => this.#add(socket));
   readonly #begin: (socket: Socket) => void;
   readonly #waiting = new WaitingLine<Socket>(patienceMs);
@@ -33,7 +33,7 @@ export class HandshakeQueue {
   }
 
   #add(socket: Socket): void {
-    // A caller that goes while it waits is noticed when its turn comes.
+    // A client that disconnects while queued is detected when it is dequeued.
     socket.on("error", () => {});
     this.#waiting.add(socket, systemClock.now());
     this.#turn ??= setImmediate(() => this.#beginSome());

@@ -1,5 +1,5 @@
-// The control socket. It speaks TLS, as Go's clients expect, and plain HTTP/2 for our own: the first
-// byte tells which. Whoever may open the file is trusted, so no certificate is asked for.
+// The control socket. It serves both TLS, which Go clients expect, and unencrypted HTTP/2, distinguished by the first
+// byte. Access is controlled by file permissions, so no client certificate is requested.
 import { createServer, type Server as NetServer, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { createSecureContext, type SecureContext, TLSSocket } from "node:tls";
@@ -14,12 +14,12 @@ import { repairAuthority } from "./authority-repair.ts";
 
 /** First byte of a TLS connection: a handshake record. */
 const tlsHandshake = 0x16;
-/** Connections at once. */
+/** Maximum number of concurrent connections. */
 const connectionsMax = 1024;
 
 export interface LocalListenerOptions {
   readonly path: string;
-  /** The number of the group that may connect; undefined for that of this process. */
+  /** GID of the group that may connect. Defaults to the group of this process. */
   readonly group?: number | undefined;
   readonly identity: ServerIdentity;
   readonly log: Logger;
@@ -44,12 +44,12 @@ export class LocalListener {
     this.#server.maxConnections = connectionsMax;
   }
 
-  /** Presents a new certificate from the next connection on. */
+  /** Sets the certificate for new connections. */
   setIdentity(identity: ServerIdentity): void {
     this.#secureContext = toSecureContext(identity);
   }
 
-  /** Starts to listen. A socket file that nobody listens on any more is replaced. */
+  /** Starts listening, replacing a stale socket file. */
   async listen(): Promise<void> {
     await listenOnSocket(this.#server, {
       path: this.#path,
@@ -59,7 +59,7 @@ export class LocalListener {
       groupFlag: "--control-socket-group",
     });
     this.#server.on("error", (error) => {
-      this.#log.warn("accepting control connections failed", { reason: error.message });
+      this.#log.warn("failed to accept a control connection", { reason: error.message });
     });
   }
 
@@ -67,14 +67,14 @@ export class LocalListener {
     return { name: "control-connections", used: this.#connections.size, max: connectionsMax };
   }
 
-  /** As `close`, but callers have some time to take their answers and go. */
+  /** Like `close`, but gives clients time to receive their responses and disconnect. */
   async drain(spanMs: Millis): Promise<void> {
     const timer = setTimeout(() => this.close(), spanMs);
     await new Promise<void>((done) => this.#server.close(() => done()));
     clearTimeout(timer);
   }
 
-  /** Stops listening, removes the socket file and ends all connections. */
+  /** Stops listening, removes the socket file and closes all connections. */
   close(): void {
     this.#server.close();
     for (const connection of this.#connections) connection.destroy();
@@ -89,7 +89,7 @@ export class LocalListener {
         return;
       }
       socket.unshift(head);
-      // Only foreign clients come by TLS, and only theirs need the repair.
+      // Only third-party clients use TLS, and only they need the `:authority` repair.
       this.#inject(head[0] === tlsHandshake ? repairAuthority(this.#secure(socket)) : socket);
     });
   }

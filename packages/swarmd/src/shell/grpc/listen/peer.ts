@@ -3,14 +3,14 @@ import type { Peer } from "../../../core/ca/authorize.ts";
 import { isPeerTrusted } from "../../tls/peer-chain.ts";
 
 /**
- * Who is at the other end of a TLS connection, read once after its handshake. Undefined: a
- * certificate was shown and does not verify, so the connection must be refused, as Go's
- * VerifyClientCertIfGiven does. It must never be taken for an anonymous one.
+ * Identifies the peer of a TLS connection after the handshake. Returns undefined if the peer presented a certificate
+ * that does not verify. As with Go's VerifyClientCertIfGiven, such a connection must be rejected and never treated as
+ * anonymous.
  */
 export function identifyPeer(socket: TLSSocket, rootPem: string): Peer | undefined {
   const address = `${socket.remoteAddress ?? ""}:${socket.remotePort ?? 0}`;
   const certificate = socket.getPeerCertificate();
-  // Node answers with an empty object when no certificate was shown.
+  // Node.js returns an empty object if no certificate was presented.
   if (certificate === null || Object.keys(certificate).length === 0) {
     return { kind: "anonymous", address };
   }

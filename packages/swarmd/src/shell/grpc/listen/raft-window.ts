@@ -1,32 +1,36 @@
-// How much of the log another manager may send before it hears that it has arrived. HTTP/2 begins with 64 KiB and Node never
-// raises that: it would be all that a round trip carries, however wide the line, and a turn of a busy manager counts as one.
+// Sizes the HTTP/2 flow control window for Raft traffic from other managers. The window starts at 64 KiB and Node.js
+// never raises it, which would limit each round trip to that amount regardless of bandwidth. An event loop iteration of
+// a busy manager counts as a round trip.
 //
-// Heartbeats and pings wait behind what is on its way. So the window doubles only when the line has carried all of it in a moment.
+// Heartbeats and pings queue behind data in flight, so the window doubles only after a full window was transferred
+// quickly.
 import type { Http2Session, ServerHttp2Stream } from "node:http2";
 import { services } from "@swarmkit/proto";
 import type { Millis } from "../../../core/lib/time.ts";
 
 const windowBytesFirst = 65_535;
 const windowBytesMax = 4 * 1024 * 1024;
-/** Twice as much then takes less than the second after which a leader that is not heard may be replaced. */
+/**
+ * A full window must arrive within this time, so that twice as much takes less than the one-second election timeout.
+ */
 const momentMs: Millis = 300;
 
 const raftPaths: ReadonlySet<unknown> = new Set(
   [services.Raft, services.RaftLink].flatMap(Object.values).map(({ path }) => path),
 );
 
-/** Whether a call is one of Raft's, which have connections of their own. */
+/** Whether a call is a Raft RPC. These use dedicated connections. */
 export function isRaftPath(path: string | undefined): boolean {
   return raftPaths.has(path);
 }
 
-/** The window of one connection. */
+/** The flow control window of one connection. */
 export class GrowingWindow {
   #bytes = windowBytesFirst;
   #countedSince: Millis = Number.NEGATIVE_INFINITY;
   #countedBytes = 0;
 
-  /** Told of what arrives; answers the window if it has grown. */
+  /** Records received bytes. Returns the new window size if it has grown. */
   count(arrivedBytes: number, now: Millis): number | undefined {
     if (now - this.#countedSince > momentMs) this.#countAnew(now);
     this.#countedBytes += arrivedBytes;
@@ -44,7 +48,10 @@ export class GrowingWindow {
 
 const windows = new WeakMap<Http2Session, GrowingWindow>();
 
-/** For the call's connection and each of its streams. Only for managers: it is memory that the caller may fill. */
+/**
+ * Grows the window of the call's connection and all its streams. Use only for managers, because the peer can fill that
+ * memory.
+ */
 export function growWindowWith(stream: ServerHttp2Stream, session: Http2Session): void {
   const window = windows.get(session) ?? new GrowingWindow();
   windows.set(session, window);

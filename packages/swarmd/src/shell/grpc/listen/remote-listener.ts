@@ -1,8 +1,8 @@
-// The TCP side of a manager: our own tls.Server accepts and identifies, grpc-js only speaks gRPC.
+// A manager's TCP listener. A tls.Server accepts connections and identifies peers, and grpc-js handles only gRPC.
 //
-// grpc-js by itself can either demand client certificates or never ask for them, and its
-// experimental third way hands over certificates that nobody verified. SwarmKit needs "verified if
-// given", so connections are judged here and injected into grpc-js as plain ones.
+// grpc-js can either require client certificates or never request them, and its experimental third mode passes on
+// unverified certificates. SwarmKit needs "verify if given", so connections are verified here and injected into grpc-js
+// as plain connections.
 import { constants } from "node:crypto";
 import type { ServerHttp2Stream } from "node:http2";
 import type { AddressInfo } from "node:net";
@@ -27,26 +27,26 @@ import { HandshakeQueue } from "./handshake-queue.ts";
 import { identifyPeer } from "./peer.ts";
 import { growWindowWith, isRaftPath } from "./raft-window.ts";
 
-/** Connections at once; each agent holds one or two. */
+/** Maximum number of concurrent connections. Each agent uses one or two. */
 const connectionsMax = 20_000;
 /**
- * Of the descriptors that this process may open, the part that connections may take: the log's files
- * and the tasks need some too, and a manager that cannot open its log's next file ends.
+ * The fraction of the file descriptor limit that connections may use. The Raft log and tasks need descriptors too, and
+ * a manager exits if it cannot open the next log file.
  */
 const descriptorShare = 0.75;
-/** A handshake that takes longer is given up, in milliseconds. */
+/** TLS handshake timeout, in milliseconds. */
 const handshakeTimeoutMs = 10_000;
-/** Connections that wait to be accepted; after a failover every agent of the swarm calls at once. */
+/** The listen backlog. After a failover, every agent connects at once. */
 const backlogMax = 4096;
 
 /**
- * A resumed session would prove nothing anew: its certificate may have expired or its node been
- * removed. And whom a connection belongs to is judged once, so it must not change afterwards.
+ * Session resumption would skip verification, although the certificate may have expired or its node been removed.
+ * Renegotiation is disabled because a peer is identified only once.
  */
 const secureOptions = constants.SSL_OP_NO_TICKET | constants.SSL_OP_NO_RENEGOTIATION;
 
 export class RemoteListener {
-  /** Never listens: it is handed the connections whose turn it is. */
+  /** Never listens itself. It receives connections from the handshake queue. */
   readonly #server: TlsServer;
   readonly #queue: HandshakeQueue = new HandshakeQueue((socket) => {
     this.#server.emit("connection", socket);
@@ -60,7 +60,7 @@ export class RemoteListener {
   #isServing = false;
   #isClosed = false;
 
-  /** Callers without a certificate are served by `strangers`, which may have narrower limits. */
+  /** Clients without a certificate are served by `strangers`, which may have stricter limits. */
   constructor(
     grpcServer: Server,
     identity: ServerIdentity,
@@ -77,7 +77,7 @@ export class RemoteListener {
     this.#server = createServer({
       ...toContext(identity),
       requestCert: true,
-      // Judged below: Node's own rejection would also refuse callers without a certificate.
+      // Verified below, because Node.js would also reject clients without a certificate.
       rejectUnauthorized: false,
       ALPNProtocols: ["h2"],
       handshakeTimeout: handshakeTimeoutMs,
@@ -98,14 +98,14 @@ export class RemoteListener {
     return [{ name: "connections", used: count, max: maxConnections }, strangersLoad];
   }
 
-  /** The identity behind `call.getPeer()`; undefined once that connection is gone. */
+  /** Returns the peer for an address from `call.getPeer()`, or undefined if its connection has closed. */
   peerOf(address: string): Peer | undefined {
     return this.#connections.peerOf(address);
   }
 
   /**
-   * Presents what a new identity says from the next connection on. Its trust root counts for connections that
-   * there are as well: those whose certificate does not hold under it are ended.
+   * Uses the new certificate for new connections. The new CA also applies to existing connections: those whose
+   * certificate is not valid under it are closed.
    */
   setIdentity(identity: ServerIdentity): void {
     const { rootPem } = identity;
@@ -114,11 +114,11 @@ export class RemoteListener {
     this.#rootPem = rootPem;
     const endUntrusted = (): void => void this.#sweeper.endUntrusted(() => this.#rootPem);
     endUntrusted();
-    // Handshakes that began under the old root are over by then.
+    // By then, handshakes that started under the old CA have finished.
     setTimeout(endUntrusted, handshakeTimeoutMs).unref();
   }
 
-  /** Starts to accept; answers the port, which the kernel chose when it was 0. */
+  /** Starts listening and returns the bound port, which the kernel chooses if 0 was requested. */
   async listen(host: string, port: number): Promise<number> {
     const { acceptor } = this.#queue;
     await new Promise<void>((resolve, reject) => {
@@ -128,9 +128,9 @@ export class RemoteListener {
       acceptor.once("error", refuse);
       acceptor.once("listening", () => {
         acceptor.off("error", refuse);
-        // What goes wrong with accepting later must not end the process.
+        // Later accept errors must not terminate the process.
         acceptor.on("error", (error) => {
-          this.#log.warn("accepting connections failed", { reason: error.message });
+          this.#log.warn("failed to accept a connection", { reason: error.message });
         });
       });
       acceptor.listen({ host, port, backlog: backlogMax }, resolve);
@@ -139,8 +139,8 @@ export class RemoteListener {
   }
 
   /**
-   * Calls are answered from now on, with the services that the gRPC server has by now. Callers that came
-   * earlier have waited: an "unimplemented" would turn away a node that joins while its manager starts.
+   * Starts serving calls with the services registered so far. Earlier clients have been kept waiting, because an
+   * "unimplemented" error would turn away a node that joins while the manager is starting.
    */
   serve(): void {
     this.#isServing = true;
@@ -148,19 +148,19 @@ export class RemoteListener {
     for (const { peer, socket } of this.#connections.all) this.#inject(socket, peer);
   }
 
-  /** Ends the connections of nodes that must no longer be heard. */
+  /** Closes the connections of the selected nodes. */
   disconnect(isMeant: (nodeId: string) => boolean): void {
     for (const { peer, socket } of this.#connections.all) {
       if (peer.kind === "node" && isMeant(peer.certificate.nodeId)) socket.destroy();
     }
   }
 
-  /** Ends connections that are good no more; see `ConnectionSweeper`. */
+  /** Closes dead and expired connections; see `ConnectionSweeper`. */
   sweep(nowMs: number): void {
     this.#sweeper.sweep(nowMs);
   }
 
-  /** Stops listening and ends all connections, those amid their handshake when that is over. */
+  /** Stops listening and closes all connections. Those in a handshake are closed when it completes. */
   close(): void {
     this.#isClosed = true;
     this.#sweeper.stop();
@@ -168,11 +168,11 @@ export class RemoteListener {
     for (const { socket } of this.#connections.all) socket.destroy();
   }
 
-  /** Decides on a connection whose handshake is done. */
+  /** Accepts or rejects a connection after its handshake. */
   #judge(socket: TLSSocket): void {
-    // A reset by the other end is not our failure; what was entered here goes when the socket closes.
+    // A reset by the peer is not an error here. The connection's state is removed when the socket closes.
     socket.on("error", () => {});
-    // Its calls would wait for a leader that a stopped manager never hears of, instead of going to another.
+    // On a stopped manager, calls would wait for a leader indefinitely instead of failing over to another manager.
     if (this.#isClosed) {
       socket.destroy();
       return;
@@ -181,7 +181,7 @@ export class RemoteListener {
     const peer = identifyPeer(socket, this.#rootPem);
     if (peer === undefined) {
       const reason = findReason(socket) || "incomplete subject";
-      this.#log.warn("refused a connection: its certificate is not of this swarm", {
+      this.#log.warn("rejected a connection: its certificate does not belong to this swarm", {
         address: socket.remoteAddress,
         reason,
       });
@@ -190,7 +190,7 @@ export class RemoteListener {
     }
     const refusal = this.#connections.admit(socket, peer);
     if (refusal !== undefined) {
-      this.#log.debug("refused a connection", { address, reason: refusal });
+      this.#log.debug("rejected a connection", { address, reason: refusal });
       socket.destroy();
     } else if (this.#isServing) {
       this.#inject(socket, peer);
@@ -218,10 +218,10 @@ function toContext(identity: ServerIdentity): SecureContextOptions {
 
 function listenError(error: NodeJS.ErrnoException, address: string): SwarmdError {
   if (error.code === "EADDRINUSE") {
-    const remedy = "stop the program that holds it, or choose another --listen-remote-api";
+    const remedy = "stop the program that is using it, or choose another --listen-remote-api";
     return new SwarmdError(
       "address-in-use",
-      `cannot listen on ${address}: it is in use; ${remedy}`,
+      `cannot listen on ${address}: the address is already in use; ${remedy}`,
       {
         cause: error,
       },

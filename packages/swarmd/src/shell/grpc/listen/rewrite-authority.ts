@@ -1,13 +1,12 @@
-// Rewrites one header's value in a compressed block without disturbing the rest.
+// Rewrites one header value in an HPACK block and leaves the rest unchanged.
 import { decodeHpackString, encodeHpackString, HpackError, readHpackField } from "@swarmkit/proto";
 
 /** Index of `:authority` in HPACK's static table. */
 const authorityIndex = 1;
 
 /**
- * Replaces the value of every literal `:authority` in a header block by `rewrite(value)`, which must
- * be as long as the value: so both ends' dynamic tables stay alike in size, and later references to
- * the entry stay right.
+ * Replaces the value of every literal `:authority` in a header block with `rewrite(value)`. The length must not change,
+ * so that the dynamic tables of both ends keep the same size and later references stay valid.
  */
 export function rewriteAuthority(
   block: Uint8Array,

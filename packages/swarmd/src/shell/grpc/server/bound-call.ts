@@ -1,5 +1,5 @@
-// What happens to a call between the library and its handler: who calls is worked out, the leader is
-// found if only it answers such calls, and refusals become statuses.
+// The steps between the gRPC library and a handler: identifies the client, routes leader-only calls to the leader, and
+// converts refusals to statuses.
 import type { EventEmitter } from "node:events";
 import type { Readable, Writable } from "node:stream";
 import {
@@ -32,10 +32,10 @@ import { RpcError, StatusError, toStatus } from "../rpc-error.ts";
 import type { ReadMetadata } from "./header-metadata.ts";
 import type { CallContext, Gate } from "./service.ts";
 
-/** Messages that may wait for a slow reader of a stream before the stream is given up. */
+/** Maximum number of messages queued for a slow reader before its stream is aborted. */
 const queuedMessagesMax = 1000;
 
-/** A handler of any kind: `input` is a request, or an iterable of them. */
+/** A handler of any kind. `input` is a request or an iterable of requests. */
 export type AnyHandler = (
   input: unknown,
   context: CallContext,
@@ -50,7 +50,7 @@ export interface Binding {
   readonly leader?: LeaderRoute | undefined;
 }
 
-/** What all kinds of calls have in common. Requests come as bytes. */
+/** The members common to all kinds of calls. Requests are still encoded. */
 interface AnyCall {
   readonly metadata: ReadMetadata;
   readonly request: Uint8Array;
@@ -60,12 +60,12 @@ interface AnyCall {
   off(event: "cancelled", listener: () => void): unknown;
 }
 
-/** The library's handler for a method of any kind. */
+/** Creates the library's handler for a method of any kind. */
 export function bindCall(binding: Binding): unknown {
   return binding.method.serverStreaming ? bindStream(binding) : bindOnce(binding);
 }
 
-/** Calls that are answered with one message. */
+/** Binds a method with a single response. */
 function bindOnce(binding: Binding) {
   return (call: ServerUnaryCall<Uint8Array, unknown>, callback: sendUnaryData<unknown>): void => {
     answer({ binding, call, abort: new AbortController() })
@@ -77,10 +77,12 @@ function bindOnce(binding: Binding) {
   };
 }
 
-/** With the leader a manager loses the streams of all its agents at once, just when it has to elect another. */
+/**
+ * When the leader is lost, all agent streams end at once. Spread that work out so that it does not delay the election.
+ */
 const relayedEnds = new Turns(50);
 
-/** Calls that are answered with a stream. */
+/** Binds a method with a response stream. */
 function bindStream(binding: Binding) {
   return (call: ServerWritableStream<Uint8Array, unknown>): void => {
     const abort = new AbortController();
@@ -95,10 +97,10 @@ function bindStream(binding: Binding) {
       if (isOver || call.cancelled) return;
       queued += 1;
       if (queued > queuedMessagesMax) {
-        const details = `the reader is too slow: ${queuedMessagesMax} messages wait for it`;
+        const details = `the client is reading too slowly: ${queuedMessagesMax} messages are queued`;
         const error = toServiceError(binding, new RpcError("resource-exhausted", details));
         end(() => fail(call, error));
-        // The status waits behind the messages; the handler need not.
+        // The status is queued behind the messages, but the handler can stop now.
         abort.abort();
         return;
       }
@@ -118,29 +120,29 @@ function bindStream(binding: Binding) {
   };
 }
 
-/** The library would not take the answer: that is one call's misfortune, not the process's. */
+/** Logs that the library rejected a response. This fails only the call, not the process. */
 export function logUnanswered({ log, method }: Binding, error: unknown): void {
-  log.error("a call could not be answered", { method: method.path, error: String(error) });
+  log.error("failed to send an RPC response", { method: method.path, error: String(error) });
 }
 
-/** Ends a stream with a status. grpc-js sends it on this event; destroying the stream would not. */
+/** Ends a stream with a status. grpc-js sends the status on this event, but not when the stream is destroyed. */
 function fail(call: EventEmitter, error: Error): void {
   call.emit("error", error);
 }
 
-/** A call that has come in. */
+/** An incoming call. */
 interface Incoming {
   readonly binding: Binding;
   readonly call: AnyCall;
-  /** Aborted when there is nobody to answer any more. */
+  /** Aborted when the client is gone. */
   readonly abort: AbortController;
-  /** How the handler's messages get to the caller, when the answer is a stream of them. */
+  /** Sends the handler's messages to the client, if the response is a stream. */
   readonly send?: (message: unknown) => void;
-  /** Where another manager's messages go then. */
+  /** The destination for a remote leader's messages, if the response is a stream. */
   readonly stream?: Writable;
 }
 
-/** A call, and who makes it. */
+/** A call and its peer. */
 interface Arrival extends Incoming {
   readonly peer: Peer;
 }
@@ -148,7 +150,7 @@ interface Arrival extends Incoming {
 export async function answer(incoming: Incoming): Promise<unknown> {
   const { binding, call, abort } = incoming;
   const peer = binding.gate.peerOf(call.getPeer());
-  if (peer === undefined) throw new RpcError("unavailable", "the connection is gone");
+  if (peer === undefined) throw new RpcError("unavailable", "the connection was closed");
   const cancel = (): void => abort.abort(abortReason);
   call.on("cancelled", cancel);
   try {
@@ -157,20 +159,20 @@ export async function answer(incoming: Incoming): Promise<unknown> {
       ? await serve(arrival, { hasTaken: false, hasSent: false })
       : await route(arrival, binding.leader);
   } finally {
-    // grpc-js says so of every call when its stream closes, answered or not.
+    // grpc-js emits "cancelled" whenever a call's stream closes, even after a response.
     call.off("cancelled", cancel);
   }
 }
 
-/** How far a call has come, whoever answers it. */
+/** The progress of a call, whether it is served locally or forwarded. */
 interface Progress {
-  /** Its messages have been asked for: a stream of them is not there a second time. */
+  /** The requests have been consumed. A request stream cannot be replayed. */
   hasTaken: boolean;
-  /** Messages have gone to the caller. */
+  /** Messages have been sent to the client. */
   hasSent: boolean;
 }
 
-/** Answers a call on this manager. */
+/** Serves a call on this manager. */
 async function serve(arrival: Arrival, progress: Progress): Promise<unknown> {
   const { binding, call, peer, abort } = arrival;
   const { method, gate, handler } = binding;
@@ -193,12 +195,12 @@ async function serve(arrival: Arrival, progress: Progress): Promise<unknown> {
   return await handler(input, context, send);
 }
 
-/** The messages of a call that has many. */
+/** Returns the requests of a client-streaming call. */
 function requestsOf<T>(call: AnyCall, decode: (bytes: Uint8Array) => T): RequestStream<T> {
   return new RequestStream(call as unknown as Readable, decode);
 }
 
-/** Answers a call where the leader is. */
+/** Routes a call to the leader. */
 function route(arrival: Arrival, leader: LeaderRoute): Promise<unknown> {
   const { binding, call, peer, abort, stream } = arrival;
   const { method } = binding;
@@ -224,13 +226,13 @@ function route(arrival: Arrival, leader: LeaderRoute): Promise<unknown> {
 }
 
 /**
- * The identity with which the call may be passed on to the leader. The caller is judged here as it will be there: calls
- * that will be refused cost the leader nothing, and a leader that asks less does not get them. Only promotions and
- * demotions are left out, as the leader alone knows of all of them.
+ * Authorizes a call before forwarding and returns the client's identity. The same check runs here as on the leader, so
+ * rejected calls cost the leader nothing and never reach a leader with weaker checks. Promotions and demotions are not
+ * checked, because only the leader knows all of them.
  */
 function admit({ binding, call, peer }: Arrival): Caller {
   const redirects = readRedirects(call.metadata);
-  // A manager that speaks for somebody else must not be taken for the caller.
+  // A manager acting on behalf of another client must not be mistaken for that client.
   const isSpokenFor = peer.kind === "node" && readForwarded(call.metadata).isForwarded;
   if (redirects.length > 0 || (isSpokenFor && isManager(peer))) {
     const details = `more than one redirect to leader from: [${redirects.join(" ")}]`;
@@ -264,7 +266,7 @@ export function toServiceError(
   error: unknown,
 ): Error & { code: status; details: string; metadata?: Metadata } {
   if (error instanceof RefusalError || error instanceof StatusError) {
-    // grpc-js throws at half a surrogate pair, which is what a text cut at a length may end with.
+    // grpc-js throws on a lone surrogate, which a truncated string may end with.
     const details = error.message.toWellFormed();
     const code = error instanceof RefusalError ? toStatus(error.code) : error.code;
     const isUnexecuted =
@@ -272,8 +274,11 @@ export function toServiceError(
     const metadata = isUnexecuted ? { metadata: aTrailer(notExecutedTrailer, "1") } : {};
     return Object.assign(new Error(details), { code, details, ...metadata });
   }
-  // Not a refusal but a defect: the caller learns that it failed, the log learns why.
-  binding.log.error("a call failed", { method: binding.method.path, error: String(error) });
-  const details = `internal error in ${binding.method.path}; the manager's log has the reason`;
+  // An unexpected error: the client is told only that the call failed, and the cause is logged.
+  binding.log.error("an RPC failed with an internal error", {
+    method: binding.method.path,
+    error: String(error),
+  });
+  const details = `internal error in ${binding.method.path}; see the manager's log for details`;
   return Object.assign(new Error(details, { cause: error }), { code: status.INTERNAL, details });
 }

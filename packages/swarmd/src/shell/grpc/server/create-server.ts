@@ -3,20 +3,20 @@ import { promptStatus } from "./prompt-status.ts";
 import { allowQuickCalls } from "./quick-call.ts";
 
 /**
- * What one connection may cause: the largest message, in bytes, and calls in progress. Requests are put
- * together in memory before anybody asks who sent them, so the product of the two is what a caller may fill.
+ * Per-connection limits: the maximum message size in bytes and the maximum number of concurrent calls. Requests are
+ * buffered before authorization, so their product bounds the memory that a client can use.
  */
 export interface ServerLimits {
   readonly messageBytesMax: number;
   readonly streamsMax: number;
 }
 
-/** SwarmKit's size; an agent has some streams open, a manager passes on those of many. */
+/** The message size is SwarmKit's. An agent opens a few streams, and a manager forwards those of many agents. */
 export const memberLimits: ServerLimits = { messageBytesMax: 4 * 1024 * 1024, streamsMax: 1000 };
-/** A machine that joins makes one call after the other, none with more than a certificate request. */
+/** A joining node makes one call at a time, and the largest carries a CSR. */
 export const strangerLimits: ServerLimits = { messageBytesMax: 16 * 1024, streamsMax: 10 };
 
-/** A gRPC server with the limits of members, or others. */
+/** Creates a gRPC server, by default with the limits for members. */
 export function createServer(
   limits: ServerLimits = memberLimits,
   interceptors: readonly ServerInterceptor[] = [],
@@ -27,7 +27,7 @@ export function createServer(
     "grpc.max_receive_message_length": limits.messageBytesMax,
     "grpc.max_concurrent_streams": limits.streamsMax,
   });
-  // Where calls are counted, all of them are.
+  // Quick calls bypass interceptors, so they are disabled when calls are being counted.
   if (interceptors.length === 0) allowQuickCalls(server);
   return server;
 }

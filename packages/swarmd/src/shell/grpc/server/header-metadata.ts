@@ -1,10 +1,10 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http2";
 import { Metadata } from "@grpc/grpc-js";
 
-/** What is asked of a call's metadata. */
+/** The metadata methods that the server uses. */
 export type ReadMetadata = Pick<Metadata, "get" | "toHttp2Headers">;
 
-/** A call's metadata, made of its headers once somebody asks for what is in them: most calls have none of their own. */
+/** A call's metadata, parsed lazily from its headers because most calls have none. */
 export class HeaderMetadata implements ReadMetadata {
   readonly #headers: IncomingHttpHeaders;
   #metadata: Metadata | undefined;

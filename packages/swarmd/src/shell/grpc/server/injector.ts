@@ -1,8 +1,8 @@
-// Hands accepted connections to grpc-js, and keeps what strangers send from ending the process.
+// Passes accepted connections to grpc-js, and prevents untrusted input from crashing the process.
 //
-// grpc-js answers a call of an unknown method, or one that is not gRPC, without looking whether its
-// stream is still open. A caller that cancels in the same packet has closed it by then; the answer
-// throws out of an event of Node's, and the process would end. Anyone who can connect can do that.
+// grpc-js responds to an unknown method or a non-gRPC request without checking that the stream is still open. If the
+// client cancels in the same packet, the response throws from a Node.js event handler, which would terminate the
+// process. Anyone who can connect could trigger this.
 import type { Http2Session, IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import type { Duplex } from "node:stream";
 import { TLSSocket } from "node:tls";
@@ -12,7 +12,7 @@ import { quickCallsOf } from "./quick-call.ts";
 import { QuietPings } from "./quiet-pings.ts";
 import { meterRequests } from "./request-budget.ts";
 
-/** Takes a connection whose caller has been identified. */
+/** Takes over a connection whose peer has been identified. */
 export type Inject = (connection: Duplex) => void;
 
 type StreamHandler = (
@@ -21,23 +21,23 @@ type StreamHandler = (
   headers: IncomingHttpHeaders,
 ) => void;
 
-/** Gives the listener for a server's new sessions. */
+/** Returns the listener for a server's new sessions. */
 type SessionHandler = (http2Server: unknown) => (session: Http2Session) => void;
 
-/** Where grpc-js begins with a stream: without and with its own statistics (read in 1.14). */
+/** The grpc-js entry points for a stream, without and with channelz (as of 1.14). */
 const handlerNames = ["_streamHandler", "_channelzHandler"] as const;
 
-/** Told of each call before it is served. */
+/** Called for each call before it is served. */
 export type CallWatcher = (stream: ServerHttp2Stream, path: string | undefined) => void;
 
-/** Connections that it is given speak gRPC with `server` from then on. */
+/** Returns a function that serves gRPC from `server` on the connections passed to it. */
 export function createInjector(server: Server, log: Logger, watch?: CallWatcher): Inject {
   guardStreams(server, log, watch);
   pingQuietSessions(server);
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   return (connection) => {
-    // A Go node offers no protocol any more once its certificate was renewed (SwarmKit's MutableTLSCreds drop
-    // it), and Node would answer it in HTTP/1. There is only one protocol here.
+    // A Go node stops offering ALPN after its certificate is renewed (SwarmKit's MutableTLSCreds drops it), and Node.js
+    // would fall back to HTTP/1. Only HTTP/2 is served here.
     if (connection instanceof TLSSocket && connection.alpnProtocol === false) {
       connection.alpnProtocol = "h2";
     }
@@ -45,12 +45,12 @@ export function createInjector(server: Server, log: Logger, watch?: CallWatcher)
   };
 }
 
-/** The library shows its sessions to nobody. */
+/** Hooks into the library, which does not expose its sessions. */
 function pingQuietSessions(server: Server): void {
   const handlers = server as unknown as { _sessionHandler?: SessionHandler };
   const handle = handlers._sessionHandler;
   if (handle === undefined)
-    throw new Error("grpc-js has no _sessionHandler any more: see injector.ts");
+    throw new Error("grpc-js no longer has _sessionHandler: see injector.ts");
   const pings = new QuietPings();
   handlers._sessionHandler = (http2Server) => {
     const begin = handle.call(server, http2Server);
@@ -61,15 +61,15 @@ function pingQuietSessions(server: Server): void {
   };
 }
 
-/** The library looks its handlers up when an injector is made, so they are replaced before. */
+/** The library looks up its handlers when an injector is created, so they must be replaced before that. */
 function guardStreams(server: Server, log: Logger, watch: CallWatcher | undefined): void {
   const quickCalls = quickCallsOf(server);
   const handlers = server as unknown as Record<string, StreamHandler | undefined>;
   for (const name of handlerNames) {
     const handle = handlers[name];
-    if (handle === undefined) throw new Error(`grpc-js has no ${name} any more: see injector.ts`);
+    if (handle === undefined) throw new Error(`grpc-js no longer has ${name}: see injector.ts`);
     handlers[name] = (interceptors, stream, headers) => {
-      // The library's own listener comes too late for a stream that has failed already.
+      // The library adds its own listener too late for a stream that has already failed.
       stream.on("error", () => {});
       if (stream.destroyed || stream.closed) return;
       watch?.(stream, headers[":path"]);
@@ -78,7 +78,7 @@ function guardStreams(server: Server, log: Logger, watch: CallWatcher | undefine
         try {
           handle.call(server, interceptors, stream, headers);
         } catch (error) {
-          log.debug("a stream could not be served", { error });
+          log.debug("failed to serve a stream", { error });
           stream.destroy();
         }
       };

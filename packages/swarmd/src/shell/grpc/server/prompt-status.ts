@@ -1,8 +1,8 @@
 import type { ServerInterceptingCall, ServerInterceptor } from "@grpc/grpc-js";
 
 /**
- * Lets the status of a call that is answered once leave with the answer. The library sends it only when the
- * answer has left, which costs both ends a write and a turn of the event loop in each call.
+ * Sends the status of a single-response call together with the response. By default the library waits until the
+ * response is flushed, which costs both ends an extra write and event loop iteration per call.
  */
 export const promptStatus: ServerInterceptor = (method, call) => {
   if (!method.responseStream) {
@@ -12,6 +12,6 @@ export const promptStatus: ServerInterceptor = (method, call) => {
       sent();
     };
   }
-  // Its own class would add a layer to every message; this is all that the library calls.
+  // The library's wrapper class would add overhead to every message, and `call` has all the methods that it uses.
   return call as ServerInterceptingCall;
 };

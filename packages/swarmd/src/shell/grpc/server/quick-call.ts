@@ -1,8 +1,8 @@
-// Calls that are answered once and whose request comes in one piece, which nearly all are, answered on their HTTP/2
-// streams. The library's way, through interceptors, metadata and streams of its own, costs more than all else that a
-// heartbeat needs, and a tenth of a write.
+// A fast path that serves unary calls directly on their HTTP/2 streams when the request arrives in one chunk, as nearly
+// all do. The library's interceptors, metadata and streams account for more than half the cost of a heartbeat and a
+// tenth of the cost of a write.
 //
-// The answer is the library's, to the byte that callers see. What is out of the ordinary goes its way too.
+// Clients receive the same bytes as from the library. Anything unusual falls back to the library.
 import type { Http2Session, IncomingHttpHeaders, ServerHttp2Stream } from "node:http2";
 import { type Server, status } from "@grpc/grpc-js";
 import { encodeFrame, getCodec } from "@swarmkit/proto";
@@ -13,14 +13,14 @@ import { RpcError } from "../rpc-error.ts";
 import { answer, type Binding, decoderOf, logUnanswered, toServiceError } from "./bound-call.ts";
 import { HeaderMetadata } from "./header-metadata.ts";
 
-/** Takes a call, or has the library take it. */
+/** Serves a call or passes it to the library. */
 export type QuickCall = (
   stream: ServerHttp2Stream,
   headers: IncomingHttpHeaders,
   byLibrary: () => void,
 ) => void;
 
-/** What is known of a call when its request is there. */
+/** A call whose request has arrived. */
 interface Arrived {
   readonly stream: ServerHttp2Stream;
   readonly headers: IncomingHttpHeaders;
@@ -29,18 +29,21 @@ interface Arrived {
 
 const answerHeaders = { ":status": 200, "content-type": "application/grpc+proto" } as const;
 const successTrailers = { "grpc-status": "0", "grpc-message": "OK" } as const;
-/** A handler that answers at once never waits for its caller. */
+/** A synchronous handler never waits for its client. */
 const context = { signal: new AbortController().signal, drained: () => Promise.resolve() };
 
 const addresses = new WeakMap<Http2Session, string>();
 const tables = new WeakMap<Server, Map<string, QuickCall>>();
 
-/** Quick calls of this server pass by its interceptors. */
+/** Enables quick calls on this server. They bypass its interceptors. */
 export function allowQuickCalls(server: Server): void {
   tables.set(server, new Map());
 }
 
-/** For a method without streams. `isAtOnce`: its handler answers at once, and needs only its request and who calls. */
+/**
+ * Registers a unary method. `isAtOnce` means that its handler is synchronous and needs only the request and the
+ * client's identity.
+ */
 export function addQuickCall(
   server: Server,
   binding: Binding,
@@ -50,7 +53,7 @@ export function addQuickCall(
   tables.get(server)?.set(binding.method.path, takeWith(respond));
 }
 
-/** By their paths, also those that are added later. */
+/** Returns the quick calls by path. The map includes those added later. */
 export function quickCallsOf(server: Server): ReadonlyMap<string | undefined, QuickCall> {
   return tables.get(server) ?? noCalls;
 }
@@ -84,12 +87,12 @@ function takeWith(respond: (call: Arrived) => void): QuickCall {
 
 const noRequest = {
   code: status.UNIMPLEMENTED,
-  details: "there is no request in the call",
+  details: "the call contains no request",
 } as const;
 
 const frameHeaderBytes = 5;
 
-/** The message, when the chunk is one that is whole and as it was agreed. */
+/** Returns the message if the chunk is exactly one complete, uncompressed message. */
 function readWhole(chunk: Buffer): Buffer | undefined {
   const isWhole =
     chunk.length >= frameHeaderBytes &&
@@ -98,7 +101,7 @@ function readWhole(chunk: Buffer): Buffer | undefined {
   return isWhole ? chunk.subarray(frameHeaderBytes) : undefined;
 }
 
-/** What a timer can wait for. */
+/** The longest delay that a timer supports. */
 const timerMsMax = 2 ** 31;
 const timeoutForm = /^(\d{1,8})([HMSmun])$/;
 const msOfUnit: Readonly<Record<string, number>> = {
@@ -110,7 +113,7 @@ const msOfUnit: Readonly<Record<string, number>> = {
   n: 0.000_001,
 };
 
-/** NaN for a text that is no timeout. */
+/** Returns NaN for an invalid timeout. */
 function readTimeout(text: string | string[] | undefined): number {
   if (text === undefined) return Number.POSITIVE_INFINITY;
   const [, amount, unit = ""] = timeoutForm.exec(String(text)) ?? [];
@@ -171,7 +174,7 @@ async function answerLater(binding: Binding, { headers, request, stream }: Arriv
 
 const tooLate = { code: status.DEADLINE_EXCEEDED, details: "Deadline exceeded" } as const;
 
-/** As the library names it. Each look at the socket of a session is dear. */
+/** Returns the peer address in the library's format. Cached, because accessing a session's socket is expensive. */
 function addressOf(session: Http2Session | undefined): string {
   if (session === undefined) return "unknown";
   const known = addresses.get(session);
@@ -188,7 +191,7 @@ function identify(
   headers: IncomingHttpHeaders,
 ): Caller {
   const peer = gate.peerOf(address);
-  if (peer === undefined) throw new RpcError("unavailable", "the connection is gone");
+  if (peer === undefined) throw new RpcError("unavailable", "the connection was closed");
   const isDirect = headers["forwarded_cert"] === undefined;
   const forwarded = isDirect ? notForwarded : readForwarded(new HeaderMetadata(headers));
   const decision = authorize(method.authorization, peer, forwarded, gate.context);
@@ -226,7 +229,7 @@ function fail(
   stream.respond(headers, { endStream: true });
 }
 
-/** Answered, or the caller has gone: to answer then would throw out of an event of Node's. */
+/** Whether the call is finished or the client is gone. Responding then would throw from a Node.js event handler. */
 function isOver(stream: ServerHttp2Stream): boolean {
   return stream.destroyed || stream.closed || stream.headersSent;
 }

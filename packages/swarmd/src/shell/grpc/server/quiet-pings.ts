@@ -1,11 +1,14 @@
-// Pings callers that are silent, and ends the connections of those that do not answer. grpc-js would ping all,
-// also the agents whose heartbeats show that they live: a seventh of what idle agents cost their manager.
+// Pings idle clients and disconnects those that do not respond. grpc-js would ping every client, including agents whose
+// heartbeats already show that they are alive, which is a seventh of the cost of an idle agent.
 import type { Http2Session } from "node:http2";
 import type { Millis } from "../../../core/lib/time.ts";
 
-/** Between two looks at one connection. After twice this time of silence at most it is pinged, and has this time to answer. */
+/**
+ * Interval between checks of a connection. An idle connection is pinged within two intervals and has one interval to
+ * respond.
+ */
 export const quietMs: Millis = 20_000;
-/** Connections whose time has come are looked at together. */
+/** Connections that are due are checked in batches at this interval. */
 const stepMs: Millis = 1000;
 
 interface Look {
@@ -14,13 +17,13 @@ interface Look {
 }
 
 export class QuietPings {
-  /** The last look at each, the oldest first. */
+  /** The latest check of each session, oldest first. */
   readonly #looks = new Map<Http2Session, Look>();
   readonly #unanswered = new WeakSet<Http2Session>();
   /** Runs while there are connections. */
   #timer: NodeJS.Timeout | undefined;
 
-  /** For as long as the session is open. */
+  /** Monitors the session until it closes. */
   add(session: Http2Session): void {
     this.#looks.set(session, { atMs: performance.now(), bytesRead: 0 });
     this.#timer ??= setInterval(() => this.#lookAtDue(), stepMs).unref();

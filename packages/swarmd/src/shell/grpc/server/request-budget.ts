@@ -1,16 +1,16 @@
-// How much memory a caller may fill with requests. The library puts each message together before anybody
-// asks who sent it, and keeps it until the caller has finished: so many that never end would add up.
+// Limits the memory that a client can fill with requests. The library buffers each message before authorization and
+// keeps it until it is complete, so many unfinished messages would add up.
 import { constants, type Http2Session, type ServerHttp2Stream } from "node:http2";
 
-/** What one connection may have sent of requests that have not been dealt with, in bytes. */
+/** Maximum size of the unprocessed requests on one connection, in bytes. */
 export const connectionBytesMax: number = 64 * 1024 * 1024;
 
-/** A compression flag, and the length in four bytes. */
+/** A compression flag and a four-byte length. */
 const headerBytes = 5;
 
 const totals = new WeakMap<Http2Session, number>();
 
-/** Follows a call's messages, and ends it when its connection has sent too much. */
+/** Meters a call's messages, and resets the stream if its connection exceeds the limit. */
 export function meterRequests(stream: ServerHttp2Stream): void {
   const { session } = stream;
   if (session === undefined) return;
@@ -29,7 +29,7 @@ export function meterRequests(stream: ServerHttp2Stream): void {
   stream.once("close", () => count(-meter.heldBytes));
 }
 
-/** Knows how long a stream's newest message is so far: the ones before it have been taken by then. */
+/** Tracks how much of a stream's latest message has arrived. Earlier messages have already been consumed. */
 export class MessageMeter {
   heldBytes = 0;
   #headerLength = 0;

@@ -1,5 +1,5 @@
-// Binds plain handlers to gRPC: who calls is decided before a handler runs, refusals become
-// statuses, and handlers see plain values only.
+// Binds plain handlers to gRPC. Clients are authorized before a handler runs, refusals become statuses, and handlers
+// see only plain values.
 import type {
   Server,
   ServiceDefinition,
@@ -15,25 +15,25 @@ import { RpcError } from "../rpc-error.ts";
 import { type AnyHandler, bindCall } from "./bound-call.ts";
 import { addQuickCall } from "./quick-call.ts";
 
-/** What a handler is told beside the request. */
+/** The context passed to a handler along with the request. */
 export interface CallContext {
   readonly caller: Caller;
-  /** Aborted when the caller went away. */
+  /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
   /**
-   * Resolves when the caller has read most of what was sent on a stream, or has gone. Who sends more than
-   * a little waits for it: a reader for whom too much waits is given up.
+   * Resolves when the client has read most of the stream or has disconnected. Handlers that send a lot must await it,
+   * because a stream with too many queued messages is aborted.
    */
   readonly drained: () => Promise<void>;
 }
 
-/** Answers with a message, or with one that is encoded already. */
+/** Returns a response, either as a value or already encoded. */
 export type UnaryHandler<Request, Response> = (
   request: Request,
   context: CallContext,
 ) => Promise<Response | Uint8Array> | Response;
 
-/** Sends on a server stream; it ends when the handler's promise settles. */
+/** Writes to a server stream, which ends when the handler's promise settles. */
 export type StreamHandler<Request, Response> = (
   request: Request,
   context: CallContext,
@@ -41,22 +41,22 @@ export type StreamHandler<Request, Response> = (
 ) => Promise<void>;
 
 /**
- * Takes a client's stream and answers once. The messages throw when the caller goes away, or sends
- * what cannot be decoded; reading slowly slows the caller down.
+ * Reads a client stream and returns one response. The iterable throws if the client disconnects or sends a malformed
+ * message. Reading slowly applies backpressure.
  */
 export type ClientStreamHandler<Request, Response> = (
   messages: AsyncIterable<Request>,
   context: CallContext,
 ) => Promise<Response>;
 
-/** Takes a stream and sends one. */
+/** Handles a bidirectional stream. */
 export type BidiHandler<Request, Response> = (
   messages: AsyncIterable<Request>,
   context: CallContext,
   send: (message: Response) => void,
 ) => Promise<void>;
 
-/** Methods with streams of requests: the table's types do not tell, its values do. */
+/** The client-streaming methods. The service table records this only in its values, not in its types. */
 type ClientStreaming =
   | "PublishLogs"
   | "StreamRaftMessage"
@@ -67,7 +67,7 @@ type ClientStreaming =
 
 type MessageOf<Name> = Name extends keyof MessageTypes ? MessageTypes[Name] : never;
 
-/** Handlers of a service; methods left out answer UNIMPLEMENTED, to those who may call them. */
+/** The handlers of a service. Omitted methods return UNIMPLEMENTED to authorized clients. */
 export type ServiceHandlers<Name extends keyof Services> = {
   readonly [M in keyof Services[Name]]?: Services[Name][M] extends Method<infer Q, infer R>
     ? M extends ClientStreaming
@@ -76,14 +76,14 @@ export type ServiceHandlers<Name extends keyof Services> = {
     : never;
 };
 
-/** Where the identity of callers and the facts to judge them come from. */
+/** Provides the identity of clients and the context for authorizing them. */
 export interface Gate {
   readonly context: AuthorizationContext;
-  /** Identity behind a call's peer address; undefined when its connection has gone. */
+  /** Returns the peer at a call's address, or undefined if its connection has closed. */
   peerOf(address: string): Peer | undefined;
 }
 
-/** Adds a service to a server. With a `leader` its calls are answered by the leader, here or there. */
+/** Adds a service to a server. With `leader`, its calls are routed to the leader. */
 export function addService<Name extends keyof Services>(
   server: Server,
   name: Name,
@@ -92,7 +92,7 @@ export function addService<Name extends keyof Services>(
     readonly gate: Gate;
     readonly log: Logger;
     readonly leader?: LeaderRoute | undefined;
-    /** Methods whose handlers answer at once, and need only the request and who calls. */
+    /** Methods whose handlers are synchronous and need only the request and the client's identity. */
     readonly atOnce?: readonly (keyof Services[Name])[];
   },
 ): void {
@@ -111,16 +111,16 @@ export function addService<Name extends keyof Services>(
   server.addService(passBytes(grpcServiceDefinition(service)), implementation);
 }
 
-/** The library's own answer would tell strangers what is built and what is not. */
+/** The library's default response would reveal to unauthorized clients which methods are implemented. */
 function refuseUnbuilt({ path }: Method): AnyHandler {
   return () => {
-    throw new RpcError("unimplemented", `${path} is not built in this version of swarmd`);
+    throw new RpcError("unimplemented", `${path} is not implemented in this version of swarmd`);
   };
 }
 
 /**
- * Requests stay bytes until it is known that the caller may call, and that the call is for this
- * manager. The library would answer a malformed one with an internal error and no reason, to anybody.
+ * Defers decoding until the client is authorized and the call is known to be served here. The library would answer any
+ * client's malformed request with an internal error and no reason.
  */
 function passBytes(definition: ServiceDefinition): ServiceDefinition {
   const requestDeserialize = (bytes: Buffer): Buffer => bytes;

@@ -1,4 +1,4 @@
-// Three managers, two of which may lead, and calls to the third.
+// Three managers for proxy tests: two can become the leader, and calls are sent to the third.
 import type { Server } from "@grpc/grpc-js";
 import { getCodec, services } from "@swarmkit/proto";
 import type { PublishLogsMessage, SubscriptionMessage } from "@swarmkit/proto/types";
@@ -17,7 +17,7 @@ import {
   type TestManager,
 } from "./test-managers.ts";
 
-/** No service has both streams, but the proxy does not know that. */
+/** A bidirectional test method, which the proxy treats like any other. */
 export const exchange = {
   path: "/test/Exchange",
   request: "PublishLogsMessage",
@@ -28,10 +28,10 @@ export const exchange = {
   authorization: { roles: ["swarm-worker", "swarm-manager"], insecure: false },
 } as const;
 
-/** Long enough for what is meant to be answered. */
+/** Long enough for any call that is expected to succeed. */
 const timeoutMs = 10_000;
 
-/** What a manager does with calls that it answers itself, and which it has seen. */
+/** Controls how a manager handles the calls that it serves itself, and records them. */
 class Behaviour {
   readonly nodes: string[] = [];
   getNode: (nodeId: string, context: CallContext) => Promise<void> = () => Promise.resolve();
@@ -72,7 +72,7 @@ class Behaviour {
   };
 }
 
-/** Answers each message with one of the same name. */
+/** Responds to each message with one that has the same ID. */
 function addExchange(
   server: Server,
   options: { readonly gate: Gate; readonly leader: TestManager["route"] },
@@ -102,10 +102,10 @@ function addExchange(
   server.addService({ Exchange: definition }, { Exchange: bindCall(binding) as never });
 }
 
-/** Calls go to `follower`; at first it follows `first`. */
+/** Calls are sent to `follower`, whose leader is initially `first`. */
 export class ProxiedSwarm {
   readonly behaviours: readonly Behaviour[] = [new Behaviour(), new Behaviour(), new Behaviour()];
-  /** The follower's; it stands still. */
+  /** The follower's clock, which only advances manually. */
   readonly clock: ManualClock = new ManualClock();
   readonly #managers: TestManager[] = [];
   readonly #clients: { close(): void }[] = [];
@@ -137,7 +137,7 @@ export class ProxiedSwarm {
     return itemOf(this.behaviours, index);
   }
 
-  /** The nodes that each manager was asked for, and answered for by itself. */
+  /** The node IDs in the GetNode calls that each manager served itself. */
   seenNodes(): readonly (readonly string[])[] {
     return this.behaviours.map(({ nodes }) => nodes);
   }
@@ -148,7 +148,7 @@ export class ProxiedSwarm {
     return manager;
   }
 
-  /** A manager of the swarm calls the follower. */
+  /** Creates a client that calls the follower with a manager certificate. */
   aClient(): RpcClient {
     const trust = asCaller(aLeaf({ nodeId: "caller1", role: "swarm-manager" }));
     const client = new RpcClient(this.follower.member.addr, trust);
@@ -156,13 +156,13 @@ export class ProxiedSwarm {
     return client;
   }
 
-  /** Asks the follower for a node. */
+  /** Calls GetNode on the follower. */
   getNode(nodeId: string, options: Partial<GetNodeOptions> = {}): Promise<unknown> {
     const { client = this.aClient(), limitMs = timeoutMs } = options;
     return client.call(services.Control.GetNode, { nodeId }, { timeoutMs: limitMs });
   }
 
-  /** Makes a call with an empty request, and metadata that our own client would not send. */
+  /** Makes a call with an empty request and metadata that the regular client would not send. */
   async callRaw(
     options: RawOptions,
   ): Promise<CallStatus & { readonly messages: readonly Buffer[] }> {
@@ -208,13 +208,13 @@ export function aMessage(subscriptionId: string): PublishLogsMessage {
   return { subscriptionId, messages: [], close: false };
 }
 
-/** Whether a manager has no connection for users' calls to its leader. */
+/** Whether a manager has no connection to its leader for user requests. */
 export function isDisconnected({ route: { leader } }: TestManager): boolean {
   if (leader?.kind !== "remote") return false;
   return leader.lanes.poolFor(services.Control.GetNode).find() === undefined;
 }
 
-/** Lets the program go on until something holds. */
+/** Yields to the event loop until the condition holds. */
 export async function waitFor(condition: () => boolean): Promise<void> {
   while (!condition()) await new Promise(setImmediate);
 }

@@ -1,4 +1,4 @@
-// Managers that consist of their gRPC servers alone, with real certificates, on loopback.
+// Test managers that consist only of their gRPC servers, with real certificates, listening on loopback.
 import { createPublicKey } from "node:crypto";
 import { once } from "node:events";
 import { type AddressInfo, createServer, type Server as NetServer } from "node:net";
@@ -21,7 +21,7 @@ import { promptStatus } from "../server/prompt-status.ts";
 import type { Gate } from "../server/service.ts";
 
 export const testOrganization = "cluster1";
-/** Its certificate is good, and it is on the list of those who were removed. */
+/** A node that has a valid certificate but is listed as removed. */
 export const removedNodeId = "removed1";
 
 const root = createRootAuthority(Date.now());
@@ -35,7 +35,7 @@ export interface LeafChoice {
   readonly validityMs?: number;
 }
 
-/** A node's certificate: a worker's of this swarm, if nothing else is chosen. */
+/** Issues a node certificate, by default for a worker in the test swarm. */
 export function aLeaf(choice: LeafChoice = {}): ServerIdentity {
   const { authority = root, validityMs = hourMs } = choice;
   const key = createPrivateKey();
@@ -55,7 +55,7 @@ export function aLeaf(choice: LeafChoice = {}): ServerIdentity {
   return { certificatePem, keyPem, rootPem: root.certificatePem };
 }
 
-/** How a caller with this certificate, or with none, trusts a manager. */
+/** Returns the TLS settings for a client with this certificate, or with none. */
 export function asCaller(identity?: ServerIdentity): Trust {
   const { certificatePem: rootPem } = root;
   return { kind: "swarm", serverName: "swarm-manager", rootPem, identity };
@@ -70,13 +70,13 @@ export type AddServices = (
 export interface TestManager {
   readonly member: RemoteLeader;
   readonly route: LeaderConnections;
-  /** Where its control socket would be, in plain HTTP/2. */
+  /** The address that stands in for the control socket, over unencrypted HTTP/2. */
   readonly localAddress: string;
-  /** Ends all its connections and takes no more, as a killed process does. */
+  /** Closes all connections and listeners, like a killed process. */
   kill(): void;
 }
 
-/** Starts a manager with `add`'s services on both its servers; it knows of no leader yet. */
+/** Starts a manager with the services from `add` on both its servers. It initially has no leader. */
 export async function startManager(options: {
   readonly nodeId: string;
   readonly add: AddServices;

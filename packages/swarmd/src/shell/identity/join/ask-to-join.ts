@@ -1,5 +1,5 @@
-// How a machine gets into a swarm without a join token: it asks, shows its fingerprint, and waits for an
-// operator, as long as it takes. The swarm's root certificate is trusted on first use, or known by its hash.
+// Joins a swarm without a join token: the node applies, logs its fingerprint and waits indefinitely for an operator.
+// The swarm's CA certificate is verified by its hash or trusted on first use.
 import { services } from "@swarmkit/proto";
 import type { Millis } from "../../../core/lib/time.ts";
 import { SwarmdError } from "../../base/errors.ts";
@@ -20,27 +20,27 @@ import {
 } from "./join-request.ts";
 import { callTimeoutMs } from "./request-certificate.ts";
 
-/** One question whether there is a certificate, in milliseconds; the managers answer when there is. */
+/** Timeout of one long poll for the certificate, in milliseconds. */
 const answerTimeoutMs = 60_000;
-/** Between two questions, in milliseconds. */
+/** Delay between polls, in milliseconds. */
 const pauseMs = 1000;
 
 export interface AskToJoinOptions {
   readonly managers: JoinAddresses;
-  /** What the swarm's root certificate must be, as in join tokens; undefined to trust the first. */
+  /** The expected digest of the CA certificate, in join token format; undefined to trust on first use. */
   readonly rootDigest: string | undefined;
   readonly mustBeManager: boolean;
-  /** Where the request is kept. */
+  /** Where the join request is stored. */
   readonly paths: StatePaths;
   readonly wallNow: () => Millis;
   readonly log: Logger;
-  /** Told when an operator has to accept the node. */
+  /** Called when the node has to wait for an operator to accept it. */
   readonly applied?: (nodeId: string) => void;
 }
 
 /**
- * Resolves when the node was accepted. Rejects with `join-refused` when it was not, `root-mismatch`, or
- * `join-failed`, the latter only as long as no manager has ever answered.
+ * Resolves when the node is accepted. Rejects with `join-refused` if it is rejected, with `root-mismatch`, or with
+ * `join-failed` if no manager has ever responded.
  */
 export async function askToJoin(options: AskToJoinOptions): Promise<ServerIdentity> {
   const applicant = new Applicant(options, await loadJoinRequest(options.paths));
@@ -54,7 +54,7 @@ export async function askToJoin(options: AskToJoinOptions): Promise<ServerIdenti
 class Applicant {
   readonly #options: AskToJoinOptions;
   #request: JoinRequest | undefined;
-  /** The node whose waiting was told of, and why a manager could not be asked. */
+  /** The node ID and the failure that were last logged, to avoid repeating them. */
   #told = { nodeId: "", failure: "" };
   #failuresCount = 0;
 
@@ -63,7 +63,7 @@ class Applicant {
     this.#request = request;
   }
 
-  /** Asks, and waits a while for an answer; undefined when there is none yet. */
+  /** Applies and waits for a limited time. Returns undefined if there is no decision yet. */
   async ask(): Promise<ServerIdentity | undefined> {
     const { log, managers } = this.#options;
     const address = managers.current;
@@ -76,9 +76,9 @@ class Applicant {
       const mayTryAgain = hasBegun || this.#failuresCount < managers.count;
       if (!mayTryAgain || final.has(error.code)) throw toRefusal(error, address);
       managers.passOver();
-      // Another manager may lead in a moment, and a node that has begun to wait goes on.
+      // A new leader may be elected shortly, so a node that is already waiting keeps retrying.
       if (error.code !== "not-found" && this.#told.failure !== error.message) {
-        log.warn("no manager answers; trying again", { address, reason: error.message });
+        log.warn("no manager is reachable; retrying", { address, reason: error.message });
         this.#told = { ...this.#told, failure: error.message };
       }
       return undefined;
@@ -104,30 +104,30 @@ class Applicant {
     }
   }
 
-  /** The root certificate that this machine trusts, as a manager shows it. */
+  /** Fetches a manager's CA certificate and checks that it is the one this node trusts. */
   async #fetchRoot(address: string): Promise<string> {
     const { log, rootDigest } = this.#options;
     const { digest, pem } = await fetchRoot(address);
     const trusted = this.#request?.rootPem;
     if (rootDigest !== undefined && digest !== rootDigest) {
-      throw mismatch(address, "--ca-hash names", "check --join-addr and --ca-hash");
+      throw mismatch(address, "--ca-hash", "check --join-addr and --ca-hash");
     }
     if (rootDigest === undefined && trusted !== undefined && trusted !== pem) {
       const remedy =
-        "give the swarm's hash as --ca-hash if it has a new one, or ask another swarm with an empty " +
+        "if the CA was rotated, pass its new hash as --ca-hash; to join another swarm, use an empty " +
         "--state-dir";
-      throw mismatch(address, "this node trusted when it first asked", remedy);
+      throw mismatch(address, "the one this node trusted when it first asked to join", remedy);
     }
     if (rootDigest === undefined && trusted === undefined) {
       const message =
-        "the swarm's root certificate is trusted without proof: compare its hash with the one that " +
+        "trusting the swarm's CA certificate without verification: compare its hash with the one that " +
         "`swarmctl cluster inspect default` shows on a manager, or start with --ca-hash";
       log.warn(message, { address, caHash: hashOf(pem) });
     }
     return pem;
   }
 
-  /** The key is on disk before the swarm hears of it. */
+  /** Saves the key to disk before it is sent in a request. */
   async #prepare(rootPem: string): Promise<JoinRequest> {
     const request = this.#request ?? createJoinRequest(rootPem);
     return request === this.#request && request.rootPem === rootPem
@@ -147,8 +147,8 @@ class Applicant {
     this.#options.applied?.(nodeId);
     const accept = this.#options.mustBeManager ? "node accept --manager" : "node accept";
     const message =
-      "this node waits to be accepted: compare its fingerprint with `swarmctl node inspect` on a " +
-      `manager, then \`swarmctl ${accept}\` it there`;
+      "this node is waiting to be accepted: compare its fingerprint with `swarmctl node inspect` on a " +
+      `manager, then run \`swarmctl ${accept}\` there`;
     this.#options.log.info(message, { node: nodeId, fingerprint: hashOf(csr) });
   }
 
@@ -177,21 +177,21 @@ class Applicant {
     const { certificatePem, keyPem, rootPem } = files;
     const flaw = findFlaw(files, this.#options.wallNow());
     if (flaw === undefined) return { certificatePem, keyPem, rootPem };
-    throw refused(this.#options.managers.current, `the certificate is of no use: ${flaw}`);
+    throw refused(this.#options.managers.current, `the certificate is unusable: ${flaw}`);
   }
 }
 
 function toRefusal(error: RpcError, address: string): SwarmdError {
   if (error.code === "permission-denied") {
-    const remedy = "to ask again, start it with an empty --state-dir";
+    const remedy = "to apply again, start it with an empty --state-dir";
     return refused(address, `${error.message} by an operator; ${remedy}`);
   }
   if (error.code !== "unimplemented") return joinError(error, address);
-  const remedy = "give the one that a manager there shows as --join-token";
-  return refused(address, `it takes nodes with a join token only; ${remedy}`);
+  const remedy = "get the token from a manager and pass it as --join-token";
+  return refused(address, `the swarm requires a join token; ${remedy}`);
 }
 
-/** Answers that will be the same next time. */
+/** Error codes that a retry would not change. */
 const final: ReadonlySet<string> = new Set([
   "permission-denied",
   "unimplemented",
@@ -199,10 +199,10 @@ const final: ReadonlySet<string> = new Set([
 ]);
 
 function refused(address: string, reason: string): SwarmdError {
-  return new SwarmdError("join-refused", `the manager at ${address} refused this node: ${reason}`);
+  return new SwarmdError("join-refused", `the manager at ${address} rejected this node: ${reason}`);
 }
 
-function mismatch(address: string, than: string, remedy: string): SwarmdError {
-  const message = `the manager at ${address} has another root certificate than ${than}: it belongs to another swarm, or somebody is in between; ${remedy}`;
+function mismatch(address: string, expected: string, remedy: string): SwarmdError {
+  const message = `the CA certificate of the manager at ${address} does not match ${expected}: the manager belongs to another swarm, or the connection is being intercepted; ${remedy}`;
   return new SwarmdError("root-mismatch", message);
 }

@@ -5,7 +5,7 @@ import type { NodeIdentity } from "../node-identity.ts";
 import { openClient, type RenewalTarget } from "./renew.ts";
 import { callTimeoutMs } from "./request-certificate.ts";
 
-/** What the swarm's managers encrypt their keys with, for a node that has just become one of them. */
+/** Fetches the key with which managers encrypt their key files, for a node that has just become a manager. */
 export async function fetchUnlockKey(
   target: RenewalTarget,
   identity: NodeIdentity,
@@ -17,7 +17,7 @@ export async function fetchUnlockKey(
     const key = unlockKey.length === 0 ? undefined : unlockKey;
     return { key, version: version?.index ?? 0 };
   } catch (error) {
-    // Managers from before there were unlock keys do not know the call, as in SwarmKit.
+    // As in SwarmKit, tolerate old managers that predate unlock keys and lack this RPC.
     const isUnknown = error instanceof RpcError && error.code === "unimplemented";
     if (!isUnknown) throw error;
     return { key: undefined, version: 0 };

@@ -1,8 +1,8 @@
 import { createHash } from "node:crypto";
 
 /**
- * What people compare: the fingerprint of a certificate request, as `swarmctl node inspect` shows it, and the
- * hash of a root certificate, as the cluster object has it.
+ * Computes the hashes that operators compare: the fingerprint of a CSR, as shown by `swarmctl node inspect`, and the
+ * hash of the CA certificate, as stored in the cluster object.
  */
 export function hashOf(pem: Uint8Array | string): string {
   return `sha256:${createHash("sha256").update(pem).digest("hex")}`;

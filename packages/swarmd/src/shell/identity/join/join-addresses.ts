@@ -1,12 +1,12 @@
 import { RpcError } from "../../grpc/rpc-error.ts";
 import { WrongTimeError } from "../../tls/peer-chain.ts";
 
-/** The managers that may be asked for a certificate. A node turns to one, and to the next when that one does not answer. */
+/** The managers to request a certificate from. The node uses one until it fails to respond, then moves to the next. */
 export class JoinAddresses {
   readonly #addresses: readonly string[];
   #position = 0;
 
-  /** At least one `host:port`, or `unix:` and a path. */
+  /** Requires at least one address: `host:port` or `unix:PATH`. */
   constructor(addresses: readonly string[]) {
     this.#addresses = addresses;
   }
@@ -15,7 +15,7 @@ export class JoinAddresses {
     return this.#addresses.length;
   }
 
-  /** The one whose turn it is. */
+  /** The address currently in use. */
   get current(): string {
     return this.#addresses[this.#position] ?? "";
   }
@@ -24,7 +24,7 @@ export class JoinAddresses {
     this.#position = (this.#position + 1) % this.#addresses.length;
   }
 
-  /** Asks each once until one answers; rejects with what the last of them said. */
+  /** Tries each manager once until one responds. Rejects with the last error. */
   async ask<Answer>(ask: (address: string) => Promise<Answer>): Promise<Answer> {
     for (let left = this.count; ; left -= 1) {
       try {
@@ -38,7 +38,7 @@ export class JoinAddresses {
   }
 }
 
-/** Whether a manager was not spoken to as its certificate is not valid at this machine's time. */
+/** Whether a manager was rejected because its certificate is not valid at this host's current time. */
 export function isWrongTime(error: unknown): boolean {
   return error instanceof RpcError && error.cause instanceof WrongTimeError;
 }

@@ -1,4 +1,4 @@
-// What a machine asks to become a node with, kept until it is one: started again, it is the same machine.
+// A pending request to join a swarm. It is stored until the node is accepted, so that it survives restarts.
 import { rm } from "node:fs/promises";
 import { atomicWrite, readFileIfAny } from "../../base/atomic-file.ts";
 import { SwarmdError } from "../../base/errors.ts";
@@ -8,15 +8,15 @@ import type { StatePaths } from "../state-dir/state-paths.ts";
 const secretFileMode = 0o600;
 
 export interface JoinRequest {
-  /** The root certificate that the swarm proved itself with at first. */
+  /** The CA certificate that the swarm presented on first contact. */
   readonly rootPem: string;
   readonly keyPem: string;
   readonly csr: string;
-  /** The node that the swarm made of it; empty before it has answered. */
+  /** The node ID assigned by the swarm; empty until a manager responds. */
   readonly nodeId: string;
 }
 
-/** A request with a new key. */
+/** Creates a request with a new key. */
 export function createJoinRequest(rootPem: string): JoinRequest {
   const key = createPrivateKey();
   const keyPem = key.export({ type: "pkcs8", format: "pem" }).toString();
@@ -27,13 +27,13 @@ export async function saveJoinRequest(paths: StatePaths, request: JoinRequest): 
   await atomicWrite(paths.joinRequest, JSON.stringify(request), secretFileMode);
 }
 
-/** Undefined when there is none; rejects with `identity-invalid` when it is damaged. */
+/** Returns undefined if there is no request. Rejects with `identity-invalid` if the file is corrupt. */
 export async function loadJoinRequest(paths: StatePaths): Promise<JoinRequest | undefined> {
   const bytes = await readFileIfAny(paths.joinRequest);
   if (bytes === undefined) return undefined;
   const request = parse(Buffer.from(bytes).toString("utf8"));
   if (request !== undefined) return request;
-  const message = `cannot use ${paths.joinRequest}: it is no join request; remove it to ask anew`;
+  const message = `cannot use ${paths.joinRequest}: it is not a valid join request; remove it to apply again`;
   throw new SwarmdError("identity-invalid", message);
 }
 
@@ -49,7 +49,7 @@ function parse(text: string): JoinRequest | undefined {
     const [root = "", key = "", request = "", node = ""] = parts;
     return { rootPem: root, keyPem: key, csr: request, nodeId: node };
   } catch {
-    // The parser's words would show parts of the key.
+    // The parser's error is dropped because it could contain key material.
     return undefined;
   }
 }

@@ -39,9 +39,9 @@ test.each([
   [
     "behind",
     8 * hourMs,
-    /by this machine's clock it is 20..-..-.. ..:.. UTC, and the swarm's certificate begins at 20..-/,
+    /this host's clock reads 20..-..-.. ..:.. UTC, and the swarm's certificate is not valid until 20..-/,
   ],
-  ["ahead", -400 * 24 * hourMs, /the swarm's certificate ended at 20..-..-.. ..:.. UTC: set/],
+  ["ahead", -400 * 24 * hourMs, /the swarm's certificate expired at 20..-..-.. ..:.. UTC: correct/],
 ])("a machine whose clock is %s of the swarm's is told so at once", async (_, offsetMs, said) => {
   const address = await startManager(Date.now() + offsetMs);
   const { digest } = await fetchRoot(address);

@@ -1,5 +1,5 @@
-// How a node gets into a swarm: it fetches the root certificate, proves it with its join token's
-// digest, and has a certificate issued for a key that never leaves this machine.
+// Joins a swarm with a token: fetches the CA certificate, verifies it against the token's digest, and requests a
+// certificate for a key that never leaves this host.
 import { createHash } from "node:crypto";
 import { services } from "@swarmkit/proto";
 import { formatRootDigest, parseJoinToken } from "../../../core/ca/join-token.ts";
@@ -11,18 +11,22 @@ import { isWrongTime, type JoinAddresses } from "./join-addresses.ts";
 import { firstCallTimeoutMs, requestCertificate } from "./request-certificate.ts";
 import { JoinClient } from "./turning-client.ts";
 
-/** Has a certificate issued with a join token, by any of the managers. */
+/** Obtains a certificate from any of the managers using a join token. */
 export async function joinSwarm(options: {
   readonly managers: JoinAddresses;
   readonly token: string;
-  /** Asks to be refused unless the token is the managers'. */
+  /** If true, the request is rejected unless the token is the manager token. */
   readonly mustBeManager: boolean;
 }): Promise<ServerIdentity> {
   const { managers, token } = options;
   const parsed = parseJoinToken(token);
   if (parsed === undefined) {
-    const remedy = "give the whole SWMTKN-1-... text that `swarmctl cluster inspect default` shows";
-    throw new SwarmdError("join-token-invalid", `--join-token is not a join token: ${remedy}`);
+    const remedy =
+      "use the complete SWMTKN-1-... value that `swarmctl cluster inspect default` shows";
+    throw new SwarmdError(
+      "join-token-invalid",
+      `--join-token is not a valid join token: ${remedy}`,
+    );
   }
   if (parsed.isFips) {
     const message = "node is not FIPS-enabled but cluster requires FIPS";
@@ -31,7 +35,7 @@ export async function joinSwarm(options: {
   try {
     const root = await managers.ask(fetchRoot);
     if (root.digest !== parsed.digest) {
-      const message = `the manager at ${managers.current} has another root certificate than the join token names: the token belongs to another swarm, or somebody is in between; check --join-addr and --join-token`;
+      const message = `the CA certificate of the manager at ${managers.current} does not match the join token: the token belongs to another swarm, or the connection is being intercepted; check --join-addr and --join-token`;
       throw new SwarmdError("root-mismatch", message);
     }
     return await enter({ ...options, rootPem: root.pem });
@@ -41,14 +45,14 @@ export async function joinSwarm(options: {
   }
 }
 
-/** A swarm's root certificate as somebody claims it to be. */
+/** A CA certificate that has not been verified yet. */
 export interface ClaimedRoot {
   readonly pem: string;
-  /** As in join tokens. */
+  /** In join token format. */
   readonly digest: string;
 }
 
-/** Whoever answers is not verified: the digest has to be known from elsewhere, or taken on trust. */
+/** The server is not verified, so the digest must be checked against a known value or trusted on first use. */
 export async function fetchRoot(address: string): Promise<ClaimedRoot> {
   const client = new RpcClient(address, { kind: "unverified" });
   try {
@@ -82,20 +86,20 @@ async function enter(options: {
   }
 }
 
-/** What every manager, SwarmKit's too, says of a secret that is not its swarm's. */
+/** The error that all managers, including SwarmKit's, return for a token with the wrong secret. */
 const badToken = "A valid join token is necessary to join this cluster";
 
-/** What a user is told when a manager refuses, or cannot be reached. */
+/** Builds the error shown when a manager rejects the node or is unreachable. */
 export function joinError(error: RpcError, address: string): SwarmdError {
   let reason = error.message;
   if (isWrongTime(error)) {
     reason +=
-      ": set this machine's clock, or, if the swarm's managers had a wrong one, set theirs and run " +
-      "`swarmctl cluster update default --rotate-ca` there";
+      ": correct this host's clock, or, if the managers' clocks were wrong, correct them and run " +
+      "`swarmctl cluster update default --rotate-ca` on a manager";
   } else if (error.code === "unavailable") {
-    reason = `nothing answers there (${reason}): check --join-addr and that a manager is up`;
+    reason = `the manager is unreachable (${reason}): check --join-addr and that the manager is running`;
   } else if (reason === badToken) {
-    reason += "; the swarm's tokens are shown by `swarmctl cluster inspect default`";
+    reason += "; run `swarmctl cluster inspect default` on a manager to see the current tokens";
   }
   return new SwarmdError("join-failed", `cannot join the swarm at ${address}: ${reason}`, {
     cause: error,

@@ -1,5 +1,5 @@
-// A member's next certificate. Its role is what the swarm says by now, which is how a node learns that it
-// was promoted or demoted.
+// Renews a member's certificate. The new certificate carries the node's current role, which is how promotion and
+// demotion take effect.
 import { SwarmdError } from "../../base/errors.ts";
 import { meaningOf } from "../../grpc/client/failure-meaning.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
@@ -13,17 +13,17 @@ import { JoinAddresses } from "./join-addresses.ts";
 import { requestCertificate, requestForExpired } from "./request-certificate.ts";
 import { TurningClient } from "./turning-client.ts";
 
-/** Where to ask: another manager's `host:port`, or the own control socket. */
+/** Where to send the request: a remote manager's `host:port` or the local control socket. */
 export type RenewalTarget =
   | { readonly kind: "remote"; readonly address: string }
   | { readonly kind: "local"; readonly socketPath: string };
 
 /**
- * Asks `target`. If that takes the request and then answers no more, the certificate is fetched from one of the `others`.
+ * Sends the request to `target`. If that manager accepts it and then stops responding, the certificate is fetched from
+ * one of `others`.
  *
- * Rejects with an `RpcError`, with `node-removed` when the swarm does not know this node any more, with
- * `certificate-expired` when it was off for too long, or with another coded error when what comes back is
- * not usable.
+ * Rejects with an `RpcError`, with `node-removed` if the swarm no longer knows this node, with `certificate-expired` if
+ * the node was down for too long, or with another coded error if the certificate is unusable.
  */
 export async function renewIdentity(
   current: NodeIdentity,
@@ -31,7 +31,7 @@ export async function renewIdentity(
   nowMs: number,
   others: readonly RenewalTarget[] = [],
 ): Promise<NodeIdentity> {
-  // The own manager knows this node by its socket; others want to see a certificate that is valid.
+  // The local manager authenticates this node by the socket. Remote managers require a valid certificate.
   const isExpired = target.kind === "remote" && isExpiredAt(current, nowMs);
   const client = openClient([target, ...others], current, { isAnonymous: isExpired });
   try {
@@ -42,7 +42,7 @@ export async function renewIdentity(
     const next = toNodeIdentity(files, "the renewed certificate");
     const flaw = findFlaw(next, nowMs) ?? findStranger(next, current);
     if (flaw === undefined) return next;
-    const message = `the manager at ${client.address} issued a certificate that is of no use: ${flaw}; if that seems wrong, check the clocks of both`;
+    const message = `the manager at ${client.address} issued an unusable certificate: ${flaw}; check the clocks on both hosts`;
     throw new SwarmdError("identity-invalid", message);
   } catch (error) {
     if (isUnknownToSwarm(error)) throw removedError(current.nodeId, error);
@@ -53,8 +53,8 @@ export async function renewIdentity(
 }
 
 /**
- * A certificate that was struck off counts as none, and then a token is asked for; one whose node is gone
- * otherwise, as from an older backup, has no node to be renewed for.
+ * A revoked certificate is treated as no certificate, so the manager demands a token. If the node is missing for
+ * another reason, such as a restore from an older backup, the manager reports that it was not found.
  */
 function isUnknownToSwarm(error: unknown): boolean {
   if (!(error instanceof RpcError)) return false;
@@ -62,23 +62,23 @@ function isUnknownToSwarm(error: unknown): boolean {
 }
 
 function removedError(nodeId: string, cause: unknown): SwarmdError {
-  const remedy = "to join again, start it with an empty --state-dir, --join-addr and --join-token";
-  const message = `this node, ${nodeId}, was removed from the swarm, or the swarm was restored from a backup that is older than the node; ${remedy}`;
+  const remedy = "to rejoin, start it with an empty --state-dir, --join-addr and --join-token";
+  const message = `this node (${nodeId}) was removed from the swarm, or the swarm was restored from a backup taken before the node joined; ${remedy}`;
   return new SwarmdError("node-removed", message, { cause });
 }
 
-/** Refusals of an expired certificate that every manager would repeat. */
+/** Whether every manager would reject the expired certificate in the same way. */
 function isFinal(error: unknown): error is RpcError {
   const codes = ["failed-precondition", "permission-denied", "invalid-argument", "unimplemented"];
   return error instanceof RpcError && codes.includes(error.code);
 }
 
-/** Says why an expired certificate is not renewed, and what to do. */
+/** Explains why an expired certificate cannot be renewed and what to do. */
 export function expiredError(nodeId: string, reason: string): SwarmdError {
   const message =
-    `the certificate of this node, ${nodeId}, has expired and is not renewed: ${reason}; ` +
-    "`swarmctl cluster update default --certexpiry-grace` gives it more time, or remove the node and " +
-    "join it again with an empty --state-dir";
+    `the certificate of this node (${nodeId}) has expired and cannot be renewed: ${reason}; ` +
+    "extend the grace period with `swarmctl cluster update default --certexpiry-grace`, or remove the node and " +
+    "rejoin it with an empty --state-dir";
   return new SwarmdError("certificate-expired", message);
 }
 
@@ -86,7 +86,10 @@ export function isExpiredAt(identity: NodeIdentity, nowMs: number): boolean {
   return readCertificateFacts(identity).notAfter <= nowMs;
 }
 
-/** A line to managers as certificate authorities, to the first of them for as long as it answers. It has to be closed. */
+/**
+ * Opens a client for the managers' CA service. It uses the first target for as long as that responds, and must be
+ * closed.
+ */
 export function openClient(
   targets: readonly RenewalTarget[],
   identity: NodeIdentity,
@@ -106,5 +109,5 @@ const socketScheme = "unix:";
 
 function findStranger(next: NodeIdentity, current: NodeIdentity): string | undefined {
   const isSame = next.nodeId === current.nodeId && next.organization === current.organization;
-  return isSame ? undefined : `it is for the node ${next.nodeId} of the swarm ${next.organization}`;
+  return isSame ? undefined : `it was issued to node ${next.nodeId} of swarm ${next.organization}`;
 }

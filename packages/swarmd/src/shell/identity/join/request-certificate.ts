@@ -1,5 +1,5 @@
-// The part that joining and renewing have in common: a new key, which never leaves this machine, and a
-// certificate for it from whichever manager leads.
+// The step shared by joining and renewal: generates a key, which never leaves this host, and obtains a certificate for
+// it from the leader.
 import { createPrivateKey as readPrivateKey } from "node:crypto";
 import { services } from "@swarmkit/proto";
 import type { NodeSpecAvailability } from "@swarmkit/proto/types";
@@ -9,27 +9,30 @@ import { createCertificateRequest, createPrivateKey } from "../../tls/x509.ts";
 import type { NodeIdentity } from "../node-identity.ts";
 import type { TurningClient } from "./turning-client.ts";
 
-/** One call, in milliseconds; SwarmKit allows the same. */
+/** Timeout of one call, in milliseconds. The same as in SwarmKit. */
 export const callTimeoutMs = 5000;
 /**
- * A call that has to wait for its connection, in milliseconds. When a whole swarm joins at once, a manager takes
- * its time for each, and to give up and ask again makes it worse.
+ * Timeout of a call that must first connect, in milliseconds. When many nodes join at once, the manager responds
+ * slowly, and early retries would only add load.
  */
 export const firstCallTimeoutMs = 20_000;
-/** How long it may take to ask for a certificate, and again to get it: the managers may have to elect a leader. */
+/**
+ * Time allowed for submitting the request, and again for receiving the certificate. The managers may have to elect a
+ * leader.
+ */
 const certificateTimeoutMs = 60_000;
-/** Between questions that could not be answered, in milliseconds. */
+/** Delay between retries, in milliseconds. */
 const retryDelayMs = 500;
 
 export interface CertificateOrder {
   readonly client: TurningClient;
-  /** Empty when the node's certificate says who asks. */
+  /** Empty if the node authenticates with its certificate. */
   readonly token: string;
   readonly role: "MANAGER" | "WORKER";
   readonly availability: NodeSpecAvailability;
 }
 
-/** Rejects with an `RpcError`, or with `join-refused` when the authority does not sign. */
+/** Rejects with an `RpcError`, or with `join-refused` if the CA does not sign the certificate. */
 export async function requestCertificate(
   order: CertificateOrder,
 ): Promise<{ readonly certificatePem: string; readonly keyPem: string }> {
@@ -39,8 +42,8 @@ export async function requestCertificate(
   const request = { role, csr, token, availability };
   const { IssueNodeCertificate } = services.NodeCA;
   const issue = () => client.call(IssueNodeCertificate, request, { timeoutMs: firstCallTimeoutMs });
-  // The request may have been taken and its answer lost: with another key it would make a second node. Who
-  // renews is known, and asks another manager instead.
+  // The request may have been accepted and its response lost, and retrying with a new key would create a second node. A
+  // renewing node is already known, so it tries another manager instead.
   const giveUpAt = performance.now() + certificateTimeoutMs;
   const { nodeId } = token === "" ? await issue() : await untilAnswered(issue, giveUpAt);
   const certificate = await awaitSignature(client, nodeId, csr);
@@ -48,7 +51,7 @@ export async function requestCertificate(
   return { certificatePem: Buffer.from(certificate).toString("utf8"), keyPem };
 }
 
-/** A new certificate for the key of one that has expired, and thus counts as none. */
+/** Requests a new certificate for the key of an expired one, which cannot be used for authentication. */
 export async function requestForExpired(
   client: TurningClient,
   { certificatePem, keyPem, nodeId }: NodeIdentity,
@@ -61,7 +64,7 @@ export async function requestForExpired(
   return { certificatePem: Buffer.from(certificate).toString("utf8"), keyPem };
 }
 
-/** Asks until there is a certificate for our own request: it may have replaced another one's. */
+/** Polls until a certificate is issued for this CSR. The node object may still hold one for an earlier CSR. */
 async function awaitSignature(
   client: TurningClient,
   nodeId: string,
@@ -74,19 +77,19 @@ async function awaitSignature(
     const { certificate, status } = await untilAnswered(ask, giveUpAt);
     const isOurs = certificate !== undefined && csr.equals(certificate.csr);
     if (isOurs && status?.state === "FAILED") {
-      const message = `the manager at ${client.address} refused a certificate: ${status.err}`;
+      const message = `the manager at ${client.address} refused to issue a certificate: ${status.err}`;
       throw new SwarmdError("join-refused", message);
     }
     if (isOurs && certificate.certificate.length > 0) return certificate.certificate;
     if (performance.now() >= giveUpAt) {
-      const message = `the manager at ${client.address} did not sign a certificate in time: see its log`;
+      const message = `timed out waiting for the manager at ${client.address} to sign a certificate: check its log`;
       throw new SwarmdError("join-refused", message);
     }
     await pause();
   }
 }
 
-/** Makes a call again as long as it is refused for a reason that passes: the leader may be another one by now. */
+/** Retries a call while it fails with a transient error, such as a leader change. */
 async function untilAnswered<Answer>(
   call: () => Promise<Answer>,
   giveUpAt: number,
@@ -102,7 +105,7 @@ async function untilAnswered<Answer>(
   }
 }
 
-/** Refusals that the next attempt may not meet. */
+/** Transient error codes. */
 const passing: ReadonlySet<string> = new Set(["unavailable", "aborted", "resource-exhausted"]);
 
 function pause(): Promise<void> {

@@ -4,7 +4,10 @@ import { RpcClient, type Trust } from "../../grpc/client/client.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
 import { isSilence, isWrongTime, type JoinAddresses } from "./join-addresses.ts";
 
-/** Calls the manager whose turn it is. A call that is not answered fails, and the next goes to the next manager. */
+/**
+ * Calls managers in round-robin order. If a manager does not respond, the call fails and the next call uses the next
+ * manager.
+ */
 export class TurningClient {
   readonly #managers: JoinAddresses;
   readonly #trustAt: (address: string) => Trust;
@@ -15,7 +18,7 @@ export class TurningClient {
     this.#trustAt = trustAt;
   }
 
-  /** Of the manager that the next call goes to. */
+  /** The address of the manager that receives the next call. */
   get address(): string {
     return this.#managers.current;
   }
@@ -43,7 +46,10 @@ export class TurningClient {
   }
 }
 
-/** A newcomer's. Clocks do not mend themselves: once every manager's certificate is of another time, no further call is of use. */
+/**
+ * The client of a joining node. Stops retrying once every manager's certificate has failed the time check, because a
+ * wrong clock does not fix itself.
+ */
 export class JoinClient extends TurningClient {
   #wrongTimesLeft: number;
 

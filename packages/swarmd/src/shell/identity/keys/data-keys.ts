@@ -1,6 +1,6 @@
-/** The keys of a node's key file, 32 bytes each. */
+/** The data encryption keys in a node's key file, 32 bytes each. */
 export interface DataKeys {
   readonly current: Uint8Array;
-  /** The one that is replacing it; everything is written under this one when it is there. */
+  /** The replacement key during a rotation. If present, all new data is encrypted with it. */
   readonly pending?: Uint8Array | undefined;
 }

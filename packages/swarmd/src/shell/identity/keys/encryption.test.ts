@@ -57,5 +57,5 @@ test("clear records are read, and told from encrypted ones", () => {
 
 test("an algorithm of FIPS nodes is refused by name", () => {
   const sealed = codec.encode(codec.create({ algorithm: "FERNET_AES_128_CBC" }));
-  expect(() => unseal(sealed, [key], "entry 5")).toThrow(/entry 5 is encrypted by .*Fernet/);
+  expect(() => unseal(sealed, [key], "entry 5")).toThrow(/entry 5 is encrypted with .*Fernet/);
 });

@@ -1,7 +1,7 @@
 /**
- * Encryption of entries and snapshots at rest: a MaybeEncryptedRecord around the bytes. Written are NaCl
- * secretboxes (XSalsa20-Poly1305) under the node's 32-byte data encryption key; clear ones are read too.
- * Snapshots, which are large, take the way of sliced-encryption.ts, with the same bytes.
+ * Encrypts Raft entries and snapshots at rest by wrapping them in a MaybeEncryptedRecord. Records are written as NaCl
+ * secretboxes (XSalsa20-Poly1305) with the node's 32-byte data encryption key. Unencrypted records can also be read.
+ * Snapshots are large and use sliced-encryption.ts, which produces the same format.
  */
 import { xsalsa20poly1305 } from "@noble/ciphers/salsa.js";
 import { drawBytes } from "../../base/draw-bytes.ts";
@@ -11,7 +11,7 @@ import { readFields, toBytes, toNumber, WireError, WireWriter } from "../../base
 /** Length of a data encryption key. */
 export const dataKeyBytes = 32;
 
-/** Length of the authentication tag that a secretbox begins with. */
+/** Length of the authentication tag at the start of a secretbox. */
 export const boxTagBytes = 16;
 
 /** MaybeEncryptedRecord.Algorithm. */
@@ -19,7 +19,7 @@ export const sealAlgorithms = { none: 0, secretbox: 1, fernet: 2 } as const;
 
 const nonceBytes = 24;
 
-/** Encrypts `plain` under `key`. */
+/** Encrypts `plain` with `key`. */
 export function seal(plain: Uint8Array, key: Uint8Array): Uint8Array {
   const nonce = drawNonce();
   const box = xsalsa20poly1305(key, nonce).encrypt(plain);
@@ -30,27 +30,26 @@ export function seal(plain: Uint8Array, key: Uint8Array): Uint8Array {
     .finish();
 }
 
-/** Marks `plain` as not encrypted. */
+/** Wraps `plain` in an unencrypted record. */
 export function wrapClear(plain: Uint8Array): Uint8Array {
   return new WireWriter(plain.length + 8).bytes(2, plain).finish();
 }
 
-/** What a record held, and which key opened it; none for a clear record. */
+/** A record's plaintext and the key that decrypted it. The key is undefined for an unencrypted record. */
 export interface Unsealed {
   readonly plain: Uint8Array;
   readonly key: Uint8Array | undefined;
 }
 
 /**
- * The plain bytes of a record, by the first of `keys` that fits. `what` names the record for the error:
- * `raft-key-wrong` when no key does, `wal-unsupported` for an algorithm that this version lacks. Throws a
- * WireError for anything else.
+ * Decrypts a record with the first of `keys` that works. `what` names the record in errors: `raft-key-wrong` if no key
+ * works, `wal-unsupported` for an unsupported algorithm. Throws a WireError for a malformed record.
  */
 export function unseal(sealed: Uint8Array, keys: readonly Uint8Array[], what: string): Uint8Array {
   return unsealByAny(sealed, keys, what).plain;
 }
 
-/** As `unseal`, and says which key it was. */
+/** Like `unseal`, but also returns the key that was used. */
 export function unsealByAny(
   sealed: Uint8Array,
   keys: readonly Uint8Array[],
@@ -65,19 +64,19 @@ export function unsealByAny(
   throw wrongKeyError(what);
 }
 
-/** Whether the record is encrypted at all. Throws a WireError for what is no record. */
+/** Whether the record is encrypted. Throws a WireError for a malformed record. */
 export function isSealed(record: Uint8Array): boolean {
   return parseSealed(record).algorithm !== sealAlgorithms.none;
 }
 
-/** An encrypted record's parts; views of its bytes. */
+/** The fields of an encrypted record, as views into its bytes. */
 export interface SealedRecord {
   readonly algorithm: number;
   readonly data: Uint8Array;
   readonly nonce: Uint8Array;
 }
 
-/** Takes a record apart. Throws a WireError. */
+/** Parses a record. Throws a WireError. */
 export function parseSealed(sealed: Uint8Array): SealedRecord {
   let algorithm = 0;
   let data: Uint8Array = new Uint8Array();
@@ -86,12 +85,12 @@ export function parseSealed(sealed: Uint8Array): SealedRecord {
     if (field.field === 1) algorithm = toNumber(field);
     else if (field.field === 2) data = toBytes(field);
     else if (field.field === 3) nonce = toBytes(field);
-    else throw new WireError(`an encrypted record has no field ${field.field}`);
+    else throw new WireError(`unknown field ${field.field} in an encrypted record`);
   }
   return { algorithm, data, nonce };
 }
 
-/** False for a clear record, true for a secretbox; throws for anything else, as `unseal` does. */
+/** Returns false for an unencrypted record and true for a secretbox. Otherwise throws like `unseal`. */
 export function checkSealed({ algorithm, data, nonce }: SealedRecord, what: string): boolean {
   if (algorithm === sealAlgorithms.none) return false;
   if (algorithm !== sealAlgorithms.secretbox) {
@@ -99,25 +98,26 @@ export function checkSealed({ algorithm, data, nonce }: SealedRecord, what: stri
       algorithm === sealAlgorithms.fernet ? "Fernet (a FIPS node)" : `number ${algorithm}`;
     throw new SwarmdError(
       "wal-unsupported",
-      `${what} is encrypted by algorithm ${name}, which this version cannot read: ` +
-        "start the program that wrote it, or remove the node and join it again",
+      `${what} is encrypted with algorithm ${name}, which this version does not support: ` +
+        "run the program that wrote it, or remove the node and rejoin it",
     );
   }
-  if (nonce.length !== nonceBytes) throw new WireError("a nonce has a wrong length");
-  if (data.length < boxTagBytes) throw new WireError("a box is shorter than its tag");
+  if (nonce.length !== nonceBytes) throw new WireError("the nonce has the wrong length");
+  if (data.length < boxTagBytes)
+    throw new WireError("the ciphertext is shorter than its authentication tag");
   return true;
 }
 
-/** The error for a record that no key fits. */
+/** The error for a record that none of the keys can decrypt. */
 export function wrongKeyError(what: string): SwarmdError {
   return new SwarmdError(
     "raft-key-wrong",
     `${what} cannot be decrypted: the raft-dek in certificates/swarm-node.key is not the key ` +
-      "it was written under; put back the key file that belongs to this state directory",
+      "it was encrypted with; restore the key file that belongs to this state directory",
   );
 }
 
-/** A fresh random nonce. */
+/** Generates a random nonce. */
 export function drawNonce(): Uint8Array {
   return drawBytes(nonceBytes);
 }
@@ -126,7 +126,7 @@ function openBox({ data, nonce }: SealedRecord, key: Uint8Array): Uint8Array | u
   try {
     return xsalsa20poly1305(key, nonce).decrypt(data);
   } catch {
-    // The tag does not fit: there is no other way to fail.
+    // The only possible failure is an authentication tag mismatch.
     return undefined;
   }
 }

@@ -29,7 +29,7 @@ test("headers that are not known are kept, and others can be changed and removed
 
 test("a file that is no key file is named, and never quoted", () => {
   for (const text of ["", "secret", pem.slice(0, -10), "-----BEGIN A-----\n-----END A-----\n"]) {
-    expect(() => parseKeyFile(text, path)).toThrow(`the key file ${path} is damaged`);
+    expect(() => parseKeyFile(text, path)).toThrow(`the key file ${path} is corrupt`);
   }
   expect(() => parseKeyFile("top secret", path)).not.toThrow("top secret");
 });

@@ -1,17 +1,17 @@
 /**
- * The node's private key as SwarmKit keeps it: a PEM block whose headers hold the data encryption key and
- * the version of the key that encrypts it. OpenSSL refuses PEM headers on a PKCS#8 key, so the file is
- * handled as text here; what it says is read by node-keys.ts.
+ * The node's private key file in SwarmKit's format: a PEM block whose headers hold the data encryption key and the
+ * version of the key that encrypts it. OpenSSL rejects PEM headers on a PKCS#8 key, so this module handles the file as
+ * text. node-keys.ts interprets the contents.
  */
 
 import { atomicWrite, readFileIfAny } from "../../base/atomic-file.ts";
 import { SwarmdError } from "../../base/errors.ts";
 
-/** A key file's parts. */
+/** The parts of a key file. */
 export interface KeyFile {
-  /** Of the PEM block: "PRIVATE KEY", or "ENCRYPTED PRIVATE KEY" on a locked node. */
+  /** The PEM label: "PRIVATE KEY", or "ENCRYPTED PRIVATE KEY" on a locked node. */
   readonly label: string;
-  /** All headers, also those that are not understood: they are written back. */
+  /** All headers. Unknown ones are preserved. */
   readonly headers: Readonly<Record<string, string>>;
   /** The base64 lines. */
   readonly body: string;
@@ -28,22 +28,22 @@ export const keyHeaders = {
 /** Only the owner may read a key. */
 const keyFileMode = 0o600;
 
-/** Reads a key file; undefined when there is none. Rejects with `key-file-invalid`. */
+/** Reads a key file, or returns undefined if it does not exist. Rejects with `key-file-invalid`. */
 export async function readKeyFile(path: string): Promise<KeyFile | undefined> {
   const bytes = await readFileIfAny(path);
   if (bytes === undefined) return undefined;
   return parseKeyFile(Buffer.from(bytes).toString("latin1"), path);
 }
 
-/** Replaces a key file. */
+/** Replaces a key file atomically. */
 export async function writeKeyFile(path: string, keyFile: KeyFile): Promise<void> {
   await atomicWrite(path, formatKeyFile(keyFile), keyFileMode);
 }
 
-/** The first PEM block of `text`; `path` is for the error. Throws `key-file-invalid`. */
+/** Parses the first PEM block of `text`. `path` is used in errors. Throws `key-file-invalid`. */
 export function parseKeyFile(text: string, path: string): KeyFile {
   const parts = /-----BEGIN ([A-Z0-9 ]+)-----\r?\n([\s\S]*?)-----END \1-----/.exec(text);
-  if (parts === null) throw invalid(path, "it holds no PEM block");
+  if (parts === null) throw invalid(path, "it contains no PEM block");
   const lines = (parts[2] as string).split(/\r?\n/);
   const headers: Record<string, string> = {};
   const body: string[] = [];
@@ -56,7 +56,7 @@ export function parseKeyFile(text: string, path: string): KeyFile {
   return { label: parts[1] as string, headers, body: body.join("\n") };
 }
 
-/** The file's text, its headers in the order that Go writes: Proc-Type, then by name. */
+/** Formats the file with its headers in Go's order: Proc-Type first, then by name. */
 export function formatKeyFile(keyFile: KeyFile): string {
   const { body, headers, label } = keyFile;
   const rank = (name: string): string => (name === "Proc-Type" ? "" : name);
@@ -66,7 +66,7 @@ export function formatKeyFile(keyFile: KeyFile): string {
   return `-----BEGIN ${label}-----\n${lines.join("")}${separator}${body}\n-----END ${label}-----\n`;
 }
 
-/** The file with some headers changed; an undefined value removes one. */
+/** Returns a copy with some headers changed. An undefined value removes the header. */
 export function withHeaders(
   keyFile: KeyFile,
   changes: Readonly<Record<string, string | undefined>>,
@@ -79,7 +79,7 @@ export function withHeaders(
 function invalid(path: string, what: string): SwarmdError {
   return new SwarmdError(
     "key-file-invalid",
-    `the key file ${path} is damaged: ${what}; restore it from a backup, ` +
-      "or remove the node from the swarm and join it again with an empty state directory",
+    `the key file ${path} is corrupt: ${what}; restore it from a backup, ` +
+      "or remove the node from the swarm and rejoin it with an empty state directory",
   );
 }

@@ -80,9 +80,9 @@ describe("keys in clear", () => {
 
   test("damage is named", async () => {
     const damages: readonly (readonly [string, string])[] = [
-      ["raft-dek: EiAX", "its raft-dek header is damaged"],
-      ["raft-dek-pending: EgEB", "its raft-dek-pending header is damaged"],
-      ["kek-version: x", "its kek-version header is damaged"],
+      ["raft-dek: EiAX", "its raft-dek header is corrupt"],
+      ["raft-dek-pending: EgEB", "its raft-dek-pending header is corrupt"],
+      ["kek-version: x", "its kek-version header is corrupt"],
     ];
     for (const [header, message] of damages) {
       writeFileSync(path, pem.replace("KEY-----\n", `KEY-----\n${header}\n\n`));
@@ -93,7 +93,7 @@ describe("keys in clear", () => {
       });
     }
     writeFileSync(path, pem.replace(/\n[^-\n]{20}/, "\nAAAAAAAAAAAAAAAAAAAA"));
-    await expect(reopened()).rejects.toThrow("it holds no private key");
+    await expect(reopened()).rejects.toThrow("it contains no private key");
   });
 });
 

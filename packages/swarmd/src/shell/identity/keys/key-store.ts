@@ -1,6 +1,6 @@
 /**
- * A node's keys at rest, in one file that is always written whole: after a crash it is the old one or the
- * new one. Who changes something else than another goes through the same store, so that no header is lost.
+ * Stores a node's keys in one file that is replaced atomically, so a crash leaves either the old or the new version.
+ * All writers share one store, so that concurrent changes do not lose headers.
  */
 import { randomBytes } from "node:crypto";
 import { assert } from "../../../core/lib/assert.ts";
@@ -11,7 +11,7 @@ import { dataKeyBytes } from "./encryption.ts";
 import { readKeyFile, writeKeyFile } from "./key-file.ts";
 import { decodeNodeKeys, encodeNodeKeys, type NodeKeys } from "./node-keys.ts";
 
-/** The key file of one node, open. Changes are durable when they resolve, and happen one by one. */
+/** A node's open key file. Changes are serialized, and are durable once they resolve. */
 export class KeyStore {
   readonly #path: string;
   #keys: NodeKeys;
@@ -23,8 +23,8 @@ export class KeyStore {
   }
 
   /**
-   * Reads the file; undefined when there is none. `unlockKey` counts only if the file is encrypted. Rejects
-   * with `node-locked` when it is and the key is missing or wrong, and with `key-file-invalid`.
+   * Reads the file, or returns undefined if it does not exist. `unlockKey` is used only if the file is encrypted.
+   * Rejects with `node-locked` if the key is required but missing or wrong, or with `key-file-invalid`.
    */
   static async open(
     path: string,
@@ -35,14 +35,14 @@ export class KeyStore {
     return new KeyStore(path, decodeNodeKeys(keyFile, unlockKey, path));
   }
 
-  /** As `open`, for a node that must have keys: `key-file-invalid` when there is no file. */
+  /** Like `open`, but rejects with `key-file-invalid` if the file does not exist. */
   static async openExisting(path: string, unlockKey?: Uint8Array | undefined): Promise<KeyStore> {
     const store = await KeyStore.open(path, unlockKey);
     if (store === undefined) throw withoutDataKey(path, "it does not exist");
     return store;
   }
 
-  /** Writes a new file for a node that has just got its private key. Replaces one that is there. */
+  /** Writes a new key file for a new private key, replacing any existing file. */
   static async create(
     path: string,
     privateKeyPem: string,
@@ -56,29 +56,29 @@ export class KeyStore {
     return store;
   }
 
-  /** PKCS#8 PEM, in clear. */
+  /** The unencrypted key in PKCS#8 PEM format. */
   get privateKeyPem(): string {
     return this.#keys.privateKeyPem;
   }
 
-  /** What the file is encrypted with now. */
+  /** The key that currently encrypts the file. */
   get unlockKey(): UnlockKey {
     return this.#keys.unlockKey;
   }
 
-  /** The log's keys; undefined on a node that has never been a manager. */
+  /** The Raft log's keys; undefined on a node that has never been a manager. */
   get dataKeys(): DataKeys | undefined {
     return this.#keys.dataKeys;
   }
 
-  /** Whether the data key is to be replaced; the replacement may be under way for another reason. */
+  /** Whether the data key must be rotated. A rotation may already be in progress for another reason. */
   get needsRotation(): boolean {
     return this.#keys.needsRotation;
   }
 
   /**
-   * The log's keys. With `create` a first one is drawn when there is none; only for a log that is not there
-   * yet, as a new key cannot read an old log. Rejects with `key-file-invalid` otherwise.
+   * Returns the Raft log's keys. If there are none, `create` generates one, which is only correct for a new log because
+   * a new key cannot decrypt an existing one. Without `create`, rejects with `key-file-invalid`.
    */
   async loadDataKeys(options: { readonly create: boolean }): Promise<DataKeys> {
     const { dataKeys } = this.#keys;
@@ -89,19 +89,19 @@ export class KeyStore {
     return created;
   }
 
-  /** Draws the data key that replaces the current one. Nothing may be written under it before this ends. */
+  /** Generates the replacement data key. Nothing may be encrypted with it until this resolves. */
   async beginDataKeyRotation(): Promise<Uint8Array> {
     const pending = drawKey();
     await this.#change((keys) => {
-      assert(keys.dataKeys !== undefined, "there is a data key to replace");
-      assert(keys.dataKeys.pending === undefined, "a data key is being replaced already");
+      assert(keys.dataKeys !== undefined, "there is no data key to rotate");
+      assert(keys.dataKeys.pending === undefined, "a data key rotation is already in progress");
       const { current } = keys.dataKeys;
       return { ...keys, dataKeys: { current, pending }, needsRotation: false };
     });
     return pending;
   }
 
-  /** Forgets the data key that was replaced; nothing needs it any more. */
+  /** Discards the previous data key. Call once nothing depends on it. */
   endDataKeyRotation(): Promise<void> {
     return this.#change((keys) => {
       const pending = keys.dataKeys?.pending;
@@ -110,7 +110,7 @@ export class KeyStore {
     });
   }
 
-  /** Encrypts everything with another unlock key, or with none. From none to one calls for a new data key. */
+  /** Re-encrypts the file with another unlock key, or with none. Enabling encryption requires a data key rotation. */
   changeUnlockKey(next: UnlockKey): Promise<void> {
     return this.#change((keys) => {
       const isLocking = keys.unlockKey.key === undefined && next.key !== undefined;
@@ -119,17 +119,17 @@ export class KeyStore {
     });
   }
 
-  /** Replaces the private key, and nothing else. The certificate that goes with it comes after. */
+  /** Replaces only the private key. The matching certificate is installed afterwards. */
   savePrivateKey(privateKeyPem: string): Promise<void> {
     return this.#change((keys) => ({ ...keys, privateKeyPem }));
   }
 
-  /** For a node that is no manager any more, and whose log is gone. */
+  /** Discards the data keys of a demoted manager whose log has been deleted. */
   dropDataKeys(): Promise<void> {
     return this.#change((keys) => ({ ...keys, dataKeys: undefined, needsRotation: false }));
   }
 
-  /** One change after the other, each from what the one before has left; a failed one changes nothing. */
+  /** Applies changes one at a time, each to the result of the previous one. A failed change has no effect. */
   #change(change: (keys: NodeKeys) => NodeKeys): Promise<void> {
     const changed = this.#changes.then(async () => {
       const next = change(this.#keys);
@@ -148,7 +148,7 @@ function drawKey(): Uint8Array {
 function withoutDataKey(path: string, what: string): SwarmdError {
   return new SwarmdError(
     "key-file-invalid",
-    `the key file ${path} gives no key for the raft log: ${what}; restore it from a backup, ` +
-      "or remove the node from the swarm and join it again with an empty state directory",
+    `the key file ${path} has no key for the Raft log: ${what}; restore it from a backup, ` +
+      "or remove the node from the swarm and rejoin it with an empty state directory",
   );
 }

@@ -1,6 +1,6 @@
 /**
- * The keys in a node's key file, as values: from the file's text and back. All that is written is under the
- * unlock key when there is one: the private key by its own encryption, the data keys as secretboxes.
+ * Encodes and decodes the keys in a node's key file. If there is an unlock key, it encrypts everything: the private key
+ * as encrypted PKCS#8, and the data keys as secretboxes.
  */
 import type { UnlockKey } from "../../../core/model/unlock-key.ts";
 import { SwarmdError } from "../../base/errors.ts";
@@ -14,25 +14,25 @@ import {
   isPrivateKeyEncrypted,
 } from "./private-key-encryption.ts";
 
-/** All that a key file holds, in clear. */
+/** The decrypted contents of a key file. */
 export interface NodeKeys {
   /** PKCS#8. */
   readonly privateKeyPem: string;
-  /** What the file is encrypted with. */
+  /** The key that encrypts the file. */
   readonly unlockKey: UnlockKey;
-  /** Of the log; undefined on a node that has never been a manager. */
+  /** The Raft log's keys; undefined on a node that has never been a manager. */
   readonly dataKeys: DataKeys | undefined;
-  /** The data key has been on disk in clear, and is to be replaced. */
+  /** The data key has been stored unencrypted and must be rotated. */
   readonly needsRotation: boolean;
-  /** Headers of others, written back as they are. */
+  /** Unknown headers, which are preserved. */
   readonly otherHeaders: Readonly<Record<string, string>>;
 }
 
 const ownHeaders: readonly string[] = [...Object.values(keyHeaders), "Proc-Type", "DEK-Info"];
 
 /**
- * Reads a key file; `path` is for errors. An unlock key that is not needed is not looked at. Throws
- * `node-locked` when one is needed and is missing or wrong, and `key-file-invalid`.
+ * Decodes a key file. `path` is used in errors. The unlock key is ignored if the file is not encrypted. Throws
+ * `node-locked` if it is required but missing or wrong, or `key-file-invalid`.
  */
 export function decodeNodeKeys(
   keyFile: KeyFile,
@@ -45,12 +45,12 @@ export function decodeNodeKeys(
   const isLocked = isDataLocked || isPrivateKeyEncrypted(keyFile);
   if (isLocked && unlockKey === undefined) throw lockedError();
   const key = isLocked ? unlockKey : undefined;
-  // These tell for certain whether the key is right; see private-key-encryption.ts.
+  // Only the data keys show reliably whether the unlock key is correct; see private-key-encryption.ts.
   const [current, pending] = names.map((name) => decodeDataKey(headers[name], key, name, path));
   const privateKeyPem = decodePrivateKey(keyFile, key);
   if (privateKeyPem === undefined) {
     if (isLocked && !isDataLocked) throw lockedError();
-    throw invalid(path, "it holds no private key");
+    throw invalid(path, "it contains no private key");
   }
   return {
     privateKeyPem,
@@ -63,7 +63,7 @@ export function decodeNodeKeys(
   };
 }
 
-/** The file for these keys. */
+/** Encodes the keys as a key file. */
 export function encodeNodeKeys(keys: NodeKeys): KeyFile {
   const { dataKeys, needsRotation, otherHeaders, privateKeyPem, unlockKey } = keys;
   return withHeaders(encodePrivateKey(privateKeyPem, unlockKey.key), {
@@ -75,12 +75,12 @@ export function encodeNodeKeys(keys: NodeKeys): KeyFile {
   });
 }
 
-/** What SwarmKit says about a node whose keys it cannot decrypt, and what to do. */
+/** SwarmKit's error for a node whose keys cannot be decrypted, with a remedy added. */
 export function lockedError(): SwarmdError {
   return new SwarmdError(
     "node-locked",
     "node is locked, and needs a valid unlock key: start swarmd with --unlock-key; " +
-      "`swarmctl cluster unlock-key default` on another manager shows it",
+      "to get the key, run `swarmctl cluster unlock-key default` on another manager",
   );
 }
 
@@ -89,7 +89,7 @@ function isHeaderSealed(header: string | undefined, name: string, path: string):
   try {
     return isSealed(Buffer.from(header, "base64"));
   } catch (error) {
-    if (error instanceof WireError) throw invalid(path, `its ${name} header is damaged`);
+    if (error instanceof WireError) throw invalid(path, `its ${name} header is corrupt`);
     throw error;
   }
 }
@@ -103,7 +103,7 @@ function decodeDataKey(
   if (header === undefined) return undefined;
   const keys = unlockKey === undefined ? [] : [unlockKey];
   const key = openDataKey(Buffer.from(header, "base64"), keys, name, path);
-  if (key.length !== dataKeyBytes) throw invalid(path, `its ${name} header is damaged`);
+  if (key.length !== dataKeyBytes) throw invalid(path, `its ${name} header is corrupt`);
   return new Uint8Array(key);
 }
 
@@ -116,7 +116,7 @@ function openDataKey(
   try {
     return unseal(record, keys, `the ${name} header of ${path}`);
   } catch (error) {
-    if (error instanceof WireError) throw invalid(path, `its ${name} header is damaged`);
+    if (error instanceof WireError) throw invalid(path, `its ${name} header is corrupt`);
     if (error instanceof SwarmdError && error.code === "raft-key-wrong") throw lockedError();
     throw error;
   }
@@ -134,13 +134,13 @@ function encodeDataKey(
 function decodeVersion(header: string | undefined, path: string): number {
   const version = Number(header ?? "0");
   if (Number.isSafeInteger(version) && version >= 0) return version;
-  throw invalid(path, `its ${keyHeaders.keyVersion} header is damaged`);
+  throw invalid(path, `its ${keyHeaders.keyVersion} header is corrupt`);
 }
 
 function invalid(path: string, what: string): SwarmdError {
   return new SwarmdError(
     "key-file-invalid",
     `cannot use the key file ${path}: ${what}; restore it from a backup, or remove the node from ` +
-      "the swarm and join it again with an empty state directory",
+      "the swarm and rejoin it with an empty state directory",
   );
 }

@@ -1,9 +1,8 @@
 /**
- * A node's private key under an unlock key, as SwarmKit keeps it: PKCS#8 with PBES2, that is, AES-256-CBC
- * under PBKDF2-HMAC-SHA1 (2048 iterations, a salt of 8 bytes) of the raw 32 bytes. OpenSSL would write
- * another hash, which SwarmKit does not read; so the little DER there is is made here. SHA-1 and so few
- * iterations are no weakness, as the unlock key is random. There is no checksum: whether a key fits is
- * known by the data key's header, which has one.
+ * Encrypts a node's private key with the unlock key in SwarmKit's format: PKCS#8 with PBES2, using AES-256-CBC and
+ * PBKDF2-HMAC-SHA1 (2048 iterations, 8-byte salt) over the raw 32-byte key. OpenSSL would use a hash that SwarmKit
+ * cannot read, so the DER is built here. SHA-1 and the low iteration count are safe because the unlock key is random.
+ * The format has no checksum, so the unlock key is verified with the authenticated data key header instead.
  */
 import { createCipheriv, createPrivateKey, pbkdf2Sync, randomBytes } from "node:crypto";
 import {
@@ -25,7 +24,7 @@ const pbes2 = "1.2.840.113549.1.5.13";
 const pbkdf2 = "1.2.840.113549.1.5.12";
 const aes256Cbc = "2.16.840.1.101.3.4.1.42";
 
-/** Headers of an encrypted key of the old kind (RFC 1421). */
+/** Headers of a key in the legacy encrypted PEM format (RFC 1421). */
 const legacyHeaders = { type: "Proc-Type", algorithm: "DEK-Info" } as const;
 
 /** Whether the private key itself is encrypted. */
@@ -34,7 +33,7 @@ export function isPrivateKeyEncrypted(keyFile: KeyFile): boolean {
   return (keyFile.headers[legacyHeaders.type] ?? "").includes("ENCRYPTED");
 }
 
-/** The key file's block, without headers, for a private key; encrypted when there is a key for that. */
+/** Encodes a private key as a PEM block without headers, encrypted if an unlock key is given. */
 export function encodePrivateKey(
   privateKeyPem: string,
   unlockKey: Uint8Array | undefined,
@@ -48,7 +47,7 @@ export function encodePrivateKey(
   return parseKeyFile(pem, "of this node");
 }
 
-/** The private key in clear, as PKCS#8 PEM; undefined when it does not open. */
+/** Returns the unencrypted private key as PKCS#8 PEM, or undefined if it cannot be decrypted. */
 export function decodePrivateKey(
   keyFile: KeyFile,
   unlockKey: Uint8Array | undefined,
@@ -64,7 +63,7 @@ export function decodePrivateKey(
     const key = createPrivateKey({ key: pem, format: "pem", ...passphrase });
     return key.export({ type: "pkcs8", format: "pem" }) as string;
   } catch {
-    // OpenSSL's words say nothing to a user, and must not carry parts of a key anywhere.
+    // OpenSSL's error is dropped: it does not help users, and it could contain key material.
     return undefined;
   }
 }

@@ -1,4 +1,4 @@
-// What is on disk of a manager's share in the Raft group, and what follows from it when the node starts.
+// A manager's Raft state on disk, and the marker files that determine how it starts.
 import { existsSync, readdirSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -9,14 +9,14 @@ import type { StatePaths } from "./state-paths.ts";
 
 const markFileMode = 0o600;
 
-/** Whether there is a log to go on from. */
+/** Whether a Raft log exists. */
 export function hasLog(paths: StatePaths): boolean {
   return existsSync(paths.wal) && readdirSync(paths.wal).length > 0;
 }
 
 /**
- * Made when a node is about to become a manager, and gone once it has a log: without a log it may join
- * the Raft group then. A manager without a log and without this file has lost its log.
+ * Creates the marker that lets a node without a log join the Raft group. It exists from just before promotion until the
+ * node has a log. A manager with neither a log nor this marker has lost its log.
  */
 export async function markJoining(paths: StatePaths): Promise<void> {
   await atomicWrite(markPath(paths), "", markFileMode);
@@ -33,8 +33,8 @@ export async function unmarkJoining(paths: StatePaths): Promise<void> {
 }
 
 /**
- * Keeps the id that this node was given in the Raft group until there is a log that has it. Nothing was
- * ever said under that id, so it is as good after a crash; and the others may need it to have a majority.
+ * Saves the Raft ID assigned to this node until a log records it. No message has been sent under that ID, so it is safe
+ * to reuse after a crash, and the other managers may need it for a quorum.
  */
 export async function noteUnusedRaftId(paths: StatePaths, raftId: string): Promise<void> {
   await atomicWrite(unusedIdPath(paths), raftId, markFileMode);
@@ -45,14 +45,14 @@ export async function readUnusedRaftId(paths: StatePaths): Promise<string | unde
   return bytes === undefined ? undefined : Buffer.from(bytes).toString("utf8");
 }
 
-/** To be called before the first message under the id. */
+/** Must be called before the first message is sent under the ID. */
 export async function dropUnusedRaftId(paths: StatePaths): Promise<void> {
   if (!existsSync(unusedIdPath(paths))) return;
   await rm(unusedIdPath(paths), { force: true });
   await syncDirectory(paths.raft);
 }
 
-/** Removes the log, its snapshots and its keys: for a node that is no member of the group any more. */
+/** Removes the log, its snapshots and its keys after the node has left the Raft group. */
 export async function clearRaftState(paths: StatePaths, keys: KeyStore): Promise<void> {
   for (const path of [paths.snapshots, paths.wal, unusedIdPath(paths)]) {
     await rm(path, { recursive: true, force: true });
@@ -61,7 +61,7 @@ export async function clearRaftState(paths: StatePaths, keys: KeyStore): Promise
   await keys.dropDataKeys();
 }
 
-/** Leaves nothing of a manager on a node that is none any more. A worker's key is never locked, as in SwarmKit. */
+/** Removes all manager state from a demoted node. As in SwarmKit, a worker's key is never locked. */
 export async function becomeWorker(paths: StatePaths, keys: KeyStore): Promise<void> {
   if (keys.unlockKey.key !== undefined) {
     await keys.changeUnlockKey({ key: undefined, version: 0 });
@@ -70,19 +70,19 @@ export async function becomeWorker(paths: StatePaths, keys: KeyStore): Promise<v
   await unmarkJoining(paths);
 }
 
-/** To found a new swarm in its place would hide the loss, and throw away the node's identity. */
+/** Initializing a new swarm instead would hide the data loss and discard the node's identity. */
 export function lostLogError(paths: StatePaths, what: string): SwarmdError {
   const remedy =
-    "start it with --join-addr, another manager's host:port, or restore the state directory from a backup";
-  const message = `this manager has been in a swarm, but the raft log ${paths.wal} ${what}; ${remedy}`;
+    "start it with --join-addr set to another manager's host:port, or restore the state directory from a backup";
+  const message = `this manager was a member of a swarm, but the Raft log ${paths.wal} ${what}; ${remedy}`;
   return new SwarmdError("wal-corrupt", message);
 }
 
-/** Of a state directory that was put back from a copy, or whose copy has taken part meanwhile. */
+/** The error for a state directory that was restored from a copy, or whose copy has been running elsewhere. */
 export function outdatedLogError(cause: Error): SwarmdError {
   const remedy =
-    "the state directory is an old copy, or a copy of it has taken part on another machine; on another manager " +
-    "run 'swarmctl node demote' for this node, then empty the state directory here and join again";
+    "the state directory is an outdated copy, or a copy of it has been running on another host; on another manager " +
+    "run 'swarmctl node demote' for this node, then empty the state directory on this host and rejoin";
   return new SwarmdError("wal-corrupt", `${cause.message}: ${remedy}`, { cause });
 }
 

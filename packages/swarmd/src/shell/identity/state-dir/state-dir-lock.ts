@@ -1,12 +1,15 @@
 /**
- * One process per state directory. Node offers no file locks, so:
- *  - The `flock` program (util-linux, BusyBox) takes the lock on a descriptor that it inherits and exits;
- *    the lock belongs to the open directory, which stays with this process. The kernel releases it when
- *    the process ends in whatever way, and it also holds between containers that share the directory.
- *  - Without that program, or on a file system without such locks, a socket in Linux' abstract name space
- *    stands in, named by the directory's device and inode. It goes with the process as well, but only
- *    processes of the same network namespace see it.
- * A file with a process id would be neither: ids are used again, and differ between containers.
+ * Ensures that only one process uses a state directory. Node.js has no file locks, so there are two methods.
+ *
+ * The `flock` program (util-linux, BusyBox) locks an inherited descriptor and exits. The lock belongs to the open
+ * directory, which this process keeps. The kernel releases it however the process exits, and it also works between
+ * containers that share the directory.
+ *
+ * Without `flock`, or on a file system without such locks, the lock is a socket in Linux's abstract namespace, named
+ * after the directory's device and inode. It is also released on exit, but is visible only within one network
+ * namespace.
+ *
+ * A PID file would not work: PIDs are reused, and they differ between containers.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -15,12 +18,12 @@ import { createServer } from "node:net";
 import { toDiskError } from "../../base/disk-error.ts";
 import { SwarmdError } from "../../base/errors.ts";
 
-/** A lock that is held until it is released or the process ends. */
+/** A lock that is held until it is released or the process exits. */
 export interface DirectoryLock {
   release(): Promise<void>;
 }
 
-/** Locks `directory`. Rejects with `state-dir-locked` when another process, or this one, holds it. */
+/** Locks `directory`. Rejects with `state-dir-locked` if any process, including this one, holds the lock. */
 export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   const descriptor = openDirectory(directory);
   try {
@@ -37,7 +40,7 @@ export async function lockDirectory(directory: string): Promise<DirectoryLock> {
   }
 }
 
-/** A plain descriptor: a FileHandle that nobody refers to is closed, and the lock with it. */
+/** Uses a plain descriptor, because an unreferenced FileHandle is garbage-collected, which would release the lock. */
 function openDirectory(directory: string): number {
   try {
     return openSync(directory, "r");
@@ -55,7 +58,7 @@ async function tryFlock(descriptor: number): Promise<"taken" | "locked" | "unsup
     if (status === 0) return "taken";
     return status === 1 ? "locked" : "unsupported";
   } catch {
-    // The program is not there.
+    // `flock` is not installed.
     return "unsupported";
   }
 }
@@ -69,7 +72,7 @@ async function lockByName(directory: string, name: string): Promise<() => Promis
     if ((cause as NodeJS.ErrnoException).code === "EADDRINUSE") throw lockedError(directory, cause);
     throw toDiskError(cause, "lock", directory);
   }
-  // The lock alone shall not keep the process alive.
+  // The lock must not keep the process alive.
   server.unref();
   return async () => {
     server.close();
@@ -80,8 +83,8 @@ async function lockByName(directory: string, name: string): Promise<() => Promis
 function lockedError(directory: string, cause?: unknown): SwarmdError {
   return new SwarmdError(
     "state-dir-locked",
-    `the state directory ${directory} is in use by another swarmd: stop that one, ` +
-      "or start this one with another --state-dir",
+    `the state directory ${directory} is in use by another swarmd: stop that process, ` +
+      "or use a different --state-dir",
     { cause },
   );
 }

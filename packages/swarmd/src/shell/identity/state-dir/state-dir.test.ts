@@ -87,7 +87,9 @@ test("a path that cannot be a directory is refused with its name", async () => {
 test("a directory on a file system that takes no files is refused with the remedy", async () => {
   await expect(openStateDir("/sys/kernel/swarmd-state")).rejects.toMatchObject({
     code: "state-dir-unwritable",
-    message: expect.stringMatching(/\/sys\/kernel\/swarmd-state: .*write permission$/),
+    message: expect.stringMatching(
+      /\/sys\/kernel\/swarmd-state: .*write permission to the user that runs swarmd$/,
+    ),
   });
 });
 

@@ -6,16 +6,16 @@ import { SwarmdError } from "../../base/errors.ts";
 import { type DirectoryLock, lockDirectory } from "./state-dir-lock.ts";
 import { type StatePaths, statePaths } from "./state-paths.ts";
 
-/** A state directory that belongs to this process. */
+/** A state directory locked by this process. */
 export interface StateDir {
   readonly paths: StatePaths;
-  /** Gives the directory up; nothing in it may be used any more. */
+  /** Releases the lock. The directory must not be used afterwards. */
   close(): Promise<void>;
 }
 
 /**
- * Creates the directory if need be, for this user only, makes sure that it can be written, and locks it.
- * Rejects with `state-dir-unwritable`, `state-dir-locked`, `disk-full` or `disk-failed`.
+ * Creates the directory if necessary, accessible only to this user, checks that it is writable, and locks it. Rejects
+ * with `state-dir-unwritable`, `state-dir-locked`, `disk-full` or `disk-failed`.
  */
 export async function openStateDir(directory: string): Promise<StateDir> {
   const paths = statePaths(resolve(directory));
@@ -29,7 +29,7 @@ export async function openStateDir(directory: string): Promise<StateDir> {
   } catch (error) {
     const { code = "" } = error as NodeJS.ErrnoException;
     if (["EEXIST", "ENOTDIR"].includes(code)) {
-      const why = "there is a file where a directory is needed; choose another --state-dir";
+      const why = "a file exists where a directory is required; choose another --state-dir";
       const message = `cannot use the state directory ${paths.root}: ${why}`;
       throw new SwarmdError("state-dir-unwritable", message, { cause: error });
     }
@@ -39,7 +39,7 @@ export async function openStateDir(directory: string): Promise<StateDir> {
   return { paths, close: () => lock.release() };
 }
 
-/** Learns by trying: permission bits say little about mounts, users and quotas. */
+/** Creates a test file, because permission bits do not reflect mount options, user mappings or quotas. */
 async function probe(directory: string): Promise<void> {
   const path = join(directory, `.tmp-probe-${process.pid}`);
   const handle = await open(path, "w", 0o600);

@@ -1,21 +1,21 @@
 import { join } from "node:path";
 
-/** Where a node keeps what: SwarmKit's layout, so that its programs can take a directory over and back. */
+/** The layout of the state directory. It matches SwarmKit's, so either implementation can use the same directory. */
 export interface StatePaths {
   readonly root: string;
-  /** The managers that are known: a JSON array. */
+  /** A JSON array of the known managers. */
   readonly stateFile: string;
   readonly certificates: string;
   readonly rootCertificate: string;
   readonly nodeCertificate: string;
   /** The private key, with the data encryption key in its headers. */
   readonly nodeKey: string;
-  /** What a node that waits to be accepted has asked with: its key is in it. */
+  /** The join request, including the private key, of a node that is waiting to be accepted. */
   readonly joinRequest: string;
   readonly raft: string;
   readonly wal: string;
   readonly snapshots: string;
-  /** The agent's own records. */
+  /** The agent's state. */
   readonly worker: string;
 }
 

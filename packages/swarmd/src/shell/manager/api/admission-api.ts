@@ -1,4 +1,4 @@
-// What machines without a certificate that counts may ask of a swarm, as functions. The leader answers.
+// The requests allowed from hosts without a valid certificate, independent of the protocol. Served by the leader.
 import type { KeyObject } from "node:crypto";
 import type {
   ApplyRequest,
@@ -22,14 +22,14 @@ import { isIssuedUnder } from "../../tls/certificate-chain.ts";
 import { readCertificateRequest } from "../../tls/x509.ts";
 import type { StoreClient } from "../store/store-client.ts";
 
-/** Of a certificate with the intermediate ones that belong to it. */
+/** Maximum size of a certificate, including its intermediates. */
 const certificateBytesMax = 32_768;
 
 export interface AdmissionApiOptions {
   readonly log: Logger;
   readonly store: StoreClient;
   context(): ApplicationContext;
-  /** The machine's date: certificates are valid by it. */
+  /** The wall clock, against which certificates are validated. */
   wallNow(): Millis;
 }
 
@@ -40,7 +40,7 @@ export class AdmissionApi {
     this.#options = options;
   }
 
-  /** A machine without a join token asks to become a node. */
+  /** Handles a request to join from a host without a join token. */
   async apply(
     { csr, nodeId, wantsManager }: ApplyRequest,
     { address }: Caller,
@@ -57,14 +57,17 @@ export class AdmissionApi {
     const { nodeId: node, state } = applicant.value;
     const facts = { node, address: host, fingerprint: hashOf(csr) };
     if (state === "accepted") {
-      log.warn("a worker was accepted without a token and without anybody's word", facts);
+      log.warn("accepted a worker automatically, without a token or approval", facts);
     } else if (state === "pending") {
-      log.info("a machine asks to become a node; `swarmctl node accept` or `reject` it", facts);
+      log.info(
+        "a host is asking to join; run `swarmctl node accept` or `swarmctl node reject`",
+        facts,
+      );
     }
     return succeed({ nodeId: node });
   }
 
-  /** A node was off until after its certificate had ended, and asks for the next one. */
+  /** Handles a renewal request from a node whose certificate expired while it was down. */
   async renewExpired({
     certificate,
     csr,
@@ -79,11 +82,14 @@ export class AdmissionApi {
     if (!renewal.ok) return renewal;
     const { nodeId: node, notAfter } = old.value;
     const expiredAt = new Date(notAfter).toISOString();
-    log.info("a node was off for long, and gets a new certificate", { node, expiredAt });
+    log.info("renewing the certificate of a node that was down when it expired", {
+      node,
+      expiredAt,
+    });
     return succeed({});
   }
 
-  /** What an expired certificate says, if it is this swarm's and the request is made with its key. */
+  /** Verifies that an expired certificate was issued by this swarm and that the CSR uses its key. */
   #verify(certificate: Uint8Array, csr: Uint8Array): Outcome<CertificateDetails> {
     const key = checkRequest(csr);
     if (!key.ok) return key;
@@ -94,15 +100,15 @@ export class AdmissionApi {
     const isOwn = certificate.length <= certificateBytesMax && isIssuedUnder(pem, rootPem);
     const details = isOwn ? readCertificateDetails(certificate) : undefined;
     if (details === undefined) {
-      return refuse("permission-denied", "the certificate was not issued by this swarm's root");
+      return refuse("permission-denied", "the certificate was not issued by this swarm's CA");
     }
     const publicKey = key.value.export({ type: "spki", format: "der" });
     if (publicKey.equals(details.publicKey)) return succeed(details);
-    return refuse("permission-denied", "the request is for another key than the certificate");
+    return refuse("permission-denied", "the key in the request does not match the certificate");
   }
 }
 
-/** The key that a request is for. Nothing is written down that could not be signed. */
+/** Returns the public key of a CSR. A CSR that cannot be signed is rejected before it is stored. */
 function checkRequest(csr: Uint8Array): Outcome<KeyObject> {
   const key =
     csr.length <= csrBytesMax

@@ -1,4 +1,4 @@
-// Containers that were started by hand, on networks of the swarm: their engines ask for it.
+// Attaches standalone containers to overlay networks at the request of their engine.
 import type {
   AttachNetworkRequest,
   AttachNetworkResponse,

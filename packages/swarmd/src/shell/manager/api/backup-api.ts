@@ -1,4 +1,4 @@
-// Backups as a function: what a backup file is made of, as fast as the caller reads.
+// Streams a backup file as fast as the client reads it, independent of the protocol.
 import { createHash } from "node:crypto";
 import type { SnapshotChunk, SnapshotInfo, StoreSnapshot } from "@swarmkit/proto/types";
 import type { Outcome } from "../../../core/lib/outcome.ts";
@@ -8,22 +8,22 @@ import { type SnapshotField, schemas, tableNames } from "../../../core/store/sch
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import { type BackupSource, writeBackup } from "../backup/backup-writer.ts";
 
-/** Backups under way at once: each keeps a whole state in memory, and shares the leader's time. */
+/** Maximum number of concurrent backups. Each keeps a full state in memory and uses the leader's CPU. */
 export const backupsMax = 2;
 
-/** A state of the store that holds all that was answered before it was asked for. */
+/** A snapshot of the store that includes every write acknowledged before it was requested. */
 export interface FreshState {
   readonly store: StoreSnapshot;
-  /** The last log entry in it. */
+  /** Index of the last log entry in the snapshot. */
   readonly index: number;
-  /** The leader's. */
+  /** The leader's term. */
   readonly term: number;
 }
 
 export interface BackupApiOptions {
-  /** The state after a read barrier; refuses when this manager does not lead. */
+  /** Takes a snapshot after a read barrier. Fails if this manager is not the leader. */
   takeState(): Promise<Outcome<FreshState>>;
-  /** The time of day, in milliseconds since 1970. */
+  /** The wall clock, in milliseconds since the Unix epoch. */
   wallNow(): number;
 }
 
@@ -35,10 +35,13 @@ export class BackupApi {
     this.#options = options;
   }
 
-  /** Says what the backup holds, gives its bytes, and says what they must be. Throws a `RefusalError` before all that. */
+  /**
+   * Yields a summary of the backup, then its bytes, then its size and checksum. A `RefusalError` is thrown before any
+   * of these.
+   */
   async *save(): AsyncGenerator<SnapshotChunk, void, undefined> {
     if (this.#count >= backupsMax) {
-      const message = `${backupsMax} backups are under way already; try again when one is done`;
+      const message = `${backupsMax} backups are already in progress; try again when one has finished`;
       throw new RefusalError("resource-exhausted", message);
     }
     this.#count += 1;
@@ -63,7 +66,7 @@ export class BackupApi {
     const state = unwrap(await takeState());
     const [cluster] = state.store.clusters;
     if (cluster === undefined)
-      throw new RefusalError("unavailable", "the swarm is not founded yet");
+      throw new RefusalError("unavailable", "the swarm is not initialized yet");
     const unlockKey = unlockKeyOf(cluster).key;
     return { ...state, clusterId: cluster.id, createdAtMs: wallNow(), unlockKey };
   }

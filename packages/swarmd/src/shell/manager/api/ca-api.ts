@@ -1,5 +1,6 @@
-// Certificates as functions: the root's for anybody, nodes' for holders of a join token.
-// Requests become node objects, which the leader's signer watches (certificate-signer.ts).
+// The CA's API, independent of the protocol. Anyone may fetch the CA certificate, and holders of a join token may
+// request a node certificate. Requests are stored in node objects, which the leader's signer watches
+// (certificate-signer.ts).
 import { timingSafeEqual } from "node:crypto";
 import type {
   GetRootCACertificateResponse,
@@ -20,27 +21,27 @@ import { findCluster } from "../../../core/store/find-cluster.ts";
 import type { Commit } from "../../../core/store/types.ts";
 import type { StoreClient } from "../store/store-client.ts";
 
-/** Callers that may wait for a signature at once. */
+/** Maximum number of clients waiting for a signature. */
 const waitersMax = 10_000;
-/** The same for one node: a stranger may know of a node that waits, and must not take all places by asking for it. */
+/** The same limit per node, so that an unauthenticated client cannot use up all slots by polling one pending node. */
 const waitersPerNodeMax = 10;
 
-const leadsNoMore: Refusal = refuse("not-leader", "this manager leads no more");
-const callerGone: Refusal = refuse("aborted", "the caller went away");
+const leadsNoMore: Refusal = refuse("not-leader", "this manager is no longer the leader");
+const callerGone: Refusal = refuse("aborted", "the client disconnected");
 
 export interface CaApiOptions {
   readonly store: StoreClient;
   readonly ids: IdSource;
 }
 
-/** Ends the wait of somebody for a change of a node: there is one, or nobody will tell of it. */
+/** Wakes a client that is waiting for a node to change, either with the change or with a failure. */
 type Waiter = (outcome: Outcome<void>) => void;
 
 export class CaApi {
   readonly #options: CaApiOptions;
   readonly #waiters = new Map<string, Set<Waiter>>();
   #waiterCount = 0;
-  /** Whether anybody would wake those who wait. */
+  /** Only the leader wakes waiting clients. */
   #isLeading = false;
 
   constructor(options: CaApiOptions) {
@@ -51,12 +52,12 @@ export class CaApi {
     return { name: "certificate-waiters", used: this.#waiterCount, max: waitersMax };
   }
 
-  /** This manager leads from now on. */
+  /** Called when this manager becomes the leader. */
   start(): void {
     this.#isLeading = true;
   }
 
-  /** Wakes those who wait for a certificate. */
+  /** Wakes the clients that are waiting for a changed node. */
   handle(commit: Commit): void {
     for (const event of commit.events) {
       if (event.table !== "node") continue;
@@ -64,7 +65,7 @@ export class CaApi {
     }
   }
 
-  /** This manager leads no more: who waits here has to ask the next leader. */
+  /** Called when leadership is lost. Waiting clients must retry on the next leader. */
   stop(): void {
     this.#isLeading = false;
     for (const waiters of [...this.#waiters.values()]) {
@@ -72,13 +73,13 @@ export class CaApi {
     }
   }
 
-  /** A joining node knows its digest from the token and checks the answer, so no quorum has to confirm it. */
+  /** No quorum read is needed, because a joining node checks the result against the digest in its token. */
   getRootCertificate(): Outcome<GetRootCACertificateResponse> {
     const cluster = findCluster(this.#options.store.view());
     return cluster === undefined ? signerStarting : succeed({ certificate: cluster.rootCa.caCert });
   }
 
-  /** The key that opens the managers' own keys; empty when they are not locked. */
+  /** Returns the unlock key, which is empty if autolock is disabled. */
   async getUnlockKey(): Promise<Outcome<GetUnlockKeyResponse>> {
     const fresh = await this.#options.store.readFresh();
     if (!fresh.ok) return fresh;
@@ -88,7 +89,7 @@ export class CaApi {
     return succeed({ unlockKey: key, version: { index: version } });
   }
 
-  /** Takes a request for a certificate. It is signed later: `getStatus` waits for that. */
+  /** Stores a certificate request. It is signed asynchronously; `getStatus` waits for the result. */
   issue(
     request: IssueNodeCertificateRequest,
     caller: Caller,
@@ -99,13 +100,13 @@ export class CaApi {
     );
   }
 
-  /** Answers when the certificate is there, as Go's clients expect; the caller's deadline bounds it. */
+  /** Blocks until the request is signed or rejected, as Go clients expect. The client's deadline bounds the wait. */
   async getStatus(
     { nodeId }: NodeCertificateStatusRequest,
     signal: AbortSignal,
   ): Promise<Outcome<NodeCertificateStatusResponse>> {
-    if (nodeId === "") return refuse("invalid-argument", "the node id is missing");
-    // Another manager may lead, and have written more, without this one knowing.
+    if (nodeId === "") return refuse("invalid-argument", "the node ID is missing");
+    // Another manager may have become the leader and written more without this one knowing.
     const fresh = await this.#options.store.readFresh();
     if (!fresh.ok) return fresh;
     for (;;) {
@@ -121,11 +122,14 @@ export class CaApi {
 
   async #changeOf(nodeId: string, signal: AbortSignal): Promise<Outcome<void>> {
     if (!this.#isLeading) return leadsNoMore;
-    // It may have gone while a quorum was asked, and a signal tells that only once.
+    // The client may have disconnected during the quorum read, and the abort event fires only once.
     if (signal.aborted) return callerGone;
     const waiters = this.#waiters.get(nodeId) ?? new Set();
     if (this.#waiterCount >= waitersMax || waiters.size >= waitersPerNodeMax) {
-      return refuse("resource-exhausted", "too many nodes wait for a certificate; try again");
+      return refuse(
+        "resource-exhausted",
+        "too many nodes are waiting for a certificate; try again",
+      );
     }
     this.#waiterCount += 1;
     const { promise, resolve } = Promise.withResolvers<Outcome<void>>();

@@ -1,4 +1,4 @@
-// The Control API as a function: runs the core's rules on the replicated store. It knows no protocol.
+// The Control API, independent of the protocol. Runs the core's handlers on the replicated store.
 import { setImmediate } from "node:timers/promises";
 import { getCodec } from "@swarmkit/proto";
 import type {
@@ -25,12 +25,12 @@ export interface ControlApiOptions {
   readonly store: StoreClient;
   readonly roots: Pick<RootChanges, "prepare">;
   readonly secrets: Pick<SecretProvider, "check">;
-  /** The facts of the moment; asked each time. */
+  /** Returns the current context. Called for each request. */
   context(): ControlContext;
 }
 
 const plannedChangesMax = 20_000;
-/** A change may look at every service, and Raft's heartbeats must not wait for thousands of them. */
+/** Checking a change may scan every service, and thousands of checks must not delay Raft heartbeats. */
 const changesPerTurn = 10;
 
 function measure(service: Service): number {
@@ -45,8 +45,8 @@ export class ControlApi {
   }
 
   /**
-   * Answers a call on this manager. The refusal "not-leader" says that nothing was done, and that another manager
-   * has to be asked. Requests are whole messages, as the codecs make them.
+   * Handles a request on this manager. A "not-leader" refusal means that nothing was done and another manager must be
+   * tried. Requests are complete messages, as created by the codecs.
    */
   async call<M extends ControlMethod>(
     method: M,
@@ -65,7 +65,7 @@ export class ControlApi {
     );
   }
 
-  /** Says which of the changes would be refused, and makes none of them. */
+  /** Reports which of the changes would be rejected, without applying any. */
   async checkChanges({ changes }: CheckChangesRequest): Promise<Outcome<CheckChangesResponse>> {
     if (changes.length > plannedChangesMax) {
       const limit = `at most ${plannedChangesMax} can be checked at once`;

@@ -1,4 +1,5 @@
-// What agents ask of a leader, as functions: owns their streams and a timer, and does what the core says.
+// The leader's API for agents, independent of the protocol. Owns the agents' streams and a timer, and performs the
+// core's effects.
 import type {
   AssignmentsMessage,
   AssignmentsRequest,
@@ -43,16 +44,16 @@ export interface DispatcherApiOptions {
   readonly ids: IdSource;
   readonly prng: Prng;
   readonly log: Logger;
-  /** Where agents may turn to; asked each time. */
+  /** Returns the current managers that agents can connect to. */
   readonly managers: () => readonly Pick<ClusterMember, "addr" | "nodeId" | "reachability">[];
-  /** Gives the values of secrets that have a driver. */
+  /** Fetches the values of secrets that use a driver. */
   readonly secrets: Pick<SecretProvider, "get">;
 }
 
-/** An agent that is told more and more. */
+/** A response stream to an agent. */
 export interface AgentStream<Message> {
   readonly caller: Caller;
-  /** Aborted when the agent went away. */
+  /** Aborted when the agent disconnects. */
   readonly signal: AbortSignal;
   readonly send: (message: Message) => void;
 }
@@ -91,13 +92,13 @@ export class DispatcherApi {
     return this.#dispatcher.loads;
   }
 
-  /** This manager leads from now on. */
+  /** Called when this manager becomes the leader. */
   start(): void {
     this.#dispatcher.start();
     this.managersChanged();
   }
 
-  /** Managers came or went, have another address, or began or ceased to be reached. */
+  /** Called when the set of managers, their addresses or their reachability changes. */
   managersChanged(): void {
     const managers = this.#options.managers();
     const peers = managers.map(({ nodeId, addr }) => ({ nodeId, addr }));
@@ -110,14 +111,14 @@ export class DispatcherApi {
     this.#perform(this.#dispatcher.handle(commit));
   }
 
-  /** Sends the agents away, to find the next leader. */
+  /** Disconnects the agents so that they find the next leader. */
   stop(): void {
     this.#perform(this.#dispatcher.stop());
   }
 
   /**
-   * Registers an agent and tells it what it has to know of the swarm, until the signal is aborted. Rejects with a
-   * `RefusalError` when the agent has to begin anew, here or at another manager; so do the other streams.
+   * Registers an agent and streams swarm information to it until the signal is aborted. Like the other streams, rejects
+   * with a `RefusalError` when the agent must register again, here or with another manager.
    */
   session(
     { description, sessionId }: SessionRequest,
@@ -130,7 +131,7 @@ export class DispatcherApi {
     });
   }
 
-  /** Tells an agent what its node is to run, and what that needs. */
+  /** Streams a node's tasks and their dependencies to its agent. */
   assignments(
     { sessionId }: AssignmentsRequest,
     stream: AgentStream<AssignmentsMessage>,
@@ -138,7 +139,7 @@ export class DispatcherApi {
     return this.#holdAssignments({ sessionId, form: "assignments" }, stream);
   }
 
-  /** Tells the same to an agent that knows of tasks only. */
+  /** Streams only the tasks, for agents that do not support assignments. */
   tasks({ sessionId }: TasksRequest, stream: AgentStream<TasksMessage>): Promise<void> {
     return this.#holdAssignments({ sessionId, form: "tasks" }, stream);
   }
@@ -179,16 +180,16 @@ export class DispatcherApi {
     });
   }
 
-  /** Keeps a stream open until the core closes it or the agent goes away. */
+  /** Keeps a stream open until the core closes it or the agent disconnects. */
   async #hold<Message extends StreamMessage>(
     { signal, send }: AgentStream<Message>,
     open: (streamId: StreamId) => void,
   ): Promise<void> {
-    // When thousands of agents call at once, many have given up before their turn comes, and want no session any more.
+    // When thousands of agents connect at once, many time out before they are served and no longer need a session.
     if (signal.aborted) return;
     const streamId = this.#dispatcher.nextStreamId();
     const { promise, resolve, reject } = Promise.withResolvers<void>();
-    // The core sends to each stream the messages of its own kind only, so the narrower type holds.
+    // The core sends each stream only messages of its own type, so the cast is safe.
     this.#streams.set(streamId, { send: send as Stream["send"], fail: reject });
     const leave = (): void => {
       this.#dispatcher.closeStream(streamId);
@@ -216,8 +217,10 @@ export class DispatcherApi {
   }
 
   #logClone({ clone, original, nodeId: node }: DispatcherEffect & { kind: "clone-found" }): void {
-    const what = "two machines are one node, as if a state directory had been copied";
-    const remedy = "one gets no tasks; empty the state directory of the copy, and join it again";
+    const what =
+      "two hosts have the same node identity, probably because a state directory was copied";
+    const remedy =
+      "one of them receives no tasks; empty the state directory of the copy and rejoin it";
     this.#options.log.warn(`${what}: ${remedy}`, {
       node,
       ...{ withTasks: original.hostname, withTasksAt: original.address },
@@ -225,14 +228,14 @@ export class DispatcherApi {
     });
   }
 
-  /** The task waits for the answer: it comes in any case. */
+  /** Always reports a result to the core, because the task is waiting for it. */
   async #requestSecret(streamId: StreamId, request: SecretRequest): Promise<void> {
     const { log, secrets } = this.#options;
     const { secret, task } = request;
     const value = await secrets.get(request).catch((error: Error) => {
       const driver = secret.spec.driver?.name;
       const where = { secret: secret.spec.annotations.name, driver, task: task.id };
-      log.warn("a secret's driver gave no value", { ...where, reason: error.message });
+      log.warn("failed to get a secret from its driver", { ...where, reason: error.message });
       return undefined;
     });
     const answer = { streamId, taskId: task.id, secretId: secret.id, value };
@@ -240,7 +243,7 @@ export class DispatcherApi {
   }
 }
 
-/** The host of `host:port`; IPv6 hosts lose their brackets. */
+/** Returns the host of `host:port`, without IPv6 brackets. */
 function hostOf(address: string): string {
   return address.replace(/:\d+$/, "").replace(/^\[|\]$/g, "");
 }

@@ -1,4 +1,5 @@
-// Draining as functions: nodes say which tasks get no new connections from them, and a task's own node waits for all.
+// Connection draining, independent of the protocol. Nodes report the tasks that they no longer route new connections
+// to, and a task's own node waits until all have done so.
 import type { AwaitDrainedRequest, ReportDrainedRequest } from "@swarmkit/proto/types";
 import { DrainBook } from "../../../core/endpoints/drain-book.ts";
 import type { Commit } from "../../../core/store/types.ts";
@@ -8,7 +9,7 @@ import type { StoreClient } from "../store/store-client.ts";
 export class DrainApi {
   readonly #store: StoreClient;
   readonly #book = new DrainBook();
-  /** By tasks: whoever asks about one waits for the same. */
+  /** One promise per task, shared by all its waiters. */
   readonly #waits = new Map<string, PromiseWithResolvers<void>>();
 
   constructor(store: StoreClient) {
@@ -21,10 +22,10 @@ export class DrainApi {
     for (const taskId of this.#book.handle(commit)) this.#answer(taskId);
   }
 
-  /** The next leader is told anew. */
+  /** Nodes report again to the next leader. */
   stop(): void {
     this.#book.clear();
-    const refusal = new RefusalError("unavailable", "this manager does not lead any more");
+    const refusal = new RefusalError("unavailable", "this manager is no longer the leader");
     for (const { reject } of this.#waits.values()) reject(refusal);
     this.#waits.clear();
   }
@@ -34,13 +35,13 @@ export class DrainApi {
     for (const taskId of drained) this.#answer(taskId);
   }
 
-  /** Resolves when no node leads new connections to the task, or it has stopped. */
+  /** Resolves when no node routes new connections to the task, or the task has stopped. */
   async wait(nodeId: string, { taskId }: AwaitDrainedRequest): Promise<void> {
     const view = this.#store.view();
     const isOwn = view.get("task", taskId)?.nodeId === nodeId;
     const isDrained = isOwn ? this.#book.isDrained(taskId, view) : undefined;
     if (isDrained === undefined) {
-      throw new RefusalError("not-found", `no task ${taskId} is to stop on this node`);
+      throw new RefusalError("not-found", `task ${taskId} is not being stopped on this node`);
     }
     if (isDrained) return;
     const wait = this.#waits.get(taskId) ?? Promise.withResolvers<void>();

@@ -1,5 +1,5 @@
-// Following endpoints as a function: what nodes have to know of their overlay networks. Every manager answers from its own
-// copy of the store.
+// Streams overlay network endpoints to nodes, independent of the protocol. Each manager serves from its own copy of the
+// store.
 import type { EndpointsMessage, FollowEndpointsRequest } from "@swarmkit/proto/types";
 import type { EndpointFollower } from "../../../core/endpoints/endpoint-follower.ts";
 import { EndpointFollowers } from "../../../core/endpoints/endpoint-followers.ts";
@@ -9,11 +9,11 @@ import type { Clock } from "../../base/clock.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { Feed } from "./feed.ts";
 
-/** A manager whose copy is older than what the caller knows may take so long to catch up, in milliseconds. */
+/** Time allowed for a manager whose store is behind the client's version to catch up, in milliseconds. */
 export const catchUpMsMax = 5000;
 /**
- * Between two messages to one node, for each node that follows: a change of the routing mesh concerns all of them, and a
- * manager has other things to do. The first change after a quiet time goes at once.
+ * The interval between messages to a node grows by this much per subscribed node, because a routing mesh change goes to
+ * all of them. The first change after an idle period is sent immediately.
  */
 const gatherMsPerNode = 1;
 const gatherMsMin = 20;
@@ -22,7 +22,7 @@ const gatherMsMax = 2000;
 export interface EndpointApiOptions {
   readonly clock: Clock;
   readonly view: () => ReadView;
-  /** Index of the newest entry that is in the view. */
+  /** Index of the latest log entry in the view. */
   readonly newestIndex: () => number;
 }
 
@@ -41,13 +41,19 @@ export class EndpointApi {
     }
   }
 
-  /** Sends all callers away: this manager ends. */
+  /** Disconnects all clients when this manager stops. */
   stop(): void {
-    const refusal = new RefusalError("unavailable", "this manager stops; ask another one");
+    const refusal = new RefusalError(
+      "unavailable",
+      "this manager is shutting down; try another manager",
+    );
     for (const feed of this.#feeds.values()) feed.end(refusal);
   }
 
-  /** Tells a node of its networks until the signal is aborted. Throws a `RefusalError` when the caller is sent away. */
+  /**
+   * Streams a node's endpoints until the signal is aborted. Throws a `RefusalError` if the client must try another
+   * manager.
+   */
   async *follow(
     nodeId: string,
     request: FollowEndpointsRequest,
@@ -58,7 +64,7 @@ export class EndpointApi {
     const feed = new Feed(() => this.#followers.nextMessage(follower, newestIndex()));
     this.#feeds.set(follower, feed);
     const cancel = clock.setTimer(clock.now() + catchUpMsMax, () => {
-      const why = "this manager is behind what the caller knows; ask another one";
+      const why = "this manager's state is older than the client's; try another manager";
       if (follower.isBehind(newestIndex())) feed.end(new RefusalError("unavailable", why));
     });
     try {

@@ -1,5 +1,5 @@
-// The Docker engine of any node, as if one were at its socket: whichever manager is asked, and whatever protocol the
-// caller speaks. Who changes something this way is written to the log.
+// Proxies requests to the Docker Engine of any node, through any manager and independent of the client's protocol.
+// Requests that make changes are logged.
 import { services } from "@swarmkit/proto";
 import type {
   EngineAnswer,
@@ -18,37 +18,40 @@ import { identify, LeaderClient, type Origin } from "../../grpc/forward/leader-c
 import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
 import type { ExchangeApi } from "./exchange-api.ts";
 
-/** Who wants something of an engine. The exchange ends when the signal is aborted. */
+/** The client of a proxied request. Aborting the signal cancels the request. */
 export interface EngineCaller extends Origin {
-  /** Where the caller came in, for the log: "control socket", "Docker API on /var/run/swarmd-docker.sock". */
+  /** How the client connected, for the log: "control socket", "Docker API on /var/run/swarmd-docker.sock". */
   readonly socket: string;
 }
 
-/** HTTP's request, as the caller would send it to the engine. */
+/** An HTTP request, as the client would send it to the engine. */
 export interface EngineCall {
   readonly method: string;
-  /** With the query, and the engine's version of the API if it matters. Paths that nodes let through: docs/how-to/inspect-containers.md. */
+  /**
+   * Includes the query, and the API version if needed. docs/how-to/inspect-containers.md lists the paths that nodes
+   * allow.
+   */
   readonly path: string;
   /**
-   * Names in lower case. A body needs `content-length` or `transfer-encoding`, as in HTTP. `upgrade` asks for a
-   * connection that goes on in both directions; then `content-length` tells where the request's own body ends.
+   * Names are lowercase. As in HTTP, a body requires `content-length` or `transfer-encoding`. `upgrade` requests a
+   * bidirectional connection, in which case `content-length` marks the end of the request body.
    */
   readonly headers: Readonly<Record<string, string | readonly string[] | undefined>>;
   /**
-   * The body, and behind it what is to be read on an upgraded connection. Its end is the end of that only, and the
-   * answer goes on. It is read as fast as the engine takes it, and given up when the exchange is over.
+   * The body, followed by the input of an upgraded connection. Ending it closes only the input, and the response
+   * continues. It is read as fast as the engine accepts it, and abandoned when the request finishes.
    */
   readonly body?: AsyncIterable<Uint8Array>;
 }
 
 export interface EngineReply {
-  /** 101 when the connection was upgraded. */
+  /** 101 if the connection was upgraded. */
   readonly status: number;
-  /** Names in lower case; none that is about the connection. */
+  /** Names are lowercase. Hop-by-hop headers are omitted. */
   readonly headers: Readonly<Record<string, string>>;
   /**
-   * Comes as fast as it is read. It has to be read, or given up by leaving the loop or by the caller's signal. Throws a
-   * `RefusalError` when it breaks off, as when the node goes away.
+   * Streamed with backpressure. It must be read to the end, or abandoned by leaving the loop or aborting the client's
+   * signal. Throws a `RefusalError` if it is interrupted, for example because the node disconnects.
    */
   readonly body: AsyncIterable<Uint8Array>;
 }
@@ -70,9 +73,10 @@ export class EngineApi {
   }
 
   /**
-   * Makes an exchange with a node's engine; resolves with the head of its answer. Throws a `RefusalError` when there is
-   * none: "not-found" for an unknown node, "failed-precondition" for one whose engine cannot be reached, "unavailable"
-   * for one that is down, "permission-denied" for what nodes do not let through, "resource-exhausted" for too many.
+   * Proxies a request to a node's engine and resolves when the response headers arrive. Otherwise throws a
+   * `RefusalError`: "not-found" for an unknown node, "failed-precondition" if its engine is unreachable, "unavailable"
+   * if it is down, "permission-denied" for a request that nodes do not allow, or "resource-exhausted" for too many
+   * requests.
    */
   async exchange(nodeId: string, call: EngineCall, caller: EngineCaller): Promise<EngineReply> {
     const over = new Interruption();
@@ -85,7 +89,7 @@ export class EngineApi {
     return { status, headers, body: bodyOf(answers, over) };
   }
 
-  /** As `exchange`, in the messages that go over the wire. */
+  /** Like `exchange`, but with wire messages. */
   async *relay(
     requests: AsyncIterable<EngineRequest>,
     caller: EngineCaller,
@@ -96,7 +100,10 @@ export class EngineApi {
     const rest = requests[Symbol.asyncIterator]();
     const first = await rest.next();
     if (first.done || first.value.head === undefined) {
-      throw new RefusalError("invalid-argument", "a request begins with its head");
+      throw new RefusalError(
+        "invalid-argument",
+        "the first message of a request must contain its headers",
+      );
     }
     this.#note(first.value.head, caller);
     try {
@@ -106,12 +113,16 @@ export class EngineApi {
       );
     } catch (error) {
       if (!(error instanceof RefusalError) || error.code !== "unimplemented") throw error;
-      const message = "the swarm's leader runs an older swarmd, which reaches no engines of nodes";
+      const message =
+        "the leader runs an older version of swarmd that cannot proxy requests to Docker Engine";
       throw new RefusalError("unimplemented", message, { cause: error });
     }
   }
 
-  /** Refuses what no node lets through, and writes down who changes something. Never what: it may hold secrets. */
+  /**
+   * Rejects requests that no node allows, and logs who makes a change. The content is never logged, because it may
+   * contain secrets.
+   */
   #note(
     { nodeId, method, path, headers }: EngineRequestHead,
     { peer, socket }: EngineCaller,
@@ -119,20 +130,20 @@ export class EngineApi {
     const { isChange, name, target } = unwrap(readEngineRequest(method, path));
     const length = [path, ...Object.entries(headers).flat()].join("").length;
     if (length > headCharactersMax) {
-      const message = `path and headers have ${length} characters: at most ${headCharactersMax} are taken`;
+      const message = `the path and headers are ${length} characters long: the limit is ${headCharactersMax}`;
       throw new RefusalError("invalid-argument", message);
     }
     if (!isChange) return;
     const user = peer.kind === "node" ? `node ${peer.certificate.nodeId}` : peer.kind;
     const fields = { socket, user, address: peer.address, request: name, target, nodeId };
-    this.#options.log.info("a user commands a node's engine", fields);
+    this.#options.log.info("proxying a user request to a node's engine", fields);
   }
 }
 
 async function firstOf(answers: AsyncGenerator<EngineAnswer>): Promise<EngineAnswerHead> {
   const first = await answers.next();
   if (!first.done && first.value.head !== undefined) return first.value.head;
-  throw new RefusalError("unavailable", "the exchange ended before the engine had answered");
+  throw new RefusalError("unavailable", "the request ended before the engine responded");
 }
 
 async function* toRequests(
@@ -154,7 +165,7 @@ async function* toRequests(
     }
     yield { end: {} };
   } finally {
-    // One that waits for its next piece answers to this only once it has come.
+    // An iterator that is waiting for its next chunk handles this only after the chunk arrives.
     pieces?.return?.().catch(() => undefined);
   }
 }

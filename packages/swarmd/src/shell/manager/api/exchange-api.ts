@@ -1,4 +1,5 @@
-// Exchanges with the engines of nodes, on the leader: owns the streams of both ends, and does what the core says.
+// The leader's side of requests proxied to the engines of nodes. Owns the streams of both ends and performs the core's
+// effects.
 import type { EngineAnswer, EngineRequest, ExchangeNotice } from "@swarmkit/proto/types";
 import type { ExchangeEffects, ListenerId } from "../../../core/engine-exchange/effects.ts";
 import { ExchangeBroker } from "../../../core/engine-exchange/exchange-broker.ts";
@@ -19,7 +20,7 @@ export interface ExchangeApiOptions {
   readonly ids: IdSource;
 }
 
-/** A node's stream of notices. */
+/** A node's notification stream. */
 interface Listener {
   send(notice: ExchangeNotice): void;
   fail(refusal: Refusal): void;
@@ -45,7 +46,7 @@ export class ExchangeApi {
     return this.#broker === undefined ? [] : [this.#broker.load];
   }
 
-  /** This manager leads from now on. */
+  /** Called when this manager becomes the leader. */
   start(): void {
     this.#broker = new ExchangeBroker({ ids: this.#options.ids });
   }
@@ -54,7 +55,7 @@ export class ExchangeApi {
     this.#perform(this.#broker?.handle(commit));
   }
 
-  /** Sends everybody away: agents find the next leader. */
+  /** Ends all streams, so that agents find the next leader. */
   stop(): void {
     this.#timer.cancel();
     this.#broker = undefined;
@@ -63,21 +64,21 @@ export class ExchangeApi {
   }
 
   /**
-   * Makes an exchange: the head, the body and its end go in, the answer's head and body come out. Throws a
-   * `RefusalError` when there is no answer, or not all of it.
+   * Proxies a request: takes its headers, body and end marker, and yields the response headers and body. Throws a
+   * `RefusalError` if the response is missing or incomplete.
    */
   async *request(
     requests: AsyncIterable<EngineRequest>,
     signal: AbortSignal,
   ): AsyncGenerator<EngineAnswer, void, undefined> {
-    // Before anything is read: another manager may have to read it.
+    // Check before reading anything, because the request may have to go to another manager.
     this.#leading();
     const rest = requests[Symbol.asyncIterator]();
     const first = await rest.next();
     if (first.done || first.value.head === undefined) {
       throw new RefusalError(
         "invalid-argument",
-        "the first message of a request has to be its head",
+        "the first message of a request must contain its headers",
       );
     }
     const { nodeId } = first.value.head;
@@ -101,7 +102,9 @@ export class ExchangeApi {
     }
   }
 
-  /** Tells a node what it is wanted for, until the signal is aborted. Rejects when it has to ask another manager. */
+  /**
+   * Notifies a node of its pending requests until the signal is aborted. Rejects if the node must try another manager.
+   */
   async listen(
     nodeId: string,
     signal: AbortSignal,
@@ -124,7 +127,7 @@ export class ExchangeApi {
     }
   }
 
-  /** A node's end of an exchange; resolves when the exchange is over. */
+  /** Serves the node's end of a proxied request. Resolves when the request finishes. */
   async answer(
     nodeId: string,
     answers: AsyncIterable<EngineAnswer>,

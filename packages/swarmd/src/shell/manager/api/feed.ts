@@ -1,31 +1,31 @@
 import type { RefusalError } from "../../base/refusal-error.ts";
 
-/** Messages for one reader, which takes them one after the other at its own pace. */
+/** A pull-based message stream for a single reader. */
 export class Feed<Message> {
   readonly #take: () => Message | undefined;
   #news = Promise.withResolvers<void>();
   #end: { readonly refusal: RefusalError | undefined } | undefined;
 
   /**
-   * `take` gives the next message, or undefined while there is none. It is called again only when the reader has
-   * done with the last one.
+   * `take` returns the next message, or undefined if there is none yet. It is called again only after the reader has
+   * processed the previous message.
    */
   constructor(take: () => Message | undefined) {
     this.#take = take;
   }
 
-  /** There may be a message again. */
+  /** Signals that a message may be available. */
   wake(): void {
     this.#news.resolve();
   }
 
-  /** Ends the feed, whatever there is still to take: with a refusal, or without one. */
+  /** Ends the feed, optionally with a refusal, discarding any remaining messages. */
   end(refusal?: RefusalError): void {
     this.#end ??= { refusal };
     this.wake();
   }
 
-  /** Ends when the feed does, with its refusal as an error, and when the signal is aborted. */
+  /** Yields messages until the feed ends or the signal is aborted. Throws the feed's refusal, if any. */
   async *read(signal: AbortSignal): AsyncGenerator<Message, void, undefined> {
     const wake = (): void => this.wake();
     signal.addEventListener("abort", wake, { once: true });

@@ -1,4 +1,4 @@
-// What users ask about images: which version a name means, and where it runs.
+// Resolves image references to a digest and the supported platforms.
 import type { Platform, ResolveImageRequest, ResolveImageResponse } from "@swarmkit/proto/types";
 import { formatImageName, parseImageName } from "@swarmkit/spec";
 import type { ReadView } from "../../../core/store/types.ts";
@@ -6,14 +6,14 @@ import { RefusalError } from "../../base/refusal-error.ts";
 import { readRegistryCredentials, registryAuthFor } from "../../base/registry-credentials.ts";
 import { type ImageDescription, RegistryClient } from "../registry/registry-client.ts";
 
-/** What nodes without an engine say in place of its version. */
+/** The engine versions reported by nodes that do not use Docker Engine. */
 const enginesThatPullNothing: ReadonlySet<string | undefined> = new Set(["process", "fake"]);
 
 export class ImageApi {
   readonly #view: () => ReadView;
   readonly #registries: RegistryClient;
 
-  /** `engineSocket` is that of this host's Docker engine, whose registry settings apply. */
+  /** `engineSocket` is the socket of this host's Docker Engine, whose registry settings apply. */
   constructor(view: () => ReadView, engineSocket?: string) {
     this.#view = view;
     this.#registries = new RegistryClient({ directory: "/etc/docker", socketPath: engineSocket });
@@ -29,11 +29,11 @@ export class ImageApi {
     return { image: pinned, platforms: platforms.map(toPlacementPlatform) };
   }
 
-  /** Asks the registry. Throws a `RefusalError` that names it. */
+  /** Queries the registry. Throws a `RefusalError` that names it. */
   async describe(request: ResolveImageRequest, signal: AbortSignal): Promise<ImageDescription> {
     const name = parseImageName(request.image);
     if (name === undefined) {
-      throw new RefusalError("invalid-argument", `"${request.image}" is not an image's name`);
+      throw new RefusalError("invalid-argument", `"${request.image}" is not a valid image name`);
     }
     const credentials = readRegistryCredentials(
       registryAuthFor(request.image, request.registryAuth),
@@ -47,7 +47,7 @@ export class ImageApi {
     }
   }
 
-  /** Where tasks are processes, images are names only, and no registry need hear of them. */
+  /** If no node uses Docker Engine, images are only names and no registry is contacted. */
   #isPulled(): boolean {
     const nodes = this.#view().find("node", { by: "all" });
     const engines = nodes.flatMap(({ description }) => description?.engine ?? []);
@@ -58,7 +58,10 @@ export class ImageApi {
   }
 }
 
-/** Nodes report `arm` with its variant, as `armv7l`, and no scheduler matches the two. Docker leaves it open as well. */
+/**
+ * Nodes report `arm` with its variant, such as `armv7l`, which schedulers do not match. Docker also leaves it
+ * unconstrained.
+ */
 function toPlacementPlatform(platform: Platform): Platform {
   return platform.architecture.toLowerCase() === "arm"
     ? { ...platform, architecture: "" }

@@ -1,4 +1,4 @@
-// Where both ends of an exchange with an engine meet, on the leader: whoever asked, and the node.
+// Connects the two ends of a proxied engine request on the leader: the client and the node.
 import type { EngineAnswer, EngineRequest } from "@swarmkit/proto/types";
 import { saidByNode } from "../../../core/engine-exchange/refusals.ts";
 import { type Refusal, refuse } from "../../../core/lib/outcome.ts";
@@ -6,27 +6,27 @@ import { pieceBytesMax } from "../../../core/model/engine-limits.ts";
 import { Interruption } from "../../base/interruption.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 
-/** Whoever asked has not sent all. */
-const givenUp: Refusal = refuse("aborted", "the request was given up");
+/** The client did not send the complete request. */
+const givenUp: Refusal = refuse("aborted", "the request was canceled");
 
 export interface JunctionOptions {
-  /** With the head in it. */
+  /** The first message, which contains the headers. */
   readonly first: EngineRequest;
-  /** All that follows. */
+  /** The remaining messages. */
   readonly requests: AsyncIterator<EngineRequest>;
-  /** What is said when the node's stream breaks off. */
+  /** The error reported if the node's stream is interrupted. */
   readonly nodeLost: Refusal;
 }
 
-/** The node's own stream. */
+/** Flow control for the node's stream. */
 export interface Pace {
-  /** Aborted when the node has gone. */
+  /** Aborted when the node disconnects. */
   readonly signal: AbortSignal;
-  /** Resolves when the node has read most of what was sent, or has gone. */
+  /** Resolves when the node has read most of what was sent or has disconnected. */
   readonly drained: () => Promise<void>;
 }
 
-/** Nothing is read ahead of either reader, so each slows the other end down. */
+/** Nothing is read ahead in either direction, so backpressure is end to end. */
 export class Junction {
   readonly #options: JunctionOptions;
   readonly #node = Promise.withResolvers<AsyncIterator<EngineAnswer>>();
@@ -39,7 +39,7 @@ export class Junction {
     this.#options = options;
   }
 
-  /** Ends the exchange for both, and for whoever asked with the refusal, if there is one. */
+  /** Ends the request on both sides. The client receives the refusal, if given. */
   end(refusal?: Refusal): void {
     this.#refusal ??= refusal;
     this.#interruptions.asker.interrupt();
@@ -47,7 +47,7 @@ export class Junction {
     this.#over.resolve();
   }
 
-  /** What the node answers, for whoever asked. Throws a `RefusalError` when that is not all. */
+  /** Yields the node's response for the client. Throws a `RefusalError` if it is incomplete. */
   async *answers(): AsyncGenerator<EngineAnswer, void, undefined> {
     const { asker } = this.#interruptions;
     const node = await asker.until(this.#node.promise);
@@ -67,7 +67,7 @@ export class Junction {
     }
   }
 
-  /** Gives the node what was asked, and takes its answers; resolves when the exchange is over. */
+  /** Sends the request to the node and receives its response. Resolves when the request finishes. */
   async carry(
     answers: AsyncIterator<EngineAnswer>,
     { drained, signal }: Pace,
@@ -85,7 +85,7 @@ export class Junction {
     signal.removeEventListener("abort", leave);
   }
 
-  /** Ends with the requests, or with the exchange. */
+  /** Returns when the request has been sent in full or has been ended. */
   async #passRequests(
     drained: Pace["drained"],
     send: (request: EngineRequest) => void,
@@ -107,7 +107,10 @@ export class Junction {
 
 function checkPiece(data: Uint8Array | undefined): void {
   if (data === undefined || data.length <= pieceBytesMax) return;
-  throw new RefusalError("invalid-argument", `a piece may have ${pieceBytesMax} bytes at most`);
+  throw new RefusalError(
+    "invalid-argument",
+    `a chunk must not be larger than ${pieceBytesMax} bytes`,
+  );
 }
 
 function toError({ code, message }: Refusal): RefusalError {

@@ -3,7 +3,7 @@ import { judgeLeftovers } from "../../../core/dispatcher/leftovers.ts";
 import type { Outcome } from "../../../core/lib/outcome.ts";
 import type { StoreClient } from "../store/store-client.ts";
 
-/** Tells nodes what is to become of other nodes' tasks on their hosts. */
+/** Tells nodes what to do with containers on their hosts that belong to other nodes' tasks. */
 export class LeftoversApi {
   readonly #store: StoreClient;
 
@@ -12,7 +12,7 @@ export class LeftoversApi {
   }
 
   async judge(request: JudgeLeftoversRequest): Promise<Outcome<JudgeLeftoversResponse>> {
-    // A leader that was cut off must not speak for the swarm.
+    // A partitioned leader must not decide for the swarm.
     const fresh = await this.#store.readFresh();
     return fresh.ok ? judgeLeftovers(request, fresh.value) : fresh;
   }

@@ -1,4 +1,4 @@
-// What users ask for most, in a form that stays quick at any size.
+// The most common list requests, in a form that stays fast in a swarm of any size.
 import { setImmediate } from "node:timers/promises";
 import { getCodec } from "@swarmkit/proto";
 import type {
@@ -33,11 +33,11 @@ export class ListApi {
 
   async countTasks(): Promise<Outcome<CountTasksResponse>> {
     const fresh = await this.#store.readFresh();
-    // The counter has heard of all that is committed by now.
+    // The counter has already processed every commit.
     return fresh.ok ? succeed(this.#counter.count(this.#store.view())) : fresh;
   }
 
-  /** Throws a `RefusalError` when another manager has to be asked. */
+  /** Throws a `RefusalError` if another manager must be tried. */
   async *listServices({
     detail,
   }: ListServicesInPagesRequest): AsyncGenerator<ServicePage, void, undefined> {
@@ -45,7 +45,7 @@ export class ListApi {
       if (detail === "SERVICE_ID") {
         yield { services: [], counts: [], ids: services.map(({ id }) => id) };
       } else {
-        // The counter knows the newest state only, in which some may be gone.
+        // The counter has only the latest state, in which some of these services may have been removed.
         const view = this.#store.view();
         const counts = services.flatMap(({ id: serviceId }) => {
           const own = this.#counter.find(serviceId, view);
@@ -57,14 +57,14 @@ export class ListApi {
     }
   }
 
-  /** Throws as `listServices` does. */
+  /** Throws like `listServices`. */
   async *listTasks({
     all: isAll,
     detail,
   }: ListTasksInPagesRequest): AsyncGenerator<TaskPage, void, undefined> {
     for (const tasks of listTasksInOrder(unwrap(await this.#store.readFresh()), isAll)) {
       yield toPage(tasks, detail);
-      // Heartbeats and Raft must not wait for a long list.
+      // A long list must not delay heartbeats or Raft.
       await setImmediate();
     }
   }

@@ -1,4 +1,4 @@
-// Output of tasks as functions: owns the streams of readers and nodes, and does what the core says.
+// Task logs, independent of the protocol. Owns the streams of subscribers and nodes, and performs the core's effects.
 import type {
   PublishLogsMessage,
   SubscribeLogsMessage,
@@ -33,7 +33,7 @@ export class LogApi {
   readonly #options: LogApiOptions;
   readonly #subscribers = new Map<LogStreamId, LogSubscriber>();
   readonly #listeners = new Map<LogStreamId, Listener>();
-  /** What ends each node's stream of output. */
+  /** Functions that end each node's log stream. */
   readonly #publications = new Map<LogStreamId, () => void>();
   readonly #timer: DeadlineTimer;
   #broker: LogBroker | undefined;
@@ -51,7 +51,7 @@ export class LogApi {
     return this.#broker === undefined ? [] : [this.#broker.load];
   }
 
-  /** This manager leads from now on. */
+  /** Called when this manager becomes the leader. */
   start(): void {
     this.#broker = new LogBroker({ ids: this.#options.ids });
   }
@@ -60,7 +60,7 @@ export class LogApi {
     this.#perform(this.#broker?.handle(commit, this.#options.store.view(), this.#now()));
   }
 
-  /** Sends everybody away: subscribers to try again, agents to find the next leader. */
+  /** Ends all streams, so that subscribers retry and agents find the next leader. */
   stop(): void {
     this.#timer.cancel();
     this.#broker = undefined;
@@ -72,8 +72,8 @@ export class LogApi {
   }
 
   /**
-   * The output that a request asks for, until all of it has come or the signal is aborted. Throws a `RefusalError` when
-   * the request is refused, this manager does not lead, or, at the end, some output is missing.
+   * Yields the requested logs until they are complete or the signal is aborted. Throws a `RefusalError` if the request
+   * is rejected, if this manager is not the leader, or at the end if some logs are missing.
    */
   async *subscribe(
     request: SubscribeLogsRequest,
@@ -95,7 +95,7 @@ export class LogApi {
     }
   }
 
-  /** Tells a node whose output is wanted, until the signal is aborted. Rejects when it has to ask another manager. */
+  /** Streams subscriptions to a node until the signal is aborted. Rejects if the node must try another manager. */
   async listen(
     nodeId: string,
     signal: AbortSignal,
@@ -116,7 +116,10 @@ export class LogApi {
     }
   }
 
-  /** Passes a node's output on, one message at a time: the next is read when the subscriber has taken the last. */
+  /**
+   * Forwards a node's logs with backpressure: the next message is read only after the subscriber has consumed the
+   * previous one.
+   */
   async publish(nodeId: string, messages: AsyncIterable<PublishLogsMessage>): Promise<void> {
     const streamId = this.#nextStreamId();
     const stream = new EndableMessages(messages);
@@ -184,7 +187,7 @@ export class LogApi {
   }
 }
 
-/** A node's messages, which may also be ended from here while the next is waited for. */
+/** Wraps a node's message stream so that a pending read can be interrupted. */
 class EndableMessages {
   readonly #messages: AsyncIterator<PublishLogsMessage>;
   #isEnded = false;
@@ -199,7 +202,7 @@ class EndableMessages {
     this.#wake?.();
   }
 
-  /** A promise of its own each time: one for all messages would remember every wait. */
+  /** Uses a new promise each time, because a shared one would retain every wait in memory. */
   next(): Promise<PublishLogsMessage | "done" | "ended"> {
     if (this.#isEnded) return Promise.resolve("ended");
     return new Promise((resolve, reject) => {

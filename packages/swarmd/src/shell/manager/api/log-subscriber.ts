@@ -2,25 +2,25 @@ import type { LogMessage, SubscribeLogsMessage } from "@swarmkit/proto/types";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { Feed } from "./feed.ts";
 
-/** Some output, and the node that waits until the reader has it. */
+/** A batch of log messages, and a callback for the node that waits until it is consumed. */
 interface Delivery {
   readonly messages: readonly LogMessage[];
   readonly taken: () => void;
 }
 
 /**
- * A reader of logs. A node that has output for it waits for its turn, and then until the reader has taken the
- * output: so a slow reader slows down all that write to it, and nobody else.
+ * A log subscriber. Each publishing node waits in a queue until the subscriber has consumed its batch, so a slow
+ * subscriber slows down only its own publishers.
  */
 export class LogSubscriber {
   readonly #feed = new Feed<SubscribeLogsMessage>(() => this.#take());
   readonly #waiting: Delivery[] = [];
-  /** What the reader has been given last. */
+  /** The batch most recently given to the reader. */
   #current: Delivery | undefined;
   #end: { readonly warning: string | undefined } | undefined;
   #isClosed = false;
 
-  /** Resolves when the reader has taken the messages, or has gone. */
+  /** Resolves when the reader has consumed the messages or has disconnected. */
   deliver(messages: readonly LogMessage[]): Promise<void> {
     if (messages.length === 0 || this.#isClosed) return Promise.resolve();
     return new Promise((taken) => {
@@ -29,23 +29,23 @@ export class LogSubscriber {
     });
   }
 
-  /** Ends it behind all that was delivered, with a warning when some is missing. */
+  /** Ends the stream after all delivered messages, with a warning if some logs are missing. */
   end(warning: string | undefined): void {
     this.#end = { warning };
     this.#feed.wake();
   }
 
-  /** Ends it at once: this manager leads no more. */
+  /** Ends the stream immediately, because this manager lost leadership. */
   fail(refusal: RefusalError): void {
     this.#feed.end(refusal);
   }
 
-  /** The output, until it ends or the signal is aborted. */
+  /** Yields log messages until the stream ends or the signal is aborted. */
   read(signal: AbortSignal): AsyncGenerator<SubscribeLogsMessage, void, undefined> {
     return this.#feed.read(signal);
   }
 
-  /** The reader has gone: nobody waits for it any more. */
+  /** Releases all waiting publishers after the reader has disconnected. */
   close(): void {
     this.#isClosed = true;
     this.#current?.taken();

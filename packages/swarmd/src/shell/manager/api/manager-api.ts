@@ -1,7 +1,7 @@
-// All that a manager's users may ask for, whichever manager they have reached and whatever protocol they speak.
+// All user requests to a manager, independent of the protocol and of which manager is the leader.
 //
-// gRPC's services do without this class: they call the parts below, and pass calls for another manager on as the
-// bytes that they came in.
+// The gRPC services do not use this class. They call its components directly and forward requests to the leader without
+// decoding them.
 import { type Method, services } from "@swarmkit/proto";
 import type {
   GetUnlockKeyResponse,
@@ -42,7 +42,7 @@ export interface ManagerApiParts {
   readonly authorization: AuthorizationContext;
 }
 
-/** Containers of tasks. */
+/** Counts of task containers. */
 export interface TaskCounts {
   readonly running: number;
   readonly stopped: number;
@@ -57,7 +57,7 @@ export class ManagerApi {
     this.#leader = new LeaderClient(parts.leader, parts.authorization);
   }
 
-  /** Makes a call of the Control API. The request is a whole message, as the codecs make it. */
+  /** Calls the Control API. The request is a complete message, as created by the codecs. */
   call<M extends ControlMethod>(
     method: M,
     request: ControlRequest<M>,
@@ -67,13 +67,13 @@ export class ManagerApi {
     return this.#leader.call(call, () => this.#parts.control.call(method, request));
   }
 
-  /** The key that opens the managers' own keys; empty when they are not locked. */
+  /** Returns the unlock key, which is empty if autolock is disabled. */
   unlockKey(caller: Origin): Promise<Outcome<GetUnlockKeyResponse>> {
     const call = { method: services.CA.GetUnlockKey, request: {}, origin: caller };
     return this.#leader.call(call, () => this.#parts.certificates.getUnlockKey());
   }
 
-  /** What an image's name means now. Every manager asks the registry by itself; see `ImageApi`. */
+  /** Resolves an image reference. Each manager queries the registry itself; see `ImageApi`. */
   async resolveImage(request: ResolveImageRequest, caller: Origin): Promise<ResolveImageResponse> {
     this.#identify(services.Images.ResolveImage, caller);
     return await this.#parts.images.resolve(request, caller.signal);
@@ -84,12 +84,12 @@ export class ManagerApi {
     return await this.#parts.images.describe(request, caller.signal);
   }
 
-  /** With a node's Docker engine; see `EngineApi`. */
+  /** Proxies a request to a node's Docker Engine; see `EngineApi`. */
   exchange(nodeId: string, call: EngineCall, caller: EngineCaller): Promise<EngineReply> {
     return this.#parts.engines.exchange(nodeId, call, caller);
   }
 
-  /** By this manager's own copy of the store. */
+  /** Counts tasks in this manager's own copy of the store. */
   countTasks(caller: Origin): TaskCounts {
     this.#identify(services.Control.ListTasks, caller);
     const tasks = this.#parts.view().find("task", { by: "all" });
@@ -98,13 +98,13 @@ export class ManagerApi {
     return { running, stopped: made.length - running };
   }
 
-  /** Output of tasks. Ends with a `RefusalError` when the request is refused, or some output is missing. */
+  /** Streams task logs. Ends with a `RefusalError` if the request is rejected or some logs are missing. */
   logs(request: SubscribeLogsRequest, caller: Origin): AsyncIterable<SubscribeLogsMessage> {
     const call = { method: services.Logs.SubscribeLogs, request, origin: caller };
     return this.#leader.stream(call, (signal) => this.#parts.logs.subscribe(request, signal));
   }
 
-  /** Changes of the store; see `WatchApi`. Every manager answers by itself. */
+  /** Streams changes to the store; see `WatchApi`. Each manager serves these itself. */
   async *watch(
     request: WatchRequest,
     caller: Origin,

@@ -1,4 +1,4 @@
-// How managers become members of the raft group, and how they are taken out, as functions.
+// Adds managers to the Raft group and removes them, independent of the protocol.
 import type {
   JoinRequest,
   JoinResponse,
@@ -22,31 +22,31 @@ import type { Trust } from "../../grpc/client/client.ts";
 import { checkRaftHealth } from "../membership/raft-join.ts";
 import { describeMember, drawRaftId } from "../raft/raft-id.ts";
 
-/** How long a joining manager may take to answer at its address, in milliseconds. SwarmKit's value. */
+/** Timeout of the health check of a joining manager, in milliseconds. The same as in SwarmKit. */
 const healthTimeoutMs = 5000;
 
-/** Changes that may wait for each other; a swarm has a handful of managers. */
+/** Maximum number of queued membership changes. A swarm has only a few managers. */
 const waitingChangesMax = 64;
 
-/** Who belongs to the group, as far as its leadership and changes to it are concerned. */
+/** The Raft state and operations needed for membership changes. */
 export interface RaftMembershipControl {
-  /** Whether this manager leads and may change the membership. */
+  /** Whether this manager is the leader and may change the membership. */
   readonly isLeader: boolean;
-  /** The members, this one included when it is one. */
+  /** The members, including this manager if it is one. */
   members(): readonly RaftMember[];
-  /** This member's id. */
+  /** This member's Raft ID. */
   readonly raftId: RaftId;
-  /** Whether this id was a member's once. */
+  /** Whether the ID belongs to a removed member. */
   isRemoved(raftId: RaftId): boolean;
-  /** Whether this node is to be a manager; a demoted one keeps its certificate for a while. */
+  /** Whether the node's desired role is manager. A demoted node keeps its manager certificate for a while. */
   mayJoin(nodeId: string): boolean;
-  /** Whether a majority would still be reachable without this member. */
+  /** Whether a quorum would still be reachable without this member. */
   canRemove(raftId: RaftId): boolean;
-  /** Answers when the change is in force. */
+  /** Resolves when the change has taken effect. */
   changeMembership(change: MemberChange): Promise<Outcome<void>>;
 }
 
-/** A change to one member; to remove one, its id is enough. */
+/** A change to one member. A removal needs only the ID. */
 export interface MemberChange {
   readonly type: "add-node" | "update-node" | "remove-node";
   readonly member: Pick<RaftMember, "raftId" | "nodeId" | "addr">;
@@ -56,7 +56,7 @@ export interface MembershipApiOptions {
   readonly log: Logger;
   readonly control: RaftMembershipControl;
   readonly prng: Prng;
-  /** How to reach and trust a joining manager; asked each time. */
+  /** Returns the current TLS settings for connecting to a joining manager. */
   trust(): Trust;
 }
 
@@ -69,20 +69,20 @@ export class MembershipApi {
     this.#options = options;
   }
 
-  /** Makes the caller a member, or lets it move to another address. */
+  /** Adds the client as a member, or updates its address. */
   join(request: JoinRequest, caller: Caller): Promise<Outcome<JoinResponse>> {
     return this.#serialize(() => this.#join(request, caller));
   }
 
-  /** Takes a member out, whoever asks. */
+  /** Removes a member, which need not be the client itself. */
   leave(request: LeaveRequest): Promise<Outcome<LeaveResponse>> {
     return this.#serialize(() => this.#leave(request));
   }
 
-  /** One after the other: two joins of one node must not both find that it is no member. */
+  /** Serializes changes, so that two concurrent joins of one node cannot both add it. */
   async #serialize<T>(work: () => Promise<Outcome<T>>): Promise<Outcome<T>> {
     if (this.#waiting >= waitingChangesMax) {
-      return refuse("resource-exhausted", "too many membership changes wait; try again");
+      return refuse("resource-exhausted", "too many membership changes are pending; try again");
     }
     this.#waiting += 1;
     const result = this.#last.then(work);
@@ -99,13 +99,16 @@ export class MembershipApi {
     const { nodeId } = caller;
     if (!control.isLeader) return this.#refuseToLead();
     if (!control.mayJoin(nodeId)) {
-      return refuse("permission-denied", `node ${nodeId} is not to be a manager; promote it`);
+      return refuse(
+        "permission-denied",
+        `node ${nodeId} does not have the manager role; promote it first`,
+      );
     }
     const address = observedAddress(addr, caller.address);
     if (!address.ok) return address;
     const reached = await checkJoiner(address.value, trust(), nodeId);
     if (!reached.ok) return reached;
-    // Leadership may have gone during the check; changeMembership() would say so too late.
+    // Leadership may have been lost during the check, and changeMembership() would report that too late.
     if (!control.isLeader) return this.#refuseToLead();
     const known = control.members().find((member) => member.nodeId === nodeId);
     if (known?.addr === address.value) return this.#welcome(known.raftId);
@@ -114,7 +117,10 @@ export class MembershipApi {
     const member = { raftId, nodeId, addr: address.value };
     const change = await control.changeMembership({ type, member });
     if (!change.ok) return change;
-    log.info(type === "add-node" ? "a manager has joined" : "a manager has moved", member);
+    log.info(
+      type === "add-node" ? "a manager has joined" : "a manager's address has changed",
+      member,
+    );
     return this.#welcome(raftId);
   }
 
@@ -125,7 +131,7 @@ export class MembershipApi {
     const { raftId } = node;
     const member = control.members().find((one) => one.raftId === raftId);
     if (member === undefined) return refuse("not-found", `${describeMember(raftId)} not found`);
-    // With two members, the other one could not be elected if it never heard that this removal is committed.
+    // With two members, the other could not be elected if it never learned that this removal was committed.
     if (raftId === control.raftId) return refuse("failed-precondition", leaderText);
     if (!control.canRemove(raftId)) return refuse("failed-precondition", quorumText);
     const change = await control.changeMembership({ type: "remove-node", member });
@@ -156,17 +162,17 @@ export class MembershipApi {
   }
 }
 
-/** SwarmKit's texts; its joining managers look at them. */
+/** SwarmKit's messages, which its joining managers match. */
 const notLeaderText = "raft: failed to process the request: node lost leader status";
 const notMemberText = "raft: node is not yet part of a raft cluster";
 const quorumText =
   "raft: member cannot be removed, because removing it may result in loss of quorum";
 const leaderText =
-  "raft: the leader cannot be removed; demote its node, and leadership moves away first";
+  "raft: the leader cannot be removed; demote its node, which transfers leadership first";
 const unreachableText =
   "could not connect to prospective new cluster member using its advertised address";
 
-/** Where the joining manager is reached: what it says, with the host that is seen where it says "any". */
+/** Returns the joining manager's advertised address, with a wildcard host replaced by its source IP. */
 function observedAddress(address: string, callerAddress: string): Outcome<string> {
   const stated = parseHostPort(address);
   if (stated === undefined) {
@@ -177,8 +183,8 @@ function observedAddress(address: string, callerAddress: string): Outcome<string
 }
 
 /**
- * A member that cannot be reached would count for the quorum and help nobody. Nor would one at whose
- * address another manager answers, which SwarmKit does not look at.
+ * An unreachable member would count toward the quorum without contributing to it. The same is true if another manager
+ * is running at its address, which SwarmKit does not check.
  */
 async function checkJoiner(address: string, trust: Trust, nodeId: string): Promise<Outcome<void>> {
   const own: Trust = trust.kind === "swarm" ? { ...trust, nodeId } : trust;

@@ -1,4 +1,4 @@
-// Watching as a function: what changes in the store, as messages. Every manager answers from its own copy.
+// Streams changes to the store, independent of the protocol. Each manager serves from its own copy.
 import type { WatchMessage, WatchRequest } from "@swarmkit/proto/types";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Outcome } from "../../../core/lib/outcome.ts";
@@ -10,11 +10,11 @@ import { waitingChangesMax } from "../../../core/watch/watch-queue.ts";
 import { RefusalError, unwrap } from "../../base/refusal-error.ts";
 import { WatchReader } from "./watch-reader.ts";
 
-/** The log of what has happened. */
+/** The log of past changes. */
 export interface WatchedLog {
-  /** Index of the newest entry that is in the store. */
+  /** Index of the latest entry applied to the store. */
   newestIndex(): number;
-  /** Reads on behind an entry. */
+  /** Reads the changes after an entry. */
   readPast(after: number): Outcome<PastChanges>;
 }
 
@@ -26,7 +26,7 @@ export class WatchApi {
     this.#log = log;
   }
 
-  /** Of the slowest reader. */
+  /** The backlog of the slowest reader. */
   get load(): Load {
     const used = Math.max(0, ...[...this.#readers].map(({ waitingChanges }) => waitingChanges));
     return { name: "watched-changes", used, max: waitingChangesMax };
@@ -34,7 +34,7 @@ export class WatchApi {
 
   handle(commit: Commit): void {
     if (commit.isRestored === true) {
-      this.#failAll("this manager has caught up by a snapshot");
+      this.#failAll("this manager restored its state from a snapshot");
       return;
     }
     for (const reader of this.#readers) {
@@ -42,15 +42,15 @@ export class WatchApi {
     }
   }
 
-  /** Sends all callers away: this manager ends. */
+  /** Disconnects all clients when this manager stops. */
   stop(): void {
-    this.#failAll("this manager stops");
+    this.#failAll("this manager is shutting down");
   }
 
   /**
-   * Tells of changes until the signal is aborted. The first message has none: behind its version nothing is missed, so
-   * a caller that is cut off later may resume from there. Throws a `RefusalError` when the request is refused, or the
-   * caller is sent away.
+   * Streams changes until the signal is aborted. The first message has no events, only a version from which a
+   * disconnected client can resume without missing anything. Throws a `RefusalError` if the request is rejected or the
+   * client is disconnected.
    */
   async *watch(
     request: WatchRequest,
@@ -75,7 +75,7 @@ export class WatchApi {
     yield* this.#follow(watched, signal);
   }
 
-  /** Tells of what happens from the call on: the reader is entered before anything is waited for. */
+  /** Streams all changes from now on. The reader is registered before the first await. */
   async *#follow(
     watched: Watched,
     signal: AbortSignal,
@@ -92,7 +92,7 @@ export class WatchApi {
   }
 
   #failAll(why: string): void {
-    const remedy = "read what there is, then watch again";
+    const remedy = "list the current state, then watch again";
     for (const reader of this.#readers) {
       reader.fail(new RefusalError("unavailable", `${why}; ${remedy}`));
     }

@@ -6,10 +6,10 @@ import { RefusalError } from "../../base/refusal-error.ts";
 import { Feed } from "./feed.ts";
 
 const tooSlow =
-  `the reader is too slow: more than ${waitingChangesMax} changes wait for it; ` +
-  "resume from the last version that it has";
+  `the client is reading too slowly: more than ${waitingChangesMax} changes are queued; ` +
+  "resume from the last version received";
 
-/** A caller that hears of changes as they come, at its own pace. */
+/** A client that reads changes at its own pace. */
 export class WatchReader {
   readonly #queue: WatchQueue;
   readonly #feed = new Feed<WatchMessage>(() => this.#queue.take());
@@ -18,12 +18,12 @@ export class WatchReader {
     this.#queue = new WatchQueue(watched);
   }
 
-  /** Changes that it has not read yet. */
+  /** Number of unread changes. */
   get waitingChanges(): number {
     return this.#queue.waitingChanges;
   }
 
-  /** Tells it of a commit. False: too much waits for it, and it is sent away. */
+  /** Queues a commit. Returns false and disconnects the reader if its queue is full. */
   handle(commit: Commit): boolean {
     const hasRoom = this.#queue.add(commit);
     if (hasRoom) this.#feed.wake();
@@ -31,12 +31,12 @@ export class WatchReader {
     return hasRoom;
   }
 
-  /** Sends it away. */
+  /** Disconnects the reader. */
   fail(refusal: RefusalError): void {
     this.#feed.end(refusal);
   }
 
-  /** The changes, until the signal is aborted; throws when the reader is sent away. */
+  /** Yields changes until the signal is aborted. Throws if the reader is disconnected. */
   read(signal: AbortSignal): AsyncGenerator<WatchMessage, void, undefined> {
     return this.#feed.read(signal);
   }

@@ -1,55 +1,54 @@
 /**
- * The form of a backup file, version 1. All numbers before records are 4 bytes, big-endian.
+ * The backup file format, version 1. Lengths are 4-byte big-endian integers.
  *
  *   "SWMBACK\n"                                8 bytes
- *   length, header                             see encodeHeader; its form never changes incompatibly
- *   SHA-256 of all before                      32 bytes
- *   { length > 0, MaybeEncryptedRecord } ...   consecutive parts of the StoreSnapshot, under the data key
+ *   length, header                             see encodeHeader; always backward compatible
+ *   SHA-256 of all preceding bytes             32 bytes
+ *   { length > 0, MaybeEncryptedRecord } ...   consecutive parts of the StoreSnapshot, encrypted with the data key
  *   0
- *   length, seal                               a MaybeEncryptedRecord: SHA-256 of all before the 0
- *   SHA-256 of all before                      32 bytes, and nothing after it
+ *   length, seal                               a MaybeEncryptedRecord: SHA-256 of all bytes before the 0
+ *   SHA-256 of all preceding bytes             32 bytes, followed by the end of the file
  *
- * The last checksum finds damage without any key. The seal finds what is no accident: parts that somebody
- * without the key has exchanged. The data key stands in the header, under the swarm's unlock key when its
- * managers are locked, and in clear otherwise.
+ * The final checksum detects corruption without a key. The seal detects tampering, such as parts swapped by
+ * someone without the key. The data key is stored in the header, encrypted with the swarm's unlock key if
+ * autolock is enabled and unencrypted otherwise.
  */
 import { readFields, toBytes, toNumber, WireError, WireWriter } from "../../base/wire.ts";
 
-/** The first bytes of every backup. */
+/** The magic bytes at the start of every backup. */
 export const backupMagic: Uint8Array = Buffer.from("SWMBACK\n");
 
-/** Of the files that are written; readers refuse newer ones. */
+/** The format version written. Readers reject newer versions. */
 export const backupVersion = 1;
 
-/** Length of SHA-256. */
+/** Length of a SHA-256 digest. */
 export const digestBytes = 32;
 
-/** Of the numbers before records. */
+/** Size of the length prefix of a record. */
 export const lengthBytes = 4;
 
-/** Plain bytes in one part: encrypting one takes a millisecond or two. */
+/** Maximum plaintext size of one part. Encrypting a part takes one or two milliseconds. */
 export const partBytesMax: number = 128 * 1024;
 
-/** Bytes of a record: a part and what encryption adds. */
+/** Maximum size of a record: one part plus encryption overhead. */
 export const recordBytesMax: number = partBytesMax + 1024;
 
-/** Bytes of a header, with room for what newer versions may add. */
+/** Maximum size of the header, with room for fields added by newer versions. */
 export const headerBytesMax: number = 64 * 1024;
 
-/** What a backup says of itself. */
+/** The metadata of a backup. */
 export interface BackupHeader {
   readonly version: number;
   readonly clusterId: string;
-  /** The last log entry that the store has, and the term in which that was known. */
+  /** The last log entry in the store, and the leader's term at that time. */
   readonly index: number;
   readonly term: number;
-  /** Milliseconds since 1970. */
+  /** Milliseconds since the Unix epoch. */
   readonly createdAtMs: number;
-  /** A MaybeEncryptedRecord around the key of all that follows. */
+  /** A MaybeEncryptedRecord containing the key for the rest of the file. */
   readonly dataKeyRecord: Uint8Array;
 }
 
-/** The header's bytes. */
 export function encodeHeader(header: BackupHeader): Uint8Array {
   return new WireWriter(256)
     .number(1, header.version)
@@ -61,7 +60,7 @@ export function encodeHeader(header: BackupHeader): Uint8Array {
     .finish();
 }
 
-/** The inverse; passes over fields of newer versions. Throws a WireError. */
+/** Ignores fields added by newer versions. Throws a WireError. */
 export function decodeHeader(bytes: Uint8Array): BackupHeader {
   const numbers = new Map<number, number>();
   const texts = new Map<number, Uint8Array>();
@@ -80,7 +79,7 @@ export function decodeHeader(bytes: Uint8Array): BackupHeader {
   };
 }
 
-/** The bytes of a length as they stand before a record. */
+/** Encodes the length prefix of a record. */
 export function encodeLength(length: number): Uint8Array {
   const bytes = Buffer.alloc(lengthBytes);
   bytes.writeUInt32BE(length);
@@ -89,6 +88,6 @@ export function encodeLength(length: number): Uint8Array {
 
 function found<T>(fields: ReadonlyMap<number, T>, field: number): T {
   const value = fields.get(field);
-  if (value === undefined) throw new WireError(`a backup's header lacks field ${field}`);
+  if (value === undefined) throw new WireError(`the backup header is missing field ${field}`);
   return value;
 }

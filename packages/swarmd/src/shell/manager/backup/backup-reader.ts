@@ -20,17 +20,17 @@ import {
   recordBytesMax,
 } from "./backup-format.ts";
 
-/** A backup that is whole, decrypted. */
+/** A verified and decrypted backup. */
 export interface Backup {
   readonly header: Omit<BackupHeader, "dataKeyRecord">;
-  /** Whether it can be read with the unlock key only. */
+  /** Whether reading the backup requires the unlock key. */
   readonly isLocked: boolean;
-  /** The bytes of a StoreSnapshot message, which decode. */
+  /** An encoded StoreSnapshot that is known to be valid. */
   readonly storeBytes: Uint8Array;
   readonly store: StoreSnapshot;
 }
 
-/** SHA-256 of a file's bytes, hexadecimal: tells one backup from another. Rejects with what the disk says. */
+/** Returns the hex SHA-256 of a file, which identifies a backup. Rejects with a disk error. */
 export async function findFileDigest(path: string): Promise<string> {
   const hash = createHash("sha256");
   try {
@@ -42,8 +42,8 @@ export async function findFileDigest(path: string): Promise<string> {
 }
 
 /**
- * Reads a backup, every byte of it before anything is answered. Rejects with `backup-invalid`,
- * `backup-locked`, `backup-unsupported`, or what the disk says.
+ * Reads and verifies an entire backup. Rejects with `backup-invalid`, `backup-locked`, `backup-unsupported` or a disk
+ * error.
  */
 export async function readBackup(path: string, unlockKey: Uint8Array | undefined): Promise<Backup> {
   let file: FileHandle;
@@ -80,18 +80,19 @@ class BackupReader {
     const records: Uint8Array[] = [];
     let contentDigest = this.#digest();
     for (let length = await this.#readLength(); length > 0; length = await this.#readLength()) {
-      if (length > recordBytesMax) throw invalid(this.#path, "a part of it is too long");
+      if (length > recordBytesMax) throw invalid(this.#path, "one of its records is too long");
       records.push(await this.#take(length));
       contentDigest = this.#digest();
     }
     const seal = await this.#take(await this.#readLengthUpTo(recordBytesMax));
     await this.#checkDigest("its end");
-    if ((await this.#readSome(1)).length > 0) throw invalid(this.#path, "more follows its end");
-    // Only now that no byte is wrong can a key be.
+    if ((await this.#readSome(1)).length > 0)
+      throw invalid(this.#path, "there is extra data after its end");
+    // Try the key only after the checksums pass, so that corruption is not reported as a wrong key.
     const dataKey = openDataKey(header, unlockKey, this.#path);
     const sealed = openRecord(seal, dataKey, this.#path);
     if (Buffer.compare(sealed, contentDigest) !== 0) {
-      throw invalid(this.#path, "its seal is that of another content");
+      throw invalid(this.#path, "its seal does not match its content");
     }
     const storeBytes = await this.#decrypt(records, dataKey);
     const { dataKeyRecord: _, ...shown } = header;
@@ -101,7 +102,7 @@ class BackupReader {
   async #readHeader(): Promise<BackupHeader> {
     const magic = await this.#readSome(backupMagic.length);
     if (Buffer.compare(magic, backupMagic) !== 0) {
-      throw invalid(this.#path, "it does not begin as a backup does");
+      throw invalid(this.#path, "it does not start with a backup header");
     }
     const bytes = await this.#take(await this.#readLengthUpTo(headerBytesMax));
     await this.#checkDigest("its header");
@@ -121,22 +122,23 @@ class BackupReader {
     try {
       return getCodec("StoreSnapshot").decode(storeBytes);
     } catch (cause) {
-      throw invalid(this.#path, "its content is not a swarm's store", cause);
+      throw invalid(this.#path, "it does not contain a valid swarm state", cause);
     }
   }
 
-  /** Compares what the file says of all that was read with what was read. */
+  /** Reads a checksum and compares it with that of all bytes read so far. */
   async #checkDigest(what: string): Promise<void> {
     const expected = this.#digest();
     const stated = await this.#take(digestBytes);
     if (Buffer.compare(stated, expected) !== 0) {
-      throw invalid(this.#path, `the checksum at ${what} is wrong`);
+      throw invalid(this.#path, `the checksum at ${what} does not match`);
     }
   }
 
   async #readLengthUpTo(lengthMax: number): Promise<number> {
     const length = await this.#readLength();
-    if (length === 0 || length > lengthMax) throw invalid(this.#path, "a length in it is wrong");
+    if (length === 0 || length > lengthMax)
+      throw invalid(this.#path, "it contains an invalid record length");
     return length;
   }
 
@@ -144,14 +146,14 @@ class BackupReader {
     return Buffer.from(await this.#take(lengthBytes)).readUInt32BE();
   }
 
-  /** The next bytes, all of them. */
+  /** Reads exactly `length` bytes. */
   async #take(length: number): Promise<Uint8Array> {
     const bytes = await this.#readSome(length);
-    if (bytes.length < length) throw invalid(this.#path, "it is cut short");
+    if (bytes.length < length) throw invalid(this.#path, "it is truncated");
     return bytes;
   }
 
-  /** The next bytes; fewer at the file's end. */
+  /** Reads up to `length` bytes, or fewer at the end of the file. */
   async #readSome(length: number): Promise<Uint8Array> {
     const bytes = Buffer.alloc(length);
     let done = 0;
@@ -185,7 +187,7 @@ function openDataKey(
   try {
     const dataKey = unseal(header.dataKeyRecord, keys, "the backup's key");
     if (dataKey.length === dataKeyBytes) return dataKey;
-    throw invalid(path, "its key has a wrong length");
+    throw invalid(path, "its key has the wrong length");
   } catch (error) {
     if (!(error instanceof SwarmdError) || error.code !== "raft-key-wrong") throw error;
     throw locked(path, unlockKey === undefined);
@@ -197,30 +199,30 @@ function openRecord(record: Uint8Array, dataKey: Uint8Array, path: string): Uint
     return unseal(record, [dataKey], "a part of the backup");
   } catch (error) {
     if (!(error instanceof SwarmdError) || error.code !== "raft-key-wrong") throw error;
-    throw invalid(path, "a part of it was not written with it");
+    throw invalid(path, "one of its records does not belong to it");
   }
 }
 
 function locked(path: string, isKeyMissing: boolean): SwarmdError {
   const what = isKeyMissing
-    ? "is of a swarm whose managers are locked: give its key with --unlock-key"
-    : "cannot be read with this --unlock-key: give the one that was in force when it was made";
+    ? "is from a locked swarm: pass the unlock key with --unlock-key"
+    : "cannot be decrypted with this --unlock-key: use the key that was active when the backup was taken";
   return new SwarmdError("backup-locked", `the backup ${path} ${what}`);
 }
 
 function unsupported(path: string, version: number): SwarmdError {
   return new SwarmdError(
     "backup-unsupported",
-    `the backup ${path} has version ${version}, and this program reads versions up to ` +
-      `${backupVersion}: restore it with the version of swarmd that made it, or a newer one`,
+    `the backup ${path} has format version ${version}, but this swarmd supports only versions up to ` +
+      `${backupVersion}: restore it with the version of swarmd that created it, or a newer one`,
   );
 }
 
 function invalid(path: string, what: string, cause?: unknown): SwarmdError {
   return new SwarmdError(
     "backup-invalid",
-    `cannot use the backup ${path}: ${what}. It is damaged, or no backup; take another copy of it ` +
-      "or an older one",
+    `cannot use the backup ${path}: ${what}. The file is corrupt or is not a backup; use another copy ` +
+      "or an older backup",
     cause === undefined ? {} : { cause },
   );
 }

@@ -11,20 +11,20 @@ import {
   partBytesMax,
 } from "./backup-format.ts";
 
-/** A whole state of the store, and where in the log it is from. */
+/** A complete snapshot of the store and its position in the log. */
 export interface BackupSource {
   readonly store: StoreSnapshot;
   readonly clusterId: string;
   readonly index: number;
   readonly term: number;
   readonly createdAtMs: number;
-  /** The unlock key, when the swarm's managers are locked. */
+  /** The unlock key, if autolock is enabled. */
   readonly unlockKey: Uint8Array | undefined;
 }
 
 /**
- * The bytes of a backup file, in consecutive chunks of at most `partBytesMax` and a little. One at a time
- * is made when it is asked for, and the event loop is free before each.
+ * Yields a backup file in chunks of at most slightly more than `partBytesMax`. Each chunk is produced on demand, and
+ * the event loop runs between chunks.
  */
 export async function* writeBackup(
   source: BackupSource,
@@ -62,7 +62,7 @@ function hashed(hash: Hash, bytes: Uint8Array): Uint8Array {
   return bytes;
 }
 
-/** Of all that was hashed so far; more may follow. */
+/** Returns the digest so far without finalizing the hash. */
 function digestOf(hash: Hash): Uint8Array {
   return hash.copy().digest();
 }

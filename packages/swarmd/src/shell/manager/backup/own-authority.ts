@@ -3,12 +3,12 @@ import type { Cluster } from "@swarmkit/proto/types";
 import { fromDuration } from "@swarmkit/spec";
 import { issueLeaf } from "../../tls/x509.ts";
 
-/** What a manager certificate says that its own store vouches for. */
+/** The parameters of a certificate that a manager issues to itself. */
 export interface OwnCertificate {
   readonly nodeId: string;
   readonly publicKey: KeyObject;
   readonly nowMs: number;
-  /** Less than the swarm's nodes have as a rule, when it is to be replaced soon. */
+  /** Limits the validity period of a certificate that is meant to be replaced soon. */
   readonly validityMsMax?: number;
 }
 
@@ -16,8 +16,8 @@ export interface OwnCertificate {
 const certificateValidityMs = 90 * 24 * 3_600_000;
 
 /**
- * A manager certificate, issued with the root key that the store holds; undefined when it holds none, as in
- * swarms whose certificates an external authority issues.
+ * Issues a manager certificate with the CA key from the store. Returns undefined if the store has no CA key, as in
+ * swarms that use an external CA.
  */
 export function issueOwnCertificate(
   cluster: Cluster,

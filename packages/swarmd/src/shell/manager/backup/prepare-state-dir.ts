@@ -9,21 +9,21 @@ import { systemWalFiles } from "../raft/wal/wal-files.ts";
 import { prepareRestore, refuseHalfRestore } from "./restore.ts";
 
 /**
- * Does to a state directory what `--restore` and `--force-new-cluster` ask for before a node starts on it,
- * and refuses one on which no node may start. An ordinary start follows. Rejects with coded errors.
+ * Applies `--restore` or `--force-new-cluster` to a state directory before the normal start, and rejects a directory
+ * that is unusable. Rejects with a coded error.
  */
 export async function prepareStateDir(options: {
   readonly paths: StatePaths;
   readonly flags: SwarmdFlags;
   readonly ids: IdSource;
-  /** Milliseconds since 1970. */
+  /** Milliseconds since the Unix epoch. */
   readonly nowMs: number;
   readonly log: Logger;
 }): Promise<void> {
   const { flags, ids, log, nowMs, paths } = options;
   const { forceNewCluster, restore: file, unlockKey } = flags;
   if (file !== undefined) {
-    // The manager puts it right when it listens and knows the port.
+    // The manager corrects the address once it is listening and knows its port.
     const address = chooseOwnAddress(flags, flags.listenRemoteApi.port);
     await prepareRestore({ paths, file, unlockKey, address, ids, nowMs, log });
     return;
@@ -31,6 +31,6 @@ export async function prepareStateDir(options: {
   await refuseHalfRestore(paths);
   if (!forceNewCluster) return;
   if (!(await Wal.exists(systemWalFiles, paths.wal))) {
-    throw nothingToRecover(`there is no raft log in ${paths.wal}`);
+    throw nothingToRecover(`there is no Raft log in ${paths.wal}`);
   }
 }

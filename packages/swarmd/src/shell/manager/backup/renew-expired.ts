@@ -15,16 +15,16 @@ import { systemWalFiles } from "../raft/wal/wal-files.ts";
 import { issueOwnCertificate } from "./own-authority.ts";
 
 /**
- * How long a certificate is valid that a manager issues itself without an operator's word: until the managers
- * have found each other, and one that was removed meanwhile is still on their list.
+ * Validity of a certificate that a manager issues to itself without an operator's request. It is long enough for the
+ * managers to reconnect, and short enough that a manager removed in the meantime is still listed as removed.
  */
 const interimValidityMs: Millis = 24 * 3_600_000;
 
 /**
- * A new certificate for a manager whose own has expired while nobody else is there to issue one, for its old
- * key and with the root key in its log. Undefined when its log does not know it as a manager, or holds no root
- * key. `isForced` is an operator's word that it is to go on, alone and however long ago the certificate ended;
- * otherwise it rejects with `certificate-expired` when that is too long ago.
+ * Renews a manager's expired certificate when no other manager can, using its existing key and the CA key from its log.
+ * Returns undefined if the log does not list the node as a manager or has no CA key. With `isForced`
+ * (`--force-new-cluster`), it does not matter how long ago the certificate expired. Otherwise rejects with
+ * `certificate-expired` after the grace period.
  */
 export async function issueFromOwnLog(options: {
   readonly identity: NodeIdentity;
@@ -32,7 +32,7 @@ export async function issueFromOwnLog(options: {
   readonly keys: DataKeys;
   readonly nowMs: Millis;
   readonly isForced: boolean;
-  /** For tests: default 64,000,000. */
+  /** For tests. Defaults to 64,000,000. */
   readonly segmentBytes?: number;
 }): Promise<NodeIdentity | undefined> {
   const { identity, isForced, keys, nowMs, paths, segmentBytes = segmentBytesDefault } = options;
@@ -52,12 +52,12 @@ export async function issueFromOwnLog(options: {
   return certificatePem === undefined ? undefined : { ...identity, certificatePem };
 }
 
-/** Rejects what was asked for by force and cannot be done. */
+/** The error for a forced renewal that is impossible. */
 export function cannotIssue({ nodeId }: NodeIdentity): SwarmdError {
   return new SwarmdError(
     "certificate-expired",
-    `the certificate of this node, ${nodeId}, has expired, and its log has no root key to issue a new one ` +
-      "with, as the swarm's certificates come from elsewhere: have that authority issue one, or restore a " +
+    `the certificate of this node (${nodeId}) has expired, and its log has no CA key to issue a new one ` +
+      "because the swarm uses an external CA: have that CA issue a certificate, or restore a " +
       "backup on a node of another swarm",
   );
 }
@@ -68,6 +68,6 @@ function isManagerStill(identity: NodeIdentity, state: ReadView, now: Millis): b
   const judged = judgeExpired(old, state, { now, readCertificate: readCertificateDetails });
   if (judged.ok) return judged.value.role === "MANAGER";
   if (judged.code !== "failed-precondition") return false;
-  const remedy = "if no manager is left that could renew it, start one with --force-new-cluster";
+  const remedy = "if no manager remains that could renew it, start one with --force-new-cluster";
   throw expiredError(identity.nodeId, `${judged.message}; ${remedy}`);
 }

@@ -3,18 +3,18 @@ import { atomicWrite, readFileIfAny } from "../../base/atomic-file.ts";
 import { SwarmdError } from "../../base/errors.ts";
 import type { StatePaths } from "../../identity/state-dir/state-paths.ts";
 
-/** How far the restore into a state directory is. */
+/** The progress of a restore into a state directory. */
 export interface RestoreRecord {
   readonly state: "under-way" | "done";
-  /** Of the backup's file: SHA-256, hexadecimal. */
+  /** The hex SHA-256 of the backup file. */
   readonly digest: string;
-  /** When it was begun, in milliseconds since 1970. */
+  /** Start time, in milliseconds since the Unix epoch. */
   readonly atMs: number;
 }
 
 const recordMode = 0o600;
 
-/** Reads the record; undefined when nothing was ever restored here. */
+/** Reads the record, or returns undefined if no restore was ever started here. */
 export async function readRestoreRecord(paths: StatePaths): Promise<RestoreRecord | undefined> {
   const path = recordPath(paths);
   const bytes = await readFileIfAny(path);
@@ -31,12 +31,12 @@ export async function readRestoreRecord(paths: StatePaths): Promise<RestoreRecor
   }
   throw new SwarmdError(
     "restore-refused",
-    `${path} is damaged, which tells whether a restore is complete: remove it if swarmd has run ` +
-      "on this directory, or else restore into an empty one",
+    `${path}, which records whether a restore completed, is corrupt: remove it if swarmd has already run ` +
+      "with this directory, or else restore into an empty directory",
   );
 }
 
-/** Replaces the record, durably. */
+/** Replaces the record durably. */
 export async function writeRestoreRecord(paths: StatePaths, record: RestoreRecord): Promise<void> {
   await atomicWrite(recordPath(paths), `${JSON.stringify(record)}\n`, recordMode);
 }

@@ -1,10 +1,10 @@
 /**
- * `swarmd --restore FILE`: makes the state directory that of a swarm with the backed-up store and one manager,
- * so that an ordinary start follows. The swarm keeps its id, root certificate and tokens; the manager has an
- * identity of its own, and a log in which it is the only member. Managers of before are strangers to it.
+ * Implements `swarmd --restore FILE`: prepares the state directory for a normal start, with the backed-up store and a
+ * single manager. The swarm keeps its ID, CA certificate and tokens. The manager gets a new identity and a log in which
+ * it is the only member, so the previous managers are not members.
  *
- * A record in the directory tells how far it is. A restore that a crash cuts short is done again from the
- * beginning, by any backup; until then nothing may be started on it.
+ * A record in the directory tracks progress. A restore interrupted by a crash must be repeated from the start, with any
+ * backup, before a node can start in that directory.
  */
 import { createPublicKey } from "node:crypto";
 import { mkdir, readdir, rm } from "node:fs/promises";
@@ -33,45 +33,44 @@ import { issueOwnCertificate } from "./own-authority.ts";
 import { readRestoreRecord, writeRestoreRecord } from "./restore-record.ts";
 
 /**
- * Entries that are passed over before the first new one. The lost swarm may have gone on after the backup,
- * and told clients versions that must not come again with another meaning.
+ * Number of log indexes skipped before the first new entry. The lost swarm may have continued after the backup and
+ * given clients versions that must not be reused with a different meaning.
  */
 const restoredIndexGap = 1_000_000;
 
 export interface RestoreOptions {
-  /** Of a state directory that is open and belongs to this process. */
+  /** The paths of a state directory that this process has locked. */
   readonly paths: StatePaths;
-  /** The backup. */
+  /** Path of the backup file. */
   readonly file: string;
-  /** Of the swarm at the time of the backup, if its managers were locked then. */
+  /** The unlock key at the time of the backup, if autolock was enabled. */
   readonly unlockKey: Uint8Array | undefined;
-  /** Where other nodes are to reach this manager. */
+  /** The address that this manager advertises. */
   readonly address: string;
   readonly ids: IdSource;
-  /** Milliseconds since 1970. */
+  /** Milliseconds since the Unix epoch. */
   readonly nowMs: number;
   readonly log: Logger;
-  /** For tests: default 64,000,000. */
+  /** For tests. Defaults to 64,000,000. */
   readonly segmentBytes?: number;
 }
 
-/** What was to be done. */
+/** The result of `prepareRestore`. */
 export type RestoreOutcome =
   | "restored"
-  /** An earlier start has restored this very file, and the swarm may have gone on since. */
+  /** An earlier start already restored this file, and the swarm may have changed since. */
   | "restored-before";
 
 /**
- * Restores a backup into an empty state directory. Rejects with `restore-refused`, or as reading the backup
- * and writing files do; then nothing was changed, or the next attempt starts anew.
+ * Restores a backup into an empty state directory. Rejects with `restore-refused`, or with an error from reading the
+ * backup or writing files. After a failure, either nothing has changed or the next attempt starts over.
  */
 export async function prepareRestore(options: RestoreOptions): Promise<RestoreOutcome> {
   const { file, log, nowMs, paths } = options;
   const digest = await findFileDigest(file);
   const record = await readRestoreRecord(paths);
   if (record?.state === "done" && record.digest === digest) {
-    const message =
-      "this state directory was restored from that backup already; leave --restore out";
+    const message = "this state directory was already restored from that backup; remove --restore";
     log.warn(message, { file, restoredAt: new Date(record.atMs).toISOString() });
     return "restored-before";
   }
@@ -87,22 +86,22 @@ export async function prepareRestore(options: RestoreOptions): Promise<RestoreOu
   await writeRestoreRecord(paths, { state: "done", digest, atMs: nowMs });
   const { clusterId, createdAtMs, index } = backup.header;
   const createdAt = new Date(createdAtMs).toISOString();
-  log.info("a backup was restored", { file, cluster: clusterId, entry: index, createdAt });
+  log.info("restored a backup", { file, cluster: clusterId, entry: index, createdAt });
   return "restored";
 }
 
-/** Rejects with `restore-refused` when a restore into this directory was cut short. */
+/** Rejects with `restore-refused` if a restore into this directory was interrupted. */
 export async function refuseHalfRestore(paths: StatePaths): Promise<void> {
   const record = await readRestoreRecord(paths);
   if (record?.state !== "under-way") return;
   throw new SwarmdError(
     "restore-refused",
-    `a restore into the state directory ${paths.root} was cut short: start swarmd with --restore ` +
+    `a restore into the state directory ${paths.root} was interrupted: start swarmd with --restore ` +
       "again, or empty the directory",
   );
 }
 
-/** Only a directory that nobody has used may be overwritten. */
+/** Only an unused directory may be overwritten. */
 async function refuseUsed(paths: StatePaths): Promise<void> {
   const directories = [paths.certificates, paths.raft, join(paths.worker, "tasks")];
   const found = await Promise.all(directories.map(findFile));
@@ -110,12 +109,12 @@ async function refuseUsed(paths: StatePaths): Promise<void> {
   if (used === undefined) return;
   throw new SwarmdError(
     "restore-refused",
-    `the state directory ${paths.root} is in use: it holds ${used}. A backup is restored into an ` +
-      "empty one only; name another --state-dir, or move this one away",
+    `the state directory ${paths.root} is not empty: it contains ${used}. A restore requires an ` +
+      "empty directory; choose another --state-dir, or move this one aside",
   );
 }
 
-/** Any file below a directory that is more than a write's left-over. */
+/** Returns any file below a directory, ignoring temporary files. */
 async function findFile(directory: string): Promise<string | undefined> {
   try {
     const entries = await readdir(directory, { recursive: true, withFileTypes: true });
@@ -123,7 +122,7 @@ async function findFile(directory: string): Promise<string | undefined> {
     return file === undefined ? undefined : join(file.parentPath, file.name);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw toDiskError(error, "look into", directory);
+    throw toDiskError(error, "read", directory);
   }
 }
 
@@ -138,13 +137,13 @@ async function clear(paths: StatePaths): Promise<void> {
   }
 }
 
-/** A new node, signed by the swarm's own root. */
+/** Creates a new node identity signed by the swarm's CA. */
 function makeIdentity({ file, ids, nowMs }: RestoreOptions, cluster: Cluster): NodeIdentity {
   const key = createPrivateKey();
   const subject = { nodeId: ids(), publicKey: createPublicKey(key), nowMs };
   const certificatePem = issueOwnCertificate(cluster, subject);
   if (certificatePem === undefined) {
-    throw refused(file, "its root key is not in it, as its certificates come from elsewhere");
+    throw refused(file, "it has no CA key because the swarm uses an external CA");
   }
   const keyPem = key.export({ type: "pkcs8", format: "pem" }).toString();
   const rootPem = Buffer.from(cluster.rootCa.caCert).toString();
@@ -179,6 +178,6 @@ function findCluster(backup: Backup, file: string): Cluster {
 function refused(file: string, why: string): SwarmdError {
   return new SwarmdError(
     "restore-refused",
-    `no swarm can be founded with the backup ${file}: ${why}; restore another one`,
+    `cannot restore a swarm from the backup ${file}: ${why}; use another backup`,
   );
 }

@@ -1,7 +1,7 @@
-// Signs the certificates that nodes have asked for. Requests are node objects; the leader watches them.
+// Signs certificate requests, which are stored in node objects that the leader watches.
 //
-// With the swarm's own key that is done at once. An external authority is asked in the background; while it
-// cannot be asked the request stays as it is, and is tried again.
+// With the swarm's own CA key, a request is signed immediately. An external CA is called in the background. While it is
+// unavailable, the request stays pending and is retried.
 import type { Cluster, Node } from "@swarmkit/proto/types";
 import { isAwaitingSignature } from "../../../core/ca/certificates.ts";
 import { isEqual } from "../../../core/lib/equal.ts";
@@ -15,25 +15,25 @@ import { readCertificateRequest } from "../../tls/x509.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { SigningAuthority } from "./signing-authority.ts";
 
-/** Until requests that could not be signed are tried again; SwarmKit's. */
+/** Delay before retrying requests that could not be signed. The same as in SwarmKit. */
 export const signingRetryMs: Millis = 10_000;
-/** Requests at once to external authorities. */
+/** Maximum number of concurrent requests to external CAs. */
 const externalRequestsMax = 8;
 
 export interface CertificateSignerOptions {
   readonly store: StoreClient;
-  /** What this manager shows to external authorities; asked each time. */
+  /** Returns the current client certificate for external CAs. */
   readonly identity: () => ServerIdentity;
   readonly clock: Clock;
   /**
-   * The machine's own idea of the date, steps included: certificates are for other machines' clocks, so
-   * the steady clock of timers, which keeps a wrong date until the process ends, would not do.
+   * The wall clock, including adjustments. Other hosts validate certificates against their own clocks, so the monotonic
+   * clock, which keeps a wrong date until the process exits, is unsuitable.
    */
   readonly wallNow: () => Millis;
   readonly log: Logger;
 }
 
-/** What became of a request. */
+/** The result of a certificate request. */
 type Issuance =
   | { readonly state: "ISSUED"; readonly certificate: Uint8Array }
   | { readonly state: "FAILED"; readonly reason: string };
@@ -42,7 +42,7 @@ export class CertificateSigner {
   readonly #options: CertificateSignerOptions;
   #isLeading = false;
   #authority: { readonly cluster: Cluster; readonly value: SigningAuthority } | undefined;
-  /** Nodes whose request is to go to an external authority, in order. */
+  /** Nodes whose requests are queued for an external CA, in order. */
   readonly #queue = new Set<string>();
   readonly #asking = new Set<string>();
   #cancelRetry: CancelTimer | undefined;
@@ -51,13 +51,13 @@ export class CertificateSigner {
     this.#options = options;
   }
 
-  /** Signs what waits already; called when this manager becomes the leader. */
+  /** Signs all pending requests. Called when this manager becomes the leader. */
   start(): void {
     this.#isLeading = true;
     this.#signAll();
   }
 
-  /** Signs new requests; after a change of the cluster also those that could not be signed before. */
+  /** Signs new requests, and retries the pending ones when the cluster object changes. */
   handle(commit: Commit): void {
     for (const event of commit.events) {
       if (event.table === "cluster" && this.#cancelRetry !== undefined) this.#signAll();
@@ -66,7 +66,7 @@ export class CertificateSigner {
     }
   }
 
-  /** This manager leads no more: the next leader signs what is left. */
+  /** Called when leadership is lost. The next leader signs the remaining requests. */
   stop(): void {
     this.#isLeading = false;
     this.#cancelRetry?.();
@@ -97,14 +97,14 @@ export class CertificateSigner {
         this.#askNext();
       }
     } catch (error) {
-      // A request that cannot be signed must not end the manager, and end it again at each start.
-      log.error("signing a certificate failed", { node: node.id, error });
-      const reason = "the manager could not sign; its log has the reason";
+      // A request that cannot be signed must not crash the manager, which would happen again on every start.
+      log.error("failed to sign a certificate", { node: node.id, error });
+      const reason = "the manager failed to sign the certificate; see its log for details";
       this.#settle(node, { state: "FAILED", reason });
     }
   }
 
-  /** Made anew with each cluster object, so that every setting counts from the next signature on. */
+  /** Recreated whenever the cluster object changes, so that new settings apply to the next signature. */
   #findAuthority(): SigningAuthority | undefined {
     const cluster = findCluster(this.#options.store.view());
     if (cluster === undefined) return undefined;
@@ -147,7 +147,7 @@ export class CertificateSigner {
   #retryLater(reason: string): void {
     const { clock, log } = this.#options;
     if (!this.#isLeading || this.#cancelRetry !== undefined) return;
-    log.warn("certificates wait for an external CA", { reason });
+    log.warn("certificate requests are waiting for an external CA", { reason });
     this.#cancelRetry = clock.setTimer(clock.now() + signingRetryMs, () => this.#signAll());
   }
 
@@ -155,17 +155,17 @@ export class CertificateSigner {
     const { store, log } = this.#options;
     const isIssued = issuance.state === "ISSUED";
     const err = isIssued ? "" : issuance.reason;
-    if (!isIssued) log.warn("refused a certificate", { node: node.id, reason: err });
+    if (!isIssued) log.warn("rejected a certificate request", { node: node.id, reason: err });
     const status = { state: issuance.state, err };
     const certificate = isIssued ? issuance.certificate : new Uint8Array();
     store.batch((batch) => {
       batch.update((transaction) => {
         const current = transaction.get("node", node.id);
-        // A newer request replaced this one: that is the one to sign.
+        // Skip a request that has been replaced by a newer one.
         if (current === undefined) return;
         if (!isEqual(current.certificate.csr, node.certificate.csr)) return;
         if (!isAwaitingSignature(current)) return;
-        // Promoted or demoted meanwhile: that change has it signed anew, for the role of now.
+        // A promotion or demotion in the meantime triggers a new signature for the current role.
         const { role } = current;
         if (role !== node.role) return;
         transaction.update("node", {

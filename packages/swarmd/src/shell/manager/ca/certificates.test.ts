@@ -216,7 +216,7 @@ test("a manager that takes tokens only, as SwarmKit's, is not asked twice", asyn
   });
   await expect(asking).rejects.toMatchObject({
     code: "join-refused",
-    message: expect.stringContaining("it takes nodes with a join token only"),
+    message: expect.stringContaining("the swarm requires a join token"),
   });
   await state.close();
   directory.remove();

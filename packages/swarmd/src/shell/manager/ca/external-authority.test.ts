@@ -82,7 +82,7 @@ test.each([
     /HTTP status 400: Invalid policy: no key usage$/,
   ],
   ["what is not JSON", (_, response) => response.end("<html>"), /not JSON/],
-  ["an endless answer", (_, response) => response.end("x".repeat(300_000)), /more than 262144/],
+  ["an endless answer", (_, response) => response.end("x".repeat(300_000)), /larger than 262144/],
   ["a connection that ends", (request) => request.socket.destroy(), /hang up|reset/],
 ] as const satisfies readonly (readonly [string, Answer, RegExp])[])(
   "%s is no refusal: it may sign another time",
@@ -99,7 +99,7 @@ test("one that never answers is given up, and may sign another time", async () =
   answer = () => undefined;
   expect(await requestSignature([url], order, manager, 20)).toEqual({
     kind: "unavailable",
-    reason: `${url}: it did not answer in time`,
+    reason: `${url}: the request timed out`,
   });
 });
 
@@ -126,5 +126,5 @@ test("an authority has to prove itself under the roots that count", async () => 
   const stranger = { ...manager, rootPem: new SwarmAuthority().authority.certificatePem };
   expect(await findAuthorityFlaw(url, stranger)).toMatch(/certificate/);
   expect((await requestSignature([url], order, stranger)).kind).toBe("unavailable");
-  expect(await findAuthorityFlaw("http://localhost", manager)).toBe("it is no https URL");
+  expect(await findAuthorityFlaw("http://localhost", manager)).toBe("it is not an https URL");
 });

@@ -1,26 +1,26 @@
-// Asks an external certificate authority for signatures, in cfssl's protocol (swarmkit ca/external.go).
+// Requests signatures from an external CA using the cfssl protocol (swarmkit ca/external.go).
 import { request as httpsRequest, type RequestOptions } from "node:https";
 import { urlToHttpOptions } from "node:url";
 import type { Millis } from "../../../core/lib/time.ts";
 import { post } from "../../base/http-post.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
 
-/** One attempt at one authority, in milliseconds. */
+/** Timeout of one request to one CA, in milliseconds. */
 const externalTimeoutMs = 5000;
-/** Longest answer that is read. */
+/** Maximum size of a response. */
 const answerBytesMax = 256 * 1024;
 
-/** What is to be signed, in cfssl's words. */
+/** A signing request, in cfssl's terms. */
 export interface SignatureOrder {
   readonly certificateRequestPem: string;
-  /** DNS names that the certificate is good for. */
+  /** DNS names for which the certificate is valid. */
   readonly hosts: readonly string[];
   readonly subject: {
     readonly commonName: string;
-    /** The other parts of the name: `O`, `OU` and the like. */
+    /** The other subject fields, such as `O` and `OU`. */
     readonly names: readonly Readonly<Record<string, string>>[];
   };
-  /** Which of the authority's rules apply; empty for its default. */
+  /** The CA's signing profile; empty for its default. */
   readonly profile: string;
   readonly extensions: readonly {
     readonly id: string;
@@ -33,16 +33,16 @@ export interface SignatureOrder {
 export type SignatureOutcome =
   | { readonly kind: "signed"; readonly certificatePem: string }
   /**
-   * It may sign another time: nobody was there, or it answered with an error of HTTP. That is how cfssl refuses, too,
-   * and it may have been set up differently by then.
+   * A retry may succeed: the CA was unreachable or returned an HTTP error. cfssl also rejects requests that way, but it
+   * may be reconfigured in the meantime.
    */
   | { readonly kind: "unavailable"; readonly reason: string }
-  /** It will not sign this. */
+  /** The CA will not sign this request. */
   | { readonly kind: "refused"; readonly reason: string };
 
 /**
- * Asks one authority after the other until one signs. It is a refusal only if all refuse: what one of them
- * has against a request, another may not have.
+ * Tries each CA in order until one signs. The result is a refusal only if all of them refuse, because their policies
+ * may differ.
  */
 export async function requestSignature(
   urls: readonly string[],
@@ -56,16 +56,21 @@ export async function requestSignature(
     if (answer.kind === "signed") return answer;
     if (outcome?.kind !== "unavailable") outcome = answer;
   }
-  return outcome ?? { kind: "unavailable", reason: "no external CA is configured for this root" };
+  return (
+    outcome ?? {
+      kind: "unavailable",
+      reason: "no external CA is configured for this CA certificate",
+    }
+  );
 }
 
-/** Why an authority at that address is of no use; undefined when it proves itself under our roots. */
+/** Returns why the CA at this URL is unusable, or undefined if its TLS certificate is trusted. */
 export async function findAuthorityFlaw(
   url: string,
   identity: ServerIdentity,
 ): Promise<string | undefined> {
   const target = parseUrl(url);
-  if (target === undefined) return "it is no https URL";
+  if (target === undefined) return "it is not an https URL";
   return await new Promise((resolve) => {
     const call = httpsRequest(target, toOptions(identity, externalTimeoutMs));
     const end = (flaw?: string): void => {
@@ -83,7 +88,7 @@ async function askOne(
   options: RequestOptions,
 ): Promise<SignatureOutcome> {
   const target = parseUrl(url);
-  if (target === undefined) return { kind: "unavailable", reason: `${url} is no https URL` };
+  if (target === undefined) return { kind: "unavailable", reason: `${url} is not an https URL` };
   try {
     const body = JSON.stringify(toCfssl(order));
     const call = { ...urlToHttpOptions(target), ...options, request: httpsRequest };
@@ -93,7 +98,7 @@ async function askOne(
   }
 }
 
-/** Throws for what is not JSON; the authority's own words are repeated only when it refuses. */
+/** Throws if the response is not JSON. The CA's error text is included only in a refusal. */
 function readAnswer(text: string): SignatureOutcome {
   const answer = parseJson(text) as {
     readonly success?: unknown;
@@ -112,11 +117,11 @@ function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {
-    throw new Error("its answer is not JSON");
+    throw new Error("the response is not JSON");
   }
 }
 
-/** Mutual TLS, on a connection of its own: the next call may have another identity. */
+/** Uses mutual TLS on a dedicated connection, because the next request may use a different identity. */
 function toOptions(identity: ServerIdentity, timeoutMs: Millis): RequestOptions {
   const { certificatePem: cert, keyPem: key, rootPem: ca } = identity;
   const signal = AbortSignal.timeout(timeoutMs);
@@ -126,7 +131,7 @@ function toOptions(identity: ServerIdentity, timeoutMs: Millis): RequestOptions 
 function toReason(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const isLate = error.name === "AbortError" || error.name === "TimeoutError";
-  return isLate ? "it did not answer in time" : error.message;
+  return isLate ? "the request timed out" : error.message;
 }
 
 function toCfssl(order: SignatureOrder): unknown {

@@ -1,4 +1,4 @@
-// The next root's certificate, signed by an external authority that has the current root's key.
+// Has a new CA certificate cross-signed by an external CA that holds the current CA key.
 import { X509Certificate } from "node:crypto";
 import { isIssuedUnder } from "../../tls/certificate-chain.ts";
 import {
@@ -13,10 +13,10 @@ import type { ServerIdentity } from "../../tls/server-identity.ts";
 import { type Authority, createCertificateRequest } from "../../tls/x509.ts";
 import { requestSignature, type SignatureOutcome } from "./external-authority.ts";
 
-/** The authority's rules for certificates that may sign others; SwarmKit's name for them. */
+/** The signing profile for CA certificates, named as in SwarmKit. */
 const authorityProfile = "CA";
 
-/** `identity` trusts the current root, under which the answer has to hold. */
+/** `identity` trusts the current CA, under which the result must be valid. */
 export async function crossSignExternally(
   urls: readonly string[],
   next: Authority,
@@ -28,7 +28,7 @@ export async function crossSignExternally(
     hosts: [],
     subject: { commonName: CN, names: [names] },
     profile: authorityProfile,
-    // cfssl passes over the extensions of a request; without this one it would sign a node's certificate.
+    // cfssl ignores extensions in a CSR. Without this one it would issue a leaf certificate.
     extensions: readBasicConstraints(next.certificatePem),
   };
   const answer = await requestSignature(urls, order, identity);
@@ -38,19 +38,19 @@ export async function crossSignExternally(
   return { kind: "refused", reason: `the external CA returned a certificate that ${flaw}` };
 }
 
-/** Nodes' certificates name the next root as their issuer, so this one must have the same name and key. */
+/** Node certificates name the new CA as their issuer, so the cross-signed certificate must have its subject and key. */
 function findFlaw(pem: string, nextPem: string, rootPem: string): string | undefined {
-  if (!isIssuedUnder(pem, rootPem)) return "is not issued under the current root";
+  if (!isIssuedUnder(pem, rootPem)) return "was not issued by the current CA";
   if (!new X509Certificate(pem).ca)
-    return `may not sign others: see its profile ${authorityProfile}`;
+    return `is not a CA certificate: check the signing profile ${authorityProfile}`;
   const [own, wanted] = [readSubject(pem), readSubject(nextPem)];
   const isSame =
     Buffer.compare(own.name, wanted.name) === 0 &&
     Buffer.compare(own.publicKey, wanted.publicKey) === 0;
-  return isSame ? undefined : "has another name or key than the next root";
+  return isSame ? undefined : "does not match the subject and key of the new CA";
 }
 
-/** `CN`, `O` and the like; of several with one name the last. */
+/** Returns the subject fields, such as `CN` and `O`. For a repeated field, the last value wins. */
 function readNames(certificatePem: string): Readonly<Record<string, string>> {
   const { subject } = new X509Certificate(certificatePem);
   return Object.fromEntries(

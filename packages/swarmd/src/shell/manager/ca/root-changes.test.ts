@@ -87,17 +87,17 @@ describe("a root that somebody brings along", () => {
     for (const key of [caKey, Buffer.alloc(0)]) {
       expect(checkRoot(renewedCert, key, caCert)).toMatchObject({
         ok: false,
-        message: expect.stringContaining("has the key of the current one"),
+        message: expect.stringContaining("uses the same key as the current one"),
       });
     }
     expect(checkRoot(otherCert, pem(other.key), caCert)).toMatchObject({ ok: true });
   });
 
   test.each([
-    ["the key of another", otherCert, caKey, "does not belong to the signing CA cert"],
-    ["no key but some text", otherCert, Buffer.from("key"), "does not belong"],
+    ["the key of another", otherCert, caKey, "does not match the signing CA cert"],
+    ["no key but some text", otherCert, Buffer.from("key"), "does not match"],
     ["two certificates", Buffer.concat([otherCert, caCert]), caKey, "multiple certificates"],
-    ["no certificate", Buffer.from("text"), caKey, "is no X.509 certificate"],
+    ["no certificate", Buffer.from("text"), caKey, "is not a PEM-encoded X.509 certificate"],
     ["a node's", Buffer.from(identity.certificatePem), caKey, "must have CA:TRUE"],
     ["a weak key's", Buffer.from(weak.certificatePem), pem(weak.key), "too weak"],
   ])("is refused when it is %s", (_, certificate, key, reason) => {

@@ -1,6 +1,6 @@
-// Carries out what an update of the cluster means for its root certificate: asks external authorities, makes
-// keys and has the next root signed by the current one. It takes seconds, so it comes before the update's
-// transaction; the core has decided what to do (core/control/root-change.ts).
+// Performs the root CA changes of a cluster update: contacts external CAs, generates keys and cross-signs the new CA
+// certificate. This takes seconds, so it runs before the update's transaction, following the plan from
+// core/control/root-change.ts.
 import { createPrivateKey } from "node:crypto";
 import type { RootCA, UpdateClusterRequest } from "@swarmkit/proto/types";
 import { planUpdate } from "../../../core/control/cluster-update.ts";
@@ -18,9 +18,9 @@ import { crossSignExternally } from "./external-cross-sign.ts";
 
 export interface RootChangesOptions {
   readonly store: StoreClient;
-  /** What this manager shows to external authorities; asked each time. */
+  /** Returns the current client certificate for external CAs. */
   readonly identity: () => ServerIdentity;
-  /** The machine's date: certificates are valid by it. */
+  /** The wall clock, against which certificates are validated. */
   readonly wallNow: () => Millis;
   readonly log: Logger;
 }
@@ -34,7 +34,7 @@ export class RootChanges {
     this.#options = options;
   }
 
-  /** The root as it will be after the update; undefined when the update does not concern it. */
+  /** Returns the root CA as it will be after the update, or undefined if the update does not affect it. */
   async prepare(
     request: UpdateClusterRequest,
     context: ControlContext,
@@ -57,7 +57,7 @@ export class RootChanges {
     for (const { url } of authorities) {
       const flaw = await findAuthorityFlaw(url, identity);
       if (flaw === undefined) return true;
-      this.#options.log.warn("an external CA is of no use", { url, reason: flaw });
+      this.#options.log.warn("an external CA is unusable", { url, reason: flaw });
     }
     return false;
   }
@@ -81,7 +81,7 @@ export class RootChanges {
     return { caCert: Buffer.from(certificatePem), caKey };
   }
 
-  /** Always by the current root, also in the midst of a rotation: it is the one that nodes trust. */
+  /** Always signs with the current CA, even during a rotation, because that is the one that nodes trust. */
   async #crossSign(
     current: RootCA,
     next: { readonly caCert: Uint8Array; readonly caKey: Uint8Array },

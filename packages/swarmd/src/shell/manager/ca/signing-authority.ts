@@ -1,4 +1,4 @@
-// The authority that certificates are issued under at the moment, as the cluster object has it.
+// The CA that currently issues certificates, according to the cluster object.
 import { createPrivateKey, type KeyObject } from "node:crypto";
 import type { Cluster, Node } from "@swarmkit/proto/types";
 import { fromDuration } from "@swarmkit/spec";
@@ -11,14 +11,14 @@ import type { ServerIdentity } from "../../tls/server-identity.ts";
 import { type Authority, issueLeaf, rootCommonName } from "../../tls/x509.ts";
 import { requestSignature, type SignatureOutcome } from "./external-authority.ts";
 
-/** SwarmKit's default validity of node certificates, and the shortest that it accepts. */
+/** SwarmKit's default and minimum validity periods for node certificates. */
 const defaultValidityMs = 90 * 24 * 3_600_000;
 const validityMsMin = 3_600_000;
 
 export class SigningAuthority {
   readonly #cluster: Cluster;
   readonly #own: Authority | undefined;
-  /** External authorities that sign under the same root; they come first, as in SwarmKit. */
+  /** External CAs for the same root. They take precedence over the local key, as in SwarmKit. */
   readonly urls: readonly string[];
 
   constructor(cluster: Cluster) {
@@ -35,18 +35,18 @@ export class SigningAuthority {
           };
   }
 
-  /** Whether the managers sign themselves. */
+  /** Whether managers sign certificates themselves. */
   get isLocal(): boolean {
     return this.urls.length === 0 && this.#own !== undefined;
   }
 
   /**
-   * The certificate for a node's request, by the swarm's own key; it must be local. Its role is the node's by
-   * now, not the one that was recorded with the request: the node may have been demoted since.
+   * Issues a node's certificate with the swarm's own key. Requires `isLocal`. Uses the node's current role and not the
+   * one stored with the request, because the node may have been demoted since.
    */
   issue(node: Node, publicKey: KeyObject, nowMs: Millis): Uint8Array {
     const { id: organization, spec } = this.#cluster;
-    if (this.#own === undefined) throw new Error("the root's key is not in the swarm");
+    if (this.#own === undefined) throw new Error("the swarm does not hold the CA key");
     const validity = spec.caConfig.nodeCertExpiry;
     const validityMs = validity === undefined ? 0 : fromDuration(validity);
     const leaf = issueLeaf({
@@ -60,7 +60,7 @@ export class SigningAuthority {
     return this.#withIntermediates(leaf);
   }
 
-  /** The same by an external authority, which decides itself how long the certificate is valid. */
+  /** Requests a node's certificate from an external CA, which chooses the validity period. */
   async ask(node: Node, identity: ServerIdentity): Promise<SignatureOutcome> {
     const role = toCertificateRole(node.role);
     const { rootCa, id: organization } = this.#cluster;
@@ -71,7 +71,7 @@ export class SigningAuthority {
       profile: "",
       extensions: [],
     };
-    // During a rotation the authority may have its own certificate from either root.
+    // During a rotation, the external CA's TLS certificate may come from either root.
     const rootPem = toText(rootCa.caCert) + toText(rootCa.rootRotation?.caCert ?? new Uint8Array());
     const outcome = await requestSignature(this.urls, order, { ...identity, rootPem });
     if (outcome.kind !== "signed") return outcome;
@@ -79,11 +79,13 @@ export class SigningAuthority {
     if (isIssuedUnder(certificatePem, toText(rootCa.caCert)))
       return { kind: "signed", certificatePem };
     const reason =
-      "the external CA signs, but not under the swarm's root; see `swarmctl cluster update --external-ca`";
+      "the external CA issued a certificate that does not chain to the swarm's CA; see `swarmctl cluster update --external-ca`";
     return { kind: "unavailable", reason };
   }
 
-  /** While nodes still trust the old root, it is the old root that vouches for the next one. */
+  /**
+   * Appends the cross-signed certificate, which nodes that still trust the old CA need in order to verify the new one.
+   */
   #withIntermediates(leafPem: string): Uint8Array {
     const { rootRotation } = this.#cluster.rootCa;
     const others = toText(rootRotation?.crossSignedCaCert ?? new Uint8Array());

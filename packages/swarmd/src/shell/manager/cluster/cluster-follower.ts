@@ -12,24 +12,24 @@ export interface ClusterFollowerOptions {
   readonly listeners: Pick<ManagerListeners, "disconnect">;
 }
 
-/** Does on this manager what the cluster object says, whoever leads. */
+/** Applies the settings in the cluster object to this manager, whether or not it is the leader. */
 export class ClusterFollower {
   readonly #options: ClusterFollowerOptions;
-  /** The one that was looked at last. */
+  /** The cluster object that was last applied. */
   #cluster: Cluster | undefined;
 
   constructor(options: ClusterFollowerOptions) {
     this.#options = options;
   }
 
-  /** To be called after each commit: a restored snapshot brings a cluster object as well, and does not say so. */
+  /** Call after every commit, because a restored snapshot can change the cluster object without an event. */
   look(cluster: Cluster | undefined): void {
     if (cluster === this.#cluster || cluster === undefined) return;
     const { keyKeeper, listeners } = this.#options;
     tellAutoAccept({ before: this.#cluster, cluster, ...this.#options });
     this.#cluster = cluster;
     keyKeeper.handleCluster(cluster);
-    // A removed node's certificate is still good for TLS; its connections must not be.
+    // A removed node's certificate still passes TLS verification, so its connections are closed explicitly.
     const removed = cluster.blacklistedCertificates;
     listeners.disconnect((nodeId) => Object.hasOwn(removed, nodeId));
   }

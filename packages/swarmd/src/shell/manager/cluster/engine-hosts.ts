@@ -1,4 +1,5 @@
-// Docker's engines find each other by way of the managers. So these take part in the engines' gossip once there are some.
+// Docker Engine nodes discover each other through the managers, so managers join their gossip once there are such
+// nodes.
 
 import { advertisedAddressOf } from "@swarmkit/spec/overlay";
 import { carriesByGossip } from "@swarmkit/spec/swarmd-version";

@@ -148,7 +148,7 @@ test("two keys of one version are told, without the keys", async () => {
   await keeper.settled();
   expect(keys.unlockKey.key).toEqual(key);
   expect(errors).toEqual([
-    'the key file and the swarm have different unlock keys of one version: {"version":4}',
+    'the key file and the swarm have different unlock keys with the same version: {"version":4}',
   ]);
 });
 
@@ -158,7 +158,7 @@ test("a file that cannot be written is told, and the next cluster tries again", 
   keeper.handleCluster(lockedBy(key, 5));
   await keeper.settled();
   expect(keys.unlockKey.key).toBeUndefined();
-  expect(errors).toEqual([expect.stringMatching(/could not be changed.*swarm-node\.key/)]);
+  expect(errors).toEqual([expect.stringMatching(/failed to update.*swarm-node\.key/)]);
   mkdirSync(directory.path);
   keeper.handleCluster(lockedBy(key, 6));
   await keeper.settled();

@@ -1,7 +1,6 @@
 /**
- * Keeps a manager's key file as the cluster object wants it: locked under the swarm's unlock key or not
- * locked, and with a data key that has never been on disk in clear since. Every manager does this for
- * itself, whoever leads.
+ * Keeps a manager's key file in sync with the cluster object: encrypted with the swarm's unlock key if autolock is
+ * enabled, and then with a data key that has never been stored unencrypted. Every manager does this for itself.
  */
 import { setImmediate } from "node:timers/promises";
 import type { Cluster } from "@swarmkit/proto/types";
@@ -12,11 +11,11 @@ import type { KeyStore } from "../../identity/keys/key-store.ts";
 export interface KeyKeeperOptions {
   readonly keys: KeyStore;
   readonly log: Logger;
-  /** Asks for a certificate with a new private key, as the old one has been on disk in clear. */
+  /** Requests a certificate with a new private key, because the old key was stored unencrypted. */
   readonly renewCertificate: () => void;
 }
 
-/** See above. Nothing in it rejects: a file that cannot be written is logged, and tried again. */
+/** If the key file cannot be updated, the error is logged and the update is retried. */
 export class KeyKeeper {
   readonly #options: KeyKeeperOptions;
   #rotateDataKey: ((key: Uint8Array) => void) | undefined;
@@ -27,35 +26,35 @@ export class KeyKeeper {
   }
 
   /**
-   * The log is open: `rotateDataKey` makes it write under another key. Begins a rotation that was asked
-   * for before a restart.
+   * Call once the log is open. `rotateDataKey` switches the log to a new key. Starts a rotation that was requested
+   * before a restart.
    */
   start(rotateDataKey: (key: Uint8Array) => void): void {
     this.#rotateDataKey = rotateDataKey;
     this.#enqueue(() => this.#rotateIfNeeded());
   }
 
-  /** Ends what is under way, and begins nothing any more. */
+  /** Finishes the work in progress and starts no more. */
   async stop(): Promise<void> {
     this.#rotateDataKey = undefined;
     await this.#work;
   }
 
-  /** To be called with every cluster object that is committed here, and with the one that is restored. */
+  /** Call with every committed or restored cluster object. */
   handleCluster(cluster: Cluster): void {
     this.#enqueue(() => this.#update(cluster));
   }
 
-  /** Resolves when the key file is as the last cluster object wants it. */
+  /** Resolves when the key file matches the latest cluster object. */
   async settled(): Promise<void> {
     await this.#work;
   }
 
-  /** The log needs the old data key no more. Rejects when the key file cannot be written. */
+  /** Call when the log no longer needs the old data key. Rejects if the key file cannot be written. */
   async keyRotated(): Promise<void> {
     await this.#options.keys.endDataKeyRotation();
     this.#enqueue(async () => {
-      // The log forgets the old key once this method has resolved; only then another one may come.
+      // The log discards the old key after this method resolves. Only then can another rotation start.
       await setImmediate();
       await this.#rotateIfNeeded();
     });
@@ -66,14 +65,14 @@ export class KeyKeeper {
     const update = decideKeyUpdate(keys.unlockKey, cluster);
     if (update.kind === "keep") return;
     if (update.kind === "conflict") {
-      const message = "the key file and the swarm have different unlock keys of one version";
+      const message = "the key file and the swarm have different unlock keys with the same version";
       log.error(message, { version: update.version });
       return;
     }
     const { isLocking, next } = update;
     await keys.changeUnlockKey(next);
     const isLocked = next.key !== undefined;
-    log.info("this manager's key file follows the swarm's unlock key", {
+    log.info("updated this manager's key file to match the swarm's unlock key", {
       isLocked,
       version: next.version,
     });
@@ -84,7 +83,7 @@ export class KeyKeeper {
   async #rotateIfNeeded(): Promise<void> {
     const { keys } = this.#options;
     if (this.#rotateDataKey === undefined || !keys.needsRotation) return;
-    // The one that is under way comes first; its end calls this again.
+    // A rotation in progress must finish first, and then calls this method again.
     if (keys.dataKeys === undefined || keys.dataKeys.pending !== undefined) return;
     const key = await keys.beginDataKeyRotation();
     this.#rotateDataKey?.(key);
@@ -92,7 +91,7 @@ export class KeyKeeper {
 
   #enqueue(step: () => Promise<void>): void {
     this.#work = this.#work.then(step).catch((error: Error) => {
-      const message = "this manager's key file could not be changed; it stays as it was for now";
+      const message = "failed to update this manager's key file; keeping the previous version";
       this.#options.log.error(message, { error: error.message });
     });
   }

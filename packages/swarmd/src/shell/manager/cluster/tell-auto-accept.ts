@@ -3,9 +3,9 @@ import { acceptsWorkers } from "../../../core/ca/admission.ts";
 import type { Logger } from "../../base/log.ts";
 import type { SwarmdFlags } from "../../base/swarmd-flags.ts";
 
-/** Says on every manager what it means that workers are accepted without a token, and when it ends. */
+/** Logs on every manager when auto-accept is enabled, with a warning about the consequences, or disabled. */
 export function tellAutoAccept(options: {
-  /** The cluster object of before; undefined when this manager has just started. */
+  /** The previous cluster object; undefined when this manager has just started. */
   readonly before: Cluster | undefined;
   readonly cluster: Cluster;
   readonly flags: SwarmdFlags;
@@ -17,12 +17,16 @@ export function tellAutoAccept(options: {
   const command = "`swarmctl cluster update default --auto-accept";
   if (isOn && !wasOn) {
     const meaning =
-      "whoever reaches a manager joins as a worker, without a token and without being asked, and is " +
-      "given tasks with all that is in them";
-    log.warn(`workers are accepted automatically: ${meaning}; ${command} none\` ends it`);
+      "any host that can reach a manager can join as a worker without a token or approval, and " +
+      "receives tasks and all data in them";
+    log.warn(
+      `workers are accepted automatically: ${meaning}; to disable this, run ${command} none\``,
+    );
   } else if (wasOn && !isOn) {
-    log.info("workers are not accepted automatically any more");
+    log.info("workers are no longer accepted automatically");
   } else if (before === undefined && flags.autoAcceptsWorkers) {
-    log.warn(`--auto-accept counts when a swarm is founded; for this one use ${command} worker\``);
+    log.warn(
+      `--auto-accept applies only when a swarm is initialized; for this swarm, run ${command} worker\``,
+    );
   }
 }

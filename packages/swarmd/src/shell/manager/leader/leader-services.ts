@@ -1,4 +1,4 @@
-// What only a leader answers: agents, the readers of logs, and those who want a certificate.
+// The services that only the leader provides, such as the dispatcher, the log broker and the CA.
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Prng } from "../../../core/lib/prng.ts";
@@ -17,7 +17,7 @@ import { CertificateSigner } from "../ca/certificate-signer.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { VolumeService } from "./volume-service.ts";
 
-/** Begins and ends with the lead, any number of times, and hears of every commit in between. */
+/** Starts and stops with each period of leadership, and receives every commit in between. */
 interface LeaderService {
   start(): void;
   handle(commit: Commit): void;
@@ -31,7 +31,7 @@ export interface LeaderServicesOptions {
   readonly ids: IdSource;
   readonly prng: Prng;
   readonly log: Logger;
-  /** Where agents may turn to; asked each time. */
+  /** Returns the current managers that agents can connect to. */
   readonly managers: DispatcherApiOptions["managers"];
   readonly secrets: DispatcherApiOptions["secrets"];
   readonly storagePlugins: StoragePlugins;
@@ -66,7 +66,7 @@ export class LeaderServices implements LeaderService {
     this.#all = [dispatcher, logs, exchanges, signer, ca, drains, volumes];
   }
 
-  /** Of this manager while it leads. */
+  /** The loads of this manager while it is the leader. */
   get loads(): readonly Load[] {
     return [...this.dispatcher.loads, ...this.logs.loads, ...this.exchanges.loads, this.ca.load];
   }
@@ -79,7 +79,7 @@ export class LeaderServices implements LeaderService {
     for (const service of this.#all) service.handle(commit);
   }
 
-  /** Managers came or went, have another address, or began or ceased to be reached. */
+  /** Called when the set of managers, their addresses or their reachability changes. */
   managersChanged(): void {
     this.dispatcher.managersChanged();
   }

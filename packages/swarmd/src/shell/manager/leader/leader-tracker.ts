@@ -1,15 +1,15 @@
-// Keeps up with who leads: calls that only the leader answers go there. Hands the lead over when this manager stops.
+// Tracks the leader so that leader-only calls are routed to it, and transfers leadership when this manager stops.
 import type { RaftId } from "@swarmkit/raft";
 import type { ManagerCore } from "../../../core/manager/manager-core.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { LeaderConnections } from "../../grpc/forward/leader-route.ts";
 
-/** Longest time that a leader that stops waits for its successor, in milliseconds. */
+/** Maximum time that a stopping leader waits for its successor, in milliseconds. */
 const handOverTimeoutMs = 1000;
 
 /**
- * A new leader that this manager has heard no commit of takes calls after this time all the same, in milliseconds: this one
- * may have a long log to read. Before, each call would be refused and made again, and hold up what the leader waits for.
+ * Calls are held until a new leader commits, because it would reject them and the retries would delay that commit.
+ * After this many milliseconds they are sent anyway, since this manager may just be behind on a long log.
  */
 const unheardMsMax = 2000;
 
@@ -22,7 +22,7 @@ export interface LeaderTrackerOptions {
 export class LeaderTracker {
   readonly #options: LeaderTrackerOptions;
   readonly #waiters = new Set<() => void>();
-  /** The leader of which no commit has been heard yet. */
+  /** The leader from which no commit has been seen yet. */
   #unheard:
     | { readonly raftId: RaftId; readonly cancel: CancelTimer; isOverdue: boolean }
     | undefined;
@@ -31,7 +31,10 @@ export class LeaderTracker {
     this.#options = options;
   }
 
-  /** To be called when another manager may lead, or can be reached. Calls go to a manager only once it takes changes. */
+  /**
+   * Call when the leader or its reachability may have changed. Calls are routed to a leader only once it accepts
+   * writes.
+   */
   update(): void {
     const { connections, core } = this.#options;
     const { replica, isLeading } = core;
@@ -68,8 +71,8 @@ export class LeaderTracker {
   }
 
   /**
-   * Gives the lead away, if this manager has it. The next leader is one that answers, and calls wait for it no
-   * longer than it takes.
+   * Transfers leadership, if this manager has it, to a responsive manager, so that calls are delayed only for the
+   * transfer.
    */
   async handOver(): Promise<void> {
     const { clock, core } = this.#options;

@@ -1,4 +1,4 @@
-// Makes the calls to storage plug-ins that a leader's volumes ask for.
+// Makes the leader's calls to storage plugins for cluster volumes.
 import { LeaderVolumes } from "../../../core/csi/leader-volumes.ts";
 import type { VolumeCall } from "../../../core/csi/volume-manager.ts";
 import type { JobResult } from "../../../core/csi/volume-results.ts";
@@ -12,7 +12,7 @@ export interface VolumeServiceOptions {
   readonly store: StoreClient;
   readonly clock: Clock;
   readonly log: Logger;
-  /** Has the volume's plug-in do it. Rejects with the reason when it does not. */
+  /** Calls the volume's plugin. Rejects if the call fails. */
   readonly callPlugin: (call: VolumeCall, signal: AbortSignal) => Promise<JobResult>;
 }
 
@@ -20,7 +20,7 @@ export class VolumeService {
   readonly #options: VolumeServiceOptions;
   readonly #timer: DeadlineTimer;
   readonly #volumes: LeaderVolumes;
-  /** Ends the calls of this leadership. */
+  /** Aborts the calls of the current period of leadership. */
   #abort = new AbortController();
 
   constructor(options: VolumeServiceOptions) {
@@ -32,7 +32,7 @@ export class VolumeService {
     });
   }
 
-  /** This manager leads from now on. */
+  /** Called when this manager becomes the leader. */
   start(): void {
     this.#abort = new AbortController();
     this.#make(this.#volumes.start(this.#now()));
@@ -58,12 +58,12 @@ export class VolumeService {
     const { job, volume } = call;
     const result = await callPlugin(call, this.#abort.signal).catch((error: unknown): JobResult => {
       const reason = error instanceof Error ? error.message : String(error);
-      return { ok: false, message: `plug-in ${volume.spec.driver?.name}: ${reason}` };
+      return { ok: false, message: `plugin ${volume.spec.driver?.name}: ${reason}` };
     });
     const next = this.#volumes.finished(call, result, this.#now());
     if (next === undefined) return;
     const fields = { volume: volume.spec.annotations.name, nodeId: job.nodeId };
-    if (result.ok) log.info(`volume: ${job.kind} is done`, fields);
+    if (result.ok) log.info(`volume: ${job.kind} succeeded`, fields);
     else log.warn(`volume: ${job.kind} failed`, { ...fields, error: result.message });
     this.#make(next);
   }

@@ -1,4 +1,4 @@
-// This manager as a member of the Raft group: what its peers may ask of it, and how it gets in.
+// This manager's membership in the Raft group: how it joins, and the requests that it serves for its peers.
 import { getCodec, services } from "@swarmkit/proto";
 import type { JoinResponse, RaftMember } from "@swarmkit/proto/types";
 import type { Message, RaftId } from "@swarmkit/raft";
@@ -16,14 +16,14 @@ import type { RaftDriver } from "../raft/raft-driver.ts";
 import type { RaftInbox } from "../transport/raft-service.ts";
 import { joinRaft } from "./raft-join.ts";
 
-/** How long a manager tries to become a member before it gives up, in milliseconds. */
+/** Timeout for joining the Raft group, in milliseconds. */
 const joinTimeoutMs = 60_000;
-/** One call on the way there, in milliseconds. */
+/** Timeout of each call made while joining, in milliseconds. */
 const callTimeoutMs = 5000;
-/** Between two attempts to make a new address known, in milliseconds. */
+/** Delay between attempts to announce a new address, in milliseconds. */
 const addressRetryMs = 5000;
 
-/** Raft's ids begin at 1: nobody is this one. */
+/** Raft IDs start at 1, so this matches no member. */
 const nobody = "0";
 
 export interface ManagerMembershipOptions {
@@ -31,22 +31,22 @@ export interface ManagerMembershipOptions {
   readonly nodeId: string;
   readonly clock: Clock;
   readonly log: Logger;
-  /** How to reach and trust another manager; asked each time. */
+  /** Returns the current TLS settings for connecting to other managers. */
   trust(): Trust;
-  /** Where other managers may be, whatever the log says: most may have moved at once. */
+  /** Addresses of other managers independent of the log, which is outdated if most of them moved at once. */
   otherManagers(): readonly string[];
-  /** Tells this run of the manager from others. */
+  /** Identifies this run of the manager. */
   readonly processId: string;
-  /** A message has come from this member. */
+  /** Called when a message arrives from a member. */
   heardFrom(raftId: RaftId): void;
-  /** Where a node's manager is, when that is another process than the sender's. */
+  /** Returns the address of a node's manager if that is a different process than the sender. */
   findOriginal(nodeId: string, senderId: string): Promise<string | undefined>;
 }
 
 export class ManagerMembership implements RaftMembershipControl, RaftInbox {
   readonly #options: ManagerMembershipOptions;
   #raft: Pick<RaftDriver, "replica" | "step"> | undefined;
-  /** Where the others reach this manager now. */
+  /** This manager's current advertised address. */
   #ownAddress: string | undefined;
   #isCorrecting = false;
   #isStopped = false;
@@ -56,7 +56,7 @@ export class ManagerMembership implements RaftMembershipControl, RaftInbox {
     this.#options = options;
   }
 
-  /** From now on there is a replica to ask and to give messages to. */
+  /** Attaches the replica, which answers queries and receives messages from now on. */
   attach(raft: Pick<RaftDriver, "replica" | "step">, ownAddress: string): void {
     this.#raft = raft;
     this.#ownAddress = ownAddress;
@@ -66,7 +66,7 @@ export class ManagerMembership implements RaftMembershipControl, RaftInbox {
     return this.#raft?.replica;
   }
 
-  /** Asks the others for nothing any more. */
+  /** Stops sending requests to other managers. */
   stop(): void {
     this.#isStopped = true;
     this.#cancelRetry();
@@ -97,8 +97,8 @@ export class ManagerMembership implements RaftMembershipControl, RaftInbox {
   }
 
   /**
-   * A log that is still empty tells of no members, and its vote may be the one that a leader needs. So may that of
-   * a member which is not let go yet.
+   * A manager with an empty log knows no members and accepts any, because a leader may need its vote. The same applies
+   * to a member that is still being removed.
    */
   isMember(raftId: RaftId): boolean {
     const members = this.members();
@@ -110,7 +110,7 @@ export class ManagerMembership implements RaftMembershipControl, RaftInbox {
     return this.#replica?.membership.isRemoved(raftId) ?? false;
   }
 
-  /** Its own is the one of now: the log may still have that of before this manager moved. */
+  /** Returns the current address for this manager, because the log may still have its previous one. */
   addressOf(raftId: RaftId): string | undefined {
     if (raftId === this.raftId && this.#ownAddress !== undefined) return this.#ownAddress;
     return this.#replica?.membership.find(raftId)?.addr;
@@ -140,9 +140,9 @@ export class ManagerMembership implements RaftMembershipControl, RaftInbox {
   }
 
   /**
-   * Becomes a member with an empty log. `unusedId` is one that a start which was cut short has got, and
-   * that nothing was said under: the others may have no leader before it answers, so without one it
-   * is gone on with. Rejects with `join-failed`.
+   * Joins the Raft group with an empty log. `unusedId` is an ID assigned during an interrupted start, under which no
+   * message was sent. The others may be unable to elect a leader until this member responds, so if there is no leader
+   * it continues with that ID. Rejects with `join-failed`.
    */
   async join(
     address: string,
@@ -156,33 +156,34 @@ export class ManagerMembership implements RaftMembershipControl, RaftInbox {
         ...{ addresses: [address], trust: trust(), ownAddress, clock },
         timeoutMs: joinTimeoutMs,
       });
-      log.info("joined the raft group", { raftId: joined.raftId, members: joined.members.length });
+      log.info("joined the Raft group", { raftId: joined.raftId, members: joined.members.length });
       return joined;
     } catch (error) {
       if (!(error instanceof RefusalError)) throw error;
       if (unusedId !== undefined && error.code === "unavailable") {
-        log.warn("no leader answers; this manager waits for one as the member that it is already", {
+        log.warn("no leader is reachable; this manager is already a member and will wait for one", {
           raftId: unusedId,
           reason: error.message,
         });
         return { raftId: unusedId, members: [] };
       }
-      const remedy = `check that the swarm has a leader, and that its managers reach ${ownAddress} (--advertise-remote-api)`;
+      const remedy = `check that the swarm has a leader, and that its managers can reach ${ownAddress} (--advertise-remote-api)`;
       const message = `cannot join the managers at ${address}: ${error.message}; ${remedy}`;
       throw new SwarmdError("join-failed", message, { cause: error });
     }
   }
 
   /**
-   * The members know this manager by another address than it has now: the leader corrects it. Without a leader nobody
-   * can tell by the own log: the others' may say that this manager is elsewhere, as a copy of it was, and they send there.
+   * Asks the leader to update this manager's address if it has changed. Without a leader, the local log is not
+   * conclusive: the other members may have a different address, such as that of a copy of this manager, and send
+   * messages there.
    */
   correctAddress(ownAddress: string): void {
     if (this.#isCorrecting || this.#isStopped) return;
     if (this.#hasLeader && !this.#isElsewhere(ownAddress)) return;
     this.#isCorrecting = true;
-    // The leader sends to the old address, so that a member that has moved may never hear of it. One that
-    // was removed hears of that before the time is over, and must not ask to be added.
+    // The leader sends to the old address, so a member that has moved may never hear from it. The delay gives a removed
+    // member time to learn of its removal, so that it does not ask to be added again.
     if (this.#hasLeader) this.#correct(ownAddress);
     else this.#correctLater(ownAddress);
   }
@@ -205,7 +206,7 @@ export class ManagerMembership implements RaftMembershipControl, RaftInbox {
     const member = { raftId: this.raftId, nodeId, addr: ownAddress };
     const known = asked.map(({ addr }) => addr);
     const guides = otherManagers();
-    // The leader may have moved as well. Who is not the leader refuses, and the next one is asked.
+    // The leader may have moved too. A manager that is not the leader refuses, and the next one is tried.
     const addresses = [
       ...new Set(leader === undefined ? [...guides, ...known] : [...known, ...guides]),
     ];
@@ -213,12 +214,12 @@ export class ManagerMembership implements RaftMembershipControl, RaftInbox {
       ? this.changeMembership({ type: "update-node", member })
       : joinRaft({
           ...{ addresses, trust: trust(), ownAddress, clock },
-          // The next attempt goes where the log says by then.
+          // The next attempt uses the addresses in the log at that time.
           timeoutMs: callTimeoutMs,
         });
     correcting
       .catch((error: Error) => {
-        log.warn("the other managers do not know this one's address yet", {
+        log.warn("failed to announce this manager's new address; retrying", {
           reason: error.message,
         });
       })
@@ -242,7 +243,7 @@ export class ManagerMembership implements RaftMembershipControl, RaftInbox {
     });
   }
 
-  /** Whether another member has a newer address of this manager in its log. */
+  /** Whether another member's log has a different address for this manager. */
   async #isSoughtElsewhere(ownAddress: string): Promise<boolean> {
     const { raftId } = this;
     const others = this.members().filter((member) => member.raftId !== raftId);
@@ -261,8 +262,8 @@ export class ManagerMembership implements RaftMembershipControl, RaftInbox {
   }
 
   /**
-   * A member whose log is gone has forgotten whom it voted for and what it acknowledged: under its old id
-   * it could break both promises. So that id goes first, unless it is known to be unused.
+   * A member that lost its log has forgotten its votes and acknowledgments, and could violate both under its old ID.
+   * The old ID is therefore removed first, unless it is known to be unused.
    */
   async #leaveOldMembership(address: string, unusedId: RaftId | undefined): Promise<void> {
     const { log, nodeId, trust } = this.#options;
@@ -273,7 +274,7 @@ export class ManagerMembership implements RaftMembershipControl, RaftInbox {
       const { nodes } = await client.call(services.Control.ListNodes, request, options);
       const raftId = nodes.find(({ id }) => id === nodeId)?.managerStatus?.raftId;
       if (raftId === undefined || raftId === unusedId) return;
-      log.warn("this manager's log is gone; its old membership goes too", { raftId });
+      log.warn("this manager's Raft log is missing; removing its old membership", { raftId });
       const leaving = { raftId, nodeId, addr: "", status: reachable };
       await client.call(services.RaftMembership.Leave, { node: leaving }, options);
     } finally {

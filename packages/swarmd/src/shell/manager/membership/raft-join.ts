@@ -1,4 +1,4 @@
-// The asking side of joining the raft group.
+// The client side of joining the Raft group.
 import { services } from "@swarmkit/proto";
 import type { JoinResponse } from "@swarmkit/proto/types";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -6,13 +6,13 @@ import type { Clock } from "../../base/clock.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import { RpcClient, type Trust } from "../../grpc/client/client.ts";
 
-/** One try to join, in milliseconds: the leader checks us, and commits the change. */
+/** Timeout of one join attempt, in milliseconds. The leader checks this manager's health and commits the change. */
 const tryTimeoutMs: Millis = 15_000;
 
-/** Pause between two rounds of tries, in milliseconds: about an election's length. */
+/** Delay between rounds of attempts, in milliseconds: about the length of an election. */
 const pauseMs: Millis = 500;
 
-/** Asks whether the manager at `address` takes part in raft. Throws a `RefusalError` when it does not. */
+/** Checks that the manager at `address` is serving Raft. Throws a `RefusalError` if it is not. */
 export async function checkRaftHealth(options: {
   readonly address: string;
   readonly trust: Trust;
@@ -26,7 +26,7 @@ export async function checkRaftHealth(options: {
     if (status !== "SERVING") {
       throw new RefusalError(
         "unavailable",
-        `the manager at ${address} does not take part yet: ${status}`,
+        `the manager at ${address} is not serving Raft yet: ${status}`,
       );
     }
   } finally {
@@ -35,22 +35,22 @@ export async function checkRaftHealth(options: {
 }
 
 /**
- * Becomes a member of the group that the managers at `addresses` belong to, asking one after the other
- * until the leader answers or the time is over. Asking again does no harm: a node that is a member already
- * gets its id. Throws the last `RefusalError`. From the answer on the quorum counts this manager.
+ * Joins the Raft group of the managers at `addresses`, trying each in turn until the leader responds or the timeout
+ * expires. Joining is idempotent: an existing member gets its ID back. Throws the last `RefusalError`. Once this
+ * resolves, this manager counts toward the quorum.
  */
 export async function joinRaft(options: {
-  /** At least one; the leader first, if it is known. */
+  /** At least one address, with the leader first if it is known. */
   readonly addresses: readonly string[];
   readonly trust: Trust;
-  /** Where the others reach this manager; an unspecified host is replaced by the one that they see. */
+  /** This manager's advertised address. The leader replaces a wildcard host with the source IP. */
   readonly ownAddress: string;
   readonly clock: Clock;
   readonly timeoutMs: Millis;
 }): Promise<JoinResponse> {
   const { addresses, clock, timeoutMs } = options;
   const deadlineMs = clock.now() + timeoutMs;
-  let failure = new RefusalError("unavailable", "there is no manager to ask");
+  let failure = new RefusalError("unavailable", "no manager address is known");
   for (;;) {
     for (const address of addresses) {
       try {
@@ -87,7 +87,7 @@ async function tryJoin(options: {
   }
 }
 
-/** Whether the same question may be answered otherwise soon: the group may be electing. */
+/** Whether a retry may succeed soon, for example after an election. */
 function isPassing({ code }: RefusalError): boolean {
   return ["unavailable", "failed-precondition", "aborted", "resource-exhausted"].includes(code);
 }

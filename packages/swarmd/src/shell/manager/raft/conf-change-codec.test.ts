@@ -49,5 +49,5 @@ test("a kind of change that raft does not have is refused with the entry's index
     context: new Uint8Array(),
   });
   const entry = { term: 1, index: 41, type: "conf-change", data } as const;
-  expect(() => decodeConfChange(entry)).toThrow("entry 41 of the raft log");
+  expect(() => decodeConfChange(entry)).toThrow("entry 41 of the Raft log");
 });

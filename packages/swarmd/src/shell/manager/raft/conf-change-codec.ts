@@ -13,7 +13,7 @@ import {
 } from "@swarmkit/raft";
 import { SwarmdError } from "../../base/errors.ts";
 
-/** In raftpb's words, by ours. */
+/** Maps local names to raftpb's. */
 const changeTypes: Readonly<Record<ConfChangeType, RaftpbConfChangeType>> = {
   "add-node": "ConfChangeAddNode",
   "remove-node": "ConfChangeRemoveNode",
@@ -27,7 +27,10 @@ const transitions: Readonly<Record<ConfChangeTransition, RaftpbConfChangeTransit
   "joint-explicit": "ConfChangeTransitionJointExplicit",
 };
 
-/** The data of an entry of type "conf-change" or "conf-change-v2". Leaving a joint membership is empty. */
+/**
+ * Encodes the data of a "conf-change" or "conf-change-v2" entry. Leaving a joint configuration is encoded as empty
+ * data.
+ */
 export function encodeConfChange(change: ConfChange | ConfChangeV2): Uint8Array {
   if (!isConfChangeV2(change)) {
     const { id, nodeId, type, context } = change;
@@ -42,7 +45,7 @@ export function encodeConfChange(change: ConfChange | ConfChangeV2): Uint8Array 
   });
 }
 
-/** The membership change in an entry. Throws `wal-unsupported` for kinds that raft does not have today. */
+/** Decodes the membership change in an entry. Throws `wal-unsupported` for an unknown type. */
 export function decodeConfChange(entry: Entry): ConfChange | ConfChangeV2 {
   if (entry.type === "conf-change") {
     const { context, id, nodeId, type } = getCodec("RaftpbConfChange").decode(entry.data);
@@ -59,7 +62,7 @@ export function decodeConfChange(entry: Entry): ConfChange | ConfChangeV2 {
   };
 }
 
-/** Our word for raftpb's. */
+/** Maps a raftpb name to the local one. */
 function translate<Ours extends string>(
   table: Readonly<Record<Ours, string>>,
   theirs: string,
@@ -68,7 +71,7 @@ function translate<Ours extends string>(
   for (const ours in table) if (table[ours] === theirs) return ours;
   throw new SwarmdError(
     "wal-unsupported",
-    `entry ${entry.index} of the raft log changes the membership in a way (${entry.type}, ${theirs}) ` +
-      "that this version does not know: start the program that wrote it",
+    `entry ${entry.index} of the Raft log is a membership change (${entry.type}, ${theirs}) ` +
+      "that this version does not support: run the program that wrote it",
   );
 }

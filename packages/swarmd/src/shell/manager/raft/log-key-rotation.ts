@@ -1,11 +1,11 @@
 /**
- * The replacement of the data encryption key of a log that is in use. The order makes a crash at any moment
- * harmless: the key file names the new key before anything is written under it, and forgets the old one
- * when a snapshot under the new one, and the log behind it, are all that a start reads.
+ * Rotates the data encryption key of an open log. The order is crash-safe: the key file records the new key before
+ * anything is encrypted with it, and drops the old key only when a restart would read nothing but a snapshot under the
+ * new key and the log after it.
  */
 import type { RaftLog } from "./raft-log.ts";
 
-/** Goes on with a rotation that the key file tells of. To be called when all of the log was read. */
+/** Resumes a rotation recorded in the key file. Call after the whole log has been read. */
 export async function resumeKeyRotation(raftLog: RaftLog): Promise<void> {
   const outcome = raftLog.keys.resume();
   if (outcome === "goes-on") raftLog.wal.beginSegment();
@@ -13,14 +13,14 @@ export async function resumeKeyRotation(raftLog: RaftLog): Promise<void> {
   await endKeyRotation(raftLog);
 }
 
-/** Everything is written under `key` from now on. The key file must have it as pending, durably. */
+/** Encrypts all new data with `key`, which must already be saved as the pending key in the key file. */
 export function beginKeyRotation({ keys, wal }: RaftLog, key: Uint8Array): void {
   keys.begin(key);
-  // What is under the old key shall leave the disk with the segment that it is in.
+  // Start a new segment, so that data under the old key is deleted along with its segment.
   wal.beginSegment();
 }
 
-/** Ends the rotation, once a snapshot under the new key stands for all that is under the old one. */
+/** Completes the rotation once a snapshot under the new key covers all data under the old one. */
 export async function endKeyRotation({ keyRotated, keys }: RaftLog): Promise<void> {
   await keyRotated();
   keys.end();

@@ -1,6 +1,6 @@
 /**
- * Raft's messages as raftpb.Message. The general codec costs about two microseconds a message, a small
- * part of what a message costs on its way, so there is no codec by hand here.
+ * Converts Raft messages to and from raftpb.Message. The generic codec takes about two microseconds per message, a
+ * small part of the total cost of sending one, so there is no handwritten codec.
  */
 import {
   getCodec,
@@ -21,14 +21,14 @@ import {
 } from "@swarmkit/raft";
 
 /**
- * What came in. A message is dropped when it is none that a member takes from another: proposals, what
- * never leaves a member, types that nobody knows, and contents that do not fit the type.
+ * A received message. Messages that a member does not accept from a peer are dropped: proposals, local-only messages,
+ * unknown types, and contents that do not match the type.
  */
 export type ReceivedMessage =
   | { readonly kind: "message"; readonly message: Message }
   | { readonly kind: "dropped"; readonly reason: string };
 
-/** The context of a vote that the leader asked for, as etcd spells it. */
+/** etcd's context for a vote request caused by a leadership transfer. */
 const transferContext = new TextEncoder().encode("CampaignTransfer");
 
 const entryTypes: Readonly<Record<EntryType, RaftpbEntryType>> = {
@@ -37,17 +37,17 @@ const entryTypes: Readonly<Record<EntryType, RaftpbEntryType>> = {
   "conf-change-v2": "EntryConfChangeV2",
 };
 
-/** A raftpb.Message; the bytes are the caller's. */
+/** Encodes a raftpb.Message into a new buffer. */
 export function encodeMessage(message: Message): Uint8Array {
   return getCodec("RaftpbMessage").encode(toPlainMessage(message));
 }
 
-/** The inverse. Throws a DecodeError for bytes that are no raftpb.Message. */
+/** Throws a DecodeError if the bytes are not a raftpb.Message. */
 export function decodeMessage(bytes: Uint8Array): ReceivedMessage {
   return fromPlainMessage(getCodec("RaftpbMessage").decode(bytes));
 }
 
-/** A message in raftpb's parts. */
+/** Converts a message to its raftpb form. */
 export function toPlainMessage(message: Message): RaftpbMessage {
   const { from, to, term } = message;
   const parts = { ...nothing, from, to, term };
@@ -96,7 +96,7 @@ export function toPlainMessage(message: Message): RaftpbMessage {
   }
 }
 
-/** A message from raftpb's parts. */
+/** Converts a message from its raftpb form. */
 export function fromPlainMessage(plain: RaftpbMessage): ReceivedMessage {
   if (!isRaftId(plain.from) || !isRaftId(plain.to)) return drop(`${plain.type} without a sender`);
   const read = readers[plain.type];
@@ -169,7 +169,7 @@ function readAppend(plain: RaftpbMessage): Message | undefined {
   const entries: Entry[] = [];
   for (const { Term: term, Index: index, Type, Data: data } of plain.entries) {
     const type = ourEntryType(Type);
-    // A gap would break the log; nobody who speaks raft sends one.
+    // A gap would corrupt the log, and no correct Raft implementation sends one.
     if (type === undefined || index !== previousIndex + entries.length + 1) return undefined;
     entries.push({ term, index, type, data });
   }
@@ -206,7 +206,7 @@ function drop(reason: string): ReceivedMessage {
 
 const none: Uint8Array = new Uint8Array();
 
-/** The parts that a message does not use are sent as zeros, as etcd's members do. */
+/** Unused fields are sent as zero values, as etcd does. */
 const nothing: Omit<RaftpbMessage, "type" | "from" | "to" | "term"> = {
   logTerm: 0,
   index: 0,

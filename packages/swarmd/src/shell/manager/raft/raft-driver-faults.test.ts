@@ -112,7 +112,7 @@ test("a failed fdatasync ends leadership, then the driver, and nothing is applie
   await host.until(() => host.failure !== undefined);
   expect(host.failure).toMatchObject({
     code: "disk-failed",
-    message: expect.stringMatching(/^cannot write the raft log \/raft\/wal-v3-encrypted\/0{16}-/),
+    message: expect.stringMatching(/^cannot write the Raft log \/raft\/wal-v3-encrypted\/0{16}-/),
   });
   expect(host.leaderships).toEqual([true, false]);
   expect(host.applied).toEqual([]);

@@ -1,6 +1,6 @@
 /**
- * Drives a replica: gives it time, and performs what core/replica/log-machine.ts says, which knows the order of
- * saving, sending and applying. A failed write ends the driver.
+ * Drives a replica: ticks it and performs the effects of core/replica/log-machine.ts, which determines the order of
+ * saving, sending and applying. A failed write stops the driver.
  */
 import { LostEntriesError, type Message } from "@swarmkit/raft";
 import type { Prng } from "../../../core/lib/prng.ts";
@@ -22,54 +22,54 @@ import { Snapshotter } from "./snapshotter.ts";
 import { segmentBytesDefault } from "./wal/wal.ts";
 import { systemWalFiles, type WalFiles } from "./wal/wal-files.ts";
 
-/** How a member runs. */
+/** The configuration of a Raft member. */
 export interface RaftDriverOptions {
   readonly directories: { readonly wal: string; readonly snapshots: string };
-  /** The data encryption keys of the key file. */
+  /** The data encryption keys from the key file. */
   readonly keys: DataKeys;
-  /** Makes the key file keep only the pending key: nothing needs the other any more. */
+  /** Removes the old key from the key file once nothing needs it. */
   readonly keyRotated?: () => Promise<void>;
-  /** This node's id, and the address that other managers reach it at. */
+  /** This node's ID and advertised address. */
   readonly nodeId: string;
   readonly address: string;
-  /** Where there is no log yet: drawn when absent, and then a new group is founded. */
+  /** The Raft ID for a new log. If absent, a random ID is generated and a new group is initialized. */
   readonly raftId?: string;
-  /** Where there is no log yet: an existing group, which knows this member, will bring it. */
+  /** Whether a new log will be replicated from an existing group that already has this member. */
   readonly isJoining?: boolean;
-  /** Go on alone with what this member has; see recovery.ts. */
+  /** Makes this the only member, keeping its data; see recovery.ts. */
   readonly forceNewCluster?: boolean;
   readonly clock: Clock;
   readonly prng: Prng;
   readonly log: Logger;
   readonly host: RaftHost;
-  /** Takes messages to other members; they may be lost. */
+  /** Sends messages to other members. Delivery is not guaranteed. */
   readonly send?: (messages: readonly Message[]) => void;
-  /** Told of each raft tick, after the replica. */
+  /** Called on each Raft tick, after the replica has ticked. */
   readonly ticked?: () => void;
-  /** How many times as long as usual a leader may be silent; asked at each tick. */
+  /** Returns the multiplier for the election timeout. Called on each tick. */
   readonly patience?: () => number;
-  /** When to take snapshots; asked each time. */
+  /** Returns the current snapshot policy. */
   readonly snapshotPolicy?: () => SnapshotPolicy;
-  /** Told how long each snapshot took. */
+  /** Called with the duration of each snapshot. */
   readonly snapshotTook?: (durationMs: Millis) => void;
-  /** Default 100. */
+  /** Defaults to 100. */
   readonly tickMs?: Millis;
-  /** Ticks without a leader before an election. Default 10. */
+  /** Election timeout in ticks. Defaults to 10. */
   readonly electionTicks?: number;
-  /** Ticks between heartbeats. Default 1. */
+  /** Heartbeat interval in ticks. Defaults to 1. */
   readonly heartbeatTicks?: number;
-  /** For tests: default 64,000,000. */
+  /** For tests. Defaults to 64,000,000. */
   readonly segmentBytes?: number;
-  /** For tests: default the machine's files. */
+  /** For tests. Defaults to the real file system. */
   readonly files?: WalFiles;
 }
 
 type SaveEffect = Extract<LogEffect, { readonly type: "save" }>;
 type SnapshotOver = Extract<LogEffect, { readonly type: "snapshot-over" }>;
 
-/** Work that took longer is followed by a turn of everybody else. */
+/** The driver yields to the event loop after working for this long. */
 const turnMsMax: Millis = 10;
-/** What is to be written waits no longer than this for company. */
+/** Maximum time that a write is delayed for batching. */
 const gatherMsMax: Millis = 10;
 
 /** One member of the raft group. */
@@ -86,19 +86,19 @@ export class RaftDriver {
   #isScheduled = false;
   #isSaving = false;
   #progress = 0;
-  /** How often there may have been something to write. */
+  /** Counts the wakeups that may have brought something to write. */
   #wakeCount = 0;
-  /** Changes that one write had of late: as many as the last had, and half of what counted before at least. */
+  /** The recent batch size: that of the last write, but at least half the previous value. */
   #savedTogether = 0;
-  /** The replica's count at the last write: what is deferred shares entries. */
+  /** The replica's count of deferred changes at the last write. Deferred changes share entries. */
   #deferredCount = 0;
-  /** Undefined while there is no work. */
+  /** Undefined while idle. */
   #turnBeganAt: Millis | undefined;
   #snapshotBeganAt: Millis = 0;
-  /** All that stop() has to wait for. */
+  /** The work that `stop` must wait for. */
   readonly #underWay = new Set<Promise<void>>();
 
-  /** Opens the log; start() comes next. Rejects with a coded error. */
+  /** Opens the log. Call `start` next. Rejects with a coded error. */
   static async open(options: RaftDriverOptions): Promise<RaftDriver> {
     const raftLog = await openRaftLog({
       files: options.files ?? systemWalFiles,
@@ -146,7 +146,7 @@ export class RaftDriver {
     });
   }
 
-  /** Restores the host from the log, and goes on from there. Throws a coded error. */
+  /** Restores the host's state from the log and starts running. Throws a coded error. */
   start(): void {
     this.#isStarted = true;
     this.replica.start();
@@ -155,9 +155,9 @@ export class RaftDriver {
   }
 
   /**
-   * Takes a message of another member. One that contradicts what was acknowledged here ends the driver: a
-   * member without it must not count, and least of all vote. A snapshot that cannot be read is dropped, and the
-   * answer says why.
+   * Processes a message from another member. A message that contradicts what this member has acknowledged stops the
+   * driver, because a member that lost data must not count toward the quorum or vote. An unreadable snapshot is
+   * dropped, and the reason is returned.
    */
   step(message: Message): string | undefined {
     try {
@@ -168,19 +168,19 @@ export class RaftDriver {
     }
   }
 
-  /** Grows while time passes here and what is to be saved gets saved. */
+  /** A counter that increases while ticks occur and writes complete. */
   get progress(): number {
     return this.#progress;
   }
 
-  /** Whether the data key is being replaced. */
+  /** Whether a data key rotation is in progress. */
   get isRotatingKey(): boolean {
     return this.#raftLog.keys.isRotating;
   }
 
   /**
-   * Writes everything under `key` from now on, which the key file must have as pending. `keyRotated` is
-   * called once nothing needs the old key any more: when a snapshot was taken, and after a restart at most.
+   * Encrypts all new data with `key`, which must be the pending key in the key file. `keyRotated` is called once
+   * nothing needs the old key: after the next snapshot, or at the latest after a restart.
    */
   rotateDataKey(key: Uint8Array): void {
     beginKeyRotation(this.#raftLog, key);
@@ -189,22 +189,22 @@ export class RaftDriver {
   }
 
   /**
-   * Ends the driver: finishes the write that is under way and closes the files. Proposals that are not
-   * applied by then are lost to the host, as when leadership ends.
+   * Stops the driver: finishes the write in progress and closes the files. As with a loss of leadership, the host does
+   * not see proposals that have not been applied by then.
    */
   async stop(): Promise<void> {
     this.#halt();
-    // The end of one may be the beginning of another.
+    // Finishing one operation may start another.
     while (this.#underWay.size > 0) await Promise.all(this.#underWay);
     await this.#raftLog.wal.close().catch((error: Error) => {
-      // A failure before the stop was told to the host already.
+      // An earlier failure has already been reported to the host.
       if (!this.#isFailed) throw error;
     });
   }
 
   #armTick(previousMs: Millis): void {
     const { clock, tickMs = 100 } = this.#options;
-    // After a pause of the process, missed ticks are not made up for: nobody could answer in between.
+    // Ticks missed while the process was paused are skipped, because no peer could have responded between them.
     const atMs = Math.max(previousMs + tickMs, clock.now());
     this.#cancelTick = clock.setTimer(atMs, () => {
       this.#armTick(atMs);
@@ -251,8 +251,8 @@ export class RaftDriver {
   }
 
   /**
-   * Takes the next work once the current turn is over, so that all that the turn brings shares a write. Where many write at
-   * once it also waits for those whose requests come on other connections.
+   * Schedules work for the end of the current event loop iteration, so that all its changes share one write. Under
+   * concurrent load, also waits for requests arriving on other connections.
    */
   #schedule(): void {
     this.#wakeCount += 1;
@@ -271,14 +271,17 @@ export class RaftDriver {
     if (this.#machine.isIdle) this.#turnBeganAt = undefined;
   }
 
-  /** Sealing and applying may go on for long without a wait: timers, agents and other managers come in between. */
+  /** Encrypting and applying entries can run for a long time, so yield to timers, agents and other managers. */
   async #endLongTurn(): Promise<void> {
     const { clock } = this.#options;
     if (this.#turnBeganAt === undefined || clock.now() - this.#turnBeganAt <= turnMsMax) return;
     await this.#endTurn();
   }
 
-  /** Waits for as long as each turn brings more: another write would cost all of them more than that. */
+  /**
+   * Waits as long as each event loop iteration brings more changes, because an extra write would cost more than the
+   * delay.
+   */
   async #gather(): Promise<void> {
     const { clock } = this.#options;
     const endMs = clock.now() + gatherMsMax;
@@ -329,7 +332,7 @@ export class RaftDriver {
   async #encodeState(): Promise<Uint8Array> {
     const encodeStore = this.#options.host.takeSnapshot();
     const membership = replicaCodec.encodeMembership(this.replica.membership.toSnapshot());
-    // Encoding may take long: entries that are waiting go first.
+    // Encoding can take a long time, so process waiting entries first.
     await new Promise(setImmediate);
     return composeSnapshotData({ membership, store: await encodeStore() });
   }
@@ -338,7 +341,7 @@ export class RaftDriver {
     const { clock, log, snapshotTook } = this.#options;
     if (error === undefined) snapshotTook?.(clock.now() - this.#snapshotBeganAt);
     else {
-      const message = "a snapshot of the raft log could not be saved; the log is kept instead";
+      const message = "failed to save a Raft snapshot; keeping the log instead";
       log.error(message, { index, error: error.message });
     }
   }
@@ -351,7 +354,7 @@ export class RaftDriver {
     for (const message of messages) if (message.type === "snapshot") this.#sendSnapshot(message);
   }
 
-  /** Snapshots are on disk only, and must not hold up the messages beside them. */
+  /** Snapshot data must be read from disk, which must not delay the other messages. */
   #sendSnapshot(message: Message & { readonly type: "snapshot" }): void {
     const { send, log } = this.#options;
     this.#snapshotter.withData(message).then(
@@ -360,17 +363,17 @@ export class RaftDriver {
         else send?.([whole]);
       },
       (error: Error) => {
-        log.error("a snapshot for another manager cannot be read", { error: error.message });
+        log.error("failed to read a snapshot for another manager", { error: error.message });
         this.replica.reportSnapshot(message.to, false);
       },
     );
   }
 
-  /** Ends the driver after a failure that leaves the log or the host in doubt. */
+  /** Stops the driver after a failure that leaves the log or the host in an unknown state. */
   #fail(error: Error): void {
     if (this.#isStopped) return;
     this.#isFailed = true;
-    this.#options.log.error("the raft log can no longer be kept", { error: error.message });
+    this.#options.log.error("the Raft log has failed", { error: error.message });
     this.#halt();
     this.#options.host.fatal(error instanceof LostEntriesError ? outdatedLogError(error) : error);
   }

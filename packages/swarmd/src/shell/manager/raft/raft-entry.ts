@@ -6,14 +6,14 @@ import { WireWriter } from "../../base/wire.ts";
 const idField = 1;
 const actionField = 2;
 
-/** Wire bytes of one action, as the store's proposals carry them. */
+/** Encodes one action in the form used by the store's proposals. */
 export function encodeAction(action: StoreAction): Uint8Array {
   return getCodec("StoreAction").encode(action);
 }
 
 /**
- * `InternalRaftRequest{id, action...}` from actions that are encoded already: each is encoded once,
- * for the size limits and for the log.
+ * Builds an `InternalRaftRequest{id, action...}` from encoded actions, so that each action is encoded only once for
+ * both the size check and the log.
  */
 export function encodeRaftEntry(id: bigint, encodedActions: readonly Uint8Array[]): Uint8Array {
   const bytesMax = encodedActions.reduce(

@@ -1,9 +1,9 @@
 import type { ReplicaHost } from "../../../core/replica/replica-host.ts";
 
-/** What the driver drives: the replica's host, and who answers for the files. */
+/** The replica's host, plus the snapshot and error handling that the driver needs. */
 export interface RaftHost extends ReplicaHost {
-  /** Captures the store as it is now; what is returned encodes it as a StoreSnapshot, later. */
+  /** Captures the current state of the store. Returns a function that later encodes it as a StoreSnapshot. */
   takeSnapshot(): () => Uint8Array | Promise<Uint8Array>;
-  /** The log can no longer be kept; the process has to end. Comes after leadershipChanged(false). */
+  /** Reports that the log has failed and the process must exit. Called after leadershipChanged(false). */
   fatal(error: Error): void;
 }

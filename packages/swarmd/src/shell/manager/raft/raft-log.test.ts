@@ -126,6 +126,6 @@ test("a segment that cannot be read is named", async () => {
     operation === "read" && path.endsWith(".wal") ? systemError("EIO") : undefined;
   await expect(open(disk)).rejects.toMatchObject({
     code: "disk-failed",
-    message: expect.stringContaining("cannot read the raft log /raft/wal/"),
+    message: expect.stringContaining("cannot read the Raft log /raft/wal/"),
   });
 });

@@ -1,6 +1,6 @@
 /**
- * The saved state of one member: log, snapshots, and the part of the log that raft reads. Opens what a
- * state directory holds, or founds a new group of one member.
+ * The persistent state of a member: its log, its snapshots, and the in-memory part of the log that Raft reads. Opens an
+ * existing state directory or initializes a single-member group.
  */
 import { dirname, join } from "node:path";
 import { getCodec, type RaftMember } from "@swarmkit/proto";
@@ -16,25 +16,25 @@ import { type OpenedWal, Wal, type WalOptions } from "./wal/wal.ts";
 import type { WalFiles } from "./wal/wal-files.ts";
 import type { Replay } from "./wal/wal-replay.ts";
 
-/** Where and how the log is kept. */
+/** The location and settings of the log. */
 export interface RaftLogOptions {
   readonly files: WalFiles;
   readonly directories: { readonly wal: string; readonly snapshots: string };
-  /** The data encryption keys of the key file. */
+  /** The data encryption keys from the key file. */
   readonly keys: DataKeys;
-  /** Makes the key file keep only the pending key: nothing needs the other any more. */
+  /** Removes the old key from the key file once nothing needs it. */
   readonly keyRotated?: () => Promise<void>;
   readonly segmentBytes: number;
   readonly log: Logger;
-  /** Whether a log that is not there yet, or empty, will come from the members of an existing group. */
+  /** Whether a missing or empty log will be replicated from an existing group. */
   readonly isJoining: boolean;
-  /** Go on alone with what this member has; see recovery.ts. */
+  /** Makes this the only member, keeping its data; see recovery.ts. */
   readonly forceNewCluster?: boolean;
-  /** This member as its group is to know it; the log of an old one knows better. */
+  /** This member's identity for a new log. An existing log has its own. */
   readonly founder: Pick<RaftMember, "raftId" | "nodeId" | "addr">;
 }
 
-/** A member's saved state, open. */
+/** A member's open persistent state. */
 export interface RaftLog {
   readonly wal: Wal;
   readonly snapshots: SnapshotFiles;
@@ -42,12 +42,12 @@ export interface RaftLog {
   /** See RaftLogOptions. */
   readonly keyRotated: () => Promise<void>;
   readonly storage: MemoryStorage;
-  /** What the host's state starts from, if anything. */
+  /** The snapshot that the host's state starts from, if any. */
   readonly snapshot: Snapshot | undefined;
   readonly raftId: string;
 }
 
-/** Opens the log in the directories, or founds one where none is. */
+/** Opens the log, or creates one if there is none. */
 export async function openRaftLog(options: RaftLogOptions): Promise<RaftLog> {
   const raftLog = await openOrFound(options);
   try {
@@ -74,11 +74,11 @@ async function openOrFound(options: RaftLogOptions): Promise<RaftLog> {
     throw new SwarmdError(
       "wal-corrupt",
       `there are snapshots in ${directories.snapshots}, but no log in ${directories.wal}: ` +
-        "restore both from a backup, or remove both to start anew",
+        "restore both from a backup, or remove both to start over",
     );
   }
   if (options.forceNewCluster === true) {
-    throw nothingToRecover(`there is no raft log in ${directories.wal}`);
+    throw nothingToRecover(`there is no Raft log in ${directories.wal}`);
   }
   await refuseOldFormats(options);
   const metadata = encodeMember(options.founder);
@@ -90,15 +90,15 @@ async function openOrFound(options: RaftLogOptions): Promise<RaftLog> {
   return { wal, snapshots, keys, keyRotated, storage, snapshot: undefined, raftId };
 }
 
-/** A new log beside an old one would hide all that the old one says. */
+/** Creating a new log next to one in an old format would hide the old data. */
 async function refuseOldFormats(options: RaftLogOptions): Promise<void> {
   const parent = dirname(options.directories.wal);
   for (const name of ["wal-v3", "wal"]) {
     if ((await options.files.list(join(parent, name))).length === 0) continue;
     throw new SwarmdError(
       "wal-unsupported",
-      `${join(parent, name)} holds a log of an early SwarmKit, which this version does not read: ` +
-        "start a Docker engine of version 17.06 or later on it once, which brings it up to date",
+      `${join(parent, name)} contains a log from an early SwarmKit release, which this version cannot read: ` +
+        "run Docker Engine 17.06 or later on it once to upgrade it",
     );
   }
 }
@@ -113,7 +113,7 @@ async function openExisting(
   try {
     await snapshots.putAside(brokenPaths, options.log);
     if (replay.torn !== undefined) {
-      const message = "the last write to the raft log was cut short and is dropped";
+      const message = "discarding an incomplete write at the end of the Raft log";
       options.log.warn(message, { path: replay.torn.path, offset: replay.torn.offset });
     }
     const { raftId } = getCodec("RaftMember").decode(replay.metadata);
@@ -121,7 +121,7 @@ async function openExisting(
     const { log } = options;
     const going = isForced ? await recoverAlone({ wal, replay, snapshot, log }) : replay;
     const storage = fillStorage(snapshot, going);
-    // Its making was interrupted: nothing was promised to anybody yet.
+    // Creation of the log was interrupted, so nothing has been acknowledged yet.
     if (snapshot === undefined && going.hardState === undefined) {
       if (options.isJoining) await enter(wal, storage);
       else await found(wal, storage, replay.metadata);
@@ -147,7 +147,7 @@ async function openWal(
   }
 }
 
-/** `snapshot` goes in without its data: raft needs it only to send it, and it is read from disk then. */
+/** The snapshot is stored without its data, which Raft needs only for sending and which is then read from disk. */
 function fillStorage(snapshot: Snapshot | undefined, replay: Replay): MemoryStorage {
   const storage = new MemoryStorage();
   if (snapshot !== undefined) {
@@ -160,7 +160,7 @@ function fillStorage(snapshot: Snapshot | undefined, replay: Replay): MemoryStor
   return storage;
 }
 
-/** A new group's first entry makes its founder a member. */
+/** Initializes a new group, whose first entry adds this member. */
 async function found(wal: Wal, storage: MemoryStorage, metadata: Uint8Array): Promise<void> {
   const { raftId } = getCodec("RaftMember").decode(metadata);
   const change = getCodec("RaftpbConfChange").encode({
@@ -176,7 +176,10 @@ async function found(wal: Wal, storage: MemoryStorage, metadata: Uint8Array): Pr
   storage.setHardState(hardState);
 }
 
-/** A log that is to be filled by others says so: one without any state would be founded anew. */
+/**
+ * Marks a log as waiting for replication. A log without any state would be initialized as a new group on the next
+ * start.
+ */
 async function enter(wal: Wal, storage: MemoryStorage): Promise<void> {
   const hardState: HardState = { term: 0, vote: undefined, commit: 0 };
   wal.append([], hardState);

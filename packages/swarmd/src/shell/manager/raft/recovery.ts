@@ -1,13 +1,13 @@
 /**
- * Recovery from a lost quorum (`--force-new-cluster`): a manager's log is made that of a group of one. All
- * that it holds counts as committed, and so does a removal that is appended for every other member.
+ * Recovers from a loss of quorum (`--force-new-cluster`) by turning a manager's log into that of a single-member group.
+ * All its entries are treated as committed, along with a removal appended for every other member.
  *
- * SwarmKit drops what is not known to be committed (manager/state/raft, ForceNewCluster). Here it stays: a
- * member hears of a commit after the client, so it may have been acknowledged. If it was not, its client
- * does not know what became of it, and it may as well have happened.
+ * SwarmKit discards entries that are not known to be committed (manager/state/raft, ForceNewCluster). They are kept
+ * here, because a member learns of a commit after the client does, so they may have been acknowledged. If they were
+ * not, the client does not know the outcome, and applying them is equally valid.
  *
- * It is one write to the log. When a crash tears it, the log still says what it said before, and the next
- * start with the flag does it again; done twice, the second time finds nothing to do.
+ * Recovery is a single write to the log. If a crash tears it, the log is unchanged and the next start with the flag
+ * repeats it. Recovery is idempotent.
  */
 import { getCodec } from "@swarmkit/proto";
 import {
@@ -24,50 +24,50 @@ import { decodeConfChange, encodeConfChange } from "./conf-change-codec.ts";
 import type { Wal } from "./wal/wal.ts";
 import type { Replay } from "./wal/wal-replay.ts";
 
-/** A member's log as it was found, and whose it is. */
+/** A member's existing log and its owner. */
 export interface FoundLog {
   readonly raftId: string;
-  /** An encoded RaftMember: this member as its group knows it. */
+  /** An encoded RaftMember: this member as known to its group. */
   readonly metadata: Uint8Array;
   readonly hardState: HardState | undefined;
-  /** After the snapshot, consecutive. */
+  /** The consecutive entries after the snapshot. */
   readonly entries: readonly Entry[];
   readonly snapshot: Pick<Snapshot, "metadata"> | undefined;
 }
 
-/** What makes a found log that of a group of one. */
+/** The changes that turn an existing log into that of a single-member group. */
 export interface RecoveryPlan {
-  /** The found entries that count as committed. */
+  /** The existing entries that are treated as committed. */
   readonly kept: readonly Entry[];
-  /** Membership changes that follow them; none when the member is alone already. */
+  /** Membership changes to append; empty if this is already the only member. */
   readonly appended: readonly Entry[];
   readonly hardState: HardState;
-  /** Members that are removed, in numeric order. */
+  /** The members to remove, in numeric order. */
   readonly removedRaftIds: readonly string[];
-  /** Found entries that follow this member's own removal, and go. */
+  /** Number of entries discarded, starting at this member's own removal. */
   readonly droppedCount: number;
 }
 
-/** Works out the recovery. Throws `recovery-impossible` for a log that holds no data of a swarm. */
+/** Plans the recovery. Throws `recovery-impossible` if the log contains no swarm data. */
 export function planRecovery(found: FoundLog): RecoveryPlan {
   const { entries, hardState, metadata, raftId, snapshot } = found;
   const start = snapshot?.metadata ?? { index: 0, term: 0 };
   if (Math.max(hardState?.commit ?? 0, start.index) === 0) {
-    throw nothingToRecover("its raft log holds nothing that was committed");
+    throw nothingToRecover("its Raft log contains no committed entries");
   }
   const { kept, confState } = keepOwn(found);
   const last = kept.at(-1) ?? start;
   const known = hardState ?? { term: last.term, vote: undefined, commit: 0 };
   const removedRaftIds = confStateMembers(confState).filter((member) => member !== raftId);
   const isVoter = confState.voters.includes(raftId);
-  // First of all a voter that stays: no group may be without one, not for a moment.
+  // Add this member as a voter first, because the group must have a voter at all times.
   const changes = [
     ...(isVoter ? [] : [{ type: "add-node", nodeId: raftId, context: metadata } as const]),
     ...removedRaftIds.map((nodeId) => {
       return { type: "remove-node", nodeId, context: new Uint8Array() } as const;
     }),
   ];
-  // A term of its own, so that no entry of the lost group is taken for one of these.
+  // Use a new term, so that no entry of the lost group can be mistaken for one of these.
   const term = changes.length === 0 ? known.term : known.term + 1;
   const appended = changes.map((change, position): Entry => {
     const index = last.index + 1 + position;
@@ -79,7 +79,7 @@ export function planRecovery(found: FoundLog): RecoveryPlan {
   return { kept, appended, hardState: { term, vote, commit }, removedRaftIds, droppedCount };
 }
 
-/** Makes the log that of a group of one, durably; answers what it says from now on. */
+/** Durably turns the log into that of a single-member group, and returns its new contents. */
 export async function recoverAlone(options: {
   readonly wal: Pick<Wal, "append" | "flush">;
   readonly replay: Replay;
@@ -91,14 +91,14 @@ export async function recoverAlone(options: {
   const plan = planRecovery({ ...replay, raftId, snapshot });
   const { appended, droppedCount, hardState, kept, removedRaftIds } = plan;
   if (appended.length > 0) {
-    // The term comes before the entries that bear it, however much of the write a crash lets through.
+    // Write the term before the entries that use it, in case a crash tears the write.
     const keptIndex = kept.at(-1)?.index ?? snapshot?.metadata.index ?? 0;
     const commit = Math.min(replay.hardState?.commit ?? 0, keptIndex);
     wal.append([], { ...hardState, commit });
     wal.append(appended, hardState);
     await wal.flush({ sync: true });
   }
-  log.warn("this manager goes on alone, as --force-new-cluster says", {
+  log.warn("--force-new-cluster: this manager is now the only manager", {
     removedMembers: removedRaftIds,
     droppedEntries: droppedCount,
     lastEntry: hardState.commit,
@@ -106,16 +106,16 @@ export async function recoverAlone(options: {
   return { ...replay, entries: [...kept, ...appended], hardState };
 }
 
-/** The error for a manager that has nothing to go on with. */
+/** The error for a manager that has no data to recover. */
 export function nothingToRecover(why: string): SwarmdError {
   return new SwarmdError(
     "recovery-impossible",
-    `--force-new-cluster cannot make a swarm of this manager's data: ${why}. Nothing was changed. ` +
-      "Try it on another manager that has been in the swarm, or restore a backup with --restore",
+    `--force-new-cluster cannot recover a swarm from this manager's data: ${why}. Nothing was changed. ` +
+      "Try another manager of the swarm, or restore a backup with --restore",
   );
 }
 
-/** The entries up to this member's own removal, and the membership after them. */
+/** Returns the entries before this member's own removal, and the resulting membership. */
 function keepOwn({ entries, raftId, snapshot }: FoundLog): {
   readonly kept: readonly Entry[];
   readonly confState: ConfState;
@@ -124,7 +124,7 @@ function keepOwn({ entries, raftId, snapshot }: FoundLog): {
   for (const [position, entry] of entries.entries()) {
     if (entry.type === "normal") continue;
     const result = tryConfChange(confState, decodeConfChange(entry));
-    // The log of a removed member ends with its removal, which is what is to be undone.
+    // The log of a removed member ends with its removal, which must be undone.
     const isKept =
       result.ok && (!isMember(raftId, confState) || isMember(raftId, result.confState));
     if (!isKept) return { kept: entries.slice(0, position), confState };

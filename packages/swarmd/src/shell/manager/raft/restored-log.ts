@@ -5,10 +5,10 @@ import { SnapshotFiles } from "./snapshot/snapshot-files.ts";
 import { Wal } from "./wal/wal.ts";
 import type { WalFiles } from "./wal/wal-files.ts";
 
-/** What a restored log begins with. */
+/** The initial state of a restored log. */
 export interface RestoredLogOptions {
   readonly files: WalFiles;
-  /** Neither may hold a log. */
+  /** Neither directory may contain a log. */
   readonly directories: { readonly wal: string; readonly snapshots: string };
   readonly keys: LogKeys;
   readonly segmentBytes: number;
@@ -20,7 +20,7 @@ export interface RestoredLogOptions {
   readonly store: Uint8Array;
 }
 
-/** Makes the log of a group of one whose whole history is a snapshot. */
+/** Creates the log of a single-member group whose entire history is one snapshot. */
 export async function createRestoredLog(options: RestoredLogOptions): Promise<void> {
   const { directories, files, index, keys, segmentBytes, store, term } = options;
   const member = getCodec("RaftMember").create(options.member);

@@ -7,11 +7,11 @@ import type { RaftLog } from "./raft-log.ts";
 export interface SnapshotterOptions {
   readonly raftLog: RaftLog;
   readonly log: Logger;
-  /** Captures the state at once, and encodes it in good time. */
+  /** Captures the state synchronously and encodes it asynchronously. */
   readonly encodeState: () => Promise<Uint8Array>;
 }
 
-/** Makes and removes snapshots as the core says (core/replica/snapshot-machine.ts), and reads them for other managers. */
+/** Creates and removes snapshots as directed by core/replica/snapshot-machine.ts, and reads them for other managers. */
 export class Snapshotter {
   readonly #options: SnapshotterOptions;
 
@@ -19,7 +19,7 @@ export class Snapshotter {
     this.#options = options;
   }
 
-  /** Resolves with the core's next input. Rejects when it could not be done. */
+  /** Performs an effect and resolves with the core's next input. Rejects on failure. */
   async perform(effect: SnapshotEffect): Promise<SnapshotInput> {
     const { keys, snapshots, wal } = this.#options.raftLog;
     switch (effect.type) {
@@ -47,8 +47,8 @@ export class Snapshotter {
   }
 
   /**
-   * A message as it is to be sent: the data is kept on disk only. The membership stays the message's own,
-   * in which the receiver has its place. Undefined when there is a newer snapshot by now.
+   * Adds the snapshot data, which is kept only on disk, to a message. The message keeps its own membership, which
+   * includes the recipient. Returns undefined if a newer snapshot has replaced it.
    */
   async withData(message: SnapshotMessage): Promise<SnapshotMessage | undefined> {
     const { snapshot } = await this.#options.raftLog.snapshots.load();
@@ -57,15 +57,15 @@ export class Snapshotter {
     return { ...message, snapshot: { metadata, data: snapshot.data } };
   }
 
-  /** The snapshot is saved whatever becomes of the key, so a failure is only logged. */
+  /** The snapshot is already saved, so a failure here is only logged. */
   async #forgetOldKey({ index }: SnapshotMetadata): Promise<boolean> {
     const { log, raftLog } = this.#options;
     try {
       await endKeyRotation(raftLog);
-      log.info("the data key of the raft log was replaced", { index });
+      log.info("rotated the data key of the Raft log", { index });
       return true;
     } catch (error) {
-      const message = "the old data key of the raft log could not be removed, and is kept for now";
+      const message = "failed to remove the old data key of the Raft log; keeping it for now";
       log.error(message, { error: (error as Error).message });
       return false;
     }

@@ -10,8 +10,8 @@ import type { WalFiles } from "./wal/wal-files.ts";
 import { replayWal } from "./wal/wal-replay.ts";
 
 /**
- * The store as a log and its snapshots say it is, without a member to run it: what is committed as far as
- * this log knows. Changes nothing on the disk. Fails as opening the log does.
+ * Rebuilds the store from a log and its snapshots without running a member, using the entries that this log considers
+ * committed. Does not write to disk. Fails with the same errors as opening the log.
  */
 export async function readStoredState(options: {
   readonly files: WalFiles;
@@ -27,7 +27,7 @@ export async function readStoredState(options: {
   const { raftId } = getCodec("RaftMember").decode(replay.metadata);
   const store = new MemoryStore({ encodeAction });
   if (snapshot !== undefined) {
-    const { store: encoded } = splitSnapshotData(snapshot.data, "the raft snapshot");
+    const { store: encoded } = splitSnapshotData(snapshot.data, "the Raft snapshot");
     store.restore(getCodec("StoreSnapshot").decode(encoded), start.index);
   }
   const { kept } = planRecovery({ ...replay, raftId, snapshot });

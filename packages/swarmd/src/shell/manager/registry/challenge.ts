@@ -1,15 +1,15 @@
-// What a registry wants to see before it answers (RFC 9110, 11.6.1).
+// Parses a registry's authentication challenges (RFC 9110, 11.6.1).
 
 export interface Challenge {
-  /** In lower case. */
+  /** Lowercase. */
   readonly scheme: string;
   readonly parameters: ReadonlyMap<string, string>;
 }
 
-/** A scheme, or a parameter with its value in quotes or without. */
+/** Matches a scheme, or a parameter with a quoted or unquoted value. */
 const partPattern = /([!#$%&'*+.^_`|~\w-]+)(?:\s*=\s*(?:"((?:[^"\\]|\\.)*)"|([^\s,"]*)))?/g;
 
-/** The challenges of a WWW-Authenticate header, in order. */
+/** Parses the challenges of a WWW-Authenticate header, in order. */
 export function parseChallenges(header: string): readonly Challenge[] {
   const challenges: { scheme: string; parameters: Map<string, string> }[] = [];
   for (const [, name = "", quoted, plain] of header.matchAll(partPattern)) {

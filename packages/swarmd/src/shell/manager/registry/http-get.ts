@@ -1,4 +1,4 @@
-// One HTTP request to a server that may be slow or hostile: bounded in time and bytes, and redirects are not followed.
+// An HTTP request to a server that may be slow or hostile. Time and size are limited, and redirects are not followed.
 import { type IncomingHttpHeaders, request as requestPlain } from "node:http";
 import { type RequestOptions, request as requestSecure } from "node:https";
 import { readBody } from "../../base/read-body.ts";
@@ -9,7 +9,7 @@ const silenceMaxMs = 5000;
 export interface HttpRequest {
   readonly url: URL;
   readonly headers: Readonly<Record<string, string>>;
-  /** Sent by POST; without it the request is a GET. */
+  /** If set, sent as a POST body. Otherwise the request is a GET. */
   readonly form?: URLSearchParams | undefined;
   readonly answerBytesMax: number;
 }
@@ -25,7 +25,7 @@ export interface HttpAnswer {
   readonly body: Buffer;
 }
 
-/** Rejects when there is no complete response. No error contains the request's headers or query. */
+/** Rejects unless a complete response arrives. Errors never contain the request's headers or query. */
 export function httpGet(wanted: HttpRequest, connection: HttpOptions): Promise<HttpAnswer> {
   const { url, headers, form, answerBytesMax } = wanted;
   const { promise, resolve, reject } = Promise.withResolvers<HttpAnswer>();
@@ -48,9 +48,9 @@ export function httpGet(wanted: HttpRequest, connection: HttpOptions): Promise<H
       .then((bytes) => ({ status, headers: answered, body: bytes }))
       .then(resolve, reject);
   });
-  call.on("timeout", () => call.destroy(new Error("it does not answer")));
+  call.on("timeout", () => call.destroy(new Error("the request timed out")));
   call.on("error", (error: NodeJS.ErrnoException) => {
-    // A server may close an idle connection just as it is reused. Each repetition uses up one such connection.
+    // A server may close an idle connection just as it is reused. Each retry consumes one such connection.
     const wasClosed = error.code === "ECONNRESET" || error.code === "EPIPE";
     if (wasClosed && call.reusedSocket && !hasResponse) resolve(httpGet(wanted, connection));
     else reject(error);

@@ -1,4 +1,4 @@
-// Which registries this host's Docker engine accepts with any certificate, or over plain HTTP.
+// Finds the registries that this host's Docker Engine accepts with any certificate or over plain HTTP.
 import { lookup } from "node:dns/promises";
 import { readFile } from "node:fs/promises";
 import { BlockList, isIPv6 } from "node:net";
@@ -6,19 +6,19 @@ import { join } from "node:path";
 import { fieldOf, parseObject } from "../../base/json-fields.ts";
 import { httpGet } from "./http-get.ts";
 
-/** An engine that hangs must not use up the time of a lookup. */
+/** An unresponsive engine must not use up the timeout of a lookup. */
 const engineTimeoutMs = 2000;
 const engineInfoBytesMax = 1024 * 1024;
 const loopbackBlocks: readonly string[] = ["127.0.0.0/8", "::1/128"];
 
 export interface EngineSettings {
-  /** Contains `daemon.json` and `certs.d`. */
+  /** The directory that contains `daemon.json` and `certs.d`. */
   readonly directory: string;
-  /** Undefined on a node that uses no engine. */
+  /** Undefined on a node that does not use Docker Engine. */
   readonly socketPath?: string | undefined;
 }
 
-/** Entries are `host`, `host:port` or CIDR blocks. A source that cannot be read contributes none. */
+/** Entries are `host`, `host:port` or CIDR blocks. Unreadable sources are ignored. */
 export async function readInsecureRegistries(engine: EngineSettings): Promise<readonly string[]> {
   const lists = await Promise.all([
     readFromFile(join(engine.directory, "daemon.json")).catch(() => []),
@@ -30,7 +30,7 @@ export async function readInsecureRegistries(engine: EngineSettings): Promise<re
     .map(withoutScheme);
 }
 
-/** Whether `host` (with its port, if any) is listed, is in a listed block, or is on this machine. */
+/** Whether `host` (with its port, if any) is listed, is in a listed block, or is a loopback address. */
 export async function isInsecureHost(host: string, entries: readonly string[]): Promise<boolean> {
   if (entries.includes(host)) return true;
   const blocks = new BlockList();
@@ -46,7 +46,7 @@ async function readFromFile(path: string): Promise<readonly unknown[]> {
   return toList(fieldOf(parseObject(await readFile(path)), "insecure-registries"));
 }
 
-/** Only the running engine knows what its command line and another settings file say. */
+/** Only the running engine knows the settings from its command line or from another configuration file. */
 async function readFromEngine(socketPath: string): Promise<readonly unknown[]> {
   const { body } = await httpGet(
     { url: new URL("http://engine/info"), headers: {}, answerBytesMax: engineInfoBytesMax },
@@ -74,6 +74,6 @@ function addBlock(blocks: BlockList, entry: string): void {
   try {
     blocks.addSubnet(address, Number(bits), isIPv6(address) ? "ipv6" : "ipv4");
   } catch {
-    // Not a CIDR block: Docker's engine does not start with such an entry.
+    // Not a CIDR block. Docker Engine refuses to start with such an entry.
   }
 }

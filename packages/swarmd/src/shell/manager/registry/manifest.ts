@@ -1,4 +1,4 @@
-// What a registry says an image is: one manifest, or a list with one for each platform.
+// Parses image manifests and multi-platform manifest lists.
 import type { Platform } from "@swarmkit/proto/types";
 import { fieldOf, parseObject, textOf } from "../../base/json-fields.ts";
 
@@ -11,15 +11,15 @@ const singleTypes: ReadonlySet<string> = new Set([
   "application/vnd.oci.image.manifest.v1+json",
 ]);
 
-/** What engines run; older kinds have other digests than their bytes. */
+/** The media types that engines can run. In older formats, the digest is not the hash of the bytes. */
 export const manifestTypes: readonly string[] = [...listTypes, ...singleTypes];
 
 export type ManifestContents =
   | { readonly kind: "list"; readonly platforms: readonly Platform[] }
-  /** `config` is the digest of the file that has the platform. */
+  /** `config` is the digest of the image configuration, which contains the platform. */
   | { readonly kind: "single"; readonly config: string };
 
-/** Undefined for what is no manifest. */
+/** Returns undefined if the body is not a manifest. */
 export function readManifest(mediaType: string, body: Buffer): ManifestContents | undefined {
   const manifest = parseObject(body);
   if (manifest === undefined) return undefined;
@@ -32,7 +32,7 @@ export function readManifest(mediaType: string, body: Buffer): ManifestContents 
   return { kind: "list", platforms: platforms.filter((platform) => platform !== undefined) };
 }
 
-/** The platform that an image's configuration names, if it does. */
+/** Returns the platform in an image configuration, if any. */
 export function readConfigPlatform(body: Buffer): Platform | undefined {
   return toPlatform(parseObject(body));
 }

@@ -122,15 +122,20 @@ test.each([
 const large = "x".repeat(4 * 1024 * 1024 + 1);
 
 test.each<[string, MockAnswer, string, string]>([
-  ["no such image", { status: 404 }, "not-found", "it has no such image"],
-  ["nothing for strangers", { status: 401 }, "failed-precondition", "wants other credentials"],
-  ["a refusal", { status: 403 }, "failed-precondition", "wants other credentials"],
+  ["no such image", { status: 404 }, "not-found", "no such image"],
+  [
+    "nothing for strangers",
+    { status: 401 },
+    "failed-precondition",
+    "different credentials are required",
+  ],
+  ["a refusal", { status: 403 }, "failed-precondition", "different credentials are required"],
   ["too many requests", { status: 429 }, "unavailable", "HTTP status 429"],
   ["an outage", { status: 503 }, "unavailable", "HTTP status 503"],
-  ["a web page", { body: "<html>" }, "unavailable", "something else than an image"],
-  ["half a list", { ...theList, body: "{" }, "unavailable", "something else than an image"],
-  ["far too much", { ...theList, body: large }, "unavailable", "has more than 4194304 bytes"],
-  ["a circle", { status: 302, headers: { location: "/v2/" } }, "unavailable", "too many times"],
+  ["a web page", { body: "<html>" }, "unavailable", "not an image manifest"],
+  ["half a list", { ...theList, body: "{" }, "unavailable", "not an image manifest"],
+  ["far too much", { ...theList, body: large }, "unavailable", "larger than 4194304 bytes"],
+  ["a circle", { status: 302, headers: { location: "/v2/" } }, "unavailable", "too many redirects"],
   [
     "a proxy's 404 page",
     { status: 404, headers: { "content-type": "text/plain" } },
@@ -150,7 +155,7 @@ test("an image that is not the one of the digest is refused", async () => {
   const right = `@${digestOf(list)}`;
   expect(await describeAt(host, undefined, right)).toMatchObject({ digest: digestOf(list) });
   const other = describeAt(host, undefined, `@${digestOf("another")}`);
-  await expect(other).rejects.toThrow("another image than the one asked for");
+  await expect(other).rejects.toThrow("does not match the requested digest");
 });
 
 test("a registry that nobody runs is unavailable, and the reason has no password", async () => {

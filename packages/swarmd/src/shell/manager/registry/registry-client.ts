@@ -1,4 +1,4 @@
-// Asks a registry what an image's name stands for (the Distribution API, version 2).
+// Resolves image references with a registry (Distribution API, version 2).
 import { createHash } from "node:crypto";
 import type { Platform } from "@swarmkit/proto/types";
 import type { ImageName } from "@swarmkit/spec";
@@ -9,15 +9,15 @@ import { manifestTypes, readConfigPlatform, readManifest } from "./manifest.ts";
 import { RegistryConnections } from "./registry-connections.ts";
 import { RepositoryReader } from "./repository-reader.ts";
 
-/** For all requests about one image; the user waits for them. */
+/** Timeout for all requests about one image. The user is waiting for the result. */
 const totalTimeoutMs = 15_000;
 
 export interface ImageDescription {
   readonly digest: string;
   readonly mediaType: string;
-  /** Of the manifest, in bytes. */
+  /** Size of the manifest, in bytes. */
   readonly size: number;
-  /** As the registry names them. Empty when that is unknown. */
+  /** The platforms as named by the registry; empty if unknown. */
   readonly platforms: readonly Platform[];
 }
 
@@ -34,8 +34,9 @@ export class RegistryClient {
   }
 
   /**
-   * Describes the image that a name means now. Throws a `RefusalError`: `not-found`, `failed-precondition` for missing
-   * credentials, or `unavailable`. Its text continues "registry NAME: " and contains no secret.
+   * Describes the image that a reference currently points to. Throws a `RefusalError`: `not-found`,
+   * `failed-precondition` for missing credentials, or `unavailable`. The message is meant to follow "registry NAME: "
+   * and contains no secrets.
    */
   async describe(name: ImageName, options: DescribeOptions): Promise<ImageDescription> {
     const timeout = AbortSignal.timeout(totalTimeoutMs);
@@ -47,12 +48,10 @@ export class RegistryClient {
       const reader = new RepositoryReader({ connection, repository, credentials, signal });
       return await readImage(reader, name, signal);
     } catch (error) {
-      // The user may correct the engine's settings and try again at once.
+      // The user may correct the engine's settings and retry immediately.
       this.#connections.forget(registry);
       if (error instanceof RefusalError) throw error;
-      const why = timeout.aborted
-        ? `it takes longer than ${totalTimeoutMs / 1000} s`
-        : messageOf(error);
+      const why = timeout.aborted ? `timed out after ${totalTimeoutMs / 1000} s` : messageOf(error);
       throw new RefusalError("unavailable", why, { cause: error });
     }
   }
@@ -68,12 +67,15 @@ async function readImage(
   const mediaType = headers["content-type"]?.split(";")[0]?.trim() ?? "";
   const contents = readManifest(mediaType, body);
   if (contents === undefined) {
-    throw new RefusalError("unavailable", "it answered with something else than an image");
+    throw new RefusalError("unavailable", "the response is not an image manifest");
   }
   const [algorithm = ""] = digest?.split(":") ?? ["sha256"];
   const actual = `${algorithm}:${createHash(algorithm).update(body).digest("hex")}`;
   if (digest !== undefined && actual !== digest) {
-    throw new RefusalError("unavailable", "it answered with another image than the one asked for");
+    throw new RefusalError(
+      "unavailable",
+      "the returned manifest does not match the requested digest",
+    );
   }
   const platforms =
     contents.kind === "list"
@@ -82,7 +84,9 @@ async function readImage(
   return { digest: actual, mediaType, size: body.length, platforms };
 }
 
-/** A single-platform image names its platform in its configuration. Without it the image may run anywhere. */
+/**
+ * A single-platform image has its platform in its configuration. If that is unavailable, the image may run anywhere.
+ */
 async function readPlatform(
   reader: RepositoryReader,
   config: string,
@@ -98,7 +102,10 @@ async function readPlatform(
   }
 }
 
-/** A host with several addresses fails with an AggregateError, which has no message. OpenSSL's have a short reason. */
+/**
+ * A host with several addresses fails with an AggregateError, which has no message. OpenSSL errors are reduced to their
+ * reason.
+ */
 function messageOf(error: unknown): string {
   const [first] = error instanceof AggregateError ? error.errors : [error];
   const message = first instanceof Error ? first.message : String(first);

@@ -1,5 +1,5 @@
-// Connections to registries, with the trust that this host's Docker engine is configured with. A deployment looks up
-// many images in one registry: they share the settings and the connections.
+// Connections to registries, using the TLS settings of this host's Docker Engine. A deployment looks up many images in
+// one registry, so lookups share settings and connections.
 import { Agent as PlainAgent } from "node:http";
 import { Agent as SecureAgent } from "node:https";
 import { join } from "node:path";
@@ -12,22 +12,24 @@ import {
 } from "./insecure-registries.ts";
 import { TlsContexts } from "./tls-contexts.ts";
 
-/** For this long new lookups reuse a registry's settings, and idle connections stay open. */
+/** How long a registry's settings are cached and idle connections stay open. */
 const reuseMs = 3000;
 const registriesMax = 64;
-/** A TLS handshake costs as much CPU time as several requests. Further requests wait, within the time limit of their lookup. */
+/**
+ * A TLS handshake costs as much CPU as several requests. Further requests queue, within the timeout of their lookup.
+ */
 const connectionsPerHostMax = 4;
-/** Where the default registry's images are. */
+/** The host that serves the default registry. */
 const defaultRegistryHost = "registry-1.docker.io";
 
 export interface RegistryConnection {
-  /** With its port, if it has one. */
+  /** Includes the port, if any. */
   readonly host: string;
-  /** The registry may have any certificate, or use plain HTTP. */
+  /** Whether the registry may use any certificate or plain HTTP. */
   readonly isInsecure: boolean;
-  /** The same for a host that the registry refers to. */
+  /** Like `isInsecure`, for a host that the registry refers to. */
   isInsecureHost(host: string): Promise<boolean>;
-  /** Also to hosts that the registry refers to. Their certificates are always verified. */
+  /** Sends a request to the registry or a host that it refers to. Certificates of other hosts are always verified. */
   get(request: HttpRequest, signal: AbortSignal): Promise<HttpAnswer>;
 }
 
@@ -53,7 +55,7 @@ export class RegistryConnections {
     return connection;
   }
 
-  /** The next lookup reads the settings again. */
+  /** Makes the next lookup reload the settings. */
   forget(registry: string): void {
     this.#recent.delete(registry);
   }
@@ -68,7 +70,7 @@ export class RegistryConnections {
     const isInsecure = !isDefault && (await isInsecureHost(registry, entries));
     const host = isDefault ? defaultRegistryHost : registry;
     const { origin } = new URL(`https://${host}`);
-    // Idle connections of an agent do not keep the process from exiting.
+    // An agent's idle connections do not keep the process alive.
     const pooling = { keepAlive: true, maxSockets: connectionsPerHostMax, timeout: reuseMs };
     const plain = new PlainAgent(pooling);
     const secure = new SecureAgent({ ...pooling, secureContext });

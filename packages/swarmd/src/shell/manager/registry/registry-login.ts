@@ -1,4 +1,4 @@
-// Answers a registry's authentication challenge, and decides where credentials may go.
+// Answers a registry's authentication challenge, and decides where credentials may be sent.
 import { parseObject, textOf } from "../../base/json-fields.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import type { RegistryCredentials } from "../../base/registry-credentials.ts";
@@ -7,20 +7,20 @@ import type { HttpAnswer } from "./http-get.ts";
 import type { RegistryConnection } from "./registry-connections.ts";
 
 const tokenBytesMax = 64 * 1024;
-/** What an HTTP header can carry. */
+/** The characters allowed in an HTTP header. */
 const tokenPattern = /^[\x20-\x7e]+$/;
 
 export interface Login {
-  /** The URL that answered with the challenge. */
+  /** The URL that returned the challenge. */
   readonly challenger: URL;
-  /** Undefined unless they were given for the challenger. */
+  /** Undefined unless credentials were provided for the challenger. */
   readonly credentials: RegistryCredentials | undefined;
   readonly repository: string;
   readonly connection: RegistryConnection;
   readonly signal: AbortSignal;
 }
 
-/** The Authorization header for the challenger. Throws a `RefusalError` when there can be none. */
+/** Returns the Authorization header for the challenger. Throws a `RefusalError` if authentication is impossible. */
 export async function answerChallenge(header: string, login: Login): Promise<string> {
   const challenges = parseChallenges(header);
   const { credentials } = login;
@@ -36,7 +36,7 @@ export async function answerChallenge(header: string, login: Login): Promise<str
 }
 
 export function credentialsWanted(): RefusalError {
-  const message = "it has no such image, or wants other credentials";
+  const message = "no such image, or different credentials are required";
   return new RefusalError("failed-precondition", message);
 }
 
@@ -65,14 +65,14 @@ async function findRealm(realm: string, login: Login): Promise<URL> {
   const url = URL.parse(realm);
   if (url?.protocol === "https:") return url;
   if (url?.protocol !== "http:") {
-    throw new RefusalError("unavailable", "it names no valid token server");
+    throw new RefusalError("unavailable", "the authentication challenge has no valid token server");
   }
   if (await allowsPlainHttp(url, login)) return url;
-  const message = `its token server ${url.host} uses plain HTTP, which could expose credentials`;
+  const message = `the token server ${url.host} uses plain HTTP, which could expose credentials`;
   throw new RefusalError("unavailable", message);
 }
 
-/** Credentials travel unencrypted only if the registry has no TLS itself, and only to hosts that may do without. */
+/** Credentials are sent unencrypted only if the registry itself uses plain HTTP, and only to it or an insecure host. */
 async function allowsPlainHttp(realm: URL, login: Login): Promise<boolean> {
   const { challenger, connection, credentials } = login;
   if (credentials === undefined) return connection.isInsecure;
@@ -83,12 +83,12 @@ async function allowsPlainHttp(realm: URL, login: Login): Promise<boolean> {
 function readToken({ status, body }: HttpAnswer): string {
   if (status === 400 || status === 401 || status === 403) throw credentialsWanted();
   if (status !== 200) {
-    throw new RefusalError("unavailable", `its token server answered with HTTP status ${status}`);
+    throw new RefusalError("unavailable", `the token server returned HTTP status ${status}`);
   }
   const fields = parseObject(body);
   const token = textOf(fields, "access_token") || textOf(fields, "token");
   if (tokenPattern.test(token)) return token;
-  throw new RefusalError("unavailable", "its token server returned no token");
+  throw new RefusalError("unavailable", "the token server returned no token");
 }
 
 function toBasic({ username, password }: RegistryCredentials): string {

@@ -92,7 +92,7 @@ describe("a host that the registry redirects to", () => {
     const first = await serve((request) =>
       request.headers.authorization ? redirectTo(`http://${second.host}`, request) : wantsPassword,
     );
-    await expect(lookUp(first.host, account)).rejects.toThrow(`redirects to ${second.host}`);
+    await expect(lookUp(first.host, account)).rejects.toThrow(`redirected to ${second.host}`);
     expect(second.seen).toEqual([""]);
   });
 });

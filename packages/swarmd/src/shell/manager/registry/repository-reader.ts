@@ -1,4 +1,4 @@
-// Reads manifests and blobs of one repository, through redirects and authentication challenges.
+// Reads manifests and blobs from one repository, following redirects and authentication challenges.
 import { RefusalError } from "../../base/refusal-error.ts";
 import type { RegistryCredentials } from "../../base/registry-credentials.ts";
 import type { HttpAnswer } from "./http-get.ts";
@@ -18,16 +18,16 @@ export interface ReaderOptions {
 
 export class RepositoryReader {
   readonly #options: ReaderOptions;
-  /** The registry's, from its first response on. The protocol never changes afterwards. */
+  /** The registry's origin, fixed by its first response. The protocol never changes afterwards. */
   #origin: string | undefined;
-  /** By origin: each header goes only to the server whose challenge it answers. */
+  /** Keyed by origin, so that each header is sent only to the server whose challenge it answers. */
   readonly #authorizations = new Map<string, string>();
 
   constructor(options: ReaderOptions) {
     this.#options = options;
   }
 
-  /** `path` is relative to the repository. Throws a `RefusalError` for any response but the file. */
+  /** `path` is relative to the repository. Throws a `RefusalError` unless the request succeeds. */
   async read(path: string, accept: string): Promise<HttpAnswer> {
     const { connection, repository } = this.#options;
     const origin = this.#origin ?? `https://${connection.host}`;
@@ -69,7 +69,7 @@ export class RepositoryReader {
     return answer;
   }
 
-  /** The user's credentials are for the registry alone: a host that it redirects to gets an anonymous login. */
+  /** The user's credentials are only for the registry. A host that it redirects to gets an anonymous login. */
   async #logIn(challenger: URL, { headers }: HttpAnswer): Promise<void> {
     const isOwn = challenger.origin === this.#origin;
     const credentials = isOwn ? this.#options.credentials : undefined;
@@ -94,26 +94,26 @@ export class RepositoryReader {
     const { status } = answer;
     if (status === 401 || status === 403) return this.#denied(url);
     if (status === 404 && !isWebServerPage(answer)) {
-      return new RefusalError("not-found", "it has no such image");
+      return new RefusalError("not-found", "no such image");
     }
-    return new RefusalError("unavailable", `it answered with HTTP status ${status}`);
+    return new RefusalError("unavailable", `the server returned HTTP status ${status}`);
   }
 
   #denied({ host, origin }: URL): RefusalError {
     if (origin === this.#origin) return credentialsWanted();
-    const why = "credentials are not sent to another host: use that host in the image's name";
-    return new RefusalError("unavailable", `it redirects to ${host}, which denies access; ${why}`);
+    const why = "credentials are not sent to other hosts: use that host in the image name";
+    return new RefusalError("unavailable", `redirected to ${host}, which denied access; ${why}`);
   }
 }
 
 function findRedirect(from: URL, location: string, count: number): URL {
   const next = URL.parse(location, from.href);
-  if (count > redirectsMax) throw new RefusalError("unavailable", "it redirects too many times");
+  if (count > redirectsMax) throw new RefusalError("unavailable", "too many redirects");
   if (next?.protocol === "https:" || next?.protocol === from.protocol) return next;
-  throw new RefusalError("unavailable", "it redirects to a location without HTTPS");
+  throw new RefusalError("unavailable", "redirected to a location without HTTPS");
 }
 
-/** A reverse proxy whose registry is down may answer 404, which says nothing about the image. */
+/** A reverse proxy whose registry is down may return 404, which says nothing about the image. */
 function isWebServerPage({ headers, body }: HttpAnswer): boolean {
   const isText = headers["content-type"]?.startsWith("text/") === true;
   const isRegistry = "docker-distribution-api-version" in headers || body.includes("_UNKNOWN");

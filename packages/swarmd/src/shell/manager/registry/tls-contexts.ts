@@ -1,4 +1,4 @@
-// TLS contexts for registries. Each is built once: parsing the CA certificates blocks the thread that also runs Raft.
+// TLS contexts for registries. They are cached, because parsing CA certificates blocks the thread that also runs Raft.
 import { once } from "node:events";
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -6,12 +6,12 @@ import { createSecureContext, type SecureContext } from "node:tls";
 import { Worker } from "node:worker_threads";
 import { RefusalError } from "../../base/refusal-error.ts";
 
-/** Each holds its own copy of the CA certificates, about 1 MiB. */
+/** Each context holds its own copy of the CA certificates, about 1 MiB. */
 const contextsMax = 16;
 
 /**
- * Lists Node's CA certificates and the system's (from Node 22.15 on), without duplicates. Node reads the system's
- * synchronously, in 70 ms or more, so this runs in a thread of its own.
+ * Lists the CA certificates of Node.js and of the system (Node.js 22.15 and later), without duplicates. Reading the
+ * system's is synchronous and takes 70 ms or more, so this runs in a worker thread.
  */
 const listAuthoritiesScript = `
   const { getCACertificates: list, rootCertificates } = process.getBuiltinModule("node:tls");
@@ -27,11 +27,14 @@ interface RegistryFiles {
 }
 
 export class TlsContexts {
-  /** By the contents of the files, so registries without any share one context, and a changed file takes effect. */
+  /** Keyed by file contents, so that registries without files share one context and changed files take effect. */
   readonly #contexts = new Map<string, SecureContext>();
   #authorities: Promise<readonly string[]> | undefined;
 
-  /** `directory` is the registry's in `certs.d`, and may be missing. Throws a `RefusalError` for an invalid key pair. */
+  /**
+   * `directory` is the registry's directory in `certs.d`, and may be missing. Throws a `RefusalError` for an invalid
+   * key pair.
+   */
   async contextFor(directory: string): Promise<SecureContext> {
     this.#authorities ??= listAuthorities().catch((error: unknown) => {
       this.#authorities = undefined;
@@ -61,7 +64,7 @@ async function listAuthorities(): Promise<readonly string[]> {
   return authorities;
 }
 
-/** As Docker's engine names them: `*.crt` are CAs, `NAME.cert` and `NAME.key` a client certificate. */
+/** Follows Docker Engine's naming: `*.crt` files are CAs, and `NAME.cert` with `NAME.key` is a client certificate. */
 async function readFiles(directory: string): Promise<RegistryFiles> {
   const names = (await readdir(directory).catch(() => [])).sort();
   const read = (name: string): Promise<string> =>

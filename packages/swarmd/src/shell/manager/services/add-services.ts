@@ -1,4 +1,4 @@
-// Which services a manager has, on which listener, and which of them only the leader answers.
+// Defines a manager's gRPC services, the listeners that serve them, and which are routed to the leader.
 import type { Server } from "@grpc/grpc-js";
 import type { AuthorizationContext } from "../../../core/ca/authorize.ts";
 import type { Logger } from "../../base/log.ts";
@@ -52,14 +52,14 @@ export interface ManagerServices {
   readonly members: MembershipApi;
   readonly watches: WatchApi;
   readonly endpoints: EndpointApi;
-  /** Takes Raft's messages. */
+  /** Receives Raft messages. */
   readonly inbox: RaftInbox;
   readonly leader: LeaderRoute;
   readonly authorization: AuthorizationContext;
   readonly log: Logger;
 }
 
-/** Adds all services to one side's server; Raft's only to the one that other managers reach. */
+/** Adds all services to a listener's server. The Raft services are added only to the remote listener. */
 export function addServices(
   server: Server,
   side: { readonly isRemote: boolean; readonly peerOf: Gate["peerOf"] },
@@ -68,8 +68,8 @@ export function addServices(
   const { log, leader } = services;
   const { peerOf } = side;
   const gate: Gate = { context: services.authorization, peerOf };
-  // A manager that was down may still take another for a worker that has been promoted meanwhile, and hears of the
-  // promotion from that one. So here the certificate alone counts.
+  // A manager that was down may still see a promoted node as a worker, and may learn of the promotion from that very
+  // node. Raft calls are therefore authorized by certificate alone.
   const { isDemoted: _, ...byCertificate } = services.authorization;
   const raftGate: Gate = { context: byCertificate, peerOf };
   const proxied = { gate, log, leader };

@@ -32,7 +32,7 @@ afterAll(() => swarm.stop());
 /** A certificate that ended half an hour ago, and is the node's last one if not chosen otherwise. */
 function expired(choice: LeafChoice = {}): NodeIdentity {
   const files = swarm.leaf({ nodeId, inMs: minuteMs, validityMs: -30 * minuteMs, ...choice });
-  return toNodeIdentity(files, "a test's certificate");
+  return toNodeIdentity(files, "the test certificate");
 }
 
 const renew = (identity: NodeIdentity): Promise<NodeIdentity> =>
@@ -71,14 +71,14 @@ describe("an expired certificate", () => {
     const certificatePem = `${forged.certificatePem}${worker.certificatePem}`;
     await expect(renew({ ...forged, certificatePem })).rejects.toMatchObject({
       code: "certificate-expired",
-      message: expect.stringContaining("was not issued by this swarm's root"),
+      message: expect.stringContaining("was not issued by this swarm's CA"),
     });
   });
 
   test("that only a wrong clock takes for one is left alone, and the clock is named", async () => {
     const directory = makeTempDir();
     const state = await openStateDir(directory.path);
-    const identity = toNodeIdentity(swarm.leaf({ nodeId }), "a test's certificate");
+    const identity = toNodeIdentity(swarm.leaf({ nodeId }), "the test certificate");
     const adopted: NodeIdentity[] = [];
     const starting = renewAtStart({
       security: new SecurityConfig(await createNodeCredentials(state.paths, identity)),

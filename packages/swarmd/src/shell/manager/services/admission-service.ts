@@ -1,4 +1,4 @@
-// Admission over gRPC. Of our own package.
+// The Admission gRPC service, an extension to SwarmKit's API.
 import type { Server } from "@grpc/grpc-js";
 import type {
   ApplyRequest,

@@ -1,4 +1,4 @@
-// Attachments over gRPC: SwarmKit's ResourceAllocator.
+// SwarmKit's ResourceAllocator gRPC service, for network attachments.
 import type { Server } from "@grpc/grpc-js";
 import type {
   AttachNetworkRequest,

@@ -1,4 +1,4 @@
-// Backups over gRPC. Of our own package.
+// The Backup gRPC service, an extension to SwarmKit's API.
 import type { Server } from "@grpc/grpc-js";
 import type { SnapshotChunk } from "@swarmkit/proto/types";
 import type { Logger } from "../../base/log.ts";

@@ -1,4 +1,4 @@
-// Certificates over gRPC: CA and NodeCA.
+// The CA and NodeCA gRPC services.
 import type { Server } from "@grpc/grpc-js";
 import type {
   GetRootCACertificateResponse,

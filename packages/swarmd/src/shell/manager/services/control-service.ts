@@ -28,7 +28,7 @@ export function addControlService(
     return async (request) =>
       await encodeLongAnswer(response, unwrap(await control.call(method, request)));
   };
-  // The type of an object's entries does not say which value is whose.
+  // Object.fromEntries loses the relation between each key and its value type.
   const handlers = Object.fromEntries(controlMethods.map((method) => [method, bind(method)])) as {
     readonly [M in ControlMethod]: Handler<M>;
   };

@@ -1,4 +1,4 @@
-// Drains: which tasks get no new connections any more. Of our own package.
+// The Drains gRPC service for connection draining, an extension to SwarmKit's API.
 import type { Server } from "@grpc/grpc-js";
 import type {
   AwaitDrainedRequest,

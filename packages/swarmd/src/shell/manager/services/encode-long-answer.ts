@@ -1,14 +1,14 @@
-// Lists of 100,000 tasks take a second to encode. Heartbeats and Raft must not wait for that.
+// Encodes long lists in slices. A list of 100,000 tasks takes a second, which must not delay heartbeats or Raft.
 import { setImmediate } from "node:timers/promises";
 import { getCodec, type MessageName } from "@swarmkit/proto";
 import { concatInSlices } from "../../base/concat-in-slices.ts";
 
-/** Objects that are encoded in one go: a few milliseconds. */
+/** Number of objects encoded per slice, which takes a few milliseconds. */
 export const sliceObjectsMax = 500;
 
 /**
- * The bytes of an answer that is one long list, made with the event loop free in between; any other answer as it is.
- * Messages one after the other are one message with all of their lists' members.
+ * Encodes a response that consists of one long list, yielding to the event loop between slices. Other responses are
+ * returned unchanged. This works because concatenated protobuf messages merge their repeated fields.
  */
 export async function encodeLongAnswer<Answer extends object>(
   message: MessageName,

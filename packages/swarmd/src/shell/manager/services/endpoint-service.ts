@@ -1,4 +1,4 @@
-// Endpoints: nodes follow who is in their overlay networks. Of our own package.
+// The Endpoints gRPC service, which streams overlay network endpoints to nodes. An extension to SwarmKit's API.
 import type { Server } from "@grpc/grpc-js";
 import type { EndpointsMessage, FollowEndpointsRequest } from "@swarmkit/proto/types";
 import type { Logger } from "../../base/log.ts";

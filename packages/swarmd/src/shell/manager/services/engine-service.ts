@@ -1,4 +1,5 @@
-// Exchanges with the engines of nodes over gRPC: Engines for users, EngineRelay for managers, EngineExchanges for nodes.
+// The gRPC services that proxy requests to nodes' engines: Engines for users, EngineRelay for managers and
+// EngineExchanges for nodes.
 import type { Server } from "@grpc/grpc-js";
 import type {
   EngineAnswer,
@@ -14,7 +15,7 @@ import { addService, type CallContext, type Gate } from "../../grpc/server/servi
 import type { EngineApi } from "../api/engine-api.ts";
 import type { ExchangeApi } from "../api/exchange-api.ts";
 
-/** For users: each manager takes the call itself, since it knows who its caller is. */
+/** Adds the service for users. Each manager accepts the call itself, because it knows the client's identity. */
 export function addEngineService(
   server: Server,
   engines: Pick<EngineApi, "relay">,
@@ -58,7 +59,7 @@ export function addExchangeService(
   addService(server, "EngineExchanges", { ListenExchanges, AnswerExchange }, options);
 }
 
-/** The caller as it was let in. */
+/** Rebuilds the peer from the authorized client. */
 function toPeer({ address, isLocal, nodeId, role }: Caller, organization: string): Peer {
   if (isLocal) return { kind: "local", address };
   const roles = role === undefined ? [] : [role];

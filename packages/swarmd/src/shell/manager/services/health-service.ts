@@ -4,7 +4,9 @@ import type { Logger } from "../../base/log.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
 import { addService, type Gate } from "../../grpc/server/service.ts";
 
-/** Health of named parts, as SwarmKit serves it: `Raft` on the TCP side, `ControlAPI` on the socket. */
+/**
+ * Reports the health of named services as SwarmKit does: `Raft` on the TCP port and `ControlAPI` on the control socket.
+ */
 export class HealthService {
   readonly #statuses = new Map<string, HealthCheckResponseServingStatus>([["", "SERVING"]]);
 

@@ -1,4 +1,4 @@
-// Images over gRPC.
+// The Images gRPC service.
 import type { Server } from "@grpc/grpc-js";
 import type { ResolveImageRequest, ResolveImageResponse } from "@swarmkit/proto/types";
 import type { Logger } from "../../base/log.ts";

@@ -1,4 +1,4 @@
-// Leftovers over gRPC. Of our own package.
+// The Leftovers gRPC service for orphaned containers, an extension to SwarmKit's API.
 import type { Server } from "@grpc/grpc-js";
 import type { JudgeLeftoversRequest, JudgeLeftoversResponse } from "@swarmkit/proto/types";
 import type { Logger } from "../../base/log.ts";

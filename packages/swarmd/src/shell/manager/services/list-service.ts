@@ -1,4 +1,4 @@
-// Lists and counts over gRPC.
+// The Lists gRPC service, for paged lists and task counts.
 import type { Server } from "@grpc/grpc-js";
 import type {
   CountTasksResponse,

@@ -1,4 +1,4 @@
-// Output of tasks over gRPC: Logs for those who read it, LogBroker for the nodes that have it.
+// The gRPC services for task logs: Logs for subscribers and LogBroker for nodes.
 import type { Server } from "@grpc/grpc-js";
 import type {
   PublishLogsMessage,

@@ -1,5 +1,5 @@
-// Where a manager is reached: by other nodes over TCP, by strangers there with less, and by this machine's
-// users on the control socket.
+// A manager's listeners: the TCP port for other nodes, with stricter limits for unauthenticated peers, and the control
+// socket for local users.
 import type { Server } from "@grpc/grpc-js";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -12,7 +12,7 @@ import type { NodeIdentity } from "../../identity/node-identity.ts";
 import { addServices, type ManagerServices } from "./add-services.ts";
 import { HealthService } from "./health-service.ts";
 
-/** Enough for a command's writes. One that follows logs or events would never finish. */
+/** Long enough for a command to finish its writes. A command that follows logs or events would never finish. */
 const drainMsMax: Millis = 1000;
 
 export interface ManagerListenersOptions {
@@ -41,12 +41,12 @@ export class ManagerListeners {
     this.#local = new LocalListener(this.#grpc.local, { path, group, identity, log });
   }
 
-  /** Takes the port, which is answered, and keeps who comes waiting until `serve`. */
+  /** Binds the TCP port and returns its number. Clients wait until `serve` is called. */
   async bind(host: string, port: number): Promise<number> {
     return await this.#remote.listen(host === "" ? "0.0.0.0" : host, port);
   }
 
-  /** Answers other nodes; `address` is what this manager is known by. */
+  /** Starts serving other nodes. `address` is this manager's advertised address. */
   serve(services: Omit<ManagerServices, "health">, address: string): void {
     const local = { kind: "local", address } as const;
     addServices(
@@ -65,7 +65,7 @@ export class ManagerListeners {
     this.#remote.serve();
   }
 
-  /** Makes the control socket, and answers there too. */
+  /** Creates the control socket and starts serving on it. */
   async serveLocally(): Promise<void> {
     await this.#local.listen();
     this.#health.local.set("ControlAPI", "SERVING");
@@ -80,17 +80,17 @@ export class ManagerListeners {
     return [...this.#remote.loads, this.#local.load];
   }
 
-  /** Ends the connections of some nodes. */
+  /** Closes the connections of the selected nodes. */
   disconnect(isMeant: (nodeId: string) => boolean): void {
     this.#remote.disconnect(isMeant);
   }
 
-  /** Takes no new connections on the control socket, and lets the commands that are connected finish. */
+  /** Stops accepting connections on the control socket, and lets connected commands finish. */
   async drainLocal(): Promise<void> {
     await this.#local.drain(drainMsMax);
   }
 
-  /** Takes no more commands from this machine's users. */
+  /** Closes the control socket. */
   closeLocal(): void {
     this.#local.close();
   }

@@ -84,7 +84,9 @@ test("a manager that does not answer at its address is refused", async () => {
 test("a manager at whose address another one answers is refused", async () => {
   const other = new RpcClient(leader.address, trustOf("node3"));
   const call = other.call(Join, { addr: joiner.address }, { timeoutMs });
-  await expect(call).rejects.toThrow(`another node answers there: node2 (${joiner.address})`);
+  await expect(call).rejects.toThrow(
+    `a different node is running at this address: node2 (${joiner.address})`,
+  );
   other.close();
   expect(changes).toEqual([]);
 });

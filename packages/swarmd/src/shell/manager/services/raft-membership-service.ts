@@ -1,4 +1,4 @@
-// Membership in the raft group over gRPC.
+// The RaftMembership gRPC service.
 import type { Server } from "@grpc/grpc-js";
 import type { JoinRequest, JoinResponse, LeaveRequest, LeaveResponse } from "@swarmkit/proto/types";
 import type { Logger } from "../../base/log.ts";
@@ -13,7 +13,7 @@ export function addRaftMembershipService(
   options: {
     readonly gate: Gate;
     readonly log: Logger;
-    /** As in SwarmKit any manager may be asked. */
+    /** As in SwarmKit, any manager accepts these calls and forwards them to the leader. */
     readonly leader?: LeaderRoute | undefined;
   },
 ): void {

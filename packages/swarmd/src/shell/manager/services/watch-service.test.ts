@@ -146,7 +146,7 @@ test("a reader that is too slow is sent away, and the others go on", async () =>
   const readAll = async (): Promise<void> => {
     while (!(await slow.next()).done);
   };
-  await expect(readAll()).rejects.toThrow("the reader is too slow");
+  await expect(readAll()).rejects.toThrow("the client is reading too slowly");
   client.close();
   manager.kill();
 });

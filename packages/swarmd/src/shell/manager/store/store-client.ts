@@ -1,4 +1,4 @@
-// The core's store as the services use it: promises, and the clock's time.
+// Wraps the core's store for the services, adding promises and the current time.
 import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { ReplicatedStore } from "../../../core/replica/replicated-store.ts";
@@ -17,35 +17,35 @@ export class StoreClient {
     this.#meter = meter;
   }
 
-  /** The committed state, as far as this manager knows it. */
+  /** Returns the committed state known to this manager, which may be stale. */
   view(): ReadView {
     return this.#store.view();
   }
 
-  /** A view that holds all that was acknowledged before the call. */
+  /** Returns a view that includes every write acknowledged before the call. */
   readFresh(): Promise<Outcome<ReadView>> {
     return this.#time(["store_read_tx_latency"], (done) => this.#store.readFresh(done));
   }
 
-  /** A private copy that holds all that was acknowledged before the call. */
+  /** Returns a private copy that includes every write acknowledged before the call. */
   async scratch(): Promise<Outcome<Scratch>> {
     const fresh = await this.readFresh();
     return fresh.ok ? succeed(this.#store.scratch(this.#clock.now())) : fresh;
   }
 
-  /** Runs a transaction and answers when it is committed; a refused one leaves nothing behind. */
+  /** Runs a transaction and resolves when it is committed. A rejected transaction has no effect. */
   write<T>(change: (transaction: WriteTransaction) => Outcome<T>): Promise<Outcome<T>> {
     return this.#time(["store_write_tx_latency", "raft_transaction_latency"], (done) =>
       this.#store.write(this.#clock.now(), change, done),
     );
   }
 
-  /** Runs the leader's own updates; false when this manager does not lead. */
+  /** Runs the leader's internal updates. Returns false if this manager is not the leader. */
   batch(run: (batch: Batch) => void): boolean {
     const now = this.#clock.now();
     let isRunning = true;
     const isLeading = this.#store.batch(now, run, () => {
-      // At once means that there was nothing to write.
+      // A synchronous callback means that there was nothing to write.
       if (!isRunning) this.#observe(["store_batch_latency", "raft_transaction_latency"], now);
     });
     isRunning = false;

@@ -1,4 +1,4 @@
-// What somebody sends who means harm, or whose program is broken: drawn from a seed.
+// Generates malicious or malformed input from a seed.
 import { gzipSync } from "node:zlib";
 import { getCodec, type Method, services } from "@swarmkit/proto";
 import type { Prng } from "../../../core/lib/prng.ts";
@@ -7,7 +7,7 @@ const methods: readonly Method[] = Object.values(services).flatMap((service) =>
   Object.values<Method>(service),
 );
 
-/** Draws what it is asked for; equal seeds draw equal things. */
+/** A deterministic generator: the same seed produces the same values. */
 export class Draw {
   readonly #prng: Prng;
 
@@ -37,7 +37,7 @@ export class Draw {
     return this.pick(methods);
   }
 
-  /** An encoded request, with a few bytes changed, repeated, or missing. */
+  /** Returns an encoded request, usually with a few bytes changed, repeated or removed. */
   message(method: Method): Buffer {
     const draw = this.below(6);
     if (draw === 0) return this.bytes(this.below(200));
@@ -78,14 +78,14 @@ export class Draw {
     ]);
   }
 
-  /** One message as gRPC frames it, or as it must not be. */
+  /** Wraps a message in a gRPC frame, which may be invalid. */
   frame(message: Buffer): Buffer {
     const draw = this.below(10);
-    // Says that it is compressed: it is, it is not, or it becomes a thousand times as large.
+    // Sets the compression flag on compressed data, uncompressed data or a decompression bomb.
     if (draw === 0) return frameOf(1, gzipSync(message));
     if (draw === 1) return frameOf(1, message);
     if (draw === 2) return frameOf(1, bomb);
-    // Says another length than it has.
+    // Declares a wrong length.
     if (draw === 3) return frameOf(0, message, this.pick([0, 1, 5_000_000, 0xffff_ffff]));
     return frameOf(0, message);
   }
@@ -101,7 +101,7 @@ function frameOf(flag: number, message: Buffer, length: number = message.length)
   return Buffer.concat([header, message]);
 }
 
-/** A message in a message, and so on: field 1, ten thousand deep. */
+/** A message nested ten thousand levels deep in field 1. */
 const nested = nest(10_000);
 
 function nest(depth: number): Buffer {
@@ -119,7 +119,7 @@ function nest(depth: number): Buffer {
   return Buffer.concat(parts.reverse());
 }
 
-/** The same value with every empty text in it replaced. */
+/** Returns a copy of the value with every empty string replaced. */
 function fill(value: unknown, text: () => string): unknown {
   if (value === "") return text();
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;

@@ -1,4 +1,4 @@
-// Somebody who attacks a manager's ports, one drawn attack after the other.
+// A test client that sends randomly chosen malformed traffic to a manager's listeners.
 import { once } from "node:events";
 import {
   type ClientHttp2Session,
@@ -13,17 +13,17 @@ import type { ServerIdentity } from "../../tls/server-identity.ts";
 import type { Draw } from "./hostile-bytes.ts";
 
 export interface Target {
-  /** The remote API's, on loopback. */
+  /** The port of the remote API on loopback. */
   readonly port: number;
   readonly socketPath: string;
   readonly rootPem: string;
-  /** Those who attack; undefined for one without a certificate. */
+  /** The identities to connect with; undefined means no certificate. */
   readonly identities: readonly (ServerIdentity | undefined)[];
 }
 
-/** Calls of one connection at once. */
+/** Maximum number of concurrent calls on one connection. */
 const callsMax = 12;
-/** An answer that takes longer than this is not waited for, in milliseconds. */
+/** How long to wait for a response, in milliseconds. */
 const patienceMs = 200;
 
 const preface = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0", "latin1");
@@ -39,7 +39,7 @@ export class HostileCaller {
     this.#draw = draw;
   }
 
-  /** Does one thing that nobody should, and leaves nothing behind here. Answers what it was. */
+  /** Runs one random attack, closes its connections and returns its name. */
   async attack(): Promise<string> {
     const attacks = {
       calls: () => this.#makeCalls(),
@@ -51,7 +51,7 @@ export class HostileCaller {
     return name;
   }
 
-  /** Calls with damaged messages and headers, given up at any moment. */
+  /** Makes calls with corrupt messages and headers, and cancels them at random points. */
   async #makeCalls(): Promise<void> {
     const socket = this.#connect();
     const session = connectHttp2("http://localhost", {
@@ -74,7 +74,7 @@ export class HostileCaller {
     try {
       stream = session.request(this.#headers(method.path), { endStream: false });
     } catch {
-      // Node's own client does not send everything that it is asked to.
+      // The Node.js client refuses to send some invalid headers.
       return;
     }
     stream.on("error", () => undefined).resume();
@@ -118,7 +118,7 @@ export class HostileCaller {
     return headers;
   }
 
-  /** HTTP/2 frames that make no sense, few or very many. */
+  /** Sends invalid HTTP/2 frames, sometimes as a flood. */
   async #sendFrames(): Promise<void> {
     const draw = this.#draw;
     const socket = this.#connect();
@@ -127,7 +127,7 @@ export class HostileCaller {
     const kind = draw.below(10);
     for (let count = 0; count < flood; count += 1) {
       const id = 2 * count + 1;
-      // Requests that are cancelled at once, or the same frame again and again.
+      // Sends requests that are canceled immediately, or repeats one frame.
       if (kind === 1) frames.push(frame(1, 0x4, id, requestHeaders), frame(3, 0, id, cancelCode));
       else frames.push(frame(kind, 0, kind === 6 || kind === 4 ? 0 : 1, Buffer.alloc(8)));
     }
@@ -141,7 +141,7 @@ export class HostileCaller {
     await closed(socket);
   }
 
-  /** Bytes that are no TLS, or only begin as it does. */
+  /** Sends bytes that are not TLS, or that only start like TLS. */
   async #sendGarbage(): Promise<void> {
     const draw = this.#draw;
     const { port, socketPath } = this.#target;
@@ -156,7 +156,7 @@ export class HostileCaller {
     await closed(socket);
   }
 
-  /** By TLS, or on the control socket, plain or by TLS. */
+  /** Connects to the TCP port with TLS, or to the control socket with or without TLS. */
   #connect(): Socket {
     const { port, socketPath, rootPem, identities } = this.#target;
     const draw = this.#draw;

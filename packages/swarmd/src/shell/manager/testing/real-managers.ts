@@ -1,4 +1,4 @@
-// Whole managers in this process: real certificates, log, TLS port and control socket, on loopback.
+// Complete in-process managers for tests, with real certificates, a log, a TLS port on loopback and a control socket.
 import {
   createPrivateKey,
   createPublicKey,
@@ -41,18 +41,18 @@ export interface CreatedManager {
   readonly flags: SwarmdFlags;
   readonly security: SecurityConfig;
   readonly stateDir: StateDir;
-  /** What the new swarm is made of; undefined for a manager that joins one. */
+  /** The settings of the new swarm; undefined for a manager that joins one. */
   readonly founding: ClusterFounding | undefined;
-  /** What it would have ended the process for. */
+  /** The errors that would have terminated the process. */
   readonly fatal: readonly Error[];
 }
 
-/** Where a manager in `path` looks for sockets of plugins. */
+/** Returns the plugin socket directory of the manager in `path`. */
 export function pluginsOf(path: string): string {
   return joinPath(path, "plugins");
 }
 
-/** Makes a manager with its state in `path`: of a new swarm, or of the one that `join` names. */
+/** Creates a manager with its state in `path`, for a new swarm or for the one given by `join`. */
 export async function createManager(options: {
   readonly path: string;
   readonly clock?: Clock;
@@ -89,12 +89,12 @@ export async function createManager(options: {
   return { manager, flags, security, stateDir, founding, fatal };
 }
 
-/** A manager that serves. */
+/** A running manager. */
 export interface RealManager extends CreatedManager {
   readonly nodeId: string;
-  /** Its `host:port`. */
+  /** The manager's `host:port`. */
   readonly address: string;
-  /** Its control socket, as a target for clients. */
+  /** The control socket, as a client target. */
   readonly socket: string;
 }
 
@@ -103,20 +103,20 @@ export interface LeafChoice {
   readonly role?: string;
   readonly organization?: string;
   readonly authority?: Authority;
-  /** The node's private key; a new one by default. */
+  /** The node's private key. Defaults to a new key. */
   readonly key?: KeyObject;
-  /** Begins this long after now, in milliseconds. */
+  /** Offset of the issue time from now, in milliseconds. */
   readonly inMs?: number;
   readonly validityMs?: number;
 }
 
-/** What all managers of a swarm have alike. */
+/** The components shared by all managers of a swarm. */
 export interface SharedParts {
   readonly meter?: Meter;
   readonly clock?: Clock;
 }
 
-/** A swarm of such managers; the first one leads as long as it runs. */
+/** A swarm of in-process managers. The first one stays the leader as long as it runs. */
 export class RealManagers {
   readonly #directory = makeTempDir();
   readonly #managers: RealManager[] = [];
@@ -140,18 +140,18 @@ export class RealManagers {
   }
 
   get founding(): ClusterFounding {
-    if (this.#founding === undefined) throw new Error("no swarm has been founded");
+    if (this.#founding === undefined) throw new Error("no swarm has been initialized");
     return this.#founding;
   }
 
-  /** The swarm's root, with its key. */
+  /** The swarm's CA certificate and key. */
   get authority(): Authority {
     const { rootCertificatePem, rootKeyPem } = this.founding;
     const certificatePem = Buffer.from(rootCertificatePem).toString();
     return { certificatePem, key: createPrivateKey(Buffer.from(rootKeyPem)) };
   }
 
-  /** Another manager comes in as real ones do: by token, and through the Raft group's leader. */
+  /** Adds a manager in the normal way: with a join token, and through the Raft leader. */
   join(): Promise<RealManager> {
     return this.#start({
       address: this.first.address,
@@ -159,7 +159,7 @@ export class RealManagers {
     });
   }
 
-  /** A certificate of a node that the swarm has never heard of: a worker's, if not chosen otherwise. */
+  /** Issues a certificate for a node unknown to the swarm, by default a worker. */
   leaf(choice: LeafChoice = {}): ServerIdentity {
     const { authority = this.authority, inMs = 0, validityMs = hourMs, key = createKey() } = choice;
     const certificatePem = issueLeaf({
@@ -178,13 +178,13 @@ export class RealManagers {
     return { certificatePem, keyPem, rootPem: this.authority.certificatePem };
   }
 
-  /** How a caller with this certificate, or with none, trusts a manager. */
+  /** Returns the TLS settings for a client with this certificate, or with none. */
   asCaller(identity?: ServerIdentity): Trust {
     const rootPem = this.authority.certificatePem;
     return { kind: "swarm", serverName: "swarm-manager", rootPem, identity };
   }
 
-  /** Has a node join by the workers' token; answers its id. */
+  /** Joins a node with the worker token and returns its ID. */
   async addWorker(): Promise<string> {
     const client = new JoinClient(new JoinAddresses([this.first.address]), this.asCaller());
     const token = this.founding.joinTokens.worker;

@@ -1,5 +1,5 @@
-// A worker's connection to a manager, call by call and with any metadata: what a real agent says, and what
-// somebody might say who has taken its key. Keeps all that comes back.
+// A scripted worker connection that can make any call with any metadata, to imitate a real agent or an attacker with
+// its key. Records all responses.
 import { status } from "@grpc/grpc-js";
 import { getCodec, type Method } from "@swarmkit/proto";
 import type { DeepPartial, MessageName, MessageTypes } from "@swarmkit/proto/types";
@@ -20,12 +20,12 @@ export class SpokenWorker {
     this.#pool = new ConnectionPool(target.address, target.trust);
   }
 
-  /** All that any call was answered with, refusals too, as text. */
+  /** All responses and errors received so far, as text. */
   get heard(): string {
     return this.#heard.join("\n");
   }
 
-  /** Makes a call that answers once or fails; how it ended, in gRPC's words. */
+  /** Makes a unary call and returns the name of its gRPC status. */
   async ask<Q extends MessageName, R extends MessageName>(
     method: Method<Q, R>,
     request: DeepPartial<MessageTypes[Q]>,
@@ -37,7 +37,7 @@ export class SpokenWorker {
     return await promise;
   }
 
-  /** Makes a call whose answers go on; resolves with the first, or with undefined if it fails. */
+  /** Makes a streaming call. Resolves with the first response, or with undefined if the call fails. */
   async follow<Q extends MessageName, R extends MessageName>(
     method: Method<Q, R>,
     request: DeepPartial<MessageTypes[Q]>,
@@ -50,7 +50,7 @@ export class SpokenWorker {
     return await promise;
   }
 
-  /** Waits until something was heard that has this text in it. */
+  /** Waits until a response contains this text. */
   async untilHeard(text: string): Promise<void> {
     while (!this.heard.includes(text)) {
       await new Promise<void>((resolve) => {

@@ -1,4 +1,4 @@
-// The way to SwarmKit's managers: a call for every message, one after the other.
+// Sends Raft messages to SwarmKit managers, with one call per message, in sequence.
 import { status } from "@grpc/grpc-js";
 import { getCodec, services } from "@swarmkit/proto";
 import type { Message } from "@swarmkit/raft";
@@ -6,12 +6,12 @@ import { toPlainMessage } from "../raft/message-codec.ts";
 import { callOnce } from "./grpc-call.ts";
 import type { Sender, SenderContext } from "./sender.ts";
 
-/** How long one message may take, in milliseconds: SwarmKit's SendTimeout. */
+/** Timeout for sending one message, in milliseconds: SwarmKit's SendTimeout. */
 const sendTimeoutMs = 2000;
 
 export class CallSender implements Sender {
   readonly #context: SenderContext;
-  /** A stream of one message; older peers know only the plain call. */
+  /** Whether to use a single-message stream. Older peers support only the unary call. */
   #isStream = true;
   #isBusy = false;
   #isFinished = false;

@@ -61,7 +61,7 @@ test("a copy is told so, and what it says is not taken", async () => {
   transport.send([
     { type: "heartbeat", from: "1", to: "2", term: 5, commit: 1, context: new Uint8Array() },
   ]);
-  expect(await copied.promise).toBe("the machine at 10.0.0.1:4242 is this manager, too");
+  expect(await copied.promise).toBe("the host at 10.0.0.1:4242 has the same manager identity");
   expect(peer.received).toEqual([]);
   expect(warnings).toEqual([{ node: "node1", address: "10.0.0.1:4242", copy: "127.0.0.1" }]);
 });

@@ -1,22 +1,21 @@
-// Calls on a connection of the transport's own: its loss is known at once, and when and where it is made
-// again is decided in peer-link.ts. A message in a busy stream costs about 6 us of either side's CPU, a call
-// of its own 300 us.
+// gRPC calls on the transport's own connections, whose loss is detected immediately and whose reconnection peer-link.ts
+// controls. A message on a busy stream costs each side about 6 µs of CPU, and a separate call 300 µs.
 import type { ClientHttp2Session } from "node:http2";
 import { status } from "@grpc/grpc-js";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import { type CallListener, type CallOwner, RawCall } from "../../grpc/client/raw-call.ts";
 
-/** Answers to raft's calls hold an address at most, in bytes; who sends more is no manager. */
+/** Maximum response size, in bytes. Responses to Raft calls contain at most an address. */
 const answerBytesMax = 64 * 1024;
 
-/** How a call ended. One that broke off counts as UNAVAILABLE. */
+/** The result of a call. An interrupted call is reported as UNAVAILABLE. */
 export interface CallStatus {
   readonly code: status;
   readonly details: string;
 }
 
-/** Starts a call; undefined when the connection is closed. */
+/** Starts a call, or returns undefined if the connection is closed. */
 export function startCall(
   session: ClientHttp2Session,
   path: string,
@@ -31,31 +30,31 @@ export function startCall(
       "content-type": "application/grpc",
       te: "trailers",
     },
-    // Else a call that is given up looks to the server as if all of it had been sent.
+    // Otherwise the server would see a canceled call as complete.
     { endStream: false, waitForTrailers: true },
   );
   return new RawCall(stream, ownerOf(session), listener, Infinity);
 }
 
-/** A call's end and its answer. */
+/** A call's status and response. */
 export interface CallResult {
   readonly status: CallStatus;
-  /** The server's last message; empty when there was none. */
+  /** The server's last message; empty if there was none. */
   readonly reply: Uint8Array;
 }
 
-/** A call of one or several requests and one answer. */
+/** A call with one or more requests and one response. */
 export interface CallOptions {
   /** For example `/docker.swarmkit.v1.Raft/StreamRaftMessage`. */
   readonly path: string;
-  /** Encoded requests; each is asked for when the one before has left. */
+  /** The encoded requests. Each is pulled after the previous one has been sent. */
   readonly requests: Iterable<Uint8Array>;
   readonly clock: Clock;
-  /** How long each request, and in the end the answer, may take. */
+  /** Timeout for sending each request, and for receiving the response. */
   readonly timeoutMs: Millis;
 }
 
-/** Makes the call. Never rejects because of the other end: what goes wrong there is in the status. */
+/** Makes a call. Failures of the peer are reported in the status, never as a rejection. */
 export function callOnce(session: ClientHttp2Session, options: CallOptions): Promise<CallResult> {
   const { path, requests, clock, timeoutMs } = options;
   return new Promise((resolve) => {
@@ -80,7 +79,7 @@ export function callOnce(session: ClientHttp2Session, options: CallOptions): Pro
       cancelTimer();
       if (isOver) return;
       const expire = (): void =>
-        call.cancel(status.DEADLINE_EXCEEDED, `no answer in ${timeoutMs} ms`);
+        call.cancel(status.DEADLINE_EXCEEDED, `no response within ${timeoutMs} ms`);
       cancelTimer = clock.setTimer(clock.now() + timeoutMs, expire);
     };
     const iterator = requests[Symbol.iterator]();
@@ -97,10 +96,10 @@ export function callOnce(session: ClientHttp2Session, options: CallOptions): Pro
   });
 }
 
-/** What calls end with where there is no connection. */
+/** The status of a call made without a connection. */
 export const noConnection: CallStatus = {
   code: status.UNAVAILABLE,
-  details: "there is no connection",
+  details: "not connected",
 };
 
 function ownerOf(session: ClientHttp2Session): CallOwner {

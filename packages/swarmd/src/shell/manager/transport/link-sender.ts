@@ -1,20 +1,20 @@
-// The way between our own managers: one stream for as long as the connection lives.
+// Sends Raft messages to swarmd managers over one stream that lasts as long as the connection.
 import { getCodec, services } from "@swarmkit/proto";
 import type { RawCall } from "../../grpc/client/raw-call.ts";
 import { encodeMessage } from "../raft/message-codec.ts";
 import { noConnection, startCall } from "./grpc-call.ts";
 import type { Sender, SenderContext } from "./sender.ts";
 
-/** Messages that wait together share a request of about this size at most, in bytes. */
+/** Approximate maximum size of a batch of messages, in bytes. */
 const batchBytesMax = 256 * 1024;
 
-/** What may wait in the connection beyond the queue, in bytes: enough to keep the network busy. */
+/** Bytes that may be buffered in the connection in addition to the queue: enough to keep the network busy. */
 const waitingBytesMax = 1024 * 1024;
 
 export class LinkSender implements Sender {
   readonly #context: SenderContext;
   readonly #call: RawCall | undefined;
-  /** Whether the other end has said that it takes messages. */
+  /** Whether the peer has confirmed that it accepts messages. */
   #isOpen = false;
 
   constructor(context: SenderContext) {
@@ -35,7 +35,7 @@ export class LinkSender implements Sender {
         context.failed(result);
       },
     });
-    // Not from within the constructor: whoever called it does not know this sender yet.
+    // Defer the callback, because the caller does not have a reference to this sender yet.
     if (this.#call === undefined) queueMicrotask(() => context.failed(noConnection));
   }
 

@@ -1,8 +1,7 @@
-// What goes to one other manager: its connection, which is kept up, and the messages that wait for it.
+// The link to one other manager: a persistent connection and a queue of outgoing messages.
 //
-// A message is not worth waiting for long: raft sends anew what is still wanted, once it knows that
-// something was lost. So messages wait while a connection is being made, and are dropped while there is
-// none; either way raft is told.
+// Messages are not queued for long, because Raft resends what it still needs once it learns of a loss. They are queued
+// while connecting and dropped while disconnected, and Raft is notified of any loss.
 import type { ClientHttp2Session } from "node:http2";
 import { status } from "@grpc/grpc-js";
 import { services } from "@swarmkit/proto";
@@ -19,48 +18,48 @@ import { PingWatch } from "./ping-watch.ts";
 import type { Sender } from "./sender.ts";
 import { encodeSnapshotChunks } from "./snapshot-chunks.ts";
 
-/** Messages that may wait for one member. SwarmKit's value. */
+/** Maximum number of queued messages per member. The same as in SwarmKit. */
 export const queuedMessagesMax = 4096;
 
-/** How long a connection attempt may take, in milliseconds. */
+/** Timeout of a connection attempt, in milliseconds. */
 const connectTimeoutMs: Millis = 3000;
 
-/** Pauses between attempts: short at first, since a manager that restarts is back in less than a second. */
+/** Reconnection backoff. It starts short, because a restarting manager is back within a second. */
 const backoffMsMin: Millis = 50;
 const backoffMsMax: Millis = 1000;
 
-/** How long one piece of a snapshot, or the last answer, may take, in milliseconds. */
+/** Timeout for each snapshot chunk and for the final response, in milliseconds. */
 const snapshotTimeoutMs: Millis = 10_000;
 
-/** What was written gets this long to leave when a connection is given up on purpose, in milliseconds. */
+/** Time allowed for flushing when a connection is closed deliberately, in milliseconds. */
 const drainMs: Millis = 500;
 
-/** With these words, and NOT_FOUND, a manager tells a former member that it is none any more. */
+/** The message, with NOT_FOUND, that tells a former member that it has been removed. */
 export const removedText = "raft: member was removed from the cluster";
 
-/** Whether the other end said that we are no member any more. */
+/** Whether the peer reported that this manager has been removed. */
 export function saysRemoved({ code, details }: CallStatus): boolean {
   return code === status.NOT_FOUND && details === removedText;
 }
 
-/** Whether the other end said that another machine is this member. */
+/** Whether the peer reported that another host has this manager's identity. */
 function saysCopied({ code }: CallStatus): boolean {
   return code === status.ALREADY_EXISTS;
 }
 
-/** Who the link's owner is told about. */
+/** The events that a link reports to its owner. */
 export interface PeerLinkEvents {
-  /** A message to this member was lost; `hasEnded` when nothing listens at its address. */
+  /** A message to this member was lost. `hasEnded` is true if nothing is listening at its address. */
   unreachable(hasEnded?: boolean): void;
-  /** It could not be connected to, or the connection is lost. */
+  /** The connection attempt failed, or the connection was lost. */
   lost(): void;
-  /** What became of a snapshot. */
+  /** Reports whether a snapshot was delivered. */
   snapshotDone(ok: boolean): void;
-  /** This manager is no member any more. */
+  /** This manager has been removed from the Raft group. */
   removed(): void;
-  /** Another machine is this manager, too, and the others listen to that one. */
+  /** Another host has this manager's identity, and the other managers follow that host. */
   copied(reason: string): void;
-  /** Messages begin to get through, or cease to. */
+  /** The member has become reachable or unreachable. */
   activityChanged(): void;
 }
 
@@ -70,11 +69,11 @@ export interface PeerLinkOptions extends PeerLinkEvents {
   readonly address: string;
   readonly clock: Clock;
   readonly log: Logger;
-  /** How many times as long as usual the member may take to answer. */
+  /** Returns the multiplier for the member's timeouts. */
   patience(): number;
-  /** This manager's process, as it tells the others. */
+  /** The ID by which this manager's process identifies itself to peers. */
   readonly ownProcessId: string;
-  /** What this manager shows; asked for each connection. */
+  /** Returns this manager's certificate. Called for each connection. */
   identity(): ServerIdentity;
 }
 
@@ -93,7 +92,7 @@ interface Connected {
   readonly session: ClientHttp2Session;
   readonly pings: PingWatch;
   readonly sender: Sender;
-  /** The member's process, if it has said so. */
+  /** The member's process ID, if it has sent one. */
   processId?: string;
 }
 
@@ -108,7 +107,7 @@ export class PeerLink {
   #attemptedAtMs: Millis = 0;
   #activeSinceMs: Millis | undefined;
   #isSendingSnapshot = false;
-  /** A new outage is told in the log once, not at each attempt. */
+  /** Each outage is logged once, not on every attempt. */
   #isOutageKnown = false;
 
   constructor(options: PeerLinkOptions) {
@@ -121,12 +120,12 @@ export class PeerLink {
     return this.#address;
   }
 
-  /** Messages that wait for the connection. */
+  /** Number of queued messages. */
   get queuedCount(): number {
     return this.#queue.length;
   }
 
-  /** Since when messages get through without a failure; undefined when the last one did not. */
+  /** The time since which messages have been delivered without failure; undefined if the last one failed. */
   get activeSinceMs(): Millis | undefined {
     return this.#activeSinceMs;
   }
@@ -135,12 +134,12 @@ export class PeerLink {
     return this.#options.nodeId;
   }
 
-  /** The process that answers as this member at its address; undefined when none does, or does not say. */
+  /** The process ID of the member at this address; undefined if it is disconnected or does not send one. */
   get processId(): string | undefined {
     return this.#state.kind === "connected" ? this.#state.processId : undefined;
   }
 
-  /** Whether the other end answers; false once the connection is lost. */
+  /** Pings the peer. Returns false if the connection is lost. */
   async isAnswering(): Promise<boolean> {
     const state = this.#state;
     if (state.kind !== "connected" || state.session.destroyed) return false;
@@ -149,11 +148,11 @@ export class PeerLink {
     });
   }
 
-  /** Takes a message; flush() sends it. */
+  /** Queues a message for `flush`. */
   add(message: Message): void {
     if (message.type === "snapshot") {
       this.#sendSnapshot(message).catch((error: Error) => {
-        this.#options.log.error("sending a snapshot failed", { error: error.message });
+        this.#options.log.error("failed to send a snapshot", { error: error.message });
         this.#isSendingSnapshot = false;
         this.#options.snapshotDone(false);
       });
@@ -164,12 +163,12 @@ export class PeerLink {
     else this.#queue.push(message);
   }
 
-  /** Sends what was added, in as few writes as possible. */
+  /** Sends the queued messages in as few writes as possible. */
   flush(): void {
     if (this.#state.kind === "connected") this.#state.sender.wake();
   }
 
-  /** Makes a call beside the messages. */
+  /** Makes a separate call on the link's connection. */
   async call(path: string, request: Uint8Array, timeoutMs: Millis): Promise<CallResult> {
     if (this.#state.kind !== "connected") {
       return { status: noConnection, reply: new Uint8Array() };
@@ -178,7 +177,7 @@ export class PeerLink {
     return await callOnce(this.#state.session, { path, requests: [request], clock, timeoutMs });
   }
 
-  /** The member is alive: a next attempt to connect need not wait. */
+  /** Skips the backoff, because the member is known to be alive. */
   nudge(): void {
     if (this.#state.kind !== "waiting") return;
     this.#state.cancel();
@@ -188,14 +187,14 @@ export class PeerLink {
     else this.#wait(delayMs);
   }
 
-  /** Goes on at another address. */
+  /** Reconnects at a new address. */
   moveTo(address: string): void {
     if (address === this.#address) return;
     this.#address = address;
     this.reconnect();
   }
 
-  /** Goes on with a new connection; what waits is kept. */
+  /** Opens a new connection, keeping the queued messages. */
   reconnect(): void {
     if (this.#state.kind === "stopped") return;
     this.#leave().catch(() => undefined);
@@ -203,7 +202,7 @@ export class PeerLink {
     this.#connect();
   }
 
-  /** Ends the link. Resolves when what was taken has left, or cannot. */
+  /** Closes the link. Resolves when pending writes have been flushed or have failed. */
   async stop(): Promise<void> {
     const left = this.#leave();
     this.#state = { kind: "stopped" };
@@ -243,12 +242,12 @@ export class PeerLink {
       session.destroy();
     };
     session.once("close", () => lose("the connection was closed"));
-    session.once("goaway", () => lose("the other end is going away"));
+    session.once("goaway", () => lose("the peer is closing the connection"));
     const { clock, patience } = this.#options;
     const pings = new PingWatch(session, {
       clock,
       patience,
-      gone: () => lose("it does not answer"),
+      gone: () => lose("the peer is not responding"),
     });
     const context = {
       session,
@@ -256,7 +255,7 @@ export class PeerLink {
       queue: this.#queue,
       ownProcessId: this.#options.ownProcessId,
       identified: (nodeId: string, processId: string) => {
-        // Another member may have got this one's address; managers of earlier versions do not say who they are.
+        // Another member may have taken over this address. Earlier versions do not identify themselves.
         if (nodeId !== this.#options.nodeId || processId === "") return;
         if (this.#state.kind === "connected" && isCurrent()) this.#state.processId = processId;
       },
@@ -282,7 +281,7 @@ export class PeerLink {
       }
       if (saysRemoved(result)) this.#options.removed();
       if (saysCopied(result)) this.#options.copied(result.details);
-      lose(result.details === "" ? "the stream was ended" : result.details);
+      lose(result.details === "" ? "the stream was closed" : result.details);
     };
     const sender = new LinkSender({ ...context, failed });
     this.#state = { kind: "connected", session, pings, sender };
@@ -292,7 +291,7 @@ export class PeerLink {
     this.#backoffMs = 0;
     if (this.#activeSinceMs !== undefined) return;
     this.#setActive(this.#options.clock.now());
-    if (this.#isOutageKnown) this.#tell("reached a manager again");
+    if (this.#isOutageKnown) this.#tell("reconnected to a manager");
     this.#isOutageKnown = false;
   }
 
@@ -309,7 +308,7 @@ export class PeerLink {
     this.#options.unreachable();
   }
 
-  /** The connection is gone, or could not be made. */
+  /** Handles a lost connection or a failed connection attempt. */
   #lose(reason: string, hasEnded = false): void {
     if (this.#state.kind === "connected") this.#state.pings.stop();
     this.#setActive(undefined);
@@ -327,7 +326,7 @@ export class PeerLink {
     this.#state = { kind: "waiting", cancel };
   }
 
-  /** Gives the current connection up, letting it send what it has. */
+  /** Closes the current connection gracefully. */
   async #leave(): Promise<void> {
     const state = this.#state;
     if (state.kind === "waiting") state.cancel();
@@ -348,7 +347,7 @@ export class PeerLink {
     });
   }
 
-  /** On a call of its own, so that what follows does not wait for it. */
+  /** Uses a separate call, so that later messages do not wait for the snapshot. */
   async #sendSnapshot(message: SnapshotMessage): Promise<void> {
     if (this.#state.kind !== "connected" || this.#isSendingSnapshot) {
       this.#options.snapshotDone(false);
@@ -363,7 +362,10 @@ export class PeerLink {
     this.#isSendingSnapshot = false;
     if (saysRemoved(result)) this.#options.removed();
     const ok = result.code === status.OK;
-    this.#tell(ok ? "sent a snapshot to a manager" : "a snapshot was not taken", result.details);
+    this.#tell(
+      ok ? "sent a snapshot to a manager" : "a manager did not accept a snapshot",
+      result.details,
+    );
     this.#options.snapshotDone(ok);
   }
 

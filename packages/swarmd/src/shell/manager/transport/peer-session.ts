@@ -1,4 +1,4 @@
-// The connection to another manager: TLS with both certificates, HTTP/2 inside.
+// Opens a connection to another manager: HTTP/2 over mutual TLS.
 import { type ClientHttp2Session, connect as connectHttp2 } from "node:http2";
 import {
   checkServerIdentity,
@@ -13,40 +13,42 @@ import type { Clock } from "../../base/clock.ts";
 import { findServerFlaw } from "../../tls/peer-chain.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
 
-/** Managers prove this name to each other. */
+/** The server name in every manager's certificate. */
 const serverName = "swarm-manager";
 
-/** Streams are refused when a session holds more, in MiB: a snapshot's pieces must not come near. */
+/**
+ * Memory limit of a session, in MiB, above which streams are refused. It must be well above the snapshot chunk size.
+ */
 const sessionMemoryMiB = 64;
 
 export interface PeerSessionOptions {
   /** Host and port. */
   readonly address: string;
-  /** What we show, and the root to trust. */
+  /** This manager's certificate and the CA to trust. */
   readonly identity: ServerIdentity;
   readonly clock: Clock;
-  /** How long connecting may take. */
+  /** Timeout for connecting. */
   readonly timeoutMs: Millis;
-  /** Gives up. */
+  /** Cancels the attempt. */
   readonly signal: AbortSignal;
 }
 
-/** Connects. Rejects with an Error that says why not; later errors end the session with "close". */
+/** Connects, or rejects with the reason. Later errors end the session with a "close" event. */
 export function openPeerSession(options: PeerSessionOptions): Promise<ClientHttp2Session> {
   const { address, identity, clock, timeoutMs, signal } = options;
   return new Promise((resolve, reject) => {
     const target = parseHostPort(address);
-    if (target === undefined) return reject(new Error(`${address} is no address`));
-    if (signal.aborted) return reject(new Error("given up"));
+    if (target === undefined) return reject(new Error(`${address} is not a valid address`));
+    if (signal.aborted) return reject(new Error("canceled"));
     const socket = connectTls({
       ...target,
       servername: serverName,
       ALPNProtocols: ["h2"],
       secureContext: secureContextOf(identity),
-      // Judged below, before anything is sent.
+      // Verified below, before anything is sent.
       rejectUnauthorized: false,
     });
-    // A message is to leave when it is written: heartbeats are small, and waited for.
+    // Disable Nagle's algorithm, because heartbeats are small and latency-sensitive.
     socket.setNoDelay(true);
     const settle = (): void => {
       cancelTimer();
@@ -57,9 +59,9 @@ export function openPeerSession(options: PeerSessionOptions): Promise<ClientHttp
       socket.destroy();
       reject(new Error(reason, { cause }));
     };
-    const giveUp = (): void => fail("given up");
+    const giveUp = (): void => fail("canceled");
     const cancelTimer = clock.setTimer(clock.now() + timeoutMs, () =>
-      fail(`no connection in ${timeoutMs} ms`),
+      fail(`connection timed out after ${timeoutMs} ms`),
     );
     signal.addEventListener("abort", giveUp, { once: true });
     socket.on("error", (error) => fail(error.message, error));
@@ -69,14 +71,14 @@ export function openPeerSession(options: PeerSessionOptions): Promise<ClientHttp
         checkServerIdentity(serverName, certificate),
       );
       if (flaw !== undefined) return fail(flaw.message);
-      // Without a look at the agreed protocol: a Go manager agrees on none once its certificate was renewed.
+      // ALPN is not checked, because a Go manager stops negotiating it after its certificate is renewed.
       settle();
       const session = connectHttp2(`https://${serverName}`, {
         createConnection: () => socket,
         settings: { enablePush: false },
         maxSessionMemory: sessionMemoryMiB,
       });
-      // Calls tell what went wrong; without a listener it would end the process.
+      // Calls report their own errors. Without a listener, the event would terminate the process.
       session.on("error", () => undefined);
       sockets.set(session, socket);
       resolve(session);
@@ -87,8 +89,8 @@ export function openPeerSession(options: PeerSessionOptions): Promise<ClientHttp
 const sockets = new WeakMap<ClientHttp2Session, TLSSocket>();
 
 /**
- * Ends a session at once. One that was closed before would, by destroy() alone, wait for the other end to
- * close the connection too, which a process that is stopped never does.
+ * Closes a session immediately. After `close`, `destroy` alone would wait for the peer to close the connection too,
+ * which a suspended process never does.
  */
 export function endPeerSession(session: ClientHttp2Session): void {
   session.destroy();
@@ -97,7 +99,7 @@ export function endPeerSession(session: ClientHttp2Session): void {
 
 let lastContext: { readonly identity: ServerIdentity; readonly context: SecureContext } | undefined;
 
-/** Parsing keys and certificates costs more than all else of a connection attempt. */
+/** Cached, because parsing keys and certificates is the most expensive part of a connection attempt. */
 function secureContextOf(identity: ServerIdentity): SecureContext {
   if (lastContext?.identity !== identity) {
     const { certificatePem: cert, keyPem: key, rootPem: ca } = identity;

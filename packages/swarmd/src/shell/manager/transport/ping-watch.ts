@@ -2,24 +2,24 @@ import type { ClientHttp2Session } from "node:http2";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 
-/** Time between two pings, in milliseconds. */
+/** Interval between pings, in milliseconds. */
 const pingIntervalMs: Millis = 1000;
 
-/** Pings in a row without an answer after which the other end counts as gone, as long as it has time to answer. */
+/** Number of consecutive unanswered pings after which the peer is considered dead, before the multiplier. */
 const unansweredMax = 2;
 
 export interface PingWatchOptions {
   readonly clock: Clock;
-  /** How many times as long as usual the other end may take. */
+  /** Returns the timeout multiplier. */
   patience(): number;
-  /** The other end is gone. */
+  /** Called when the peer is considered dead. */
   gone(): void;
 }
 
 /**
- * Notices when the other end is gone without a word: the system would go on for a quarter of an hour. Pings
- * are counted rather than timed, so that a pause of this process is not taken for one of the other.
- * Only for our own managers: Go's gRPC servers close connections that ping often.
+ * Detects a peer that disappears silently, which the kernel would take about 15 minutes to notice. Pings are counted
+ * instead of timed, so that a pause of this process is not blamed on the peer. Used only with swarmd managers, because
+ * Go's gRPC servers close connections that ping frequently.
  */
 export class PingWatch {
   readonly #session: ClientHttp2Session;

@@ -76,7 +76,7 @@ test("a leader whose snapshot cannot be read is told so, and named once", async 
     const sent = stream([aSnapshot(Uint8Array.of(1))]);
     await expect(sent).rejects.toMatchObject({
       code: "invalid-argument",
-      message: "the raft snapshot was not taken: it is torn",
+      message: "the Raft snapshot was rejected: it is torn",
     });
   }
   expect(logged).toMatchObject([{ leader: "node1", index: 9, reason: "it is torn" }]);

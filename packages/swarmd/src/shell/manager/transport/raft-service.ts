@@ -1,4 +1,4 @@
-// The receiving side of raft's transport: SwarmKit's Raft service, and the link between our own managers.
+// The receiving side of the Raft transport: SwarmKit's Raft service, and the RaftLink service between swarmd managers.
 import type { Server } from "@grpc/grpc-js";
 import { DecodeError } from "@swarmkit/proto";
 import type {
@@ -19,27 +19,27 @@ import { decodeMessage, fromPlainMessage, type ReceivedMessage } from "../raft/m
 import { describeMember } from "../raft/raft-id.ts";
 import { removedText } from "./peer-link.ts";
 
-/** A snapshot that is larger is refused, in bytes: it is put together in memory. */
+/** Maximum size of a snapshot, in bytes. Snapshots are assembled in memory. */
 const snapshotBytesMax: number = 1024 * 1024 * 1024;
 
-/** The member that messages are for. */
+/** The member that receives the messages. */
 export interface RaftInbox {
-  /** This member's id. */
+  /** This member's Raft ID. */
   readonly raftId: RaftId;
   /**
-   * Takes a message that is for this member, from nobody who was removed. Says why when it was a snapshot that cannot
-   * be read, and dropped.
+   * Processes a message addressed to this member from a sender that has not been removed. Returns the reason if it was
+   * an unreadable snapshot that was dropped.
    */
   step(message: Message): string | undefined;
   isMember(raftId: RaftId): boolean;
-  /** Whether this id was a member's once. */
+  /** Whether the ID belongs to a removed member. */
   isRemoved(raftId: RaftId): boolean;
   /** A member's host and port. */
   addressOf(raftId: RaftId): string | undefined;
-  /** This manager, and this run of it. */
+  /** This manager's node ID, and the ID of this run. */
   readonly nodeId: string;
   readonly processId: string;
-  /** Where this node's manager is, when that is another process than the sender's. */
+  /** Returns the address of a node's manager if that is a different process than the sender. */
   findOriginal(nodeId: string, senderId: string): Promise<string | undefined>;
 }
 
@@ -54,8 +54,8 @@ export function addRaftService(
     const flaw = takeMessage(received, inbox, log);
     if (flaw === undefined) return;
     reportFlaw(flaw, caller);
-    // The leader tells its raft by it that the snapshot has failed, and tries again.
-    throw new RpcError("invalid-argument", `the raft snapshot was not taken: ${flaw.reason}`);
+    // The error makes the leader report the snapshot as failed and retry.
+    throw new RpcError("invalid-argument", `the Raft snapshot was rejected: ${flaw.reason}`);
   };
   addService(
     server,
@@ -91,7 +91,7 @@ export function addRaftService(
     let senderId = "";
     for await (const { messages, processId } of requests) {
       if (processId !== "") senderId = processId;
-      // Managers of earlier versions do not say who they are.
+      // Earlier versions do not identify themselves.
       if (senderId !== "") await refuseCopy(senderId, context, { inbox, log });
       for (const bytes of messages) take(decodeOrRefuse(bytes), context);
     }
@@ -99,7 +99,7 @@ export function addRaftService(
   addService(server, "RaftLink", { Link: link }, options);
 }
 
-/** Another machine with the state directory of a member must not speak as that member. */
+/** Rejects a host that runs on a copy of a member's state directory. */
 async function refuseCopy(
   senderId: string,
   { caller }: CallContext,
@@ -108,10 +108,10 @@ async function refuseCopy(
   const original = await inbox.findOriginal(caller.nodeId, senderId);
   if (original === undefined) return;
   const message =
-    "two machines are one manager, as one has a copy of the other's state directory: the copy is kept out. Stop " +
-    "swarmd on the copy, empty its state directory, and join it again";
+    "two hosts have the same manager identity because a state directory was copied: rejecting the copy. Stop " +
+    "swarmd on the copy, empty its state directory, and rejoin it";
   log.warn(message, { node: caller.nodeId, address: original, copy: hostOfPeer(caller.address) });
-  throw new RpcError("already-exists", `the machine at ${original} is this manager, too`);
+  throw new RpcError("already-exists", `the host at ${original} has the same manager identity`);
 }
 
 /** A snapshot that cannot be read. */
@@ -120,7 +120,7 @@ interface SnapshotFlaw {
   readonly reason: string;
 }
 
-/** Leaders send the same snapshot again and again: each is told once. */
+/** Logs each unreadable snapshot only once, because leaders resend it repeatedly. */
 function createFlawReporter(log: Logger): (flaw: SnapshotFlaw, leader: Caller) => void {
   let lastTold = "";
   return ({ index, reason }, { address, nodeId }) => {
@@ -128,30 +128,30 @@ function createFlawReporter(log: Logger): (flaw: SnapshotFlaw, leader: Caller) =
     if (flawId === lastTold) return;
     lastTold = flawId;
     const message =
-      "the leader's snapshot of the swarm cannot be read and was dropped: this manager is behind until it gets a whole " +
-      "one. Docker 29.1 to 29.4 send broken ones above 4 MiB: update the leader to 29.5 or later, or let another manager lead";
+      "dropped an unreadable snapshot from the leader: this manager cannot catch up until it receives a valid " +
+      "one. Docker 29.1 to 29.4 corrupt snapshots larger than 4 MiB: upgrade the leader to 29.5 or later, or transfer leadership to another manager";
     log.error(message, { leader: nodeId, address, index, reason });
   };
 }
 
-/** Hands a message on, or drops it; throws for a sender that was removed, which then stops. */
+/** Delivers or drops a message. Throws if the sender has been removed, which makes it stop. */
 function takeMessage(
   received: ReceivedMessage,
   inbox: RaftInbox,
   log: Logger,
 ): SnapshotFlaw | undefined {
   if (received.kind === "dropped") {
-    log.debug("dropped a raft message", { reason: received.reason });
+    log.debug("dropped a Raft message", { reason: received.reason });
     return undefined;
   }
   const { message } = received;
   const { from, to, type } = message;
   if (inbox.isRemoved(from)) throw new RpcError("not-found", removedText);
-  // Somebody else had this address before.
+  // The message is for a member that previously had this address.
   if (to !== inbox.raftId) return undefined;
   const isCandidate = type === "vote" || type === "pre-vote";
   if (isCandidate && !inbox.isMember(from)) {
-    log.debug("dropped a raft message", { reason: `${type} of ${from}, which is no member` });
+    log.debug("dropped a Raft message", { reason: `${type} from ${from}, which is not a member` });
     return undefined;
   }
   const reason = inbox.step(message);
@@ -164,11 +164,11 @@ function decodeOrRefuse(bytes: Uint8Array): ReceivedMessage {
     return decodeMessage(bytes);
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
-    throw new RpcError("invalid-argument", `malformed raft message: ${error.message}`);
+    throw new RpcError("invalid-argument", `malformed Raft message: ${error.message}`);
   }
 }
 
-/** One message of several, of which all but the first carry no more than a piece of a snapshot. */
+/** Reassembles a message from its chunks. All chunks after the first carry only snapshot data. */
 async function joinChunks(
   requests: AsyncIterable<StreamRaftMessageRequest>,
 ): Promise<RaftpbMessage | undefined> {
@@ -182,7 +182,7 @@ async function joinChunks(
     pieces.push(message.snapshot.data);
     bytes += message.snapshot.data.length;
     if (bytes > snapshotBytesMax) {
-      const text = `a raft snapshot of more than ${snapshotBytesMax} bytes is not taken`;
+      const text = `the Raft snapshot exceeds the limit of ${snapshotBytesMax} bytes`;
       throw new RpcError("resource-exhausted", text);
     }
   }
@@ -192,10 +192,13 @@ async function joinChunks(
 
 function checkChunk(chunk: RaftpbMessage, first: RaftpbMessage): void {
   if (chunk.index !== first.index) {
-    const text = `a chunk has index ${chunk.index}, and the ones before have ${first.index}`;
+    const text = `a chunk has index ${chunk.index}, but the previous chunks have ${first.index}`;
     throw new RpcError("invalid-argument", text);
   }
   if (chunk.type !== "MsgSnap") {
-    throw new RpcError("invalid-argument", `a chunk is a ${chunk.type}, and no part of a snapshot`);
+    throw new RpcError(
+      "invalid-argument",
+      `a chunk has type ${chunk.type} and is not part of a snapshot`,
+    );
   }
 }

@@ -3,26 +3,26 @@ import type { Message } from "@swarmkit/raft";
 import type { Clock } from "../../base/clock.ts";
 import type { CallStatus } from "./grpc-call.ts";
 
-/** What a sender works with, and whom it tells. */
+/** A sender's resources and callbacks. */
 export interface SenderContext {
   readonly session: ClientHttp2Session;
   readonly clock: Clock;
-  /** Messages that wait, oldest first; senders take from its front. */
+  /** The queued messages, oldest first. Senders remove them from the front. */
   readonly queue: Message[];
-  /** This manager's process: our own managers are told. */
+  /** This manager's process ID, which is sent to swarmd peers. */
   readonly ownProcessId: string;
-  /** Who answers at this address; SwarmKit's managers do not say. */
+  /** Called with the peer's identity. SwarmKit managers do not send one. */
   identified(nodeId: string, processId: string): void;
-  /** Messages get through. */
+  /** Called when messages are delivered. */
   succeeded(): void;
-  /** One or more messages did not get through. */
+  /** Called when one or more messages could not be delivered. */
   failed(result: CallStatus): void;
 }
 
-/** A way to send messages over a session. */
+/** A strategy for sending messages over a session. */
 export interface Sender {
-  /** There are messages to send. */
+  /** Signals that there are messages to send. */
   wake(): void;
-  /** Sends what waits, as far as it can at once, and takes nothing more. */
+  /** Sends as many queued messages as it can immediately, and then stops. */
   finish(): void;
 }

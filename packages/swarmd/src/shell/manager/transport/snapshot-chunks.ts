@@ -2,15 +2,15 @@ import { getCodec } from "@swarmkit/proto";
 import type { SnapshotMessage } from "@swarmkit/raft";
 import { toPlainMessage } from "../raft/message-codec.ts";
 
-/** No request is larger, in bytes: SwarmKit's limit, and that of its gRPC servers. */
+/** Maximum size of a request, in bytes: the limit of SwarmKit and its gRPC servers. */
 export const requestBytesMax: number = 4 * 1024 * 1024;
 
-/** What the lengths of a message and of its parts may take beyond those of an empty one, in bytes. */
+/** Allowance for the length prefixes, which are longer than in an empty message, in bytes. */
 const lengthsBytesMax = 32;
 
 /**
- * The requests of a StreamRaftMessage that carries a snapshot. Each is the whole message with a piece of the
- * data; one is made when it is asked for, so that a large snapshot is not in memory twice.
+ * Yields the StreamRaftMessage requests for a snapshot. Each repeats the whole message with one chunk of the data. They
+ * are produced on demand, so that a large snapshot is not held in memory twice.
  */
 export function* encodeSnapshotChunks(message: SnapshotMessage): Generator<Uint8Array> {
   const codec = getCodec("StreamRaftMessageRequest");

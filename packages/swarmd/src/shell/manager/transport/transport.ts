@@ -1,5 +1,5 @@
-// Carries raft's messages to the other managers. Messages may be lost, and raft is told of those that are
-// known to be; nothing here calls back from within a method that the caller is in.
+// Delivers Raft messages to the other managers. Messages may be lost, and Raft is notified of known losses. Callbacks
+// are never invoked synchronously from a method call.
 import { status } from "@grpc/grpc-js";
 import { getCodec, services } from "@swarmkit/proto";
 import type { Message, RaftId } from "@swarmkit/raft";
@@ -14,16 +14,16 @@ import { type CallResult, callOnce } from "./grpc-call.ts";
 import { PeerLink, queuedMessagesMax, saysRemoved } from "./peer-link.ts";
 import { endPeerSession, openPeerSession } from "./peer-session.ts";
 
-/** How long a removed member can still be sent to, in milliseconds: it has to hear of its removal. */
+/** How long messages are still sent to a removed member so that it learns of its removal, in milliseconds. */
 const farewellMs: Millis = 8000;
 
-/** Members we do not know that may be asked for at once; further messages to such are dropped. */
+/** Maximum number of unknown members being resolved at once. Messages to further ones are dropped. */
 const strangersMax = 16;
 
-/** How long each step towards a member that we do not know may take, in milliseconds. */
+/** Timeout of each step in reaching an unknown member, in milliseconds. */
 const strangerTimeoutMs: Millis = 2000;
 
-/** Between two questions where a member is that cannot be reached, in milliseconds. */
+/** Minimum interval between address lookups for an unreachable member, in milliseconds. */
 const seekIntervalMs: Millis = 2000;
 
 /** Another member of the group. */
@@ -35,47 +35,47 @@ export interface Member {
 }
 
 export interface TransportOptions {
-  /** This manager's own id: nothing is sent to it. */
+  /** This manager's Raft ID. Nothing is sent to it. */
   readonly raftId: RaftId;
-  /** Tells this run of the manager from others, also from one on another machine with a copy of the state directory. */
+  /** Distinguishes this run of the manager from others, including one on a host with a copy of the state directory. */
   readonly processId: string;
   readonly clock: Clock;
   readonly log: Logger;
-  /** How many times as long as usual members may take to answer; 1 unless given. */
+  /** Returns the multiplier for members' timeouts. Defaults to 1. */
   readonly patience?: () => number;
-  /** What this manager shows to others, and the root to trust; asked for each connection. */
+  /** Returns this manager's certificate and the CA to trust. Called for each connection. */
   identity(): ServerIdentity;
   /**
-   * Where managers are that may know the members' addresses, `host:port`. They are asked while no member is known
-   * here, as when a manager was killed before the first entries of its log came, and while too few are reached for
-   * a leader: when most managers have moved at once, the log cannot tell where to.
+   * Returns `host:port` of managers that may know the members' addresses. They are queried while no member is known,
+   * such as after a manager was killed before receiving its first log entries. They are also queried while there is no
+   * quorum, because the log is outdated if most managers moved at once.
    */
   guides(): readonly string[];
-  /** A message to this member was lost; `hasEnded` when nothing listens at its address. */
+  /** A message to this member was lost. `hasEnded` is true if nothing is listening at its address. */
   reportUnreachable(raftId: RaftId, hasEnded: boolean): void;
-  /** What became of the snapshot that was sent last. */
+  /** Reports whether the last snapshot was delivered. */
   reportSnapshot(raftId: RaftId, ok: boolean): void;
-  /** Others say that this manager is no member any more. May be called more than once. */
+  /** A peer reported that this manager has been removed. May be called more than once. */
   removed(): void;
-  /** Others say that another machine is this manager, too, and listen to that one. May be called more than once. */
+  /** A peer reported that it follows another host with this manager's identity. May be called more than once. */
   copied(reason: string): void;
-  /** Messages to a member begin to get through, or cease to: see isActive(). */
+  /** A member has become reachable or unreachable; see `isActive`. */
   activityChanged(): void;
 }
 
 export class Transport {
   readonly #options: TransportOptions;
   readonly #links = new Map<RaftId, PeerLink>();
-  /** Members that were removed, each with what ends its farewell. */
+  /** Removed members, each with the timer that ends its grace period. */
   readonly #leaving = new Map<RaftId, CancelTimer>();
   readonly #strangers = new Set<RaftId>();
-  /** The members' addresses as the log has them: a link may be elsewhere, where the member was found. */
+  /** The members' addresses according to the log. A link may use a different address at which the member was found. */
   readonly #loggedAddresses = new Map<RaftId, string>();
-  /** When each member was last asked for. */
+  /** The time of each member's last address lookup. */
   readonly #soughtAtMs = new Map<RaftId, Millis>();
-  /** Members that cannot be reached, and have spoken since they were last asked for. */
+  /** Unreachable members that have sent a message since their last address lookup. */
   readonly #heardOnly = new Set<RaftId>();
-  /** Members whose loss is about to be reported, and whether they have ended. */
+  /** Members about to be reported as unreachable, and whether their process has exited. */
   readonly #unreachable = new Map<RaftId, boolean>();
   readonly #abort = new AbortController();
 
@@ -83,7 +83,7 @@ export class Transport {
     this.#options = options;
   }
 
-  /** Who belongs to the group now. New members are connected to at once. */
+  /** Sets the current members, and connects to new ones immediately. */
   setMembers(members: readonly Member[]): void {
     if (this.#abort.signal.aborted) return;
     const current = new Set(members.map(({ raftId }) => raftId));
@@ -100,7 +100,7 @@ export class Transport {
     for (const raftId of this.#links.keys()) if (!current.has(raftId)) this.#startFarewell(raftId);
   }
 
-  /** Sends messages; those to one member arrive in their order, if they do. */
+  /** Sends messages. Those that reach a member arrive in order. */
   send(messages: readonly Message[]): void {
     if (this.#abort.signal.aborted) return;
     const touched = new Set<PeerLink>();
@@ -116,14 +116,14 @@ export class Transport {
     for (const link of touched) link.flush();
   }
 
-  /** Whether the last message to this member got through. */
+  /** Whether the last message to this member was delivered. */
   isActive(raftId: RaftId): boolean {
     return this.#links.get(raftId)?.activeSinceMs !== undefined;
   }
 
   /**
-   * The address of the member that the sender is by its certificate, when another machine answers there: see
-   * core/manager/judge-sender.ts. Undefined when the sender is the member, as far as is known.
+   * Returns the address of the member named in the sender's certificate if a different host is running there; see
+   * core/manager/judge-sender.ts. Returns undefined if the sender appears to be that member.
    */
   async findOriginal(nodeId: string, senderId: string): Promise<string | undefined> {
     const link = [...this.#links.values()].find((one) => one.nodeId === nodeId);
@@ -146,7 +146,7 @@ export class Transport {
     );
   }
 
-  /** The member that has been active for the longest time. */
+  /** Returns the member that has been reachable for the longest time. */
   longestActive(): RaftId | undefined {
     let best: { readonly raftId: RaftId; readonly sinceMs: Millis } | undefined;
     for (const [raftId, { activeSinceMs: sinceMs }] of this.#links) {
@@ -156,7 +156,7 @@ export class Transport {
     return best?.raftId;
   }
 
-  /** A message of this member has come, so it is alive: a lost connection is made again without delay. */
+  /** Records that a member is alive, so that a lost connection to it is reopened immediately. */
   heardFrom(raftId: RaftId): void {
     const link = this.#links.get(raftId);
     if (link === undefined) return;
@@ -164,18 +164,18 @@ export class Transport {
     link.nudge();
   }
 
-  /** Of the member with the most waiting messages. */
+  /** The length of the longest message queue. */
   get load(): Load {
     const used = Math.max(0, ...[...this.#links.values()].map(({ queuedCount }) => queuedCount));
     return { name: "raft-messages", used, max: queuedMessagesMax };
   }
 
-  /** Makes all connections anew, with the identity of now. */
+  /** Reopens all connections with the current identity. */
   reconnect(): void {
     for (const link of this.#links.values()) link.reconnect();
   }
 
-  /** Lets what was sent leave, for half a second at most, and ends all connections. */
+  /** Flushes pending messages for up to half a second, and closes all connections. */
   async stop(): Promise<void> {
     this.#abort.abort();
     for (const cancel of this.#leaving.values()) cancel();
@@ -215,14 +215,17 @@ export class Transport {
       this.#loggedAddresses.delete(raftId);
       this.#soughtAtMs.delete(raftId);
       this.#heardOnly.delete(raftId);
-      link?.stop().catch((error: Error) => log.error("a link did not stop", { error }));
+      link
+        ?.stop()
+        .catch((error: Error) => log.error("failed to close a link to a manager", { error }));
     });
     this.#leaving.set(raftId, cancel);
   }
 
   /**
-   * Asks other managers for a member that has moved, unless there are enough without it for a leader. One that speaks
-   * is asked for in any case: it may lead, and while it gets no answers it sends no entry, that of its move included.
+   * Asks other managers for the new address of an unreachable member, unless there is a quorum without it. A member
+   * that is sending messages is always looked up: it may be the leader, and without responses it sends no entries,
+   * including the one with its new address.
    */
   #seek(raftId: RaftId): void {
     const { clock, log } = this.#options;
@@ -234,13 +237,16 @@ export class Transport {
     this.#soughtAtMs.set(raftId, clock.now());
     this.#heardOnly.delete(raftId);
     this.#find(raftId).catch((error: Error) => {
-      log.debug("a member that cannot be reached was not found", { raftId, reason: error.message });
+      log.debug("failed to look up the address of an unreachable member", {
+        raftId,
+        reason: error.message,
+      });
     });
   }
 
   /**
-   * A member that has moved knows best where it is; others know what the log says, which may be of before. Where it is
-   * not found either, the own log counts again.
+   * A member that has moved knows its new address, while others may return an outdated one from their log. If the new
+   * address fails too, the address in the local log is used again.
    */
   async #find(raftId: RaftId): Promise<void> {
     const { path } = services.Raft.ResolveAddress;
@@ -258,11 +264,11 @@ export class Transport {
       return;
     const address = found.find((one) => one !== known && one !== link.address) ?? known;
     if (address === undefined || address === link.address) return;
-    this.#options.log.info("a manager has moved", { raftId, address });
+    this.#options.log.info("a manager's address has changed", { raftId, address });
     link.moveTo(address);
   }
 
-  /** Many messages lost in one turn are told as one loss. */
+  /** Coalesces the losses in one event loop iteration into one report. */
   #noteUnreachable(raftId: RaftId, hasEnded = false): void {
     const known = this.#unreachable.get(raftId);
     this.#unreachable.set(raftId, hasEnded || known === true);
@@ -274,24 +280,24 @@ export class Transport {
     });
   }
 
-  /** Raft is told after the caller's turn: it may be in the middle of its own work. */
+  /** Defers a report, because the caller may be in the middle of a Raft operation. */
   #later(report: () => void): void {
     queueMicrotask(() => {
       if (!this.#abort.signal.aborted) report();
     });
   }
 
-  /** A message for somebody whose joining has not come here yet: another member may know the address. */
+  /** Sends a message to a member that is not yet in the local log. Another member may know its address. */
   #sendToStranger(message: Message): void {
     const { to, type } = message;
-    // Raft sends nothing there until it is told how this went, and tries it again then.
+    // Raft sends nothing more to that member until the snapshot's result is reported, and then retries.
     if (type === "snapshot") this.#later(() => this.#options.reportSnapshot(to, false));
     if (type === "snapshot" || to === this.#options.raftId || this.#strangers.has(to)) return;
     if (this.#strangers.size >= strangersMax) return;
     this.#strangers.add(to);
     this.#tryStranger(message)
       .catch((error: Error) => {
-        this.#options.log.debug("a message for an unknown member was dropped", {
+        this.#options.log.debug("dropped a message for an unknown member", {
           raftId: to,
           reason: error.message,
         });
@@ -310,13 +316,13 @@ export class Transport {
     if (result.code !== status.OK) throw new Error(result.details);
   }
 
-  /** A member is asked if one is known, else whoever may be one. */
+  /** Asks a known member for the address, or any known manager if there are no members. */
   async #resolve(raftId: RaftId): Promise<string> {
     const { path } = services.Raft.ResolveAddress;
     const request = getCodec("ResolveAddressRequest").encode({ raftId });
     const guide = this.#links.get(this.longestActive() ?? "");
     if (guide !== undefined) return readAddress(await guide.call(path, request, strangerTimeoutMs));
-    let failure = new Error("no member can be asked for its address");
+    let failure = new Error("no member is available to resolve the address");
     if (this.#links.size > 0) throw failure;
     for (const address of this.#options.guides().slice(0, strangersMax)) {
       try {
@@ -328,7 +334,7 @@ export class Transport {
     throw failure;
   }
 
-  /** Makes a call on a connection of its own. */
+  /** Makes a call on a temporary connection. */
   async #callAt(address: string, path: string, request: Uint8Array): Promise<CallResult> {
     const { clock, identity } = this.#options;
     const { signal } = this.#abort;

@@ -1,5 +1,5 @@
-// The next root's certificate as SwarmKit's managers sign it during a rotation: no extension says which key
-// signed it, although the names of both roots are the same.
+// Cross-signs a new CA certificate as SwarmKit managers do during a rotation: without an authority key identifier,
+// although both CAs have the same name.
 import { sign } from "node:crypto";
 import { extensionId, extensionsOf, fieldsOf, oids } from "../certificate-fields.ts";
 import {
@@ -22,7 +22,7 @@ export function crossSignAsGo(authority: Authority, certificatePem: string): str
   );
   const content = sequence(...fields.slice(0, -1), contextTag(3, [sequence(...extensions)]));
   const algorithm = childrenOf(decodeDer(fromPem("CERTIFICATE", ours) as Uint8Array))[1];
-  if (algorithm === undefined) throw new Error("a certificate has an algorithm");
+  if (algorithm === undefined) throw new Error("the certificate has no signature algorithm");
   const key = { key: authority.key, dsaEncoding: "der" } as const;
   const signature = sign("sha256", encodeDer(content), key);
   return toPem("CERTIFICATE", encodeDer(sequence(content, algorithm, bitString(signature))));

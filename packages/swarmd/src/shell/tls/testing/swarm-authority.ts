@@ -1,4 +1,4 @@
-// Certificates of a swarm that exists in a test only.
+// Issues certificates for a test swarm.
 import { createPublicKey } from "node:crypto";
 import type { CertificateRole } from "../../../core/ca/authorize.ts";
 import { type NodeIdentity, toNodeIdentity } from "../../identity/node-identity.ts";
@@ -10,13 +10,13 @@ export class SwarmAuthority {
   readonly authority: Authority;
   readonly #nowMs: number;
 
-  /** `nowMs` is when its certificates begin; now by default. */
+  /** `nowMs` is the issue time of the certificates. Defaults to the current time. */
   constructor(nowMs: number = Date.now()) {
     this.#nowMs = nowMs;
     this.authority = createRootAuthority(nowMs);
   }
 
-  /** A node of the swarm `cluster1`, by a certificate for 90 days. */
+  /** Issues an identity in the swarm `cluster1`, valid for 90 days by default. */
   issue(
     role: CertificateRole,
     options: { readonly nodeId?: string; readonly validityMs?: number } = {},
@@ -32,6 +32,6 @@ export class SwarmAuthority {
     });
     const keyPem = key.export({ type: "pkcs8", format: "pem" }).toString();
     const rootPem = this.authority.certificatePem;
-    return toNodeIdentity({ certificatePem, keyPem, rootPem }, "a test's certificate");
+    return toNodeIdentity({ certificatePem, keyPem, rootPem }, "the test certificate");
   }
 }

@@ -1,18 +1,18 @@
 /**
- * The data encryption keys of one member's log and snapshots. Usually there is one. While it is being
- * replaced there are two: all that is written is under the new one from then on, what is there already may
- * be under either, and a snapshot that covers the rest makes the old one superfluous.
+ * The data encryption keys of a member's log and snapshots. Normally there is one. During a rotation there are two: new
+ * data is encrypted with the new key, existing data may use either, and the old key is discarded once a snapshot covers
+ * its data.
  */
 import { assert } from "../../../../core/lib/assert.ts";
 import type { DataKeys } from "../../../identity/keys/data-keys.ts";
 import { seal, type Unsealed, unsealByAny } from "../../../identity/keys/encryption.ts";
 import { sealInSlices, unsealInSlices } from "./sliced-encryption.ts";
 
-/** The keys in use. When their replacement is over is decided in core/replica/key-rotation.ts. */
+/** The keys in use. core/replica/key-rotation.ts decides when a rotation is complete. */
 export class LogKeys {
   #current: Uint8Array;
   #pending: Uint8Array | undefined;
-  /** Whether something was read that the pending key does not open. */
+  /** Whether any data that was read required the old key. */
   #isCurrentNeeded = false;
 
   constructor({ current, pending }: DataKeys) {
@@ -20,12 +20,12 @@ export class LogKeys {
     this.#pending = pending;
   }
 
-  /** Of all that is written now. Another value than before says that a rotation began. */
+  /** The key for all new data. It changes when a rotation starts. */
   get sealingKey(): Uint8Array {
     return this.#pending ?? this.#current;
   }
 
-  /** Whether there are two keys. */
+  /** Whether a rotation is in progress. */
   get isRotating(): boolean {
     return this.#pending !== undefined;
   }
@@ -40,37 +40,37 @@ export class LogKeys {
     return sealInSlices(plain, this.sealingKey);
   }
 
-  /** The plain bytes of an entry; fails as `unseal` does. */
+  /** Decrypts an entry. Throws like `unseal`. */
   unseal(sealed: Uint8Array, what: string): Uint8Array {
     return this.#note(unsealByAny(sealed, this.#candidates(), what));
   }
 
-  /** The plain bytes of a snapshot; fails as `unseal` does. */
+  /** Decrypts a snapshot. Throws like `unseal`. */
   async unsealInSlices(sealed: Uint8Array, what: string): Promise<Uint8Array> {
     return this.#note(await unsealInSlices(sealed, this.#candidates(), what));
   }
 
-  /** Everything is written under `key` from now on. The key file must have it as pending before. */
+  /** Encrypts all new data with `key`, which must already be the pending key in the key file. */
   begin(key: Uint8Array): void {
-    assert(this.#pending === undefined, "a data key is being replaced already");
+    assert(this.#pending === undefined, "a data key rotation is already in progress");
     this.#pending = key;
   }
 
   /**
-   * What is left to do of the rotation that the key file tells of, after all has been read. When nothing that
-   * is needed was under the old key, the rotation had been over.
+   * Returns the state of the rotation recorded in the key file. Call after the whole log has been read. If no data
+   * required the old key, the rotation is already complete.
    */
   resume(): "none" | "goes-on" | "over" {
     if (this.#pending === undefined) return "none";
     return this.#isCurrentNeeded ? "goes-on" : "over";
   }
 
-  /** Whether `key` is the one that replaces the other. */
+  /** Whether `key` is the new key of the current rotation. */
   isPending(key: Uint8Array): boolean {
     return key === this.#pending;
   }
 
-  /** Forgets the old key. */
+  /** Discards the old key. */
   end(): void {
     if (this.#pending === undefined) return;
     this.#current = this.#pending;
@@ -78,7 +78,7 @@ export class LogKeys {
     this.#isCurrentNeeded = false;
   }
 
-  /** After a restart amid a rotation, what matters most is under the pending key. */
+  /** Tries the pending key first, because after a restart during a rotation most of the relevant data uses it. */
   #candidates(): readonly Uint8Array[] {
     return this.#pending === undefined ? [this.#current] : [this.#pending, this.#current];
   }

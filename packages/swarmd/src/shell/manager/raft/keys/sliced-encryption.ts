@@ -1,8 +1,8 @@
 /**
- * The encryption of encryption.ts in slices, with a turn of the event loop between two of them: 70 MB at
- * once would hold the process for half a second, in which a leader could lose its lead. The bytes are those
- * of the one-shot form: a secretbox is the XSalsa20 key stream, whose first 32 bytes are the one-time key of
- * Poly1305 and whose rest is xored with the plain text.
+ * The encryption of encryption.ts, performed in slices that yield to the event loop. Encrypting 70 MB at once would
+ * block the process for half a second, which could cost a leader its leadership. The output is identical to the
+ * one-shot form: the first 32 bytes of the XSalsa20 keystream are the Poly1305 key, and the rest is XORed with the
+ * plaintext.
  */
 import { timingSafeEqual } from "node:crypto";
 import { setImmediate } from "node:timers/promises";
@@ -21,22 +21,22 @@ import {
   wrongKeyError,
 } from "../../../identity/keys/encryption.ts";
 
-/** About 1.5 ms of work; a multiple of the cipher's block. */
+/** About 1.5 ms of work, and a multiple of the cipher's block size. */
 export const sliceBytes: number = 256 * 1024;
 
-/** XSalsa20's block. */
+/** The block size of XSalsa20. */
 const blockBytes = 64;
-/** What is left of the first block for the plain text. */
+/** Bytes of the first keystream block that remain for the plaintext. */
 const firstPartBytes = 32;
 
-/** A one-time cipher: the first block of its key stream is drawn already. */
+/** The cipher state for one message, with the first keystream block already computed. */
 interface BoxStream {
   readonly key: Uint8Array;
   readonly nonce: Uint8Array;
   readonly firstBlock: Uint8Array;
 }
 
-/** As `seal`, in slices. */
+/** Like `seal`, in slices. */
 export async function sealInSlices(plain: Uint8Array, key: Uint8Array): Promise<Uint8Array> {
   const nonce = drawNonce();
   const boxBytes = boxTagBytes + plain.length;
@@ -56,7 +56,7 @@ export async function sealInSlices(plain: Uint8Array, key: Uint8Array): Promise<
   return record;
 }
 
-/** As `unseal`, in slices. */
+/** Like `unseal`, in slices. */
 export async function unsealInSlices(
   sealed: Uint8Array,
   keys: readonly Uint8Array[],
@@ -71,7 +71,7 @@ export async function unsealInSlices(
   throw wrongKeyError(what);
 }
 
-/** As `crc32c`, over parts that follow each other, in slices. */
+/** Like `crc32c` over consecutive parts, in slices. */
 export async function crc32cInSlices(parts: readonly Uint8Array[]): Promise<number> {
   let crc = 0;
   for (const part of parts) {
@@ -106,7 +106,7 @@ async function authenticateInSlices(
   return mac.digest();
 }
 
-/** Xors `from` with the key stream into `to`, which is as long. */
+/** XORs `from` with the keystream into `to`, which has the same length. */
 async function xorInSlices(stream: BoxStream, from: Uint8Array, to: Uint8Array): Promise<void> {
   const { key, nonce, firstBlock } = stream;
   const firstEnd = Math.min(firstPartBytes, from.length);
@@ -116,13 +116,13 @@ async function xorInSlices(stream: BoxStream, from: Uint8Array, to: Uint8Array):
   let position = firstEnd;
   for await (const slice of slicesOf(from, firstEnd)) {
     const block = 1 + (position - firstEnd) / blockBytes;
-    // Copied to where words are aligned: the cipher is several times as fast there.
+    // Copy to a word-aligned buffer, on which the cipher is several times faster.
     to.set(xsalsa20(key, nonce, new Uint8Array(slice), undefined, block), position);
     position += slice.length;
   }
 }
 
-/** Views of the bytes from `start` on, with a turn of the event loop between them. */
+/** Yields views of the bytes from `start`, letting the event loop run between them. */
 async function* slicesOf(bytes: Uint8Array, start: number): AsyncGenerator<Uint8Array> {
   for (let at = start; at < bytes.length; at += sliceBytes) {
     if (at > start) await setImmediate();

@@ -1,7 +1,6 @@
 /**
- * Encodes a whole store without stopping the process for long: 100,000 tasks take about a second, and a
- * leader that is silent for so long is taken for dead. The event loop runs between slices of a few
- * milliseconds.
+ * Encodes the whole store without blocking the process for long. 100,000 tasks take about a second, and a leader that
+ * is silent for that long is considered dead. The event loop runs between slices of a few milliseconds.
  */
 import { performance } from "node:perf_hooks";
 import { setImmediate } from "node:timers/promises";
@@ -11,10 +10,10 @@ import type { SnapshotField } from "../../../../core/store/schema.ts";
 import { concatInSlices } from "../../../base/concat-in-slices.ts";
 import { WireWriter } from "../../../base/wire.ts";
 
-/** How long one slice may keep the event loop from other work. A single object is never divided. */
+/** How long one slice may block the event loop. A single object is never split. */
 const encodeSliceMs = 4;
 
-/** A StoreSnapshot's fields in the order of their numbers, which go from 1, and what is in them. */
+/** The fields of a StoreSnapshot and their message types, in field number order starting at 1. */
 const fields: Readonly<Record<SnapshotField, MessageName>> = {
   nodes: "Node",
   services: "Service",
@@ -29,8 +28,8 @@ const fields: Readonly<Record<SnapshotField, MessageName>> = {
 };
 
 /**
- * The bytes of a StoreSnapshot message in consecutive parts, the event loop free between them. The objects
- * must not change meanwhile; those of a store's snapshot are frozen.
+ * Yields an encoded StoreSnapshot in consecutive parts, letting the event loop run between them. The objects must not
+ * change in the meantime; those in a store snapshot are frozen.
  */
 export async function* encodeStoreSnapshotParts(
   snapshot: StoreSnapshot,
@@ -53,7 +52,7 @@ export async function* encodeStoreSnapshotParts(
   }
 }
 
-/** The very bytes that the codec makes of the snapshot, made in slices. */
+/** Produces the same bytes as the codec, in slices. */
 export async function encodeStoreSnapshotInSlices(snapshot: StoreSnapshot): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
   for await (const part of encodeStoreSnapshotParts(snapshot)) parts.push(part);

@@ -140,7 +140,7 @@ test("a log that goes on from a snapshot which is lost is refused, and not read 
   await wal.close();
   await expect(Wal.open({ ...options, files: files.copy() }, origin)).rejects.toMatchObject({
     code: "wal-corrupt",
-    message: expect.stringContaining("it goes on from a snapshot at entry 5, which is not there"),
+    message: expect.stringContaining("it continues from a snapshot at entry 5, which is missing"),
   });
 });
 
@@ -152,7 +152,7 @@ test("a member that has lost what it acknowledged ends, and gives nobody a vote 
   driver.step({ type: "heartbeat", ...envelope, commit: 9, context: new Uint8Array() });
   expect(host.failure).toMatchObject({
     code: "wal-corrupt",
-    message: expect.stringMatching(/entries that were acknowledged are gone: .* join again$/),
+    message: expect.stringMatching(/entries that were acknowledged are gone: .* rejoin$/),
   });
   const candidate = { from: "3", to: "2", term: 9, lastIndex: 9, lastTerm: 2 };
   driver.step({ type: "vote", ...candidate });

@@ -1,7 +1,7 @@
 import { SwarmdError } from "../../../base/errors.ts";
 import { readFields, toBytes, toNumber, WireError, WireWriter } from "../../../base/wire.ts";
 
-/** The parts of a docker.swarmkit.v1.Snapshot, each an encoded message of its own. */
+/** The parts of a docker.swarmkit.v1.Snapshot, each a separately encoded message. */
 export interface SnapshotParts {
   /** A ClusterSnapshot. */
   readonly membership: Uint8Array;
@@ -9,7 +9,7 @@ export interface SnapshotParts {
   readonly store: Uint8Array;
 }
 
-/** Puts the message together without decoding the parts, which may be large. */
+/** Builds the message without decoding its parts, which may be large. */
 export function composeSnapshotData(parts: SnapshotParts): Uint8Array {
   const { membership, store } = parts;
   return new WireWriter(membership.length + store.length + 24)
@@ -18,7 +18,7 @@ export function composeSnapshotData(parts: SnapshotParts): Uint8Array {
     .finish();
 }
 
-/** Takes it apart again; `what` names the snapshot for the error `wal-unsupported`. */
+/** Splits the message into its parts. `what` names the snapshot in a `wal-unsupported` error. */
 export function splitSnapshotData(data: Uint8Array, what: string): SnapshotParts {
   const parts = { version: 0, membership: new Uint8Array(), store: new Uint8Array() } as {
     version: number;
@@ -34,11 +34,11 @@ export function splitSnapshotData(data: Uint8Array, what: string): SnapshotParts
   } catch (cause) {
     if (!(cause instanceof WireError)) throw cause;
     const advice =
-      "leaders of Docker 29.1 to 29.4 send broken ones; a manager that has kept one must join anew";
-    throw unsupported(what, `it is not a snapshot of a swarm; ${advice}`, cause);
+      "leaders running Docker 29.1 to 29.4 send corrupt snapshots, and a manager that has stored one must rejoin";
+    throw unsupported(what, `it is not a valid swarm snapshot; ${advice}`, cause);
   }
   if (parts.version !== 0) {
-    const why = `it has version ${parts.version}; start the version of the program that wrote it`;
+    const why = `it has format version ${parts.version}; run the program version that wrote it`;
     throw unsupported(what, why);
   }
   return parts;

@@ -1,6 +1,6 @@
 /**
- * Snapshot files in etcd's format: `%016x-%016x.snap` of term and index, holding `{1: crc, 2: data}` around
- * a raftpb.Snapshot whose data is encrypted. A file appears as a whole or not at all.
+ * Snapshot files in etcd's format. A file is named `%016x-%016x.snap` after its term and index, and contains `{1: crc,
+ * 2: data}` wrapping a raftpb.Snapshot with encrypted data. Files are created atomically.
  */
 import { join } from "node:path";
 import type { Snapshot, SnapshotMetadata } from "@swarmkit/raft";
@@ -14,20 +14,20 @@ import { decodeConfState, encodeConfState } from "../wal/log-codec.ts";
 import type { WalFiles } from "../wal/wal-files.ts";
 import { formatNumberPair } from "../wal/wal-segment-name.ts";
 
-/** Suffix of a snapshot that was found damaged and put aside. */
+/** Suffix given to corrupt snapshots. */
 const brokenSuffix = ".broken";
 
 const snapshotSuffix = ".snap";
 const snapshotPattern = /^([0-9a-f]{16})-([0-9a-f]{16})\.snap$/;
 
-/** A newest snapshot, and the damaged ones that were passed over to get to it. */
+/** The latest valid snapshot, and the newer corrupt ones that were skipped. */
 export interface LoadedSnapshot {
-  /** Undefined when there is none at all. */
+  /** Undefined if there is no valid snapshot. */
   readonly snapshot: Snapshot | undefined;
   readonly brokenPaths: readonly string[];
 }
 
-/** The snapshots of one directory. */
+/** The snapshots in one directory. */
 export class SnapshotFiles {
   readonly #files: WalFiles;
   readonly #directory: string;
@@ -39,7 +39,7 @@ export class SnapshotFiles {
     this.#keys = keys;
   }
 
-  /** Creates the directory if need be, and removes what an interrupted save left. */
+  /** Creates the directory if necessary, and removes temporary files left by an interrupted save. */
   async prepare(): Promise<void> {
     try {
       await this.#files.makeDirectory(this.#directory);
@@ -51,7 +51,7 @@ export class SnapshotFiles {
     }
   }
 
-  /** Saves a snapshot durably, and answers under which key. The log must have its record before. */
+  /** Saves a snapshot durably and returns the key used. Its record must already be in the log. */
   async save(snapshot: Snapshot): Promise<Uint8Array> {
     const path = join(this.#directory, formatSnapshotName(snapshot.metadata));
     const key = this.#keys.sealingKey;
@@ -80,7 +80,7 @@ export class SnapshotFiles {
     return key;
   }
 
-  /** The newest snapshot that is whole. Rejects with `raft-key-wrong` when no key fits. */
+  /** Loads the latest valid snapshot. Rejects with `raft-key-wrong` if no key can decrypt it. */
   async load(): Promise<LoadedSnapshot> {
     const brokenPaths: string[] = [];
     for (const name of await this.#listNewestFirst()) {
@@ -94,17 +94,19 @@ export class SnapshotFiles {
     return { snapshot: undefined, brokenPaths };
   }
 
-  /** Puts damaged files aside under another name, as etcd does. */
+  /** Renames corrupt files, as etcd does. */
   async putAside(brokenPaths: readonly string[], log: Logger): Promise<void> {
     for (const path of brokenPaths) {
-      log.warn("a damaged snapshot was put aside; an older state and the log replace it", { path });
+      log.warn("set aside a corrupt snapshot; recovering from an older state and the log", {
+        path,
+      });
       await this.#files.rename(path, `${path}${brokenSuffix}`);
     }
   }
 
   /**
-   * Removes snapshots older than the one at `metadata`, but for the newest `keepCount` of them. Answers
-   * the index of the oldest that is left, from which the log is still needed.
+   * Removes snapshots older than the one at `metadata`, except for the latest `keepCount`. Returns the index of the
+   * oldest remaining one, from which the log is still needed.
    */
   async removeOlderThan(metadata: SnapshotMetadata, keepCount: number): Promise<number> {
     const names = await this.#listNewestFirst();
@@ -142,13 +144,13 @@ export class SnapshotFiles {
   }
 }
 
-/** The error for a start that needs a snapshot which is damaged. */
+/** The error for a start that requires a corrupt snapshot. */
 export function snapshotCorrupt(paths: readonly string[], cause: unknown): SwarmdError {
   return new SwarmdError(
     "snapshot-corrupt",
-    `the raft snapshot ${paths.join(", ")} is damaged, and the log alone does not go back far ` +
-      "enough. Nothing was changed. When other managers are up, remove this node from the cluster " +
-      "and join it again with an empty state directory; otherwise restore the state directory " +
+    `the Raft snapshot ${paths.join(", ")} is corrupt, and the log alone does not go back far ` +
+      "enough. Nothing was changed. If other managers are running, remove this node from the swarm " +
+      "and rejoin it with an empty state directory; otherwise restore the state directory " +
       "from a backup",
     { cause },
   );
@@ -165,7 +167,7 @@ function parseSnapshotName(name: string): { term: number; index: number } | unde
   return { term: Number(`0x${match[1]}`), index: Number(`0x${match[2]}`) };
 }
 
-/** The file's bytes, in parts: the snapshot's data is large, and is not copied. */
+/** Returns the file's contents in parts, to avoid copying the large snapshot data. */
 async function encodeSnapshotFile(
   { confState, index, term }: SnapshotMetadata,
   sealed: Uint8Array,
@@ -183,7 +185,7 @@ async function encodeSnapshotFile(
   return [new WireWriter().number(1, crc).lengthOf(2, bodyBytes).finish(), ...body];
 }
 
-/** Undefined when the file is damaged. Rejects with `raft-key-wrong` for a whole file of another key. */
+/** Returns undefined if the file is corrupt. Rejects with `raft-key-wrong` if it is intact but uses another key. */
 async function decodeSnapshotFile(
   bytes: Uint8Array,
   keys: LogKeys,
@@ -211,10 +213,10 @@ async function decodeSnapshot(body: Uint8Array, keys: LogKeys, path: string): Pr
   for (const field of readFields(body)) {
     if (field.field === 1) sealed = toBytes(field);
     else if (field.field === 2) metadata = decodeMetadata(toBytes(field));
-    else throw new WireError(`a snapshot has no field ${field.field}`);
+    else throw new WireError(`unknown field ${field.field} in a snapshot`);
   }
   if (metadata === undefined) throw new WireError("a snapshot has no metadata");
-  const what = `the raft snapshot ${path}`;
+  const what = `the Raft snapshot ${path}`;
   const data = sealed === undefined ? new Uint8Array() : await keys.unsealInSlices(sealed, what);
   return { data, metadata };
 }
@@ -227,7 +229,7 @@ function decodeMetadata(bytes: Uint8Array): SnapshotMetadata {
     if (field.field === 1) confState = decodeConfState(toBytes(field));
     else if (field.field === 2) index = toNumber(field);
     else if (field.field === 3) term = toNumber(field);
-    else throw new WireError(`a snapshot's metadata has no field ${field.field}`);
+    else throw new WireError(`unknown field ${field.field} in snapshot metadata`);
   }
   return { confState, index, term };
 }

@@ -1,8 +1,8 @@
-// A disk in memory that loses what was not made durable, and fails where it is told to.
+// An in-memory disk that can lose unsynced data and inject failures.
 import { basename, dirname } from "node:path";
 import type { WalFile, WalFiles } from "../wal/wal-files.ts";
 
-/** The operations that a test can let fail. */
+/** The operations that a test can make fail. */
 export type DiskOperation =
   | "list"
   | "open"
@@ -15,31 +15,31 @@ export type DiskOperation =
   | "make-directory"
   | "sync-directory";
 
-/** Decides before each operation: an error to fail with, or undefined to go on. */
+/** Called before each operation. Returns an error to inject, or undefined to proceed. */
 export type DiskFault = (operation: DiskOperation, path: string) => Error | undefined;
 
-/** What disks write at once. */
+/** The unit of atomic writes. */
 const sectorBytes = 512;
 
 interface StoredFile {
-  /** As the running process sees it. */
+  /** The content seen by the running process. */
   current: Uint8Array;
-  /** As it is after a loss of power, at least. */
+  /** The content that is guaranteed to survive a power loss. */
   durable: Uint8Array;
 }
 
 type Names = Map<string, StoredFile>;
 
-/** Implements the port; directories exist by being named. */
+/** An in-memory `WalFiles`. Directories exist implicitly. */
 export class MemoryDisk implements WalFiles {
-  /** Asked before every operation. */
+  /** Called before every operation. */
   fault: DiskFault = () => undefined;
   #names: Names = new Map();
   #durableNames: Names = new Map();
-  /** Set while a write takes only a part of the bytes; see failWriteAfter. */
+  /** Set while a partial write is pending; see `failWriteAfter`. */
   #writeBytesLeft: number | undefined;
 
-  /** The next write takes this many bytes and then fails with `error`. */
+  /** Makes the next write accept this many bytes and then fail with `error`. */
   failWriteAfter(bytes: number, error: Error): void {
     this.#writeBytesLeft = bytes;
     this.fault = (operation) => {
@@ -47,19 +47,19 @@ export class MemoryDisk implements WalFiles {
     };
   }
 
-  /** The file's bytes as they are now. */
+  /** Returns a file's current content. */
   bytes(path: string): Uint8Array {
     return this.#file(path).current;
   }
 
-  /** Puts a file there, durably. */
+  /** Creates a file durably. */
   put(path: string, bytes: Uint8Array): void {
     const file = { current: bytes.slice(), durable: bytes.slice() };
     this.#names.set(path, file);
     this.#durableNames.set(path, file);
   }
 
-  /** A copy in which everything is durable: what a killed process leaves. */
+  /** Returns the disk as a killed process would leave it, with all writes preserved. */
   copy(): MemoryDisk {
     const disk = new MemoryDisk();
     for (const [path, file] of this.#names) disk.put(path, file.current);
@@ -67,8 +67,8 @@ export class MemoryDisk implements WalFiles {
   }
 
   /**
-   * What a loss of power may leave: of every sector and every name that was not made durable, by chance
-   * the old or the new one.
+   * Returns the disk as a power loss might leave it: each unsynced sector, and the directory entries, are randomly old
+   * or new.
    */
   copyAfterPowerLoss(prng: () => number): MemoryDisk {
     const disk = new MemoryDisk();
@@ -119,7 +119,7 @@ export class MemoryDisk implements WalFiles {
 
   async syncDirectory(directory: string): Promise<void> {
     this.#check("sync-directory", directory);
-    // Coarser than a real disk: all names become durable at once.
+    // Coarser than a real disk: all directory entries become durable at once.
     this.#durableNames = new Map(this.#names);
   }
 
@@ -147,7 +147,7 @@ export class MemoryDisk implements WalFiles {
       writeDurably: async (bytes, offset) => {
         await write(bytes, offset);
         this.#check("datasync", path);
-        // What was written elsewhere may still be lost.
+        // Other unsynced writes can still be lost.
         file.durable = resize(file.durable, file.current.length);
         file.durable.set(bytes, offset);
       },
@@ -175,7 +175,7 @@ export class MemoryDisk implements WalFiles {
   }
 }
 
-/** An error as the system gives it. */
+/** Creates an error like those from system calls. */
 export function systemError(code: string): Error {
   return Object.assign(new Error(`${code}: made by a test`), { code });
 }

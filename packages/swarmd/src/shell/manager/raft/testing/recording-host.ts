@@ -6,19 +6,19 @@ import { silentLogger } from "../../../base/log.ts";
 import { RaftDriver, type RaftDriverOptions } from "../raft-driver.ts";
 import type { RaftHost } from "../raft-host.ts";
 
-/** A host whose state is the list of what was applied; tests wait for its events. */
+/** A host whose state is the list of applied entries. Tests wait for its events. */
 export class RecordingHost implements RaftHost {
-  /** The data of all applied entries as text, also those that a snapshot stood for. */
+  /** The data of all applied entries as text, including those restored from a snapshot. */
   applied: string[] = [];
   leaderships: boolean[] = [];
-  /** Contexts of the reads that may be served. */
+  /** Contexts of the reads that are ready to be served. */
   reads: string[] = [];
   failure: Error | undefined;
   lastIndex = 0;
   #waiters: (() => void)[] = [];
 
   applyEntry(entry: AppliedEntry): void {
-    if (entry.index <= this.lastIndex) throw new Error(`entry ${entry.index} came again`);
+    if (entry.index <= this.lastIndex) throw new Error(`entry ${entry.index} was applied twice`);
     this.lastIndex = entry.index;
     this.applied.push(Buffer.from(entry.data).toString());
     this.#wake();
@@ -70,7 +70,7 @@ export class RecordingHost implements RaftHost {
     this.#wake();
   }
 
-  /** Resolves once `condition` holds; it is looked at after every event. */
+  /** Resolves once `condition` holds. It is checked after every event. */
   async until(condition: () => boolean): Promise<void> {
     while (!condition()) {
       await new Promise<void>((resolve) => {
@@ -86,7 +86,7 @@ export class RecordingHost implements RaftHost {
   }
 }
 
-/** A driver on `root` that has become leader, and its host. */
+/** Opens a driver in `root` and waits until it is the leader. */
 export async function openLeader(
   root: string,
   overrides: Partial<RaftDriverOptions> & SnapshotPolicy = {},

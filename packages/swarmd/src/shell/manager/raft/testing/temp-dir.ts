@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
-/** A new empty directory, by default among the machine's temporary ones, and how to remove it. */
+/** Creates an empty temporary directory and returns it with a function that removes it. */
 export function makeTempDir(parent: string = tmpdir()): {
   readonly path: string;
   readonly remove: () => void;

@@ -64,7 +64,7 @@ test("memberships are coded as the general codec codes them", () => {
 });
 
 test("a membership with a part that is not known is refused", () => {
-  expect(() => decodeConfState(Uint8Array.of(0x30, 1))).toThrow("no field 6");
+  expect(() => decodeConfState(Uint8Array.of(0x30, 1))).toThrow("unknown field 6");
 });
 
 test("a snapshot's place is read with and without its membership", () => {
@@ -79,8 +79,10 @@ test("bytes of another message are refused", () => {
     { type: "normal", term: 1, index: 1, data: new Uint8Array() },
     Buffer.of(1),
   );
-  expect(() => decodeHardState(entry)).toThrow("no field 4");
+  expect(() => decodeHardState(entry)).toThrow("unknown field 4");
   expect(() => decodeEntry(encodeHardState({ term: 1, vote: "1", commit: 1 }))).toThrow("no data");
   expect(() => decodeEntry(entry.subarray(0, -1))).toThrow("longer than its message");
-  expect(() => decodeEntry(Uint8Array.of(0x08, 0x80))).toThrow("ends within a number");
+  expect(() => decodeEntry(Uint8Array.of(0x08, 0x80))).toThrow(
+    "truncated in the middle of a number",
+  );
 });

@@ -1,22 +1,22 @@
 /**
- * Raft's saved values as raftpb bytes. Written here rather than by the general codec because every entry
- * passes through it twice; a test holds it equal to the general one.
+ * Encodes Raft's persistent values in raftpb format. This codec is handwritten for speed, because every entry passes
+ * through it twice. A test checks that it matches the generic codec.
  */
 import type { ConfState, Entry, EntryType, HardState } from "@swarmkit/raft";
 import { readFields, toBytes, toId, toNumber, WireError, WireWriter } from "../../../base/wire.ts";
 
-/** A snapshot's place in the log, as its record in the log states it. */
+/** A snapshot's position, as stored in its log record. */
 export interface SnapshotPosition {
   readonly index: number;
   readonly term: number;
-  /** Absent at index 0 and in logs of early versions. */
+  /** Absent at index 0 and in logs written by early versions. */
   readonly confState: ConfState | undefined;
 }
 
-/** In raftpb's numbering. */
+/** Indexed by raftpb's enum values. */
 const entryTypes: readonly EntryType[] = ["normal", "conf-change", "conf-change-v2"];
 
-/** raftpb.Entry with `data` as it shall be stored. */
+/** Encodes a raftpb.Entry, with `data` in its stored form. */
 export function encodeEntry(entry: Entry, data: Uint8Array): Uint8Array {
   return new WireWriter(data.length + 40)
     .number(1, entryTypes.indexOf(entry.type))
@@ -26,7 +26,7 @@ export function encodeEntry(entry: Entry, data: Uint8Array): Uint8Array {
     .finish();
 }
 
-/** The inverse; `data` is as stored. Throws a WireError. */
+/** Returns the entry with `data` in its stored form. Throws a WireError. */
 export function decodeEntry(bytes: Uint8Array): Entry {
   let type: EntryType | undefined = "normal";
   let term = 0;
@@ -37,15 +37,15 @@ export function decodeEntry(bytes: Uint8Array): Entry {
     else if (field.field === 2) term = toNumber(field);
     else if (field.field === 3) index = toNumber(field);
     else if (field.field === 4) data = toBytes(field);
-    else throw new WireError(`an entry has no field ${field.field}`);
+    else throw new WireError(`unknown field ${field.field} in an entry`);
   }
-  if (type === undefined) throw new WireError("an entry is of an unknown type");
+  if (type === undefined) throw new WireError("an entry has an unknown type");
   if (data === undefined) throw new WireError("an entry has no data");
   if (index === 0) throw new WireError("an entry has no index");
   return { type, term, index, data };
 }
 
-/** raftpb.HardState. */
+/** Encodes a raftpb.HardState. */
 export function encodeHardState(state: HardState): Uint8Array {
   return new WireWriter()
     .number(1, state.term)
@@ -54,7 +54,7 @@ export function encodeHardState(state: HardState): Uint8Array {
     .finish();
 }
 
-/** The inverse. Throws a WireError. */
+/** Decodes a raftpb.HardState. Throws a WireError. */
 export function decodeHardState(bytes: Uint8Array): HardState {
   let term = 0;
   let vote = "0";
@@ -63,19 +63,19 @@ export function decodeHardState(bytes: Uint8Array): HardState {
     if (field.field === 1) term = toNumber(field);
     else if (field.field === 2) vote = toId(field);
     else if (field.field === 3) commit = toNumber(field);
-    else throw new WireError(`a hard state has no field ${field.field}`);
+    else throw new WireError(`unknown field ${field.field} in a hard state`);
   }
   return { term, vote: vote === "0" ? undefined : vote, commit };
 }
 
-/** walpb.Snapshot. */
+/** Encodes a walpb.Snapshot. */
 export function encodeSnapshotPosition(position: SnapshotPosition): Uint8Array {
   const writer = new WireWriter().number(1, position.index).number(2, position.term);
   if (position.confState !== undefined) writer.bytes(3, encodeConfState(position.confState));
   return writer.finish();
 }
 
-/** The inverse. Throws a WireError. */
+/** Decodes a walpb.Snapshot. Throws a WireError. */
 export function decodeSnapshotPosition(bytes: Uint8Array): SnapshotPosition {
   let index = 0;
   let term = 0;
@@ -84,12 +84,12 @@ export function decodeSnapshotPosition(bytes: Uint8Array): SnapshotPosition {
     if (field.field === 1) index = toNumber(field);
     else if (field.field === 2) term = toNumber(field);
     else if (field.field === 3) confState = decodeConfState(toBytes(field));
-    else throw new WireError(`a snapshot record has no field ${field.field}`);
+    else throw new WireError(`unknown field ${field.field} in a snapshot record`);
   }
   return { index, term, confState };
 }
 
-/** raftpb.ConfState. */
+/** Encodes a raftpb.ConfState. */
 export function encodeConfState(confState: ConfState): Uint8Array {
   const writer = new WireWriter();
   for (const [field, list] of confStateLists) {
@@ -98,7 +98,7 @@ export function encodeConfState(confState: ConfState): Uint8Array {
   return writer.number(5, confState.autoLeave === true ? 1 : 0).finish();
 }
 
-/** The inverse; what is empty is left out. Throws a WireError. */
+/** Decodes a raftpb.ConfState, omitting empty fields. Throws a WireError. */
 export function decodeConfState(bytes: Uint8Array): ConfState {
   const lists: Partial<Record<ConfStateList, string[]>> = {};
   let autoLeave = false;
@@ -110,7 +110,7 @@ export function decodeConfState(bytes: Uint8Array): ConfState {
     } else if (field.field === 5) {
       autoLeave = toNumber(field) !== 0;
     } else {
-      throw new WireError(`a membership has no field ${field.field}`);
+      throw new WireError(`unknown field ${field.field} in a membership`);
     }
   }
   return { voters: [], ...lists, ...(autoLeave ? { autoLeave } : {}) };
@@ -118,7 +118,7 @@ export function decodeConfState(bytes: Uint8Array): ConfState {
 
 type ConfStateList = "voters" | "learners" | "votersOutgoing" | "learnersNext";
 
-/** The lists of a ConfState by their numbers in raftpb. */
+/** The lists of a ConfState, by raftpb field number. */
 const confStateLists: ReadonlyMap<number, ConfStateList> = new Map([
   [1, "voters"],
   [2, "learners"],

@@ -69,7 +69,7 @@ test("a file that was cut off is refused, but for cuts between records, as Go's 
       refusedCount += 1;
       expect(result.code).toBe("wal-corrupt");
       if (length >= headEnd)
-        expect(result.message).toContain("the file is shorter than it was made");
+        expect(result.message).toContain("the file is shorter than its preallocated size");
       continue;
     }
     expect(result.tail.offset, "the end of the last record").toBe(length);

@@ -1,55 +1,56 @@
 /**
- * Tells the torn tail of the last write, which is cut, from damage to acknowledged data, which is refused.
+ * Distinguishes a torn last write, which is truncated, from corruption of acknowledged data, which is an error.
  *
- * What is known about a write that a crash interrupted:
- *  - Writes go one after another. Each is made durable before anything in it is acknowledged, and before
- *    the next one begins. So all that may be torn belongs to the last write.
- *  - Our own writes begin with a checksum record whenever all before them is durable. A checksum record
- *    behind the damage therefore proves that the damaged bytes had been durable: that is no torn tail.
- *    (Go's log reader accepts such records anywhere; Go's own writes do not have them.)
- *  - The disk writes whole sectors in any order, and the file held zeros before. The system may also take
- *    a first part of a write only. A torn record thus has a sector that is zero all through, or the file
- *    ends or is zero to its end from within the record on. Other wrong bytes are damage, wherever they are.
- *  - A segment has its full length, durably, before it is used, and only its successor ends that. A last
- *    segment that is shorter was cut off from outside: what it ends within had been whole. (Go's repair
- *    shortens one to whole records. A cut from outside that hits such a place cannot be told from that.)
- *  - Each segment's head is made durable before the file gets its name, and a segment is complete before
- *    the next one exists.
+ * The following holds for a write interrupted by a crash:
+ *  - Writes are sequential. Each is synced before any of it is acknowledged and before the next one starts, so
+ *    only the last write can be torn.
+ *  - swarmd starts a write with a checksum record whenever all earlier data is durable. A checksum record after
+ *    the damage therefore proves that the damaged bytes were durable and are not a torn write. (Go's log reader
+ *    accepts such records anywhere, but Go does not write them.)
+ *  - The disk writes whole sectors in any order, the file was previously zero, and the kernel may accept only
+ *    the first part of a write. A torn record therefore contains an all-zero sector, or the file ends or is
+ *    zero from some point within the record. Any other wrong bytes are corruption, wherever they are.
+ *  - A segment is durably preallocated before use and is truncated only once its successor exists. A shorter
+ *    last segment was truncated externally, so the record in which it ends had been complete. (Go's repair
+ *    truncates at a record boundary, and an external truncation at a boundary is indistinguishable from that.)
+ *  - A segment's header is synced before the file is renamed into place, and a segment is complete before the
+ *    next one exists.
  *
- * What remains: when the medium zeroes a whole sector of the very last write after it was acknowledged,
- * nothing in the format tells that from a torn write.
+ * Limitation: if the medium zeroes a whole sector of the last write after it was acknowledged, the format cannot
+ * distinguish that from a torn write.
  */
 import { frameWordBytes, parseFrameWord, recordTypes } from "./wal-record.ts";
 import type { Segment } from "./wal-segment.ts";
 
-/** What disks write at once, at least. */
+/** The smallest unit that a disk writes atomically. */
 export const sectorBytes = 512;
 
-/** A record whose last bytes are zero by chance has fewer such bytes than this. */
+/** An intact record that happens to end in zeros has fewer trailing zero bytes than this. */
 const zeroTailBytesMin = 8;
 
-/** Where reading a segment had to stop. */
+/** The position at which reading a segment failed. */
 export interface DamageSite {
-  /** Start of the frame that cannot be read. */
+  /** Offset of the unreadable frame. */
   readonly offset: number;
   readonly isLastSegment: boolean;
-  /** Whether the records that a segment begins with were read. */
+  /** Whether the segment's header records were read. */
   readonly isPastHead: boolean;
-  /** The length that segments are made with. */
+  /** The preallocated size of a segment. */
   readonly segmentBytes: number;
 }
 
-/** The reason why the damage cannot be a torn tail; undefined when it can. */
+/** Returns why the damage cannot be a torn write, or undefined if it can be. */
 export function findCorruption(segment: Segment, site: DamageSite): string | undefined {
   if (!site.isLastSegment) return "a later segment follows, so this one was complete";
-  if (!site.isPastHead) return "a segment's head is durable before the segment is used";
-  if (segment.fileBytes < site.segmentBytes) return "the file is shorter than it was made";
+  if (!site.isPastHead) return "a segment's header is synced before the segment is used";
+  if (segment.fileBytes < site.segmentBytes)
+    return "the file is shorter than its preallocated size";
   const next = findLaterWrite(segment.content, site.offset);
   if (next !== undefined) return `a later write begins at offset ${next}, so this one was complete`;
   return findUntornReason(segment, site.offset);
 }
 
-/** Offset of a checksum record behind `offset`: where a later write begins. */
+/** Finds a checksum record after `offset`, which marks the start of a later write. */
 function findLaterWrite(content: Uint8Array, offset: number): number | undefined {
   const view = viewOf(content);
   for (let at = offset + frameWordBytes; at + frameWordBytes < content.length; at += 8) {
@@ -89,10 +90,10 @@ function findUntornReason(segment: Segment, offset: number): string | undefined 
   for (let sector = sectorEnd; sector < end; sector += sectorBytes) {
     if (segment.isZero(sector, sector + sectorBytes)) return undefined;
   }
-  return "its bytes are wrong, and none of its sectors is missing";
+  return "its content is wrong although none of its sectors is missing";
 }
 
-/** The record's first bytes, as far as they were certainly written. */
+/** Returns the first bytes of the record that were definitely written. */
 function readIntactHeader(segment: Segment, start: number, sectorEnd: number): Uint8Array {
   const headerBytesMax = 24;
   const isNextMissing = segment.isZero(sectorEnd, sectorEnd + sectorBytes);
@@ -100,7 +101,7 @@ function readIntactHeader(segment: Segment, start: number, sectorEnd: number): U
   return segment.slice(start, isNextMissing ? Math.min(end, sectorEnd) : end);
 }
 
-/** The record's length as its own fields tell it; undefined when they are cut off. */
+/** Returns the record's length according to its own fields, or undefined if they are truncated. */
 function findDeclaredBytes(header: Uint8Array): number | undefined {
   const crcEnd = skipVarint(header, 3);
   if (crcEnd === undefined || header[1] === recordTypes.crc) return crcEnd;
@@ -113,7 +114,7 @@ function findDeclaredBytes(header: Uint8Array): number | undefined {
   return lengthEnd + dataBytes;
 }
 
-/** Position behind the varint at `position`. */
+/** Returns the position after the varint at `position`. */
 function skipVarint(bytes: Uint8Array, position: number): number | undefined {
   for (let at = position; at < bytes.length; at += 1) {
     if ((bytes[at] as number) < 0x80) return at + 1;

@@ -1,45 +1,45 @@
 /**
- * The few file operations that the log and the snapshots need, as a port: tests run the same code on
- * files that fail on purpose. All paths are absolute.
+ * The file operations used by the log and the snapshots, as an interface so that tests can inject failures. All paths
+ * are absolute.
  */
 import { write } from "node:fs";
 import { constants, type FileHandle, mkdir, open, readdir, rename, rm } from "node:fs/promises";
 import { promisify } from "node:util";
 import { syncDirectory } from "../../../base/atomic-file.ts";
 
-/** An open file. Every method may reject with the system's error. */
+/** An open file. Any method may reject with a system error. */
 export interface WalFile {
   /** Length in bytes. */
   size(): Promise<number>;
-  /** Fills `into` from `offset`; returns fewer bytes only at the file's end. */
+  /** Fills `into` from `offset`. Returns fewer bytes only at the end of the file. */
   read(into: Uint8Array, offset: number): Promise<number>;
-  /** Writes all of `bytes`, or rejects with an unknown part of them written. */
+  /** Writes all of `bytes`. After a failure, an unknown part may have been written. */
   write(bytes: Uint8Array, offset: number): Promise<void>;
-  /** As write(), and makes these bytes durable, but none that were written before. */
+  /** Like `write`, but also makes these bytes durable. Earlier writes are not synced. */
   writeDurably(bytes: Uint8Array, offset: number): Promise<void>;
-  /** Makes written data durable, and the length when it is needed to read them. */
+  /** Makes written data durable, along with the file length if it is needed to read that data. */
   datasync(): Promise<void>;
-  /** Shortens the file, or lengthens it by zeros that take no space yet. */
+  /** Shortens the file, or extends it sparsely with zeros. */
   truncate(length: number): Promise<void>;
   close(): Promise<void>;
 }
 
 /** A file system. */
 export interface WalFiles {
-  /** File names in `directory`, sorted; none when it does not exist. */
+  /** Returns the sorted file names in `directory`, or none if it does not exist. */
   list(directory: string): Promise<readonly string[]>;
-  /** Opens for reading and writing; `create` makes an empty file, also where one was. */
+  /** Opens a file for reading and writing. `create` creates or truncates it. */
   open(path: string, options: { readonly create: boolean }): Promise<WalFile>;
   rename(from: string, to: string): Promise<void>;
-  /** Removes a file, or a directory with all in it; nothing when there is none. */
+  /** Removes a file or directory recursively. Does nothing if it does not exist. */
   remove(path: string): Promise<void>;
-  /** Creates a directory, for this user only, and those above it. */
+  /** Creates a directory and its parents, accessible only to this user. */
   makeDirectory(path: string): Promise<void>;
-  /** Makes names created, renamed and removed in `directory` durable. */
+  /** Makes the creation, renaming and removal of entries in `directory` durable. */
   syncDirectory(directory: string): Promise<void>;
 }
 
-/** The machine's files. */
+/** The real file system. */
 export const systemWalFiles: WalFiles = {
   list: listDirectory,
   open: openFile,
@@ -63,7 +63,7 @@ async function listDirectory(directory: string): Promise<readonly string[]> {
 async function openFile(path: string, options: { readonly create: boolean }): Promise<WalFile> {
   const creation = options.create ? constants.O_CREAT | constants.O_TRUNC : 0;
   const handle = await open(path, constants.O_RDWR | creation, 0o600);
-  // Writes and syncs in one call: a second trip through the thread pool costs as much as the sync itself.
+  // O_DSYNC writes and syncs in one call. A second trip through the thread pool would cost as much as the sync itself.
   const durable = await open(path, constants.O_RDWR | constants.O_DSYNC);
   return {
     size: async () => (await handle.stat()).size,
@@ -79,7 +79,7 @@ async function openFile(path: string, options: { readonly create: boolean }): Pr
   };
 }
 
-/** Costs less CPU time than a handle's own method, and every commit waits for it. */
+/** Uses less CPU than the FileHandle method, and every commit waits for it. */
 const writeOnce = promisify(write);
 
 async function readFully(handle: FileHandle, into: Uint8Array, offset: number): Promise<number> {
@@ -97,7 +97,7 @@ async function writeFully(handle: FileHandle, bytes: Uint8Array, offset: number)
   while (done < bytes.length) {
     const rest = bytes.length - done;
     const { bytesWritten } = await writeOnce(handle.fd, bytes, done, rest, offset + done);
-    // A full disk may take a part of the bytes without an error; the next attempt then names it.
+    // A full disk may accept some of the bytes without an error. The next write then reports it.
     done += bytesWritten;
   }
 }

@@ -1,13 +1,13 @@
 /**
- * Records of the log as etcd writes them. A record is `{1: type, 2: crc, 3: data}`; the checksum runs on
- * over the data of all records since the log began. On disk a record is framed by an 8-byte little-endian
- * word: the low 56 bits are the record's length; when zero bytes follow to fill up eight, the top byte is
- * 0x80 plus their number. So every word is aligned and never crosses a disk sector.
+ * Log records in etcd's format. A record is `{1: type, 2: crc, 3: data}`, and the checksum is cumulative over the data
+ * of all records in the log. On disk, each record follows an 8-byte little-endian word whose low 56 bits are its
+ * length. If the record is zero-padded to a multiple of eight bytes, the top byte is 0x80 plus the padding length.
+ * Every word is therefore aligned and never crosses a disk sector.
  */
 import { crc32c } from "../../../base/crc32c.ts";
 import { readFields, toBytes, toNumber, WireError, WireWriter } from "../../../base/wire.ts";
 
-/** What a record's data is. */
+/** The types of records. */
 export const recordTypes = { metadata: 1, entry: 2, state: 3, crc: 4, snapshot: 5 } as const;
 
 /** One of `recordTypes`. */
@@ -19,13 +19,13 @@ export interface WalRecord {
   readonly data: Uint8Array | undefined;
 }
 
-/** A record as read. */
+/** A record as read from disk. */
 export interface StoredRecord extends WalRecord {
-  /** As stored: the checksum over all data up to and with this record. */
+  /** The stored checksum of all data up to and including this record. */
   readonly crc: number;
 }
 
-/** Bytes of the word before a record. */
+/** Size of the word that precedes a record. */
 export const frameWordBytes = 8;
 
 /** The content of a frame's word. */
@@ -34,13 +34,13 @@ export interface FrameWord {
   readonly paddingBytes: number;
 }
 
-/** Turns records into bytes and keeps the rolling checksum. */
+/** Encodes records and maintains the rolling checksum. */
 export class RecordEncoder {
   #rollingCrc: number;
   readonly #chunks: Uint8Array[] = [];
   #chunksBytes = 0;
 
-  /** `crc` is the checksum of all that was written before. */
+  /** `crc` is the checksum of everything written so far. */
   constructor(crc: number) {
     this.#rollingCrc = crc;
   }
@@ -50,7 +50,7 @@ export class RecordEncoder {
     return this.#rollingCrc;
   }
 
-  /** Appends one record; its data must stay as it is until `take`. */
+  /** Appends a record. Its data must not be modified until `take` is called. */
   append(record: WalRecord): void {
     if (record.data !== undefined) this.#rollingCrc = crc32c(record.data, this.#rollingCrc);
     for (const part of encodeFrame(record, this.#rollingCrc)) {
@@ -59,12 +59,12 @@ export class RecordEncoder {
     }
   }
 
-  /** A record that holds only the checksum so far. */
+  /** Appends a record that contains only the current checksum. */
   appendCrc(): void {
     this.append({ type: recordTypes.crc, data: undefined });
   }
 
-  /** All bytes since the last call. */
+  /** Returns the bytes appended since the previous call. */
   take(): Uint8Array {
     const bytes = Buffer.concat(this.#chunks, this.#chunksBytes);
     this.#chunks.length = 0;
@@ -73,7 +73,7 @@ export class RecordEncoder {
   }
 }
 
-/** Reads a frame's word; undefined when no writer produces such a word. */
+/** Parses a frame's word, or returns undefined if it is invalid. */
 export function parseFrameWord(low: number, high: number): FrameWord | undefined {
   const top = high >>> 24;
   const recordBytes = (high & 0xffffff) * 2 ** 32 + (low >>> 0);
@@ -85,7 +85,7 @@ export function parseFrameWord(low: number, high: number): FrameWord | undefined
   return { recordBytes, paddingBytes };
 }
 
-/** Decodes what a frame holds. Throws a WireError when it is no record. */
+/** Decodes a frame's payload. Throws a WireError if it is not a record. */
 export function decodeRecord(payload: Uint8Array): StoredRecord {
   let type = 0;
   let crc = 0;
@@ -94,9 +94,9 @@ export function decodeRecord(payload: Uint8Array): StoredRecord {
     if (field.field === 1) type = toNumber(field);
     else if (field.field === 2) crc = toNumber(field);
     else if (field.field === 3) data = toBytes(field);
-    else throw new WireError(`a record has no field ${field.field}`);
+    else throw new WireError(`unknown field ${field.field} in a record`);
   }
-  if (!isRecordType(type)) throw new WireError(`no record is of type ${type}`);
+  if (!isRecordType(type)) throw new WireError(`unknown record type ${type}`);
   if (crc > 0xffffffff) throw new WireError("a checksum has more than 32 bits");
   if ((data === undefined) !== (type === recordTypes.crc)) {
     throw new WireError(`a record of type ${type} ${data === undefined ? "lacks" : "has"} data`);
@@ -104,7 +104,7 @@ export function decodeRecord(payload: Uint8Array): StoredRecord {
   return { type, crc, data };
 }
 
-/** The record in its frame, in parts: its data may be large, and is not copied for this. */
+/** Returns the framed record in parts, to avoid copying its data, which may be large. */
 function encodeFrame({ type, data }: WalRecord, crc: number): readonly Uint8Array[] {
   const writer = new WireWriter().number(1, type).number(2, crc);
   const fields = (data === undefined ? writer : writer.lengthOf(3, data.length)).finish();

@@ -1,7 +1,7 @@
 /**
- * Reads the log back: every record from the newest segment that begins at or before the snapshot. Ends
- * with what the log says, and where writing goes on. Anything that is not a clean log or a torn last write
- * (see wal-damage.ts) is an error that names the file and the offset.
+ * Replays the log, starting with the latest segment that begins at or before the snapshot. The result is the log's
+ * contents and the position at which to continue writing. Anything other than a clean log or a torn last write (see
+ * wal-damage.ts) is an error that names the file and offset.
  */
 import { join } from "node:path";
 import type { Entry, HardState } from "@swarmkit/raft";
@@ -23,39 +23,39 @@ import {
 import { Segment } from "./wal-segment.ts";
 import { parseSegmentName, type SegmentName } from "./wal-segment-name.ts";
 
-/** What to read. */
+/** The log to replay. */
 export interface ReplayRequest {
   readonly files: WalFiles;
   readonly directory: string;
-  /** The snapshot that the host starts from; index 0 for none. */
+  /** The snapshot that the host starts from, or index 0 for none. */
   readonly snapshot: Position;
   readonly keys: LogKeys;
-  /** The length that segments are made with. */
+  /** The preallocated size of a segment. */
   readonly segmentBytes: number;
 }
 
-/** Where the next record goes. */
+/** The position of the next record. */
 export interface WalTail {
   readonly segment: SegmentName;
   readonly offset: number;
   readonly crc: number;
-  /** Index of the last entry in the log, 0 when there is none. */
+  /** Index of the last entry in the log, or 0 if there is none. */
   readonly lastIndex: number;
-  /** Highest index of any entry that was read, also of one that was replaced since. */
+  /** Highest index of any entry read, including entries that were later overwritten. */
   readonly highestIndex: number;
 }
 
-/** A torn write that is to be cut off. */
+/** A torn write that must be truncated. */
 export interface TornTail {
   readonly path: string;
   readonly offset: number;
 }
 
-/** What the log says. */
+/** The contents of the log. */
 export interface Replay {
   readonly metadata: Uint8Array;
   readonly hardState: HardState | undefined;
-  /** After the snapshot, consecutive, decrypted. */
+  /** The consecutive, decrypted entries after the snapshot. */
   readonly entries: readonly Entry[];
   readonly tail: WalTail;
   readonly torn: TornTail | undefined;
@@ -71,7 +71,7 @@ export async function replayWal(request: ReplayRequest): Promise<Replay> {
   return replay.finish();
 }
 
-/** Segment files of the directory, in order. */
+/** Lists the segment files in a directory, in order. */
 export async function listSegments(
   files: WalFiles,
   directory: string,
@@ -107,13 +107,13 @@ class LogReplay {
   #lastIndex = 0;
   #highestIndex = 0;
   #isSnapshotFound = false;
-  /** Term of the entry at the snapshot's index, as far as the log has been read; undefined for none. */
+  /** Term of the entry at the snapshot's index in the log read so far, if there is one. */
   #termAtSnapshot: number | undefined;
   /** Snapshots after the one that the host starts from. */
   readonly #laterSnapshots: Position[] = [];
   #tail: WalTail | undefined;
   #torn: TornTail | undefined;
-  /** Undefined until the first checksum record, which gives the start. */
+  /** Undefined until the first checksum record provides the initial value. */
   #crc: number | undefined;
 
   constructor(request: ReplayRequest) {
@@ -141,7 +141,7 @@ class LogReplay {
       offset += frame.bytes;
       recordCount += 1;
     }
-    if (recordCount < 2) throw corrupt(path, "the segment's head is missing", offset);
+    if (recordCount < 2) throw corrupt(path, "the segment's header is missing", offset);
     this.#tail = {
       segment: name,
       offset,
@@ -168,7 +168,10 @@ class LogReplay {
     return { metadata, hardState, entries, tail, torn };
   }
 
-  /** A leader's snapshot may have replaced what stands before it: without that one, nothing is sure. */
+  /**
+   * A snapshot from the leader may have replaced earlier entries, so the log cannot be trusted if that snapshot is
+   * missing.
+   */
   #checkLaterSnapshots(commit: number): void {
     const { directory, snapshot } = this.#request;
     const missing = this.#laterSnapshots.find(
@@ -178,15 +181,15 @@ class LogReplay {
     if (missing === undefined) return;
     throw corrupt(
       directory,
-      `it goes on from a snapshot at entry ${missing.index}, which is not there`,
+      `it continues from a snapshot at entry ${missing.index}, which is missing`,
     );
   }
 
-  /** A segment begins with the checksum so far and with the metadata, which never changes. */
+  /** A segment starts with the running checksum and the metadata, which never changes. */
   #checkHead(record: StoredRecord, position: number, name: SegmentName, path: string): void {
     const expected = [recordTypes.crc, recordTypes.metadata][position];
     if (expected !== undefined && record.type !== expected) {
-      throw corrupt(path, "the segment does not begin with its head", 0);
+      throw corrupt(path, "the segment does not start with its header", 0);
     }
     if (position !== 0) return;
     const isFirstRead = this.#crc === undefined;
@@ -194,7 +197,7 @@ class LogReplay {
     if (start !== undefined && record.crc !== start) {
       const detail = isFirstRead
         ? "the first segment does not start with checksum 0"
-        : "its checksum does not continue the segment before";
+        : "its checksum does not continue from the previous segment";
       throw corrupt(path, detail, 0);
     }
     this.#crc = record.crc;
@@ -216,7 +219,7 @@ class LogReplay {
     switch (record.type) {
       case recordTypes.metadata:
         if (this.#metadata !== undefined && Buffer.compare(this.#metadata, data) !== 0) {
-          throw corrupt(path, "its metadata is that of another log", offset);
+          throw corrupt(path, "its metadata belongs to a different log", offset);
         }
         this.#metadata = data.slice();
         return;
@@ -239,7 +242,7 @@ class LogReplay {
     this.#lastIndex = entry.index;
     this.#highestIndex = Math.max(this.#highestIndex, entry.index);
     if (entry.index <= snapshot.index) {
-      // Written again by a later leader: what followed it then is replaced as well.
+      // A later leader overwrote this entry, which also invalidates the entries that followed it.
       this.#entries.length = 0;
       this.#termAtSnapshot = entry.index === snapshot.index ? entry.term : undefined;
       return;
@@ -247,12 +250,16 @@ class LogReplay {
     const position = entry.index - snapshot.index - 1;
     if (position > this.#entries.length) {
       const expected = snapshot.index + this.#entries.length + 1;
-      throw corrupt(path, `entry ${entry.index} follows, where ${expected} should`, offset);
+      throw corrupt(
+        path,
+        `found entry ${entry.index} where entry ${expected} was expected`,
+        offset,
+      );
     }
-    const what = `entry ${entry.index} of the raft log ${path} at offset ${offset}`;
-    // A copy, because a view would keep the whole segment in memory.
+    const what = `entry ${entry.index} of the Raft log ${path} at offset ${offset}`;
+    // Copy the data, because a view would keep the whole segment in memory.
     const data = keys.unseal(entry.data, what).slice();
-    // A later leader's entry replaces this one and all that followed it.
+    // An entry from a later leader replaces the one at its index and all that follow.
     this.#entries.length = position;
     this.#entries.push({ ...entry, data });
   }
@@ -268,7 +275,7 @@ class LogReplay {
       throw corrupt(path, `${detail}, but the log says ${found.term}`, offset);
     }
     this.#isSnapshotFound = true;
-    // A leader's snapshot of entries that this log did not have: all that it had is void.
+    // The leader's snapshot covers entries that this log did not have, so the existing entries are obsolete.
     if (this.#termAtSnapshot !== found.term) this.#entries.length = 0;
     this.#termAtSnapshot = found.term;
   }
@@ -284,7 +291,7 @@ async function readSegmentFile(files: WalFiles, path: string): Promise<Segment> 
     const file = await files.open(path, { create: false });
     return await Segment.read(file).finally(() => file.close());
   } catch (error) {
-    throw toDiskError(error, "read the raft log", path);
+    throw toDiskError(error, "read the Raft log", path);
   }
 }
 
@@ -293,7 +300,7 @@ interface Frame {
   readonly bytes: number;
 }
 
-/** The record at `offset`, or what is wrong with it. */
+/** Returns the record at `offset`, or a description of what is wrong with it. */
 function readFrame(
   segment: Segment,
   offset: number,
@@ -301,18 +308,18 @@ function readFrame(
   isFirst: boolean,
 ): Frame | string {
   const start = offset + frameWordBytes;
-  if (start > segment.fileBytes) return "the file ends within a record";
+  if (start > segment.fileBytes) return "the file ends in the middle of a record";
   const word = parseFrameWord(segment.uint32(offset), segment.uint32(offset + 4));
   if (word === undefined) return "a record's length is not valid";
   const end = start + word.recordBytes + word.paddingBytes;
-  if (end > segment.fileBytes) return "the file ends within a record";
+  if (end > segment.fileBytes) return "the file ends in the middle of a record";
   const payload = segment.slice(start, start + word.recordBytes);
   if (!segment.isZero(start + word.recordBytes, end)) return "a record's padding is not zero";
   try {
     const record = decodeRecord(payload);
     const expected = record.data === undefined ? crc : crc32c(record.data, crc);
-    // The first record of a segment states the checksum to go on from.
-    if (record.crc !== expected && !isFirst) return "a record's checksum is wrong";
+    // The first record of a segment provides the initial checksum.
+    if (record.crc !== expected && !isFirst) return "a record's checksum does not match";
     return { record, bytes: end - offset };
   } catch (error) {
     if (!(error instanceof WireError)) throw error;
@@ -320,14 +327,14 @@ function readFrame(
   }
 }
 
-/** The error for a log that cannot be trusted. */
+/** The error for a corrupt log. */
 export function corrupt(path: string, what: string, offset?: number, cause?: unknown): SwarmdError {
   const at = offset === undefined ? "" : ` at offset ${offset}`;
   return new SwarmdError(
     "wal-corrupt",
-    `the raft log ${path} is damaged${at}: ${what}. Acknowledged data may be missing, so nothing ` +
-      "was changed. When other managers are up, remove this node from the cluster and join it " +
-      "again with an empty state directory; otherwise restore the state directory from a backup",
+    `the Raft log ${path} is corrupt${at}: ${what}. Acknowledged data may be missing, so nothing ` +
+      "was changed. If other managers are running, remove this node from the swarm and rejoin it " +
+      "with an empty state directory; otherwise restore the state directory from a backup",
     cause === undefined ? {} : { cause },
   );
 }

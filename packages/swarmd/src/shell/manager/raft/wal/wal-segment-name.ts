@@ -1,7 +1,7 @@
-/** A segment of the log: the file `%016x-%016x.wal` of its sequence number and its first entry's index. */
+/** The name of a log segment: `%016x-%016x.wal`, from its sequence number and the index of its first entry. */
 export interface SegmentName {
   readonly sequence: number;
-  /** No entry with a smaller index is in this segment, unless it was replaced by a later leader's. */
+  /** The segment has no entry with a lower index, unless a later leader overwrote earlier entries. */
   readonly firstIndex: number;
   readonly fileName: string;
 }
@@ -11,7 +11,7 @@ const segmentSuffix = ".wal";
 
 const segmentPattern = /^([0-9a-f]{16})-([0-9a-f]{16})\.wal$/;
 
-/** Two numbers as etcd names files by them. */
+/** Formats two numbers as in etcd's file names. */
 export function formatNumberPair(first: number, second: number): string {
   return `${formatHex(first)}-${formatHex(second)}`;
 }
@@ -22,7 +22,7 @@ export function formatSegmentName(sequence: number, firstIndex: number): Segment
   return { sequence, firstIndex, fileName };
 }
 
-/** Undefined for any other file's name. */
+/** Returns undefined if the name is not that of a segment. */
 export function parseSegmentName(fileName: string): SegmentName | undefined {
   const match = segmentPattern.exec(fileName);
   if (match === null) return undefined;

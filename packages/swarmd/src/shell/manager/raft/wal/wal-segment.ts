@@ -3,13 +3,13 @@ import type { WalFile } from "./wal-files.ts";
 const readChunkBytes = 1024 * 1024;
 
 /**
- * What a segment file holds. Most of a preallocated file is zero and is not kept: reading beyond the
- * kept bytes gives zeros up to the file's end.
+ * The contents of a segment file. Most of a preallocated file is zero and is not kept in memory. Reads beyond the kept
+ * bytes return zeros, up to the end of the file.
  */
 export class Segment {
   /** The file's length. */
   readonly fileBytes: number;
-  /** Up to and with the last byte that is not zero. */
+  /** The bytes up to and including the last nonzero byte. */
   readonly content: Uint8Array;
   readonly #view: DataView;
 
@@ -27,7 +27,7 @@ export class Segment {
     return new Segment(content.subarray(0, bytesRead), fileBytes);
   }
 
-  /** The bytes from `start` to `end`, or to the file's end if that is nearer. */
+  /** Returns the bytes from `start` to `end`, limited to the end of the file. */
   slice(start: number, end: number): Uint8Array {
     const limit = Math.min(end, this.fileBytes);
     if (limit <= this.content.length) return this.content.subarray(start, Math.max(start, limit));
@@ -36,17 +36,17 @@ export class Segment {
     return bytes;
   }
 
-  /** The number in the four bytes at `offset`, which are within the file. */
+  /** Reads the 32-bit integer at `offset`, which must be within the file. */
   uint32(offset: number): number {
     if (offset + 4 <= this.content.length) return this.#view.getUint32(offset, true);
     const bytes = this.slice(offset, offset + 4);
     return new DataView(bytes.buffer, bytes.byteOffset).getUint32(0, true);
   }
 
-  /** Whether all is zero from `start` to `end` or to the file's end. */
+  /** Whether all bytes from `start` to `end`, or to the end of the file, are zero. */
   isZero(start: number, end: number): boolean {
     const limit = Math.min(end, this.content.length);
-    // Nearly always a few bytes, and for every record: a view of them would take longer than they do.
+    // This runs for every record, usually on a few bytes, so a loop is faster than creating a view.
     for (let offset = start; offset < limit; offset += 1) {
       if (this.content[offset] !== 0) return false;
     }
@@ -54,7 +54,7 @@ export class Segment {
   }
 }
 
-/** Looks from the file's end on, so that what is kept is read in one piece. */
+/** Searches backward from the end of the file, so that the content can then be read in one call. */
 async function findContentEnd(file: WalFile, fileBytes: number): Promise<number> {
   const chunk = Buffer.alloc(Math.min(readChunkBytes, fileBytes));
   for (let end = fileBytes; end > 0; end -= chunk.length) {
@@ -67,7 +67,7 @@ async function findContentEnd(file: WalFile, fileBytes: number): Promise<number>
 
 const zeroChunk = Buffer.alloc(readChunkBytes);
 
-/** Length without the zeros at the end. */
+/** Returns the length without trailing zeros. */
 function countUsedBytes(bytes: Uint8Array): number {
   if (zeroChunk.compare(bytes, 0, bytes.length, 0, bytes.length) === 0) return 0;
   let used = bytes.length;

@@ -201,7 +201,7 @@ test("another key is told from damage", async () => {
   );
   await expect(opening).rejects.toMatchObject({
     code: "raft-key-wrong",
-    message: expect.stringContaining(`entry 1 of the raft log ${firstSegment} at offset`),
+    message: expect.stringContaining(`entry 1 of the Raft log ${firstSegment} at offset`),
   });
 });
 

@@ -1,7 +1,7 @@
 /**
- * The log on disk, in etcd's format with SwarmKit's encryption. Records are gathered in memory and flushed
- * together, by one call that writes and syncs, however many there are. A failed flush is final: what the
- * disk holds is then unknown, and asking again may answer "done" for data that the kernel has dropped.
+ * The write-ahead log, in etcd's format with SwarmKit's encryption. Records are buffered in memory and flushed together
+ * in one call that writes and syncs. A failed flush is permanent: the disk's contents are then unknown, and a retry
+ * could report success for data that the kernel has dropped.
  */
 import { dirname, join } from "node:path";
 import type { Entry, HardState } from "@swarmkit/raft";
@@ -19,10 +19,10 @@ import { RecordEncoder, recordTypes, type WalRecord } from "./wal-record.ts";
 import { listSegments, type Replay, replayWal } from "./wal-replay.ts";
 import { formatSegmentName, type SegmentName } from "./wal-segment-name.ts";
 
-/** Preallocated size of a segment; the next one is begun once it is reached. etcd's value. */
+/** Preallocated size of a segment, the same as in etcd. A new segment starts once it is reached. */
 export const segmentBytesDefault = 64_000_000;
 
-/** What every log needs. */
+/** The location and settings of a log. */
 export interface WalOptions {
   readonly files: WalFiles;
   readonly directory: string;
@@ -31,13 +31,13 @@ export interface WalOptions {
   readonly segmentBytes: number;
 }
 
-/** A log that was opened, and what it held. */
+/** An open log and its contents. */
 export interface OpenedWal {
   readonly wal: Wal;
   readonly replay: Replay;
 }
 
-/** A record that waits for a flush, and what the log's end says once it is written. */
+/** A record waiting for a flush, and the log's state once it is written. */
 interface PendingRecord extends WalRecord {
   readonly hardState?: HardState;
   readonly lastIndex?: number;
@@ -63,22 +63,22 @@ export class Wal {
   #file: WalFile;
   #segment: SegmentName;
   #offset: number;
-  /** The newest that was written; begins the next segment. */
+  /** The latest hard state written, which is repeated at the start of the next segment. */
   #hardState: HardState | undefined;
-  /** Index of the last entry that was written, or of a snapshot that replaced it. */
+  /** Index of the last entry written, or of a snapshot that replaced it. */
   #lastIndex: number;
-  /** Whether the next flush ends the segment, whatever its length. */
+  /** Whether the next flush ends the segment regardless of its size. */
   #isCutDue = false;
-  /** Sequence of the first segment that is free of what `beginSegment` left behind. */
+  /** Sequence number of the first segment with no data from before `beginSegment`. */
   #cleanSequence = 0;
-  /** Its first entry. */
+  /** Index of the first entry in that segment. */
   #cleanIndex = 0;
   #highestAppended: number;
   #pending: PendingRecord[] = [];
-  /** Whether all that was written is durable, once the flushes under way are done. */
+  /** Whether all written data will be durable once the flushes in progress finish. */
   #isDurable = true;
   #flushes: Promise<void> = Promise.resolve();
-  /** How many of them are under way, or wait. */
+  /** Number of flushes in progress or queued. */
   #flushCount = 0;
   #failure: SwarmdError | undefined;
 
@@ -94,14 +94,14 @@ export class Wal {
     this.#encoder = new RecordEncoder(start.crc);
   }
 
-  /** Whether `directory` holds a log. A directory that a crash left half made has another name. */
+  /** Whether `directory` contains a log. A directory left incomplete by a crash has a different name. */
   static async exists(files: WalFiles, directory: string): Promise<boolean> {
     return (await files.list(directory)).length > 0;
   }
 
   /**
-   * Makes a new log; its directory appears with the head of the first segment in it, or not at all.
-   * `metadata` is kept at the head of every segment.
+   * Creates a log atomically: its directory appears together with the header of the first segment. `metadata` is stored
+   * in the header of every segment.
    */
   static async create(options: WalOptions, metadata: Uint8Array): Promise<Wal> {
     const { directory, files } = options;
@@ -126,14 +126,13 @@ export class Wal {
         ...{ lastIndex: 0, highestIndex: 0 },
       });
     } catch (error) {
-      throw toDiskError(error, "create the raft log in", directory);
+      throw toDiskError(error, "create the Raft log in", directory);
     }
   }
 
   /**
-   * Reads the log from `snapshot` on and opens it for appending. The torn tail of a last write is zeroed;
-   * see Replay.torn. Everything that was read is durable afterwards, also what a killed process had only
-   * handed to the kernel.
+   * Replays the log from `snapshot` and opens it for appending. A torn last write is zeroed; see Replay.torn.
+   * Everything that was read is durable afterwards, including data that a killed process had written but not synced.
    */
   static async open(
     options: WalOptions,
@@ -146,7 +145,8 @@ export class Wal {
     try {
       const file = await files.open(path, { create: false });
       const fileBytes = await file.size();
-      // What follows is zero already, unless it is torn; shortening and lengthening makes it so.
+      // The rest of the file is already zero unless the write was torn. Truncating and extending it zeroes the torn
+      // part.
       if (replay.torn !== undefined) await file.truncate(offset);
       if (replay.torn !== undefined || fileBytes < segmentBytes) {
         await file.truncate(Math.max(offset, segmentBytes));
@@ -170,22 +170,24 @@ export class Wal {
     return this.#offset;
   }
 
-  /** Highest index of an entry that was ever added, also of one that was replaced since. */
+  /** Highest index of any entry ever appended, including entries that were later overwritten. */
   get highestIndex(): number {
     return this.#highestAppended;
   }
 
-  /** The next durable flush is the last into this segment, so that the segment can be removed one day. */
+  /** Ends the current segment at the next durable flush, so that it can eventually be removed. */
   beginSegment(): void {
     this.#isCutDue = true;
   }
 
-  /** Whether a snapshot at `index` allows to remove what `beginSegment` left, and the newest does not. */
+  /**
+   * Whether a snapshot at `index`, unlike the latest one, allows the segments from before `beginSegment` to be removed.
+   */
   isSnapshotUseful(index: number, newestIndex: number): boolean {
     return newestIndex < this.#cleanIndex && this.#cleanIndex <= index;
   }
 
-  /** Adds entries, then the hard state, to the next flush. Entries replace those of the same index. */
+  /** Adds entries and then the hard state to the next flush. Entries overwrite those with the same index. */
   append(entries: readonly Entry[], hardState: HardState | undefined): void {
     for (const entry of entries) {
       const data = encodeEntry(entry, this.#options.keys.seal(entry.data));
@@ -196,19 +198,19 @@ export class Wal {
     this.#pending.push({ type: recordTypes.state, data: encodeHardState(hardState), hardState });
   }
 
-  /** Adds a snapshot's place to the next flush. It must be durable before the snapshot's file appears. */
+  /** Adds a snapshot record to the next flush. It must be durable before the snapshot file is created. */
   appendSnapshot(position: SnapshotPosition): void {
     const data = encodeSnapshotPosition(position);
     this.#pending.push({ type: recordTypes.snapshot, data, snapshotIndex: position.index });
   }
 
   /**
-   * Writes what was added; with `sync`, resolves when all of it is durable. Flushes happen in the order
-   * of the calls. Rejects with the first failure, now and ever after.
+   * Writes the pending records. With `sync`, resolves when they are durable. Flushes run in call order. After a
+   * failure, every flush rejects with that error.
    */
   flush({ sync }: { readonly sync: boolean }): Promise<void> {
     const write = (): Promise<void> => this.#flushPending(sync);
-    // At once if possible: its caller has other things to do while the disk writes.
+    // Start immediately if possible, so that the caller can do other work while the disk is busy.
     const flush = this.#flushCount === 0 ? write() : this.#flushes.then(write);
     const end = (): void => {
       this.#flushCount -= 1;
@@ -219,7 +221,7 @@ export class Wal {
     return flush;
   }
 
-  /** Makes everything durable and closes the file, also when a flush has failed before. */
+  /** Syncs and closes the file. The file is closed even if a flush has failed. */
   async close(): Promise<void> {
     try {
       await this.flush({ sync: true });
@@ -229,8 +231,8 @@ export class Wal {
   }
 
   /**
-   * Removes segments that a start from the snapshot at `index` does not read. As SwarmKit does, one more
-   * than needed is kept, unless `beginSegment` was to make it superfluous.
+   * Removes the segments that a start from the snapshot at `index` does not read. As in SwarmKit, one extra segment is
+   * kept, unless it predates `beginSegment`.
    */
   async removeSegmentsBefore(index: number): Promise<void> {
     const { directory, files } = this.#options;
@@ -243,14 +245,14 @@ export class Wal {
         await files.remove(join(directory, name.fileName));
       }
     } catch (error) {
-      throw toDiskError(error, "remove old segments of the raft log from", directory);
+      throw toDiskError(error, "remove old segments of the Raft log from", directory);
     }
   }
 
   async #flushPending(sync: boolean): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure;
     if (this.#pending.length === 0 && (this.#isDurable || !sync)) return;
-    // What was written without a sync before needs one of the whole file.
+    // Earlier unsynced writes require a sync of the whole file.
     const isOneCall = sync && this.#isDurable;
     try {
       await this.#writePending({ durably: isOneCall });
@@ -260,7 +262,7 @@ export class Wal {
       if (this.#isCutDue || this.#offset >= this.#options.segmentBytes) await this.#cut();
     } catch (error) {
       const path = join(this.#options.directory, this.#segment.fileName);
-      this.#failure = toDiskError(error, "write the raft log", path);
+      this.#failure = toDiskError(error, "write the Raft log", path);
       throw this.#failure;
     }
   }
@@ -269,13 +271,13 @@ export class Wal {
     if (this.#pending.length === 0) return;
     const records = this.#pending;
     this.#pending = [];
-    // States that all before is durable: see wal-damage.ts.
+    // The checksum record marks all earlier data as durable; see wal-damage.ts.
     if (this.#isDurable) this.#encoder.appendCrc();
     this.#isDurable = false;
     for (const record of records) {
       this.#encoder.append(record);
       this.#hardState = record.hardState ?? this.#hardState;
-      // The next segment must not look as if it had the record of a snapshot beyond all entries.
+      // The next segment's name must not suggest that it contains the record of a snapshot beyond the last entry.
       this.#lastIndex = record.lastIndex ?? Math.max(this.#lastIndex, record.snapshotIndex ?? 0);
     }
     const bytes = this.#encoder.take();
@@ -284,7 +286,7 @@ export class Wal {
     this.#offset += bytes.length;
   }
 
-  /** Goes on in a new segment. The old one is complete and durable, and then shortened to its content. */
+  /** Starts a new segment. The old one is already complete and durable, and is then truncated to its content. */
   async #cut(): Promise<void> {
     const { directory, files } = this.#options;
     const segment = formatSegmentName(this.#segment.sequence + 1, this.#lastIndex + 1);
@@ -312,7 +314,7 @@ export class Wal {
   }
 }
 
-/** A preallocated file that begins with `head`, durable but for its name. */
+/** Creates a preallocated file that starts with `head`. Its content is durable, but its directory entry is not. */
 async function createSegment(
   options: WalOptions,
   path: string,

@@ -1,4 +1,4 @@
-// Servers on loopback that play a registry or a token server.
+// Mock registries and token servers on loopback.
 import { createPublicKey } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
@@ -49,7 +49,7 @@ export async function startMockServer(
   };
 }
 
-/** A key and a certificate for `localhost`, for a server or a client. */
+/** Issues a key and a server or client certificate for `localhost`. */
 export function issueLocalhost(authority: Authority): {
   readonly cert: string;
   readonly key: string;

@@ -1,4 +1,4 @@
-// Managers for tests of the transport: real listeners on the loopback address, with real certificates.
+// Managers for transport tests, with real listeners on loopback and real certificates.
 import { createPublicKey } from "node:crypto";
 import type { Server } from "@grpc/grpc-js";
 import type { Message, RaftId } from "@swarmkit/raft";
@@ -14,7 +14,7 @@ import { addRaftService } from "../raft-service.ts";
 const organization = "cluster1";
 const authority = createRootAuthority(Date.now());
 
-/** A certificate of the tests' swarm. */
+/** Issues a certificate in the test swarm. */
 export function issueIdentity(
   nodeId: string,
   role: CertificateRole = "swarm-manager",
@@ -34,18 +34,18 @@ export function issueIdentity(
 /** Adds services to a test's server. */
 export type AddServices = (server: Server, gate: Gate, peer: PeerServer) => void;
 
-/** A manager that can be taken away, and come back on the same port. */
+/** A manager that can be stopped and restarted on the same port. */
 export class PeerServer {
   readonly raftId: RaftId;
-  /** What came in, in order. */
+  /** The messages received, in order. */
   readonly received: Message[] = [];
   readonly removed: Set<RaftId> = new Set();
-  /** Who is no member, and was none. */
+  /** IDs that have never been members. */
   readonly strangers: Set<RaftId> = new Set();
   readonly addresses: Map<RaftId, string> = new Map();
-  /** Tells it from a machine that is a copy of it. */
+  /** Distinguishes this manager from a copy of it. */
   processId = "first";
-  /** Where the member is that senders say they are, when they are copies. */
+  /** If set, senders are treated as copies of the member at this address. */
   original: string | undefined;
   log: Logger = silentLogger;
   readonly #identity: ServerIdentity;
@@ -53,7 +53,7 @@ export class PeerServer {
   #grpc: Server | undefined;
   #listener: RemoteListener | undefined;
   #port = 0;
-  /** Why snapshots cannot be read here. */
+  /** If set, snapshots are rejected as unreadable with this reason. */
   snapshotFlaw: string | undefined;
   #wake: () => void = () => undefined;
 
@@ -81,7 +81,7 @@ export class PeerServer {
     addRaftService(server, { gate, log: this.log, inbox });
   }
 
-  /** Listens; without serving it takes connections and answers nothing. */
+  /** Starts listening. Without `isServing`, it accepts connections but never responds. */
   async start(isServing = true): Promise<this> {
     this.#grpc = createServer();
     this.#listener = new RemoteListener(this.#grpc, this.#identity, silentLogger);
@@ -105,7 +105,7 @@ export class PeerServer {
     return message.type === "snapshot" ? this.snapshotFlaw : undefined;
   }
 
-  /** Resolves when so many messages have come. */
+  /** Resolves when `count` messages have been received. */
   async hasReceived(count: number): Promise<void> {
     while (this.received.length < count) {
       await new Promise<void>((resolve) => {

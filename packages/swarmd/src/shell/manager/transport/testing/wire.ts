@@ -1,13 +1,13 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Server, type Socket } from "node:net";
 
-/** A network between two ends that can stop carrying anything, without either end being told. */
+/** A TCP proxy that can silently drop all traffic. */
 export class Wire {
   readonly #server: Server;
   readonly #sockets = new Set<Socket>();
   #isFrozen = false;
 
-  /** A wire whose other end is `address`; callers connect to the wire's own. */
+  /** Creates a proxy to `address`. Clients connect to the proxy's own address. */
   static async to(address: string): Promise<Wire> {
     const wire = new Wire(address);
     wire.#server.listen(0, "127.0.0.1");
@@ -32,7 +32,7 @@ export class Wire {
     this.#isFrozen = true;
   }
 
-  /** Carries again; what was sent in between is lost, as are the connections that it was sent on. */
+  /** Resumes forwarding. Data sent in the meantime is lost, and its connections are broken. */
   thaw(): void {
     this.#isFrozen = false;
   }
