@@ -40,7 +40,8 @@ export function assembleServices(
     lists: new ListApi(store, counter),
     members: new MembershipApi({
       control: membership,
-      ...{ log, prng },
+      log,
+      prng,
       trust: () => trustOf(options),
     }),
     watches: parts.watches,

@@ -80,7 +80,11 @@ export class ManagerLog {
     const { clock, flags, log, meter, paths, prng, security } = manager;
     return {
       ...driver,
-      ...{ keys, address, clock, prng, log },
+      keys,
+      address,
+      clock,
+      prng,
+      log,
       directories: { wal: paths.wal, snapshots: paths.snapshots },
       nodeId: security.identity.nodeId,
       forceNewCluster: flags.forceNewCluster,

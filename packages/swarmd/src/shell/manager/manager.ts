@@ -237,7 +237,9 @@ export class Manager {
   #facts(): ManagerFacts {
     const { isLeading, store } = this.#parts.core;
     const loads = [
-      ...[store.load, this.#parts.leader.load, this.#parts.watches.load],
+      store.load,
+      this.#parts.leader.load,
+      this.#parts.watches.load,
       ...(this.#transport === undefined ? [] : [this.#transport.load]),
       ...this.#parts.listeners.loads,
       ...(isLeading ? this.#parts.leaderServices.loads : []),

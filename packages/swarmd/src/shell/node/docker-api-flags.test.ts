@@ -28,8 +28,14 @@ test("nothing is served unless it is asked for", () => {
 
 test("sockets for all and for readers, as many as one likes", () => {
   const found = read(
-    ...["--listen-docker-api", "unix:///run/a.sock", "--listen-docker-api", "/run/b.sock"],
-    ...["--listen-docker-api-readonly", "unix:///run/c.sock", "--docker-api-group", "7"],
+    "--listen-docker-api",
+    "unix:///run/a.sock",
+    "--listen-docker-api",
+    "/run/b.sock",
+    "--listen-docker-api-readonly",
+    "unix:///run/c.sock",
+    "--docker-api-group",
+    "7",
   );
   expect(found).toEqual([
     { kind: "unix", path: "/run/a.sock", group: 7, isReadOnly: false },
@@ -76,7 +82,9 @@ describe("over TCP", () => {
   test("certificates come from files", () => {
     expect(read(...listen, ...flagsFor(files))).toEqual([
       {
-        ...{ kind: "tcp", address: { host: "127.0.0.1", port: 2376 }, isReadOnly: false },
+        kind: "tcp",
+        address: { host: "127.0.0.1", port: 2376 },
+        isReadOnly: false,
         tls: files,
       },
     ]);

@@ -60,8 +60,13 @@ test("variables say nothing of the command line or the environment", async () =>
   await open({ debug: true });
   const variables = (await (await get("--listen-debug", "/debug/vars")).json()) as object;
   expect(Object.keys(variables)).toEqual([
-    ...["version", "node", "uptimeSeconds", "memoryBytes", "cpuMicroseconds"],
-    ...["eventLoopDelayMs", "activeResources"],
+    "version",
+    "node",
+    "uptimeSeconds",
+    "memoryBytes",
+    "cpuMicroseconds",
+    "eventLoopDelayMs",
+    "activeResources",
   ]);
 });
 

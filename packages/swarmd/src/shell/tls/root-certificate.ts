@@ -59,8 +59,12 @@ export function checkRoot(
 }
 
 const strongSignatures: ReadonlySet<string> = new Set([
-  ...[oids.ecdsaWithSha256, oids.ecdsaWithSha384, oids.ecdsaWithSha512],
-  ...[oids.sha256WithRsa, oids.sha384WithRsa, oids.sha512WithRsa],
+  oids.ecdsaWithSha256,
+  oids.ecdsaWithSha384,
+  oids.ecdsaWithSha512,
+  oids.sha256WithRsa,
+  oids.sha384WithRsa,
+  oids.sha512WithRsa,
 ]);
 
 function parse(pem: string): X509Certificate | undefined {

@@ -74,9 +74,18 @@ test("whatever has a bound shows how full it is", async () => {
   const max = await read("swarm_manager_load_max{");
   const names = used.map((line) => /name="([^"]+)"/.exec(line)?.[1]);
   expect(names).toEqual([
-    ...["proposals", "calls-without-leader", "watched-changes", "raft-messages", "connections"],
-    ...["connections-of-strangers", "control-connections", "agent-sessions", "task-statuses"],
-    ...["log-subscriptions", "engine-exchanges", "certificate-waiters"],
+    "proposals",
+    "calls-without-leader",
+    "watched-changes",
+    "raft-messages",
+    "connections",
+    "connections-of-strangers",
+    "control-connections",
+    "agent-sessions",
+    "task-statuses",
+    "log-subscriptions",
+    "engine-exchanges",
+    "certificate-waiters",
   ]);
   expect(max).toContain('swarm_manager_load_max{name="agent-sessions"} 20000');
   expect(used).toContain('swarm_manager_load{name="control-connections"} 1');

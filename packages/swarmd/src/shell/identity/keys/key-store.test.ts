@@ -207,7 +207,9 @@ describe("a locked node", () => {
 
   test("an old kind of encrypted key is read, and written as the new kind", async () => {
     const legacy = createPrivateKey(pem).export({
-      ...{ type: "sec1", format: "pem", cipher: "aes-256-cbc" },
+      type: "sec1",
+      format: "pem",
+      cipher: "aes-256-cbc",
       passphrase: Buffer.from(key),
     }) as string;
     writeFileSync(path, legacy);

@@ -49,8 +49,11 @@ export class KeyStore {
     unlockKey: UnlockKey = { key: undefined, version: 0 },
   ): Promise<KeyStore> {
     const store = new KeyStore(path, {
-      ...{ privateKeyPem, unlockKey },
-      ...{ dataKeys: undefined, needsRotation: false, otherHeaders: {} },
+      privateKeyPem,
+      unlockKey,
+      dataKeys: undefined,
+      needsRotation: false,
+      otherHeaders: {},
     });
     await store.#change((keys) => keys);
     return store;

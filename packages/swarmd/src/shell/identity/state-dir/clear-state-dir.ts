@@ -13,8 +13,11 @@ export async function clearStateDir(paths: StatePaths): Promise<void> {
   // Remove the log before the certificates. Otherwise the next start could initialize a swarm on the remains of the
   // log.
   const own = [
-    ...[paths.raft, join(paths.root, "restore.json"), join(paths.worker, "tasks")],
-    ...[paths.stateFile, paths.certificates],
+    paths.raft,
+    join(paths.root, "restore.json"),
+    join(paths.worker, "tasks"),
+    paths.stateFile,
+    paths.certificates,
   ];
   try {
     for (const path of own) await rm(path, { recursive: true, force: true });

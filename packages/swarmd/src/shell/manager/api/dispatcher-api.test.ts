@@ -35,7 +35,10 @@ beforeEach(() => {
   clock = new ManualClock();
   dispatcher = new DispatcherApi({
     store: new StoreClient(store, clock),
-    ...{ nodeId: "manager1", clock, ids: () => "session1", prng: () => 0.5 },
+    nodeId: "manager1",
+    clock,
+    ids: () => "session1",
+    prng: () => 0.5,
     log: silentLogger,
     managers: () => [{ nodeId: "manager2", addr: "10.0.0.2:4242", reachability: "UNREACHABLE" }],
     secrets: { get: () => Promise.reject(new Error("there is no driver here")) },

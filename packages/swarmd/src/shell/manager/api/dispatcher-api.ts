@@ -75,7 +75,10 @@ export class DispatcherApi {
     this.#options = options;
     const { clock, ids, nodeId: leaderId, prng, store } = options;
     this.#dispatcher = new LeaderDispatcher({
-      ...{ ids, prng, leaderId, now: () => clock.now() },
+      ids,
+      prng,
+      leaderId,
+      now: () => clock.now(),
       store: {
         view: () => store.view(),
         batch: (run) => store.batch(run),
@@ -223,8 +226,10 @@ export class DispatcherApi {
       "one of them receives no tasks; empty the state directory of the copy and rejoin it";
     this.#options.log.warn(`${what}: ${remedy}`, {
       node,
-      ...{ withTasks: original.hostname, withTasksAt: original.address },
-      ...{ withoutTasks: clone.hostname, withoutTasksAt: clone.address },
+      withTasks: original.hostname,
+      withTasksAt: original.address,
+      withoutTasks: clone.hostname,
+      withoutTasksAt: clone.address,
     });
   }
 

@@ -93,7 +93,10 @@ function toServiceOutline({ id, spec }: Service): Service {
       ...blankSpec,
       annotations: { ...blankSpec.annotations, name: spec.annotations.name },
       task: { ...blankSpec.task, container: outline },
-      ...{ global, globalJob, replicated, replicatedJob },
+      global,
+      globalJob,
+      replicated,
+      replicatedJob,
     },
   };
 }

@@ -70,7 +70,12 @@ async function writeLog(cluster: Cluster, role: NodeRole = "MANAGER"): Promise<v
 
 const issue = (nowMs: number, isForced = false): Promise<NodeIdentity | undefined> =>
   issueFromOwnLog({
-    ...{ identity: founding.identity, paths: state.paths, keys, nowMs, isForced, segmentBytes },
+    identity: founding.identity,
+    paths: state.paths,
+    keys,
+    nowMs,
+    isForced,
+    segmentBytes,
   });
 
 const validUntil = (identity: NodeIdentity | undefined): number =>

@@ -58,7 +58,10 @@ function begin(rootCa: DeepPartial<RootCA>, caConfig: DeepPartial<CAConfig> = {}
     transaction.create("cluster", aCluster({ id: "cluster1", rootCa, spec: { caConfig } }));
   }));
   signer = new CertificateSigner({
-    ...{ store: new StoreClient(store, clock), clock, wallNow: Date.now, log: silentLogger },
+    store: new StoreClient(store, clock),
+    clock,
+    wallNow: Date.now,
+    log: silentLogger,
     identity: () => own,
   });
   store.onCommit((commit) => signer.handle(commit));

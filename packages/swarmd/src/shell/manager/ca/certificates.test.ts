@@ -211,8 +211,12 @@ test("a manager that takes tokens only, as SwarmKit's, is not asked twice", asyn
   down.close();
   const { paths } = state;
   const asking = askToJoin({
-    ...{ managers, rootDigest: undefined, mustBeManager: false, paths },
-    ...{ wallNow: Date.now, log: silentLogger },
+    managers,
+    rootDigest: undefined,
+    mustBeManager: false,
+    paths,
+    wallNow: Date.now,
+    log: silentLogger,
   });
   await expect(asking).rejects.toMatchObject({
     code: "join-refused",

@@ -11,7 +11,8 @@ import { makeTempDir } from "../raft/testing/temp-dir.ts";
 import { KeyKeeper } from "./key-keeper.ts";
 
 const pem = generateKeyPairSync("ec", { namedCurve: "P-256" }).privateKey.export({
-  ...{ type: "pkcs8", format: "pem" },
+  type: "pkcs8",
+  format: "pem",
 }) as string;
 const key = new Uint8Array(32).fill(1);
 const otherKey = new Uint8Array(32).fill(2);

@@ -54,12 +54,16 @@ export class LeaderServices implements LeaderService {
     this.drains = new DrainApi(store);
     this.exchanges = new ExchangeApi({ store, clock, ids });
     const signer = new CertificateSigner({
-      ...{ store, clock, log },
+      store,
+      clock,
+      log,
       wallNow: Date.now,
       identity: () => security.identity,
     });
     const volumes = new VolumeService({
-      ...{ store, clock, log },
+      store,
+      clock,
+      log,
       callPlugin: (call, signal) => callController(call, storagePlugins, signal),
     });
     const { dispatcher, logs, exchanges, ca, drains } = this;

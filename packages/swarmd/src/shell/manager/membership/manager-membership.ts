@@ -153,7 +153,10 @@ export class ManagerMembership implements RaftMembershipControl, RaftInbox {
     try {
       await this.#leaveOldMembership(address, unusedId);
       const joined = await joinRaft({
-        ...{ addresses: [address], trust: trust(), ownAddress, clock },
+        addresses: [address],
+        trust: trust(),
+        ownAddress,
+        clock,
         timeoutMs: joinTimeoutMs,
       });
       log.info("joined the Raft group", { raftId: joined.raftId, members: joined.members.length });
@@ -213,7 +216,10 @@ export class ManagerMembership implements RaftMembershipControl, RaftInbox {
     const correcting: Promise<unknown> = core.isLeading
       ? this.changeMembership({ type: "update-node", member })
       : joinRaft({
-          ...{ addresses, trust: trust(), ownAddress, clock },
+          addresses,
+          trust: trust(),
+          ownAddress,
+          clock,
           // The next attempt uses the addresses in the log at that time.
           timeoutMs: callTimeoutMs,
         });

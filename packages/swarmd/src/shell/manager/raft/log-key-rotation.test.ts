@@ -38,7 +38,11 @@ class KeyedDisk {
 
   async open(): Promise<OpenLog> {
     const log = await openRaftLog({
-      ...{ files: this.disk, directories, keys: this.keys, segmentBytes: 2048, log: silentLogger },
+      files: this.disk,
+      directories,
+      keys: this.keys,
+      segmentBytes: 2048,
+      log: silentLogger,
       isJoining: false,
       founder: { raftId: "7", nodeId: "node", addr: "host:1" },
       keyRotated: async () => this.setKeys({ current: this.keys.pending ?? this.keys.current }),

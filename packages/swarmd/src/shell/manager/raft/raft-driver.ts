@@ -136,11 +136,15 @@ export class RaftDriver {
     const { replica } = this;
     const { keys, storage, snapshot, wal } = raftLog;
     this.#snapshotter = new Snapshotter({
-      ...{ raftLog, log },
+      raftLog,
+      log,
       encodeState: () => this.#encodeState(),
     });
     this.#machine = new LogMachine({
-      ...{ replica, storage, policy, snapshotIndex: snapshot?.metadata.index ?? 0 },
+      replica,
+      storage,
+      policy,
+      snapshotIndex: snapshot?.metadata.index ?? 0,
       oldKeyIndex: keys.isRotating ? wal.highestIndex : undefined,
       isSnapshotUseful: (index, newestIndex) => wal.isSnapshotUseful(index, newestIndex),
     });

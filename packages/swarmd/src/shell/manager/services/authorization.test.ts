@@ -253,8 +253,11 @@ async function callAll(
   const pool = new ConnectionPool(target.address, target.trust);
   const { cn, ou, org } = speaksFor?.() ?? nobody;
   const claims = {
-    ...{ forwarded_cert: "true", forwarded_cert_cn: cn, forwarded_cert_org: org },
-    ...{ forwarded_cert_ou: ou, remote_addr: "10.0.0.9:9" },
+    forwarded_cert: "true",
+    forwarded_cert_cn: cn,
+    forwarded_cert_org: org,
+    forwarded_cert_ou: ou,
+    remote_addr: "10.0.0.9:9",
   };
   const metadata = speaksFor === undefined ? {} : claims;
   const verdicts = rules.map(async ({ path }) => [path, await call(pool, path, metadata)] as const);

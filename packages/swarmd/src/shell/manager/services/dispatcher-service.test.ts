@@ -36,7 +36,10 @@ beforeEach(async () => {
   }));
   dispatcher = new DispatcherApi({
     store: new StoreClient(store, systemClock),
-    ...{ nodeId: "manager1", clock: systemClock, ids: () => "session1", prng: () => 0.5 },
+    nodeId: "manager1",
+    clock: systemClock,
+    ids: () => "session1",
+    prng: () => 0.5,
     log: silentLogger,
     managers: () => [],
     secrets: { get: () => Promise.reject(new Error("there is no driver here")) },

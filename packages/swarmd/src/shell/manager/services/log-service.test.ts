@@ -88,7 +88,9 @@ beforeEach(async () => {
   client = new RpcClient(other.member.addr, asCaller(manager));
   executor = new TalkingExecutor({ clock: systemClock, hostname: "worker1" });
   sender = new LogSender({
-    ...{ executor, clock: systemClock, log: silentLogger },
+    executor,
+    clock: systemClock,
+    log: silentLogger,
     tasks: () => [talkative, quiet],
   });
   sender.sessionBegan(connection.logs);

@@ -190,8 +190,11 @@ function attack<Q extends MessageName, R extends MessageName>(
 
 function forwarding(nodeId: string, role: string): Metadata {
   return {
-    ...{ forwarded_cert: "true", forwarded_cert_cn: nodeId, forwarded_cert_ou: role },
-    ...{ forwarded_cert_org: swarm.founding.id, remote_addr: "10.0.0.9:9" },
+    forwarded_cert: "true",
+    forwarded_cert_cn: nodeId,
+    forwarded_cert_ou: role,
+    forwarded_cert_org: swarm.founding.id,
+    remote_addr: "10.0.0.9:9",
   };
 }
 

@@ -61,8 +61,12 @@ export async function createManager(options: {
 }): Promise<CreatedManager> {
   const { path, clock = systemClock, meter = idleMeter, join } = options;
   const command = parseFlags([
-    ...["--state-dir", path, "--listen-control-api", `${path}/control.sock`],
-    ...["--listen-remote-api", "127.0.0.1:0"],
+    "--state-dir",
+    path,
+    "--listen-control-api",
+    `${path}/control.sock`,
+    "--listen-remote-api",
+    "127.0.0.1:0",
     ...(join === undefined ? [] : ["--join-addr", join.address, "--join-token", join.token]),
   ]);
   if (command.kind !== "run") throw new Error("not a command to run");
@@ -77,10 +81,21 @@ export async function createManager(options: {
   const ofEngine = async () => [];
   const storagePlugins = new StoragePlugins({ ...folders, ofEngine, log: silentLogger });
   const manager = new Manager({
-    ...{ security, founding, mayBeUnfounded: true, joinAddress: join?.address, flags, paths },
-    ...{ clock, ids, prng: Math.random, log: silentLogger, otherManagers: () => [] },
+    security,
+    founding,
+    mayBeUnfounded: true,
+    joinAddress: join?.address,
+    flags,
+    paths,
+    clock,
+    ids,
+    prng: Math.random,
+    log: silentLogger,
+    otherManagers: () => [],
     plugins: new PluginFinder({ clock, managed: async () => [], directory: pluginsOf(path) }),
-    ...{ storagePlugins, meter, gossip: { join: () => undefined } },
+    storagePlugins,
+    meter,
+    gossip: { join: () => undefined },
     fatal: (error) => fatal.push(error),
     removed: () => undefined,
     copied: () => undefined,

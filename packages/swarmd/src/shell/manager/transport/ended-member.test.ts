@@ -10,7 +10,10 @@ test("a member at whose address nobody listens any more has ended, and not befor
   const identity = issueIdentity("node1");
   const reports: boolean[] = [];
   const transport = new Transport({
-    ...{ raftId: "1", processId: "own", clock: systemClock, log: silentLogger },
+    raftId: "1",
+    processId: "own",
+    clock: systemClock,
+    log: silentLogger,
     identity: () => identity,
     guides: () => [],
     reportUnreachable: (raftId, hasEnded) => {

@@ -14,7 +14,10 @@ import { issueIdentity, PeerServer } from "./testing/peer-server.ts";
 const { path } = services.Raft.StreamRaftMessage;
 const timeoutMs = 10_000;
 const message: SnapshotMessage = {
-  ...{ type: "snapshot", from: "1", to: "2", term: 5 },
+  type: "snapshot",
+  from: "1",
+  to: "2",
+  term: 5,
   snapshot: {
     data: new Uint8Array(25_000_000),
     metadata: { index: 90, term: 4, confState: { voters: ["1", "2"] } },
@@ -27,7 +30,10 @@ let session: ClientHttp2Session;
 beforeEach(async () => {
   peer = await new PeerServer("2").start();
   session = await openPeerSession({
-    ...{ address: peer.address, identity: issueIdentity("node1"), clock: systemClock, timeoutMs },
+    address: peer.address,
+    identity: issueIdentity("node1"),
+    clock: systemClock,
+    timeoutMs,
     signal: new AbortController().signal,
   });
 });

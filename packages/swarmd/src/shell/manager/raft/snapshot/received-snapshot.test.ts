@@ -33,9 +33,18 @@ class Follower {
 
   async open(overrides: Partial<RaftDriverOptions> = {}): Promise<this> {
     this.#driver = await RaftDriver.open({
-      ...{ directories, keys: { current: testKey }, raftId: "2", isJoining: true },
-      ...{ nodeId: "node2", address: "127.0.0.1:4242", clock: systemClock, prng: createPrng(1) },
-      ...{ log: silentLogger, host: this.host, files: this.files, segmentBytes: 8192 },
+      directories,
+      keys: { current: testKey },
+      raftId: "2",
+      isJoining: true,
+      nodeId: "node2",
+      address: "127.0.0.1:4242",
+      clock: systemClock,
+      prng: createPrng(1),
+      log: silentLogger,
+      host: this.host,
+      files: this.files,
+      segmentBytes: 8192,
       send: (messages) => {
         this.#sent.push(...messages);
         this.host.leaderChanged();

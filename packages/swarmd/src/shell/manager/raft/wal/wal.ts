@@ -122,8 +122,14 @@ export class Wal {
       await files.syncDirectory(dirname(directory));
       const { crc } = encoder;
       return new Wal(options, {
-        ...{ metadata, hardState: undefined, file, segment, offset, crc },
-        ...{ lastIndex: 0, highestIndex: 0 },
+        metadata,
+        hardState: undefined,
+        file,
+        segment,
+        offset,
+        crc,
+        lastIndex: 0,
+        highestIndex: 0,
       });
     } catch (error) {
       throw toDiskError(error, "create the Raft log in", directory);
