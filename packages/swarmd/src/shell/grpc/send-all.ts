@@ -1,4 +1,4 @@
-import type { CallContext } from "./server/service.ts";
+import type { CallContext } from "./server/call-context.ts";
 
 /** Sends messages as fast as the client reads them. Resolves when all are sent or the client disconnects. */
 export async function sendAll<Message>(

@@ -9,8 +9,9 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import type { Peer } from "../../../core/ca/authorize.ts";
 import { silentLogger } from "../../base/log.ts";
 import { RpcError } from "../rpc-error.ts";
+import type { CallContext } from "../server/call-context.ts";
 import { createInjector } from "../server/injector.ts";
-import { addService, type CallContext } from "../server/service.ts";
+import { addService } from "../server/service.ts";
 import { RpcClient } from "./client.ts";
 
 type Handler = (

@@ -29,8 +29,8 @@ import type { LeaderRoute } from "../forward/leader-route.ts";
 import { createRelay } from "../forward/relay.ts";
 import { RequestStream } from "../request-stream.ts";
 import { RpcError, StatusError, toStatus } from "../rpc-error.ts";
+import type { CallContext, Gate } from "./call-context.ts";
 import type { ReadMetadata } from "./header-metadata.ts";
-import type { CallContext, Gate } from "./service.ts";
 
 /** Maximum number of messages queued for a slow reader before its stream is aborted. */
 const queuedMessagesMax = 1000;

@@ -8,24 +8,12 @@ import type {
 } from "@grpc/grpc-js";
 import { grpcServiceDefinition, type Method, type Services, services } from "@swarmkit/proto";
 import type { MessageTypes } from "@swarmkit/proto/types";
-import type { AuthorizationContext, Caller, Peer } from "../../../core/ca/authorize.ts";
 import type { Logger } from "../../base/log.ts";
 import type { LeaderRoute } from "../forward/leader-route.ts";
 import { RpcError } from "../rpc-error.ts";
 import { type AnyHandler, bindCall } from "./bound-call.ts";
+import type { CallContext, Gate } from "./call-context.ts";
 import { addQuickCall } from "./quick-call.ts";
-
-/** The context passed to a handler along with the request. */
-export interface CallContext {
-  readonly caller: Caller;
-  /** Aborted when the client disconnects. */
-  readonly signal: AbortSignal;
-  /**
-   * Resolves when the client has read most of the stream or has disconnected. Handlers that send a lot must await it,
-   * because a stream with too many queued messages is aborted.
-   */
-  readonly drained: () => Promise<void>;
-}
 
 /** Returns a response, either as a value or already encoded. */
 export type UnaryHandler<Request, Response> = (
@@ -75,13 +63,6 @@ export type ServiceHandlers<Name extends keyof Services> = {
       : UnaryHandler<MessageOf<Q>, MessageOf<R>> | StreamHandler<MessageOf<Q>, MessageOf<R>>
     : never;
 };
-
-/** Provides the identity of clients and the context for authorizing them. */
-export interface Gate {
-  readonly context: AuthorizationContext;
-  /** Returns the peer at a call's address, or undefined if its connection has closed. */
-  peerOf(address: string): Peer | undefined;
-}
 
 /** Adds a service to a server. With `leader`, its calls are routed to the leader. */
 export function addService<Name extends keyof Services>(

@@ -8,7 +8,8 @@ import { RpcClient } from "../client/client.ts";
 import { ConnectionPool } from "../client/connection.ts";
 import type { CallListener, CallStatus, RawCall } from "../client/raw-call.ts";
 import { bindCall } from "../server/bound-call.ts";
-import { addService, type CallContext, type Gate } from "../server/service.ts";
+import type { CallContext, Gate } from "../server/call-context.ts";
+import { addService } from "../server/service.ts";
 import {
   type AddServices,
   aLeaf,

@@ -16,9 +16,9 @@ import {
 import type { Trust } from "../client/connection.ts";
 import { LeaderConnections, type RemoteLeader } from "../forward/leader-route.ts";
 import { RemoteListener } from "../listen/remote-listener.ts";
+import type { Gate } from "../server/call-context.ts";
 import { createInjector } from "../server/injector.ts";
 import { promptStatus } from "../server/prompt-status.ts";
-import type { Gate } from "../server/service.ts";
 
 export const testOrganization = "cluster1";
 /** A node that has a valid certificate but is listed as removed. */

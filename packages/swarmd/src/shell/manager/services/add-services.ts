@@ -3,7 +3,7 @@ import type { Server } from "@grpc/grpc-js";
 import type { AuthorizationContext } from "../../../core/ca/authorize.ts";
 import type { Logger } from "../../base/log.ts";
 import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
-import type { Gate } from "../../grpc/server/service.ts";
+import type { Gate } from "../../grpc/server/call-context.ts";
 import type { AdmissionApi } from "../api/admission-api.ts";
 import type { AttachmentApi } from "../api/attachment-api.ts";
 import type { BackupApi } from "../api/backup-api.ts";

@@ -4,7 +4,8 @@ import type { SnapshotChunk } from "@swarmkit/proto/types";
 import type { Logger } from "../../base/log.ts";
 import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
 import { sendAll } from "../../grpc/send-all.ts";
-import { addService, type CallContext, type Gate } from "../../grpc/server/service.ts";
+import type { CallContext, Gate } from "../../grpc/server/call-context.ts";
+import { addService } from "../../grpc/server/service.ts";
 import type { BackupApi } from "../api/backup-api.ts";
 
 export function addBackupService(

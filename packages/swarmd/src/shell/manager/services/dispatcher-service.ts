@@ -17,7 +17,8 @@ import type {
 import type { Logger } from "../../base/log.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
-import { addService, type CallContext, type Gate } from "../../grpc/server/service.ts";
+import type { CallContext, Gate } from "../../grpc/server/call-context.ts";
+import { addService } from "../../grpc/server/service.ts";
 import type { DispatcherApi } from "../api/dispatcher-api.ts";
 
 type Send<Message> = (message: Message) => void;

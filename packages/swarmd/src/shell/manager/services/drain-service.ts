@@ -8,7 +8,8 @@ import type {
 } from "@swarmkit/proto/types";
 import type { Logger } from "../../base/log.ts";
 import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
-import { addService, type CallContext, type Gate } from "../../grpc/server/service.ts";
+import type { CallContext, Gate } from "../../grpc/server/call-context.ts";
+import { addService } from "../../grpc/server/service.ts";
 import type { DrainApi } from "../api/drain-api.ts";
 
 export function addDrainService(

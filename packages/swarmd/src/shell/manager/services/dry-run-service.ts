@@ -4,7 +4,8 @@ import type { CheckChangesRequest, CheckChangesResponse } from "@swarmkit/proto/
 import type { Logger } from "../../base/log.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
-import { addService, type Gate } from "../../grpc/server/service.ts";
+import type { Gate } from "../../grpc/server/call-context.ts";
+import { addService } from "../../grpc/server/service.ts";
 import type { ControlApi } from "../api/control-api.ts";
 
 export function addDryRunService(

@@ -11,7 +11,8 @@ import type { Caller, Peer } from "../../../core/ca/authorize.ts";
 import type { Logger } from "../../base/log.ts";
 import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
 import { sendAll } from "../../grpc/send-all.ts";
-import { addService, type CallContext, type Gate } from "../../grpc/server/service.ts";
+import type { CallContext, Gate } from "../../grpc/server/call-context.ts";
+import { addService } from "../../grpc/server/service.ts";
 import type { EngineApi } from "../api/engine-api.ts";
 import type { ExchangeApi } from "../api/exchange-api.ts";
 

@@ -2,7 +2,8 @@ import type { Server } from "@grpc/grpc-js";
 import type { HealthCheckRequest, HealthCheckResponseServingStatus } from "@swarmkit/proto/types";
 import type { Logger } from "../../base/log.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
-import { addService, type Gate } from "../../grpc/server/service.ts";
+import type { Gate } from "../../grpc/server/call-context.ts";
+import { addService } from "../../grpc/server/service.ts";
 
 /**
  * Reports the health of named services as SwarmKit does: `Raft` on the TCP port and `ControlAPI` on the control socket.

@@ -2,7 +2,8 @@
 import type { Server } from "@grpc/grpc-js";
 import type { ResolveImageRequest, ResolveImageResponse } from "@swarmkit/proto/types";
 import type { Logger } from "../../base/log.ts";
-import { addService, type CallContext, type Gate } from "../../grpc/server/service.ts";
+import type { CallContext, Gate } from "../../grpc/server/call-context.ts";
+import { addService } from "../../grpc/server/service.ts";
 import type { ImageApi } from "../api/image-api.ts";
 
 export function addImageService(

@@ -4,7 +4,8 @@ import type { JudgeLeftoversRequest, JudgeLeftoversResponse } from "@swarmkit/pr
 import type { Logger } from "../../base/log.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
-import { addService, type Gate } from "../../grpc/server/service.ts";
+import type { Gate } from "../../grpc/server/call-context.ts";
+import { addService } from "../../grpc/server/service.ts";
 import type { LeftoversApi } from "../api/leftovers-api.ts";
 
 export function addLeftoversService(

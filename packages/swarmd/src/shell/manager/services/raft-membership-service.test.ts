@@ -7,7 +7,7 @@ import { createPrng } from "../../../core/lib/prng.ts";
 import { systemClock } from "../../base/clock.ts";
 import { silentLogger } from "../../base/log.ts";
 import { RpcClient, type Trust } from "../../grpc/client/client.ts";
-import type { Gate } from "../../grpc/server/service.ts";
+import type { Gate } from "../../grpc/server/call-context.ts";
 import { type MemberChange, MembershipApi } from "../api/membership-api.ts";
 import { joinRaft } from "../membership/raft-join.ts";
 import { issueIdentity, PeerServer } from "../transport/testing/peer-server.ts";

@@ -3,7 +3,8 @@ import type { Server } from "@grpc/grpc-js";
 import type { WatchMessage, WatchRequest } from "@swarmkit/proto/types";
 import type { Logger } from "../../base/log.ts";
 import { sendAll } from "../../grpc/send-all.ts";
-import { addService, type CallContext, type Gate } from "../../grpc/server/service.ts";
+import type { CallContext, Gate } from "../../grpc/server/call-context.ts";
+import { addService } from "../../grpc/server/service.ts";
 import type { WatchApi } from "../api/watch-api.ts";
 
 export function addWatchService(

@@ -5,7 +5,8 @@ import { aTask } from "../../../testing/builders.ts";
 import { silentLogger } from "../../base/log.ts";
 import type { Trust } from "../../grpc/client/client.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
-import { addService, type CallContext, type ServiceHandlers } from "../../grpc/server/service.ts";
+import type { CallContext } from "../../grpc/server/call-context.ts";
+import { addService, type ServiceHandlers } from "../../grpc/server/service.ts";
 import {
   aLeaf,
   asCaller,
