@@ -1,12 +1,10 @@
-// A swarm node. Assembles its identity, its agent and, while it has the manager role, its manager.
+// A swarm node: controls when its agent and, while it has the manager role, its manager start and stop.
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
-import { join } from "node:path";
 import { getCodec } from "@swarmkit/proto";
 import type { LeaveSwarmRequest, LeaveSwarmResponse } from "@swarmkit/proto/types";
 import { formatId, idEntropyBytes } from "../../core/lib/ids.ts";
 import type { Outcome } from "../../core/lib/outcome.ts";
-import type { ClusterFounding } from "../../core/model/new-cluster.ts";
 import type { NodeCondition } from "../../core/model/service-report.ts";
 import { planStart, type StartPlan } from "../../core/model/start-plan.ts";
 import { systemClock } from "../base/clock.ts";
@@ -17,47 +15,27 @@ import type { SwarmdFlags } from "../base/swarmd-flags.ts";
 import { createSocketDirectory, isRuntimePath } from "../base/unix-socket.ts";
 import type { DockerApi } from "../docker-api/docker-api.ts";
 import { SwarmGossip } from "../gossip/swarm-gossip.ts";
-import { CertificateRenewer } from "../identity/certificate-renewer.ts";
-import { IdentityKeeper } from "../identity/identity-keeper.ts";
-import { fetchUnlockKey } from "../identity/join/fetch-unlock-key.ts";
 import { SecurityConfig } from "../identity/security-config.ts";
-import {
-  becomeWorker,
-  clearRaftState,
-  hasLog,
-  isJoining,
-  lostLogError,
-  markJoining,
-  unmarkJoining,
-} from "../identity/state-dir/raft-state.ts";
+import { becomeWorker, hasLog, isJoining, lostLogError } from "../identity/state-dir/raft-state.ts";
 import { openStateDir, type StateDir } from "../identity/state-dir/state-dir.ts";
 import type { StatePaths } from "../identity/state-dir/state-paths.ts";
 import type { ManagerApi } from "../manager/api/manager-api.ts";
 import { prepareStateDir } from "../manager/backup/prepare-state-dir.ts";
-import { Manager } from "../manager/manager.ts";
-import { NodePlugins } from "../plugins/csi/node-plugins.ts";
-import type { StoragePlugins } from "../plugins/csi/storage-plugins.ts";
-import { Agent } from "../worker/agent/agent.ts";
-import { Journal } from "../worker/agent/journal.ts";
+import type { Manager } from "../manager/manager.ts";
+import type { Agent } from "../worker/agent/agent.ts";
 import { chooseExecutor } from "../worker/choose-executor.ts";
 import type { Executor } from "../worker/executor/port.ts";
 import { createExecutorFactory } from "../worker/executor-factory.ts";
+import { assembleNode, journalPath, type NodeParts } from "./assemble-node.ts";
 import { ConditionKeeper } from "./condition-keeper.ts";
+import { createAgent } from "./create-agent.ts";
 import { createDockerApi } from "./create-docker-api.ts";
-import { createPluginFinder, createStoragePlugins } from "./create-plugin-finder.ts";
-import { describeNode } from "./describe-node.ts";
 import { leaveSwarm } from "./leave-swarm.ts";
-import { askInTurn, connectDispatcher, isRemovedBy, renewAtAny } from "./manager-calls.ts";
-import { ManagerRoute } from "./manager-route.ts";
-import { ManagerSupervisor } from "./manager-supervisor.ts";
-import { findMembership } from "./membership.ts";
+import type { ManagerRoute } from "./manager-route.ts";
+import { findMembership, type NodeMembership } from "./membership.ts";
 import { NodeSocket } from "./node-socket.ts";
 import { Observation } from "./observation.ts";
-import { Remotes } from "./remotes.ts";
-import { Removal } from "./removal.ts";
 import { renewAtStart } from "./renew-at-start.ts";
-import { recoverRoot } from "./root-recovery.ts";
-import { SessionNews } from "./session-news.ts";
 import { type NodeStatus, StatusSocket } from "./status-socket.ts";
 
 export interface SwarmNodeOptions {
@@ -69,23 +47,7 @@ export interface SwarmNodeOptions {
   left(): void;
 }
 
-/** The components that exist once the node has an identity. */
-interface Parts {
-  readonly paths: StatePaths;
-  readonly executor: Executor;
-  readonly storagePlugins: StoragePlugins;
-  readonly security: SecurityConfig;
-  readonly keeper: IdentityKeeper;
-  readonly remotes: Remotes;
-  readonly route: ManagerRoute;
-  readonly renewer: CertificateRenewer;
-  readonly news: SessionNews;
-  readonly supervisor: ManagerSupervisor;
-  readonly removal: Removal;
-}
-
 const ids = (): string => formatId(drawBytes(idEntropyBytes));
-const prng = Math.random;
 
 export class SwarmNode {
   readonly #options: SwarmNodeOptions;
@@ -99,10 +61,8 @@ export class SwarmNode {
   #manager: Manager | undefined;
   #stateDir: StateDir | undefined;
   #executor: Executor | undefined;
-  #parts: Parts | undefined;
+  #parts: NodeParts | undefined;
   #agent: Agent | undefined;
-  /** The manager that admitted this node, if it joined during this run. */
-  #entrance: string | undefined;
 
   constructor(options: SwarmNodeOptions) {
     this.#options = options;
@@ -160,7 +120,7 @@ export class SwarmNode {
   }
 
   /** Serves the administrator's local commands, which workers accept too. */
-  async #takeCommands(parts: Parts): Promise<void> {
+  async #takeCommands(parts: NodeParts): Promise<void> {
     const { flags, log } = this.#options;
     const leave = (request: LeaveSwarmRequest): Promise<Outcome<LeaveSwarmResponse>> =>
       this.#leave(request, parts);
@@ -175,7 +135,7 @@ export class SwarmNode {
   }
 
   /** Runs before the agent starts, because a task that mounts the socket is rejected if the file does not exist. */
-  async #serveDockerApi(parts: Parts): Promise<void> {
+  async #serveDockerApi(parts: NodeParts): Promise<void> {
     const { flags, log } = this.#options;
     const { executor, route, security, supervisor } = parts;
     const leave = (request: LeaveSwarmRequest): Promise<Outcome<LeaveSwarmResponse>> =>
@@ -190,7 +150,7 @@ export class SwarmNode {
     }
   }
 
-  async #leave(request: LeaveSwarmRequest, parts: Parts): Promise<Outcome<LeaveSwarmResponse>> {
+  async #leave(request: LeaveSwarmRequest, parts: NodeParts): Promise<Outcome<LeaveSwarmResponse>> {
     const { fatal, left } = this.#options;
     try {
       const outcome = await leaveSwarm(request, parts);
@@ -217,15 +177,13 @@ export class SwarmNode {
   }
 
   /** Joins or initializes the swarm, starts the agent, and starts the manager if the node is one. */
-  async #enterSwarm(paths: StatePaths): Promise<Parts> {
+  async #enterSwarm(paths: StatePaths): Promise<NodeParts> {
     const { flags, log } = this.#options;
     const nowMs = Date.now();
     await prepareStateDir({ paths, flags, ids, nowMs, log });
     const applied = (nodeId: string): void => this.#condition.applied(nodeId);
     const membership = await findMembership({ flags, paths, ids, nowMs, log, applied });
-    const { credentials, entrance, founding } = membership;
-    this.#entrance = entrance;
-    const security = new SecurityConfig(credentials);
+    const security = new SecurityConfig(membership.credentials);
     this.#observation.showNode(() => {
       const { nodeId, organization: swarmId, role } = security.identity;
       const facts = this.#executor?.networks?.facts;
@@ -233,7 +191,7 @@ export class SwarmNode {
       const loads = this.#dockerApi === undefined ? [] : [this.#dockerApi.load];
       return { nodeId, swarmId, isManager: role === "swarm-manager", loads, ...networks };
     });
-    const parts = await this.#assemble(paths, security, founding);
+    const parts = await this.#assemble(paths, security, membership);
     this.#parts = parts;
     await this.#renewExpired(parts);
     const isManager = security.identity.role === "swarm-manager";
@@ -269,14 +227,14 @@ export class SwarmNode {
    * Managers do not accept an expired certificate. The renewer was created with the expired one, so as soon as it
    * starts it requests another certificate, this time with a new key.
    */
-  async #renewExpired({ keeper, paths, route, security }: Parts): Promise<void> {
+  async #renewExpired({ keeper, paths, route, security }: NodeParts): Promise<void> {
     const { flags, log } = this.#options;
     const targets = (): ReturnType<ManagerRoute["renewalTargets"]> => route.renewalTargets();
     const isForced = flags.forceNewCluster;
     await renewAtStart({ keeper, paths, security, targets, isForced, wallNow: Date.now, log });
   }
 
-  async #foundAgain(paths: StatePaths): Promise<Parts> {
+  async #foundAgain(paths: StatePaths): Promise<NodeParts> {
     const { flags, log } = this.#options;
     log.warn(
       "the previous start was interrupted before the swarm was initialized; initializing it now",
@@ -294,125 +252,28 @@ export class SwarmNode {
   async #assemble(
     paths: StatePaths,
     security: SecurityConfig,
-    founding: ClusterFounding | undefined,
-  ): Promise<Parts> {
+    { entrance, founding }: NodeMembership,
+  ): Promise<NodeParts> {
     const { fatal, flags, log } = this.#options;
-    const { executor, remotes, storagePlugins } = await this.#prepare(paths);
-    const ownSocket = (): string | undefined =>
-      supervisor.isServing ? flags.listenControlApi : undefined;
-    const route = new ManagerRoute({ security, remotes, prng, ownSocket });
-    const keeper = new IdentityKeeper({
-      security,
-      paths,
-      wallNow: Date.now,
-      log,
-      fetchUnlockKey: (identity) =>
-        askInTurn(route.renewalTargets(), (target) => fetchUnlockKey(target, identity)),
-    });
-    const removal = new Removal({
-      nodeId: security.identity.nodeId,
-      log,
-      managers: () => route.remotes(),
-      isRemovedBy: (address) => isRemovedBy(address, security.identity),
-      endTasks: () => this.#endTasks(),
-      fatal,
-    });
-    const renewer = new CertificateRenewer({
-      security,
-      clock: systemClock,
-      wallNow: Date.now,
-      prng,
-      log,
-      renew: (current) => renewAtAny(route.renewalTargets(), current, Date.now),
-      refused: async (error) => {
-        if (error.code === "node-removed" && (await removal.judge())) return;
-        // A worker keeps its tasks running; a manager cannot continue.
-        if (security.identity.role === "swarm-manager") fatal(error);
-      },
-      adopt: (identity) => keeper.adopt(identity),
-    });
-    const parts = { paths, security, route, renewer, storagePlugins };
-    const supervisor = this.#supervise({ ...parts, founding });
-    const news = new SessionNews({ security, keeper, renewer, remotes, log });
-    return { ...parts, executor, keeper, remotes, news, removal, supervisor };
-  }
-
-  async #prepare(
-    paths: StatePaths,
-  ): Promise<Pick<Parts, "executor" | "remotes" | "storagePlugins">> {
-    const { flags, log } = this.#options;
     const executor = this.#executor;
     if (executor === undefined) throw new Error("the executor has not been chosen yet");
-    return {
-      executor,
-      remotes: await Remotes.open(paths.stateFile, flags.join?.addresses),
-      storagePlugins: createStoragePlugins(flags, paths, log),
-    };
-  }
-
-  #supervise(
-    parts: Pick<Parts, "paths" | "security" | "route" | "renewer" | "storagePlugins"> & {
-      readonly founding: ClusterFounding | undefined;
-    },
-  ): ManagerSupervisor {
-    const { flags, log, fatal } = this.#options;
-    const { paths, security, route, renewer, storagePlugins } = parts;
-    const clock = systemClock;
-    const plugins = createPluginFinder(flags);
-    const { meter } = this.#observation;
-    let founding = parts.founding;
-    return new ManagerSupervisor({
-      security,
-      clock,
+    return await assembleNode({
+      flags,
       log,
-      create: (end) => {
-        const joinAddress =
-          hasLog(paths) || founding !== undefined ? undefined : this.#joinAddress(route, paths);
-        const mayBeUnfounded = !existsSync(journalPath(paths));
-        this.#manager = new Manager({
-          security,
-          founding,
-          mayBeUnfounded,
-          joinAddress,
-          otherManagers: () => route.remotes(),
-          flags,
-          paths,
-          clock,
-          ids,
-          prng,
-          plugins,
-          gossip: this.#gossip,
-          storagePlugins,
-          meter,
-          log,
-          fatal,
-          removed: () => end("removed"),
-          copied: () => end("copied"),
-          renewCertificate: () => renewer.force(),
-        });
-        return this.#manager;
+      paths,
+      security,
+      executor,
+      founding,
+      entrance,
+      gossip: this.#gossip,
+      meter: this.#observation.meter,
+      ids,
+      fatal,
+      endTasks: () => this.#endTasks(),
+      managerCreated: (manager) => {
+        this.#manager = manager;
       },
-      started: async () => {
-        founding = undefined;
-        this.#executor?.socketCreated?.(flags.listenControlApi);
-        await unmarkJoining(paths);
-      },
-      forget: async () => {
-        const { identity, keys } = security;
-        if (identity.role === "swarm-worker") return await becomeWorker(paths, keys);
-        // The node was removed from Raft but still has a manager certificate, so it may rejoin.
-        await markJoining(paths);
-        await clearRaftState(paths, keys);
-      },
-      renewCertificate: () => renewer.force(),
-      isWanted: () => this.#parts?.news.isManagerWanted ?? false,
     });
-  }
-
-  /** The address through which a manager without a log joins Raft: the manager that just admitted it, or any other. */
-  #joinAddress(route: ManagerRoute, paths: StatePaths): string | undefined {
-    const mayJoin = this.#options.flags.join !== undefined || isJoining(paths);
-    return this.#entrance ?? (mayJoin ? route.remote()?.address : undefined);
   }
 
   /** Stops all tasks of a node that is no longer a swarm member. */
@@ -429,60 +290,12 @@ export class SwarmNode {
     await parts.executor.networks?.leave();
   }
 
-  async #startAgent(parts: Parts): Promise<void> {
+  async #startAgent(parts: NodeParts): Promise<void> {
     if (this.#agent !== undefined) return;
-    const { executor, news, paths, renewer, route, security, supervisor } = parts;
     const { fatal, flags, log } = this.#options;
-    // With --join-addr there are no other managers to try, so the node exits if these belong to another swarm. A
-    // manager can continue from its own log.
-    let hasOtherWays = flags.join === undefined || security.identity.role === "swarm-manager";
-    const recovery = {
-      keeper: parts.keeper,
-      log,
-      foreign: (error: SwarmdError) => (hasOtherWays ? log.warn(error.message) : fatal(error)),
-    };
-    const storage = new NodePlugins(parts.storagePlugins, log);
-    const connect = async (): ReturnType<typeof connectDispatcher> => {
-      const target = route.next();
-      if (target !== undefined) return await connectDispatcher(target, security.identity);
-      // The only manager may be the local one, which is still starting.
-      await supervisor.firstStart;
-      return await connectDispatcher(route.next(), security.identity);
-    };
-    this.#agent = new Agent({
-      executor,
-      journal: await Journal.open(journalPath(paths), log),
-      connect,
-      clock: systemClock,
-      prng,
-      describe: () => {
-        const { identity } = security;
-        return this.#condition.hear(describeNode(executor, { identity, flags, storage }));
-      },
-      callForVolume: (request) => storage.perform(request),
-      log,
-      observer: {
-        sessionMessage: (message) => {
-          this.#gossip.hear(message);
-          news.observe(message);
-        },
-        registered: () => {
-          hasOtherWays = true;
-          route.reached();
-        },
-        sessionLost: ({ code }) => {
-          if (code === "leader-lost") {
-            route.leaderLost();
-            return;
-          }
-          const { current } = route;
-          route.lost();
-          if (current?.kind === "remote") void recoverRoot(code, current.address, recovery);
-          // Request a certificate to confirm the removal.
-          if (code === "node-removed") renewer.force();
-        },
-      },
-    });
+    const { security } = parts;
+    const condition = this.#condition;
+    this.#agent = await createAgent(parts, { flags, log, fatal, condition, gossip: this.#gossip });
     // The description includes the certificate issuer and the CA certificate, and CA rotation waits for both.
     security.onChange(() => this.#agent?.describeAgain());
     await this.#agent.start();
@@ -493,9 +306,4 @@ function refusal(why: (StartPlan & { kind: "refuse" })["why"], paths: StatePaths
   if (why === "lost-log") return lostLogError(paths, "is missing");
   const remedy = "start it without --manager, or join with the manager token";
   return new SwarmdError("role-mismatch", `--manager is set, but this node is a worker; ${remedy}`);
-}
-
-/** The journal is created when the node first joins a swarm. */
-function journalPath(paths: StatePaths): string {
-  return join(paths.worker, "tasks");
 }

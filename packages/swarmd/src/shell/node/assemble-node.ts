@@ -1,0 +1,187 @@
+// Creates and wires the components of a node that has an identity. node.ts controls when they start and stop.
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import type { IdSource } from "../../core/lib/ids.ts";
+import type { ClusterFounding } from "../../core/model/new-cluster.ts";
+import { systemClock } from "../base/clock.ts";
+import type { Logger } from "../base/log.ts";
+import type { Meter } from "../base/metrics/meter.ts";
+import type { SwarmdFlags } from "../base/swarmd-flags.ts";
+import type { SwarmGossip } from "../gossip/swarm-gossip.ts";
+import { CertificateRenewer } from "../identity/certificate-renewer.ts";
+import { IdentityKeeper } from "../identity/identity-keeper.ts";
+import { fetchUnlockKey } from "../identity/join/fetch-unlock-key.ts";
+import type { SecurityConfig } from "../identity/security-config.ts";
+import {
+  becomeWorker,
+  clearRaftState,
+  hasLog,
+  isJoining,
+  markJoining,
+  unmarkJoining,
+} from "../identity/state-dir/raft-state.ts";
+import type { StatePaths } from "../identity/state-dir/state-paths.ts";
+import { Manager } from "../manager/manager.ts";
+import type { StoragePlugins } from "../plugins/csi/storage-plugins.ts";
+import type { Executor } from "../worker/executor/port.ts";
+import { createPluginFinder, createStoragePlugins } from "./create-plugin-finder.ts";
+import { askInTurn, isRemovedBy, renewAtAny } from "./manager-calls.ts";
+import { ManagerRoute } from "./manager-route.ts";
+import { ManagerSupervisor } from "./manager-supervisor.ts";
+import { Remotes } from "./remotes.ts";
+import { Removal } from "./removal.ts";
+import { SessionNews } from "./session-news.ts";
+
+export interface AssemblyOptions {
+  readonly flags: SwarmdFlags;
+  readonly log: Logger;
+  readonly paths: StatePaths;
+  readonly security: SecurityConfig;
+  readonly executor: Executor;
+  /** The swarm that this node is about to initialize, if any. */
+  readonly founding: ClusterFounding | undefined;
+  /** The manager that admitted this node, if it joined during this run. */
+  readonly entrance: string | undefined;
+  readonly gossip: SwarmGossip;
+  readonly meter: Meter;
+  readonly ids: IdSource;
+  /** Called on an unrecoverable error. The process must exit. */
+  readonly fatal: (error: Error) => void;
+  /** Stops all tasks once the node is no longer a swarm member. */
+  readonly endTasks: () => Promise<void>;
+  /** Called with each manager that the supervisor creates. */
+  readonly managerCreated: (manager: Manager) => void;
+}
+
+/** The components that exist once the node has an identity. */
+export interface NodeParts {
+  readonly paths: StatePaths;
+  readonly executor: Executor;
+  readonly storagePlugins: StoragePlugins;
+  readonly security: SecurityConfig;
+  readonly keeper: IdentityKeeper;
+  readonly remotes: Remotes;
+  readonly route: ManagerRoute;
+  readonly renewer: CertificateRenewer;
+  readonly news: SessionNews;
+  readonly supervisor: ManagerSupervisor;
+  readonly removal: Removal;
+}
+
+const prng = Math.random;
+
+/** Creates the components without starting them. */
+export async function assembleNode(options: AssemblyOptions): Promise<NodeParts> {
+  const { endTasks, executor, fatal, flags, log, paths, security } = options;
+  const remotes = await Remotes.open(paths.stateFile, flags.join?.addresses);
+  const storagePlugins = createStoragePlugins(flags, paths, log);
+  const ownSocket = (): string | undefined =>
+    supervisor.isServing ? flags.listenControlApi : undefined;
+  const route = new ManagerRoute({ security, remotes, prng, ownSocket });
+  const keeper = new IdentityKeeper({
+    security,
+    paths,
+    wallNow: Date.now,
+    log,
+    fetchUnlockKey: (identity) =>
+      askInTurn(route.renewalTargets(), (target) => fetchUnlockKey(target, identity)),
+  });
+  const removal = new Removal({
+    nodeId: security.identity.nodeId,
+    log,
+    managers: () => route.remotes(),
+    isRemovedBy: (address) => isRemovedBy(address, security.identity),
+    endTasks,
+    fatal,
+  });
+  const renewer = new CertificateRenewer({
+    security,
+    clock: systemClock,
+    wallNow: Date.now,
+    prng,
+    log,
+    renew: (current) => renewAtAny(route.renewalTargets(), current, Date.now),
+    refused: async (error) => {
+      if (error.code === "node-removed" && (await removal.judge())) return;
+      // A worker keeps its tasks running; a manager cannot continue.
+      if (security.identity.role === "swarm-manager") fatal(error);
+    },
+    adopt: (identity) => keeper.adopt(identity),
+  });
+  const news = new SessionNews({ security, keeper, renewer, remotes, log });
+  const parts = { route, renewer, storagePlugins, news };
+  const supervisor = createSupervisor(options, parts);
+  return { ...parts, paths, security, executor, keeper, remotes, removal, supervisor };
+}
+
+function createSupervisor(
+  options: AssemblyOptions,
+  parts: Pick<NodeParts, "route" | "renewer" | "storagePlugins" | "news">,
+): ManagerSupervisor {
+  const { fatal, flags, gossip, ids, log, meter, paths, security } = options;
+  const { route, renewer, storagePlugins, news } = parts;
+  const clock = systemClock;
+  const plugins = createPluginFinder(flags);
+  let founding = options.founding;
+  return new ManagerSupervisor({
+    security,
+    clock,
+    log,
+    create: (end) => {
+      const joinAddress =
+        hasLog(paths) || founding !== undefined ? undefined : findJoinAddress(options, route);
+      const mayBeUnfounded = !existsSync(journalPath(paths));
+      const manager = new Manager({
+        security,
+        founding,
+        mayBeUnfounded,
+        joinAddress,
+        otherManagers: () => route.remotes(),
+        flags,
+        paths,
+        clock,
+        ids,
+        prng,
+        plugins,
+        gossip,
+        storagePlugins,
+        meter,
+        log,
+        fatal,
+        removed: () => end("removed"),
+        copied: () => end("copied"),
+        renewCertificate: () => renewer.force(),
+      });
+      options.managerCreated(manager);
+      return manager;
+    },
+    started: async () => {
+      founding = undefined;
+      options.executor.socketCreated?.(flags.listenControlApi);
+      await unmarkJoining(paths);
+    },
+    forget: async () => {
+      const { identity, keys } = security;
+      if (identity.role === "swarm-worker") return await becomeWorker(paths, keys);
+      // The node was removed from Raft but still has a manager certificate, so it may rejoin.
+      await markJoining(paths);
+      await clearRaftState(paths, keys);
+    },
+    renewCertificate: () => renewer.force(),
+    isWanted: () => news.isManagerWanted,
+  });
+}
+
+/** The address through which a manager without a log joins Raft: the manager that just admitted it, or any other. */
+function findJoinAddress(
+  { entrance, flags, paths }: AssemblyOptions,
+  route: ManagerRoute,
+): string | undefined {
+  const mayJoin = flags.join !== undefined || isJoining(paths);
+  return entrance ?? (mayJoin ? route.remote()?.address : undefined);
+}
+
+/** The journal is created when the node first joins a swarm. */
+export function journalPath(paths: StatePaths): string {
+  return join(paths.worker, "tasks");
+}

@@ -1,0 +1,79 @@
+// Wires the agent to the node's other components: manager selection, certificate renewal and storage plugins.
+import { systemClock } from "../base/clock.ts";
+import type { SwarmdError } from "../base/errors.ts";
+import type { Logger } from "../base/log.ts";
+import type { SwarmdFlags } from "../base/swarmd-flags.ts";
+import type { SwarmGossip } from "../gossip/swarm-gossip.ts";
+import { NodePlugins } from "../plugins/csi/node-plugins.ts";
+import { Agent } from "../worker/agent/agent.ts";
+import { Journal } from "../worker/agent/journal.ts";
+import { journalPath, type NodeParts } from "./assemble-node.ts";
+import type { ConditionKeeper } from "./condition-keeper.ts";
+import { describeNode } from "./describe-node.ts";
+import { connectDispatcher } from "./manager-calls.ts";
+import { recoverRoot } from "./root-recovery.ts";
+
+export interface NodeAgentOptions {
+  readonly flags: SwarmdFlags;
+  readonly log: Logger;
+  readonly condition: ConditionKeeper;
+  readonly gossip: SwarmGossip;
+  /** Called on an unrecoverable error. The process must exit. */
+  readonly fatal: (error: Error) => void;
+}
+
+/** Opens the task journal and creates the agent without starting it. */
+export async function createAgent(parts: NodeParts, options: NodeAgentOptions): Promise<Agent> {
+  const { executor, news, paths, renewer, route, security, supervisor } = parts;
+  const { condition, fatal, flags, gossip, log } = options;
+  // With --join-addr there are no other managers to try, so the node exits if these belong to another swarm. A
+  // manager can continue from its own log.
+  let hasOtherWays = flags.join === undefined || security.identity.role === "swarm-manager";
+  const recovery = {
+    keeper: parts.keeper,
+    log,
+    foreign: (error: SwarmdError) => (hasOtherWays ? log.warn(error.message) : fatal(error)),
+  };
+  const storage = new NodePlugins(parts.storagePlugins, log);
+  const connect = async (): ReturnType<typeof connectDispatcher> => {
+    const target = route.next();
+    if (target !== undefined) return await connectDispatcher(target, security.identity);
+    // The only manager may be the local one, which is still starting.
+    await supervisor.firstStart;
+    return await connectDispatcher(route.next(), security.identity);
+  };
+  return new Agent({
+    executor,
+    journal: await Journal.open(journalPath(paths), log),
+    connect,
+    clock: systemClock,
+    prng: Math.random,
+    describe: () => {
+      const { identity } = security;
+      return condition.hear(describeNode(executor, { identity, flags, storage }));
+    },
+    callForVolume: (request) => storage.perform(request),
+    log,
+    observer: {
+      sessionMessage: (message) => {
+        gossip.hear(message);
+        news.observe(message);
+      },
+      registered: () => {
+        hasOtherWays = true;
+        route.reached();
+      },
+      sessionLost: ({ code }) => {
+        if (code === "leader-lost") {
+          route.leaderLost();
+          return;
+        }
+        const { current } = route;
+        route.lost();
+        if (current?.kind === "remote") void recoverRoot(code, current.address, recovery);
+        // Request a certificate to confirm the removal.
+        if (code === "node-removed") renewer.force();
+      },
+    },
+  });
+}
