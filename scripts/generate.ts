@@ -1,6 +1,6 @@
-// Writes packages/proto/gen from the .proto files. With --check it writes nothing and exits 1 when a
-// generated file is not what the .proto files say.
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+// Writes the generated files: packages/proto/gen from the .proto files, and docs/reference/cli from the command
+// definitions. With --check, it writes nothing and exits with 1 if a generated file is out of date.
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { formatDescriptor } from "./generate/proto-descriptor.ts";
 import { readSchema } from "./generate/proto-schema.ts";
@@ -12,38 +12,39 @@ const HEADER = `// Generated from packages/proto/proto by scripts/generate.ts. D
 `;
 
 const root = resolve(import.meta.dirname, "..");
-const packageFolder = join(root, "packages", "proto");
-const schema = readSchema(packageFolder);
-const files: Readonly<Record<string, string>> = {
-  "types.ts": formatTypes(schema),
-  "descriptor.ts": formatDescriptor(schema),
-  "services.ts": formatServices(schema),
-};
+const isCheck = process.argv.includes("--check");
 
-if (process.argv.includes("--check")) {
-  const stale = Object.keys(files).filter((name) => readGenerated(name) !== wanted(name));
-  if (stale.length > 0) {
+const schema = readSchema(join(root, "packages", "proto"));
+update("packages/proto/gen", {
+  "types.ts": `${HEADER}\n${formatTypes(schema)}`,
+  "descriptor.ts": `${HEADER}\n${formatDescriptor(schema)}`,
+  "services.ts": `${HEADER}\n${formatServices(schema)}`,
+});
+
+// The command definitions import the protobuf code, so they are loaded after it has been written.
+const { makeCliReference } = await import("./generate/cli-reference.ts");
+update("docs/reference/cli", await makeCliReference());
+
+/** Makes the directory contain exactly these files. With --check, it only reports the differences. */
+function update(directory: string, files: Readonly<Record<string, string>>): void {
+  const path = join(root, directory);
+  const existing = existsSync(path) ? readdirSync(path) : [];
+  const read = (name: string): string | undefined =>
+    existing.includes(name) ? readFileSync(join(path, name), "utf8") : undefined;
+  const names = new Set([...Object.keys(files), ...existing]);
+  const stale = [...names].filter((name) => read(name) !== files[name]);
+  if (stale.length === 0) return;
+  if (isCheck) {
     console.error(
-      `packages/proto/gen is not what the .proto files say: ${stale.join(", ")}. ` +
-        "Run `pnpm generate` and commit the result.",
+      `${directory} is out of date: ${stale.join(", ")}. Run \`pnpm generate\` and commit the result.`,
     );
     process.exitCode = 1;
+    return;
   }
-} else {
-  mkdirSync(join(packageFolder, "gen"), { recursive: true });
-  for (const name of Object.keys(files)) {
-    if (readGenerated(name) !== wanted(name)) writeFileSync(pathOf(name), wanted(name));
+  mkdirSync(path, { recursive: true });
+  for (const name of stale) {
+    const text = files[name];
+    if (text === undefined) rmSync(join(path, name));
+    else writeFileSync(join(path, name), text);
   }
-}
-
-function pathOf(name: string): string {
-  return join(packageFolder, "gen", name);
-}
-
-function wanted(name: string): string {
-  return `${HEADER}\n${files[name]}`;
-}
-
-function readGenerated(name: string): string | undefined {
-  return existsSync(pathOf(name)) ? readFileSync(pathOf(name), "utf8") : undefined;
 }

@@ -1,18 +1,20 @@
-// Manual pages in the format of man(7), made from what the programs know of their own commands and flags.
+// Generates the manual pages, in man(7) format, from the command and flag definitions.
 import {
   type Noun,
   nouns,
   topLevelVerbs,
   type Verb,
 } from "../../packages/swarmctl/src/commands/command-tree.ts";
-import {
-  type AnyCommand,
-  type AnyFlag,
-  flagName,
-} from "../../packages/swarmctl/src/define-command.ts";
+import type { AnyCommand } from "../../packages/swarmctl/src/define-command.ts";
 import { globalFlags } from "../../packages/swarmctl/src/global-flags.ts";
+import {
+  type DocumentedFlag,
+  formatArguments,
+  listVisibleFlags,
+  parseHelpFlags,
+} from "../generate/command-syntax.ts";
 
-/** A command by the words that call it. */
+/** A command with its full name, such as `swarmctl node ls`. */
 export interface NamedCommand {
   readonly words: string;
   readonly command: AnyCommand;
@@ -45,10 +47,10 @@ export function makeSwarmctlManual(commands: readonly NamedCommand[], version: s
     ".B swarmctl",
     escapeText("[options] command [argument...]"),
     ".SH DESCRIPTION",
-    "It speaks to the socket of a manager, and works on any of them.",
-    escapeText("swarmctl COMMAND --help shows the same as this page."),
+    "swarmctl connects to the control socket of a manager. Every manager accepts every command.",
+    escapeText("swarmctl COMMAND --help shows the same information as this page."),
     ".SH GLOBAL OPTIONS",
-    ...describeFlags(globalFlags),
+    ...listVisibleFlags(globalFlags).flatMap(describeFlag),
     ".SH COMMANDS",
     ...commands.flatMap(describeCommand),
     ".SH SEE ALSO",
@@ -69,23 +71,12 @@ export function makeSwarmdManual(help: string, version: string): string {
     ".SH DESCRIPTION",
     escapeText(summary.replace(/\s+/g, " ")),
     ".SH OPTIONS",
-    ...readOptions(head),
+    ...parseHelpFlags(head).flatMap(describeFlag),
     ...(examples === "" ? [] : [".SH EXAMPLES", ".nf", escapeText(examples.trimEnd()), ".fi"]),
     ".SH SEE ALSO",
     ".BR swarmctl (1)",
     "",
   ].join("\n");
-}
-
-/** What a help text lists, its wrapped lines put together again. */
-function readOptions(text: string): readonly string[] {
-  return text
-    .split(/^ {2}(?=-)/m)
-    .slice(1)
-    .flatMap((option) => {
-      const [term = "", ...meaning] = option.trim().split(/\s{2,}/);
-      return describeTerm(term, meaning.join(" "));
-    });
 }
 
 function beginPage(
@@ -99,30 +90,16 @@ function beginPage(
 }
 
 function describeCommand({ words, command }: NamedCommand): readonly string[] {
-  const { argument, moreArguments = [], flags, summary } = command;
-  const names = [
-    ...(argument === undefined ? [] : [`<${argument.name}${argument.isVariadic ? "..." : ""}>`]),
-    ...moreArguments.map(({ name, isVariadic }) => `[${name}${isVariadic ? "..." : ""}]`),
-  ];
-  const title = escapeText([words, ...names].join(" "));
-  return [`.SS "${title}"`, escapeText(`${summary}.`), ...describeFlags(flags)];
+  const title = escapeText([words, ...formatArguments(command)].join(" "));
+  const flags = listVisibleFlags(command.flags).flatMap(describeFlag);
+  return [`.SS "${title}"`, escapeText(`${command.summary}.`), ...flags];
 }
 
-function describeFlags(flags: Readonly<Record<string, AnyFlag>>): readonly string[] {
-  return Object.entries(flags)
-    .filter(([, { isHidden }]) => isHidden !== true)
-    .flatMap(([key, flag]) => {
-      const letter = flag.short === undefined ? "" : `-${flag.short}, `;
-      const value = flag.kind === "switch" ? "" : ` <${flag.placeholder}>`;
-      return describeTerm(`${letter}${flagName(key)}${value}`, flag.summary);
-    });
+function describeFlag({ syntax, summary }: DocumentedFlag): readonly string[] {
+  return [".TP", `.B ${escapeText(syntax)}`, escapeText(summary)];
 }
 
-function describeTerm(term: string, meaning: string): readonly string[] {
-  return [".TP", `.B ${escapeText(term)}`, escapeText(meaning)];
-}
-
-/** Hyphens stay those that can be copied, and no line is taken for a command of the format. */
+/** Escapes text for roff, so that hyphens can be copied and no line is read as a macro. */
 function escapeText(text: string): string {
   return text
     .replaceAll("\\", "\\e")

@@ -19,6 +19,8 @@ const linesMax: Readonly<Record<string, number>> = {
 };
 const pageLinesMax = 250;
 const checklistLinesMax = 40;
+/** The length of these pages depends on the number of commands and flags, so they have no limit. */
+const generatedPages = "docs/reference/cli/";
 
 /** Where readers come in without a link. */
 const entrances: ReadonlySet<string> = new Set(["README.md"]);
@@ -98,6 +100,7 @@ function findUnlinked(pages: readonly SourceFile[]): readonly string[] {
 }
 
 function findTooLong({ path, text }: SourceFile): readonly string[] {
+  if (path.startsWith(generatedPages)) return [];
   const limit =
     linesMax[path] ??
     (path.startsWith("docs/inside/checklists/") ? checklistLinesMax : pageLinesMax);
