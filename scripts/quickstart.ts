@@ -1,5 +1,5 @@
-// A swarm on this machine in one command: a manager, two workers and a service of five replicas.
-// It stays until Ctrl-C; with --once it ends by itself, and fails when anything was not as it should.
+// Starts a swarm on this machine: one manager, two workers and a service with five replicas. It runs
+// until Ctrl-C. With --once, it exits as soon as the service is running, or fails if any step does.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -12,10 +12,10 @@ import { LocalSwarm } from "./lib/swarm/local-swarm.ts";
 
 const usage = `Usage: npm run quickstart [-- --once]
 
-Builds, starts a swarm of three nodes on this machine, and stays until Ctrl-C.
+Builds the programs and runs a three-node swarm on this machine until Ctrl-C.
 
-  --once  clean up and end as soon as all runs; the exit status says whether it did
-  --help  print this
+  --once  clean up and exit once all tasks are running; exit code 0 means success
+  --help  show this help
 `;
 
 const replicas = 5;
@@ -40,22 +40,22 @@ async function quickstart(isOnce: boolean, signal: AbortSignal): Promise<void> {
   }
 }
 
-/** Docker if there is an engine with an image to run, else plain processes; says which and why. */
+/** Selects containers if an engine and an image are available, else processes, and logs the choice. */
 async function chooseWorkload(): Promise<Workload> {
   const processes = { flags: ["--executor", "process"], image: "none" };
   const engine = await findEngine();
   if (!engine.ok) {
-    say(`No Docker engine (${engine.reason}): tasks run as plain processes of this machine.`);
+    say(`No Docker engine (${engine.reason}): tasks run as plain processes on this machine.`);
     return processes;
   }
   try {
     const image = "swarmkit-test:latest";
-    // The other is for whoever tries an update.
+    // The second image lets the user try a rolling update.
     for (const name of [image, "swarmkit-test:2"]) await ensureTestImage(engine.socketPath, name);
     say(`Docker ${engine.version} on ${engine.socketPath}: tasks run as containers of ${image}.`);
     return { flags: ["--engine-addr", `unix://${engine.socketPath}`], image };
   } catch (error) {
-    say(`No image to be had (${describeError(error)}): tasks run as plain processes.`);
+    say(`Cannot create the test image (${describeError(error)}): tasks run as plain processes.`);
     return processes;
   }
 }
@@ -101,7 +101,7 @@ async function show(swarm: LocalSwarm, commandArguments: readonly string[]): Pro
 async function stay(swarm: LocalSwarm, signal: AbortSignal): Promise<void> {
   const socket = swarm.manager.controlSocket;
   say(`
-The swarm is yours until Ctrl-C. In another terminal:
+The swarm runs until you press Ctrl-C. To use it, run these commands in another terminal:
 
   export SWARM_SOCKET=${socket}
   alias swarmctl="${process.execPath} -- ${process.cwd()}/packages/swarmctl/dist/swarmctl.cjs"
@@ -113,7 +113,7 @@ The swarm is yours until Ctrl-C. In another terminal:
   });
 }
 
-/** Removes every service, so that no task outlives the swarm, then ends the processes. */
+/** Removes every service, so that no task outlives the swarm, then stops the nodes. */
 async function tearDown(swarm: LocalSwarm): Promise<void> {
   if (swarm.nodes.length === 0) return;
   say("\nCleaning up ...");

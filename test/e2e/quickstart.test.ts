@@ -20,7 +20,7 @@ test("without an engine it runs five of five processes, and leaves nothing behin
   expectSuccess(result);
   expect(result.stderr).toContain(
     `No Docker engine (no engine at ${socketPath}: connect ENOENT ${socketPath}): ` +
-      "tasks run as plain processes of this machine.\n",
+      "tasks run as plain processes on this machine.\n",
   );
 });
 
