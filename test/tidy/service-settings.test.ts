@@ -1,4 +1,4 @@
-// docs/reference/service-options.md has every setting of the table that swarmctl's flags are made from. To write it anew: -u.
+// docs/reference/service-options.md lists every entry of the settings table. Run vitest with -u to regenerate it.
 import { expect, test } from "vitest";
 import type {
   Setting,
@@ -34,7 +34,7 @@ function toRow({ field, spellings }: Setting): string {
 
 function toSection({ heading, settings }: Topic): string {
   const head =
-    "| Create | Update | SwarmKit's | Field | Meaning |\n| --- | --- | --- | --- | --- |\n";
+    "| Create | Update | SwarmKit flag | Field | Description |\n| --- | --- | --- | --- | --- |\n";
   return `\n### ${heading.replace(":", "")}\n\n${head}${settings.map(toRow).join("")}`;
 }
 
