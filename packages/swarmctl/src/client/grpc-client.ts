@@ -76,7 +76,12 @@ export function createGrpcClient(options: ClientOptions): ControlClient {
     const userAgent = `swarmctl/${version}`;
     const more = following && encodeAll(codec, following);
     const sent = {
-      ...{ path, message, userAgent, signal, socketPath, ...limits },
+      path,
+      message,
+      userAgent,
+      signal,
+      socketPath,
+      ...limits,
       ...(more && { more }),
     };
     for await (const reply of callStream(await open(), sent)) {

@@ -10,8 +10,10 @@ import { runSwarmctl } from "../testing/run-swarmctl.ts";
 
 const manager: NodeStatus = { state: "manager", managers: [], nodeId: "m1", isRegistered: true };
 const worker: NodeStatus = {
-  ...{ state: "worker", managers: ["10.0.0.1:4242", "10.0.0.2:4242"] },
-  ...{ nodeId: "w1", isRegistered: true },
+  state: "worker",
+  managers: ["10.0.0.1:4242", "10.0.0.2:4242"],
+  nodeId: "w1",
+  isRegistered: true,
 };
 
 function aManager(id: string, reachability: "REACHABLE" | "UNREACHABLE"): DeepPartial<Node> {

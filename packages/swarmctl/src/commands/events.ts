@@ -157,14 +157,16 @@ async function toEntries(
   if (service !== undefined) {
     const { id } = await findService(context, service);
     return wanted(["service", "task"]).map((one) => ({
-      ...{ kind: one, action: actions },
+      kind: one,
+      action: actions,
       filters: [one === "task" ? { serviceId: id } : { id }],
     }));
   }
   if (node !== undefined) {
     const { id } = await findNode(context, node);
     return wanted(["node", "task"]).map((one) => ({
-      ...{ kind: one, action: actions },
+      kind: one,
+      action: actions,
       filters: [one === "task" ? { nodeId: id } : { id }],
     }));
   }

@@ -33,7 +33,9 @@ export function mapDetails(
   depth = 0,
 ): readonly Detail[] {
   const lines = sortedEntries(entries).map(([key, value]) => ({
-    ...{ depth: depth + 1, label: key, value },
+    depth: depth + 1,
+    label: key,
+    value,
   }));
   return under(depth, label, lines);
 }

@@ -71,7 +71,11 @@ export function findNetworkUse(network: Network, swarm: SwarmObjects): NetworkUs
 
 export function toMemberTable({ members }: NetworkUse): Table {
   const rows = members.map(({ kind, name, address, version6Address, node, state }) => [
-    ...[kind, name, version6Address ? `${address}, ${version6Address}` : address, node, state],
+    kind,
+    name,
+    version6Address ? `${address}, ${version6Address}` : address,
+    node,
+    state,
   ]);
   return { columns: ["Kind", "Name", "Address", "Node", "State"], rows };
 }

@@ -52,7 +52,9 @@ export class Rollout {
     }
     const instances = service && countInstances(view, service);
     const verdict = judge({
-      ...{ view, instances, nowMs },
+      view,
+      instances,
+      nowMs,
       beganMs: this.#options.nowMs,
       lastStartMs: this.#lastStartMs,
       rolledBackWhy: this.#rolledBackWhy,

@@ -61,7 +61,11 @@ export function findChanges(before: ServiceSpec, after: ServiceSpec): Changes {
 
 /** Spec paths that span several Compose keys. */
 const opened: ReadonlySet<string> = new Set([
-  ...["", "annotations", "annotations.labels", "task", "task.container"],
+  "",
+  "annotations",
+  "annotations.labels",
+  "task",
+  "task.container",
 ]);
 
 /** Finds the differing paths, down to the level of Compose keys. */

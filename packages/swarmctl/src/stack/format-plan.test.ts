@@ -34,7 +34,10 @@ test("a plan has a line for each change, and a count of what stays", () => {
       { kind: "create", wanted: aStackService("web"), spec },
       { kind: "replace", wanted: aStackService("job"), service, spec },
       ...[true, false].map((replacesTasks) => ({
-        ...{ kind: "update" as const, wanted: aStackService("db"), service, spec },
+        kind: "update" as const,
+        wanted: aStackService("db"),
+        service,
+        spec,
         changes: { fields: ["image db:1 → db:2", "ports"], replacesTasks },
       })),
     ],

@@ -30,7 +30,9 @@ export const planFlags: FlagRecords<PlanFlags> = {
     summary: "remove stack objects that are no longer in the Compose files",
   },
   resolveImage: {
-    ...{ kind: "value", placeholder: "when", choices: ["always", "changed", "never"] },
+    kind: "value",
+    placeholder: "when",
+    choices: ["always", "changed", "never"],
     summary: "when to resolve image tags to digests (default always)",
     parse: parseChoice({ always: "always", changed: "changed", never: "never" }),
   },

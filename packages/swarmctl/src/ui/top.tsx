@@ -21,7 +21,15 @@ export function Top({ sight: { swarm, trouble }, hasColor }: TopProps): ReactNod
       toPresses(input, key).reduce((at, press) => pressKey(overview, at, press), before),
     );
   });
-  return <TopScreen {...{ overview, viewpoint, trouble, hasColor, ...size }} />;
+  return (
+    <TopScreen
+      overview={overview}
+      viewpoint={viewpoint}
+      trouble={trouble}
+      hasColor={hasColor}
+      {...size}
+    />
+  );
 }
 
 const letters: Readonly<Record<string, Press>> = { j: "down", k: "up" };

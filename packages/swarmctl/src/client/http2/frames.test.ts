@@ -3,7 +3,10 @@ import { type Frame, FrameReader, flags, frameTypes, unpad, writeFrame } from ".
 import { Http2Error } from "./http2-error.ts";
 
 const aFrame = (parts: Partial<Frame>): Frame => ({
-  ...{ type: frameTypes.data, flags: 0, streamId: 1, payload: Buffer.from("abc") },
+  type: frameTypes.data,
+  flags: 0,
+  streamId: 1,
+  payload: Buffer.from("abc"),
   ...parts,
 });
 

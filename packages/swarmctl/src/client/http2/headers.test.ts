@@ -26,7 +26,9 @@ test("the RFC's answers are read, with a memory that is too small for all", () =
     { ...common, ":status": "302" },
     { ...common, ":status": "307" },
     {
-      ...{ ...common, ":status": "200", "content-encoding": "gzip" },
+      ...common,
+      ":status": "200",
+      "content-encoding": "gzip",
       date: "Mon, 21 Oct 2013 20:13:22 GMT",
       "set-cookie": "foo=ASDJKHQKBZXOQWEOPIUAXQWEOIU; max-age=3600; version=1",
     },

@@ -27,7 +27,9 @@ export const clusterJoin: AnyCommand = defineCommand<Flags>({
   async run(context, { names: [manager], flags }) {
     const { token } = flags;
     const swarmd: Line = [
-      ...["swarmd", "--join-addr", withPort(manager, defaultPort)],
+      "swarmd",
+      "--join-addr",
+      withPort(manager, defaultPort),
       ...(token === undefined ? [] : ["--join-token", token]),
       ...toSwarmdFlags(flags),
     ];

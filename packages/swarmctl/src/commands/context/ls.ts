@@ -46,7 +46,10 @@ function toTable(listed: readonly ListedContext[]): Table {
   return {
     columns: ["Name", "In Use", "Host", "Description", ...(hasErrors ? ["Error"] : [])],
     rows: listed.map(({ name, current, host, description, error = "" }) => [
-      ...[name, current ? "*" : "", host, description],
+      name,
+      current ? "*" : "",
+      host,
+      description,
       ...(hasErrors ? [error] : []),
     ]),
   };
@@ -55,13 +58,19 @@ function toTable(listed: readonly ListedContext[]): Table {
 function toRows(listed: readonly ListedContext[]): Rows {
   return {
     headings: {
-      ...{ Name: "NAME", Description: "DESCRIPTION", DockerEndpoint: "DOCKER ENDPOINT" },
-      ...{ Current: "CURRENT", Error: "ERROR" },
+      Name: "NAME",
+      Description: "DESCRIPTION",
+      DockerEndpoint: "DOCKER ENDPOINT",
+      Current: "CURRENT",
+      Error: "ERROR",
     },
     rows: listed.map(({ name, description, host, current, error = "" }) => ({
       values: {
-        ...{ Name: name, Description: description, DockerEndpoint: host },
-        ...{ Current: current, Error: error },
+        Name: name,
+        Description: description,
+        DockerEndpoint: host,
+        Current: current,
+        Error: error,
       },
     })),
   };

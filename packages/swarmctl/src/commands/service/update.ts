@@ -24,7 +24,10 @@ const ownFlags: FlagRecords<OwnFlags> = {
   rollback: { kind: "switch", summary: "roll back to the previous configuration" },
   // Services cannot be renamed. The flag exists for scripts that pass the current name.
   name: {
-    ...{ kind: "value", placeholder: "name", summary: "service name", isHidden: true },
+    kind: "value",
+    placeholder: "name",
+    summary: "service name",
+    isHidden: true,
     parse: parseName,
   },
 };

@@ -86,7 +86,9 @@ export const volumeCreate: AnyCommand = defineCommand<Flags>({
     const { topologyRequired: requisite = [], topologyPreferred: preferred = [] } = given;
     const hasPlaces = requisite.length > 0 || preferred.length > 0;
     const spec = {
-      ...{ annotations: { name, labels }, group, driver: { name: driver, options } },
+      annotations: { name, labels },
+      group,
+      driver: { name: driver, options },
       accessMode: toAccessMode(given),
       secrets: await findSecrets(context, given.secret ?? {}),
       ...(hasPlaces && { AccessibilityRequirements: { requisite, preferred } }),

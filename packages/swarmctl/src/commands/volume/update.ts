@@ -33,7 +33,8 @@ export const volumeUpdate: AnyCommand = defineCommand<AvailabilityFlags & LabelF
     }
     const annotations = { ...spec.annotations, labels };
     await context.client.call("UpdateVolume", {
-      ...{ volumeId: id, volumeVersion: meta.version },
+      volumeId: id,
+      volumeVersion: meta.version,
       spec: { ...spec, annotations, availability },
     });
   },

@@ -77,8 +77,10 @@ const user: Setting = partSetting(containerPart, "user", {
 });
 
 const groupWords: ListWords<string, string> = {
-  ...{ name: "group", noun: "supplementary groups" },
-  ...{ placeholder: "group", removalPlaceholder: "group" },
+  name: "group",
+  noun: "supplementary groups",
+  placeholder: "group",
+  removalPlaceholder: "group",
   parse: parseTexts,
   find: asGiven,
   parseRemoval: byText((group) => group),
@@ -152,17 +154,23 @@ const stopGracePeriod: Setting = partSetting(containerPart, "stopGracePeriod", {
 });
 
 const containerLabels: Setting = mapSetting({
-  ...{ name: "containerLabel", noun: "container labels", field: "task.container.labels" },
+  name: "containerLabel",
+  noun: "container labels",
+  field: "task.container.labels",
   given: { summary: "container label" },
-  ...{ place: "container", label: "Labels" },
+  place: "container",
+  label: "Labels",
   read: ({ task }) => task.container?.labels ?? {},
   write: (spec, labels) => containerPart.change(spec, { labels }),
 });
 
 const sysctls: Setting = mapSetting({
-  ...{ name: "sysctl", noun: "sysctls", field: "task.container.sysctls" },
+  name: "sysctl",
+  noun: "sysctls",
+  field: "task.container.sysctls",
   given: { summary: "kernel parameter (sysctl) for the container" },
-  ...{ place: "container", label: "Sysctls" },
+  place: "container",
+  label: "Sysctls",
   read: ({ task }) => task.container?.sysctls ?? {},
   write: (spec, all) => containerPart.change(spec, { sysctls: all }),
 });
@@ -184,8 +192,26 @@ const isolation: Setting = partSetting(containerPart, "isolation", {
 export const containerTopic: Topic = {
   heading: "Container:",
   settings: [
-    ...[image, noResolveImage, withRegistryAuth, command, args, envFile, env],
-    ...[hostname, user, groups, workdir, tty, openStdin, init, readOnly],
-    ...[stopSignal, stopGracePeriod, capabilities, containerLabels, sysctls, isolation],
+    image,
+    noResolveImage,
+    withRegistryAuth,
+    command,
+    args,
+    envFile,
+    env,
+    hostname,
+    user,
+    groups,
+    workdir,
+    tty,
+    openStdin,
+    init,
+    readOnly,
+    stopSignal,
+    stopGracePeriod,
+    capabilities,
+    containerLabels,
+    sysctls,
+    isolation,
   ],
 };

@@ -17,8 +17,10 @@ import { containerPart } from "./parts.ts";
 import type { Setting } from "./setting.ts";
 
 const words: ListWords<Variable, Variable> = {
-  ...{ name: "env", noun: "environment variables" },
-  ...{ placeholder: "name=value", removalPlaceholder: "name" },
+  name: "env",
+  noun: "environment variables",
+  placeholder: "name=value",
+  removalPlaceholder: "name",
   parse: (items) => {
     const variables = parseVariables(items);
     // A bare name is valid here. Its value comes from the user's environment.
@@ -56,7 +58,9 @@ export const envFile: Setting = listSetting<Variable>({
   ...variables,
   spellings: [
     {
-      ...{ key: "envFile", uses: ["create"], does: "add" },
+      key: "envFile",
+      uses: ["create"],
+      does: "add",
       flag: {
         ...list<FindItems<Variable>>(
           "file",

@@ -15,8 +15,11 @@ type FileWords = Omit<ListWords<FileReference, never>, "find" | "parseRemoval">;
 
 function fileWords(name: "secret" | "config", noun: string): FileWords {
   return {
-    ...{ name, noun, completes: name },
-    ...{ placeholder: "name[:target]", removalPlaceholder: "name" },
+    name,
+    noun,
+    completes: name,
+    placeholder: "name[:target]",
+    removalPlaceholder: "name",
     parse: (_, given) => parseFileReferences(given),
   };
 }

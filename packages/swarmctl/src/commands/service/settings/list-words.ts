@@ -48,7 +48,9 @@ export function changing<Wanted, Item>(
   const { name, noun, removalPlaceholder: placeholder, removalCommas: commas } = words;
   const summary = `add or update ${noun}`;
   const removing: ListFlag<FindRemoval<Item>> = {
-    ...{ kind: "list", placeholder, summary: `remove ${noun}` },
+    kind: "list",
+    placeholder,
+    summary: `remove ${noun}`,
     ...(commas !== undefined && { commas }),
     ...(words.completes !== undefined && { completes: words.completes }),
     parse: words.parseRemoval,
@@ -83,7 +85,10 @@ function toAddingFlag<Wanted, Item>(
   { commas = noComma, ...flag }: Omit<OneFlag, "key">,
 ): ListFlag<FindItems<Item>> {
   return {
-    ...{ kind: "list", placeholder, commas, ...flag },
+    kind: "list",
+    placeholder,
+    commas,
+    ...flag,
     ...(completes !== undefined && { completes }),
     parse: (items, given) => {
       const wanted = parse(items, given);

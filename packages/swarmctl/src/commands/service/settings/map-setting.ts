@@ -29,7 +29,10 @@ interface MapRecord {
 export function mapSetting(record: MapRecord): Setting {
   const { name, noun, field, place, label, given, hasSwarmkits = false, read, write } = record;
   const words: ListWords<Pair, Pair> = {
-    ...{ name, noun, placeholder: "key=value", removalPlaceholder: "key" },
+    name,
+    noun,
+    placeholder: "key=value",
+    removalPlaceholder: "key",
     parse: parsePairs,
     parseRemoval: byName(([key]) => key),
     find: asGiven,

@@ -27,8 +27,11 @@ import { type Setting, spell, type Topic } from "./setting.ts";
 import { valueSetting } from "./value-setting.ts";
 
 const portWords: ListWords<WantedPort, PortConfig> = {
-  ...{ name: "publish", noun: "published ports" },
-  ...{ placeholder: "port", removalPlaceholder: "port", removalCommas: noComma },
+  name: "publish",
+  noun: "published ports",
+  placeholder: "port",
+  removalPlaceholder: "port",
+  removalCommas: noComma,
   parse: parsePorts,
   parseRemoval: (items) => {
     const meant = parsePorts(items);
@@ -108,8 +111,11 @@ function portDetails({ endpoint, spec }: Service, depth: number): readonly Detai
 }
 
 const networkWords: ListWords<WantedNetwork, NetworkAttachmentConfig> = {
-  ...{ name: "network", noun: "networks", completes: "network" },
-  ...{ placeholder: "network", removalPlaceholder: "network" },
+  name: "network",
+  noun: "networks",
+  completes: "network",
+  placeholder: "network",
+  removalPlaceholder: "network",
   parse: each(parseNetworkAttachment),
   find: async (context, wanted) => {
     const found: NetworkAttachmentConfig[] = [];
@@ -176,8 +182,10 @@ const endpointMode: Setting = valueSetting<EndpointSpecResolutionMode>({
 });
 
 const hostWords: ListWords<string, string> = {
-  ...{ name: "host", noun: "/etc/hosts entries" },
-  ...{ placeholder: "name:address", removalPlaceholder: "name[:address]" },
+  name: "host",
+  noun: "/etc/hosts entries",
+  placeholder: "name:address",
+  removalPlaceholder: "name[:address]",
   parse: each(parseHostEntry),
   find: asGiven,
   parseRemoval: (items) =>
@@ -217,7 +225,9 @@ interface DnsRecord {
 
 function dnsSetting({ key, summary, label, parse, placeholder, ...names }: DnsRecord): Setting {
   const words: ListWords<string, string> = {
-    ...{ ...names, placeholder, removalPlaceholder: placeholder },
+    ...names,
+    placeholder,
+    removalPlaceholder: placeholder,
     parse: each(parse),
     find: asGiven,
     parseRemoval: byText((text) => text),
@@ -237,26 +247,30 @@ function dnsSetting({ key, summary, label, parse, placeholder, ...names }: DnsRe
 }
 
 const dns: Setting = dnsSetting({
-  ...{
-    key: "nameservers",
-    name: "dns",
-    noun: "DNS servers",
-    label: "DNS",
-    placeholder: "address",
-  },
+  key: "nameservers",
+  name: "dns",
+  noun: "DNS servers",
+  label: "DNS",
+  placeholder: "address",
   summary: "DNS server",
   parse: parseNameServer,
 });
 
 const dnsSearch: Setting = dnsSetting({
-  ...{ key: "search", name: "dnsSearch", noun: "DNS search domains", label: "DNS Search" },
+  key: "search",
+  name: "dnsSearch",
+  noun: "DNS search domains",
+  label: "DNS Search",
   placeholder: "domain",
   summary: "DNS search domain",
   parse: parseDomain,
 });
 
 const dnsOption: Setting = dnsSetting({
-  ...{ key: "options", name: "dnsOption", noun: "DNS resolver options", label: "DNS Options" },
+  key: "options",
+  name: "dnsOption",
+  noun: "DNS resolver options",
+  label: "DNS Options",
   placeholder: "option",
   summary: "DNS resolver option, for example ndots:2",
   parse: parseName,

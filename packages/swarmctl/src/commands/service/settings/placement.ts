@@ -15,8 +15,10 @@ import { type Setting, spell, type Topic } from "./setting.ts";
 import { valueSetting } from "./value-setting.ts";
 
 const constraintWords: ListWords<string, string> = {
-  ...{ name: "constraint", noun: "placement constraints" },
-  ...{ placeholder: "constraint", removalPlaceholder: "constraint" },
+  name: "constraint",
+  noun: "placement constraints",
+  placeholder: "constraint",
+  removalPlaceholder: "constraint",
   parse: parseTexts,
   find: asGiven,
   parseRemoval: byText((constraint) => constraint, tidyConstraint),
@@ -67,8 +69,10 @@ const maxPerNode: Setting = valueSetting({
 });
 
 const preferenceWords: ListWords<PlacementPreference, PlacementPreference> = {
-  ...{ name: "placementPref", noun: "placement preferences" },
-  ...{ placeholder: "spread=label", removalPlaceholder: "spread=label" },
+  name: "placementPref",
+  noun: "placement preferences",
+  placeholder: "spread=label",
+  removalPlaceholder: "spread=label",
   parse: each(parsePlacementPreference),
   find: asGiven,
   parseRemoval: (items) => {

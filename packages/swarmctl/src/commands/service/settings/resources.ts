@@ -134,8 +134,10 @@ function wrap(parsed: Parsed<number>): Parsed<{ readonly value: number }> {
 }
 
 const genericWords: ListWords<GenericResource, GenericResource> = {
-  ...{ name: "genericResource", noun: "generic resources" },
-  ...{ placeholder: "kind=count", removalPlaceholder: "kind" },
+  name: "genericResource",
+  noun: "generic resources",
+  placeholder: "kind=count",
+  removalPlaceholder: "kind",
   parse: (items) => {
     const parsed = each(parseGenericResources)(items);
     return parsed.ok ? accept(parsed.value.flat()) : parsed;
@@ -146,7 +148,9 @@ const genericWords: ListWords<GenericResource, GenericResource> = {
 
 /** Go SwarmKit takes the whole list in one value. */
 const genericList: Omit<ListSpelling<GenericResource> & { readonly does: "replace" }, "uses"> = {
-  ...{ key: "genericResources", does: "replace", isSwarmkits: true },
+  key: "genericResources",
+  does: "replace",
+  isSwarmkits: true,
   flag: value<FindItems<GenericResource>>(
     "kind=count",
     "set all generic resources: gpu=3,fpga=1",
@@ -182,8 +186,10 @@ function kindOf({ discreteResourceSpec, namedResourceSpec }: GenericResource): s
 }
 
 const ulimitWords: ListWords<ContainerSpecUlimit, ContainerSpecUlimit> = {
-  ...{ name: "ulimit", noun: "ulimits" },
-  ...{ placeholder: "limit", removalPlaceholder: "name" },
+  name: "ulimit",
+  noun: "ulimits",
+  placeholder: "limit",
+  removalPlaceholder: "name",
   parse: each(parseUlimit),
   find: asGiven,
   parseRemoval: byName(({ name }) => name),
@@ -211,7 +217,15 @@ const ulimits: Setting = listSetting<ContainerSpecUlimit>({
 export const resourcesTopic: Topic = {
   heading: "Resources:",
   settings: [
-    ...[limitCpu, limitMemory, limitPids, ulimits, reserveCpu, reserveMemory, generic],
-    ...[swap, swappiness, oomScoreAdj],
+    limitCpu,
+    limitMemory,
+    limitPids,
+    ulimits,
+    reserveCpu,
+    reserveMemory,
+    generic,
+    swap,
+    swappiness,
+    oomScoreAdj,
   ],
 };

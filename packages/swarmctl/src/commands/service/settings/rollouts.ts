@@ -71,7 +71,8 @@ export const rolloutTopic: Topic = {
   heading: "Updates and rollbacks:",
   settings: [
     ...rolloutSettings({
-      ...{ prefix: "update", part: updatePart },
+      prefix: "update",
+      part: updatePart,
       parallelism: "tasks to update at a time (default 1, 0 = all)",
       delay: "delay between batches of an update (default 0s)",
       failureAction: choiceFlag("action when an update fails", {
@@ -84,7 +85,8 @@ export const rolloutTopic: Topic = {
       maxFailureRatio: "fraction of tasks that may fail in an update (default 0)",
     }),
     ...rolloutSettings({
-      ...{ prefix: "rollback", part: rollbackPart },
+      prefix: "rollback",
+      part: rollbackPart,
       parallelism: "tasks to roll back at a time (default 1, 0 = all)",
       delay: "delay between batches of a rollback (default 0s)",
       failureAction: choiceFlag("action when a rollback fails", {

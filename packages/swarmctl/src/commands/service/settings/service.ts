@@ -94,10 +94,13 @@ const force: Setting = valueSetting({
 });
 
 const labels: Setting = mapSetting({
-  ...{ name: "label", noun: "service labels", field: "annotations.labels" },
+  name: "label",
+  noun: "service labels",
+  field: "annotations.labels",
   given: { key: "l", summary: "service label" },
   hasSwarmkits: true,
-  ...{ place: "service", label: "Labels" },
+  place: "service",
+  label: "Labels",
   read: ({ annotations }) => annotations.labels,
   write: (spec, all) => ({ ...spec, annotations: { ...spec.annotations, labels: all } }),
 });

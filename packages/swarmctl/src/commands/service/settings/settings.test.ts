@@ -135,8 +135,13 @@ const old: DeepPartial<ServiceSpec> = {
   annotations: { name: "old", labels: { tier: "front" } },
   task: {
     container: {
-      ...{ image: "shop:1", labels: { a: "b" }, env: ["A=1", "Z=1"], groups: ["wheel"] },
-      ...{ sysctls: { a: "b" }, hosts: ["10.0.0.1 old older"], capabilityDrop: ["CAP_NET_ADMIN"] },
+      image: "shop:1",
+      labels: { a: "b" },
+      env: ["A=1", "Z=1"],
+      groups: ["wheel"],
+      sysctls: { a: "b" },
+      hosts: ["10.0.0.1 old older"],
+      capabilityDrop: ["CAP_NET_ADMIN"],
       dnsConfig: { nameservers: ["10.0.0.1"], search: ["old.example"], options: ["rotate"] },
       mounts: [{ type: "VOLUME", source: "old", target: "/old" }],
       secrets: [{ secretName: "key", secretId: "s", file: { name: "key" } }],

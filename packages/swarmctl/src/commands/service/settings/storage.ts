@@ -15,7 +15,10 @@ import { containerPart } from "./parts.ts";
 import type { Setting, Topic } from "./setting.ts";
 
 const words: ListWords<Mount, Mount> = {
-  ...{ name: "mount", noun: "mounts", placeholder: "mount", removalPlaceholder: "target" },
+  name: "mount",
+  noun: "mounts",
+  placeholder: "mount",
+  removalPlaceholder: "target",
   parse: each(parseLongMount),
   find: asGiven,
   parseRemoval: byText(({ target }) => target, tidyPath),

@@ -17,8 +17,17 @@ import type { ChangeSpec, Place, Topic, Use, Values } from "./setting.ts";
 import { storageTopic } from "./storage.ts";
 
 export const topics: readonly Topic[] = [
-  ...[serviceTopic, containerTopic, networkTopic, storageTopic, fileTopic, resourcesTopic],
-  ...[healthTopic, placementTopic, restartTopic, rolloutTopic, loggingTopic],
+  serviceTopic,
+  containerTopic,
+  networkTopic,
+  storageTopic,
+  fileTopic,
+  resourcesTopic,
+  healthTopic,
+  placementTopic,
+  restartTopic,
+  rolloutTopic,
+  loggingTopic,
 ];
 
 const settings = topics.flatMap((topic) => topic.settings);
