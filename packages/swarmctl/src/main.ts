@@ -97,9 +97,9 @@ function findTerminal(): Terminal | undefined {
 function findScreen(): ShowTop | undefined {
   const isTerminal = isInputTerminal && process.stdout.isTTY;
   if (!isTerminal || process.env["TERM"] === "dumb") return undefined;
-  return async (sights) => {
+  return async (snapshots) => {
     const { runTop } = await loadView();
-    await runTop(sights, { hasColor: !process.env["NO_COLOR"] });
+    await runTop(snapshots, { hasColor: !process.env["NO_COLOR"] });
   };
 }
 

@@ -6,7 +6,7 @@ import type { HostAccess } from "./hosts/run/host-access.ts";
 import type { CreateFile } from "./new-file.ts";
 import type { ManagerPlace } from "./ssh/manager-place.ts";
 import type { Pause } from "./timed-iterator.ts";
-import type { Sight } from "./top/swarm.ts";
+import type { SwarmSnapshot } from "./top/swarm.ts";
 
 /** Options for connecting to a manager. */
 export interface ConnectOptions {
@@ -43,7 +43,7 @@ export interface Keyboard {
 }
 
 /** Shows the full-screen view until the user quits. Rethrows errors from the snapshot stream. */
-export type ShowTop = (sights: AsyncGenerator<Sight, void, undefined>) => Promise<void>;
+export type ShowTop = (snapshots: AsyncGenerator<SwarmSnapshot, void, undefined>) => Promise<void>;
 
 /** Whether a manager's address responds, and the time on its clock. */
 export type ManagerSight =

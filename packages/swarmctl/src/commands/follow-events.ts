@@ -1,7 +1,7 @@
 import type { DeepPartial, WatchMessage, WatchRequest } from "@swarmkit/proto/types";
 import { RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../context.ts";
-import { Patience } from "./patience.ts";
+import { RetryBudget } from "./retry-budget.ts";
 
 /** Resumes after the last version when the watch is interrupted. Warns if it cannot resume without a gap. */
 export async function* followEvents(
@@ -10,7 +10,7 @@ export async function* followEvents(
 ): AsyncGenerator<WatchMessage, void, undefined> {
   let { resumeFrom } = request;
   let hasGap = false;
-  let patience: Patience | undefined;
+  let retries: RetryBudget | undefined;
   for (;;) {
     try {
       for await (const message of context.client.watch({ ...request, resumeFrom })) {
@@ -19,17 +19,17 @@ export async function* followEvents(
             "Some events may be missing: the manager cannot resume from the last event\n",
           );
         hasGap = false;
-        patience ??= new Patience(context);
-        patience.succeeded();
+        retries ??= new RetryBudget(context);
+        retries.succeeded();
         resumeFrom = message.version ?? resumeFrom;
         yield message;
       }
       return;
     } catch (error) {
       // Do not retry if the very first connection fails.
-      if (patience === undefined) throw error;
+      if (retries === undefined) throw error;
       if (isCompacted(error)) resumeFrom = undefined;
-      else await patience.bear(error);
+      else await retries.backOff(error);
       // Go SwarmKit managers do not always send a version.
       hasGap = resumeFrom === undefined;
     }

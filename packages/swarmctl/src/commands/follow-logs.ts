@@ -1,6 +1,6 @@
 import type { LogMessage, SubscribeLogsRequest, Timestamp } from "@swarmkit/proto/types";
 import type { CommandContext } from "../context.ts";
-import { Patience } from "./patience.ts";
+import { RetryBudget } from "./retry-budget.ts";
 
 /** Maximum number of tasks whose position is tracked. Lines of other tasks may be repeated after a reconnect. */
 const tasksMax = 10_000;
@@ -14,17 +14,17 @@ export async function* followLogs(
   request: SubscribeLogsRequest,
 ): AsyncGenerator<readonly LogMessage[], void, undefined> {
   const progress = new LogProgress();
-  const patience = new Patience(context);
+  const retries = new RetryBudget(context);
   for (;;) {
     try {
       for await (const { messages } of context.client.subscribeLogs(progress.resume(request))) {
-        patience.succeeded();
+        retries.succeeded();
         yield messages.filter((message) => progress.isNew(message));
       }
       return;
     } catch (error) {
       if (request.options?.follow !== true) throw error;
-      await patience.bear(error);
+      await retries.backOff(error);
     }
   }
 }

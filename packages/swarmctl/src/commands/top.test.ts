@@ -5,7 +5,7 @@ import { aNode, aService, aTask } from "../testing/builders.ts";
 import type { Handlers } from "../testing/fake-client.ts";
 import { fakeCluster } from "../testing/fake-cluster.ts";
 import { runSwarmctl } from "../testing/run-swarmctl.ts";
-import type { Sight } from "../top/swarm.ts";
+import type { SwarmSnapshot } from "../top/swarm.ts";
 
 const cluster = fakeCluster({
   nodes: [aNode("a")],
@@ -27,14 +27,14 @@ const message: DeepPartial<WatchMessage> = {
   ],
 };
 
-/** Runs `top` and leaves it after so many sights. */
+/** Runs `top` and leaves it after so many snapshots. */
 async function look(handlers: Handlers, count: number) {
   const seen: string[] = [];
   const run = await runSwarmctl("top", {
     handlers,
-    showTop: async (sights) => {
-      for await (const sight of sights) {
-        seen.push(describe(sight));
+    showTop: async (snapshots) => {
+      for await (const snapshot of snapshots) {
+        seen.push(describe(snapshot));
         if (seen.length === count) return;
       }
     },
@@ -42,7 +42,7 @@ async function look(handlers: Handlers, count: number) {
   return { ...run, seen };
 }
 
-function describe({ swarm: { nodes, tasks }, trouble }: Sight): string {
+function describe({ swarm: { nodes, tasks }, trouble }: SwarmSnapshot): string {
   const states = [
     ...nodes.map(({ status }) => `a ${status.state}`),
     ...tasks.map(({ slot, status }) => `web.${slot} ${status.state}`),
@@ -87,8 +87,8 @@ test("top asks how managers are, which changes of nodes do not tell", async () =
   const seen: string[] = [];
   await runSwarmctl("top", {
     handlers: { ...cluster, ListNodes, watch },
-    showTop: async (sights) => {
-      for await (const { swarm } of sights) {
+    showTop: async (snapshots) => {
+      for await (const { swarm } of snapshots) {
         const [{ status, managerStatus } = {}] = swarm.nodes;
         seen.push(`${status?.state} ${managerStatus?.reachability}`);
         if (seen.length === 4) return;

@@ -12,7 +12,7 @@ import {
   statusesOf,
   withStatuses,
 } from "../top/manager-statuses.ts";
-import type { Sight, Swarm } from "../top/swarm.ts";
+import type { Swarm, SwarmSnapshot } from "../top/swarm.ts";
 import { describeTrouble, isPassing } from "./trouble.ts";
 
 /** Minimum interval between snapshots. A busy swarm changes faster than a person can read. */
@@ -28,7 +28,7 @@ const managersDelayMs = 1000;
 export async function* watchSwarm(
   context: CommandContext,
   signal: AbortSignal,
-): AsyncGenerator<Sight, void, undefined> {
+): AsyncGenerator<SwarmSnapshot, void, undefined> {
   let last: Swarm | undefined;
   while (!signal.aborted) {
     try {
@@ -60,7 +60,7 @@ async function* follow(
       client.call("ListTasks", {}),
     ]);
     const tables = new Tables({ nodes, services, tasks });
-    const managers = new ManagerQuestion(client, now);
+    const managers = new ManagerPoller(client, now);
     for (;;) {
       yield tables.toSwarm();
       const frameDueMs = now() + frameMs;
@@ -84,7 +84,7 @@ async function* follow(
 }
 
 /** Polls the managers in the background, because the request is slow when there is no leader. */
-class ManagerQuestion {
+class ManagerPoller {
   readonly #client: CommandContext["client"];
   readonly #now: () => number;
   #isOpen = false;

@@ -5,7 +5,7 @@ import { networkHindranceOf } from "@swarmkit/spec/overlay";
 import { nameSome, nodeName } from "./names.ts";
 
 /** Lists the nodes that do not support overlay networks, with the reason that each reports. */
-export function describeHindrances(nodes: readonly Node[]): string {
+export function describeMissingOverlays(nodes: readonly Node[]): string {
   const lacking = nodes.filter(({ description }) => {
     const plugins = description?.engine?.plugins ?? [];
     return !plugins.some(({ type, name }) => type === "Network" && name === overlayDriver);

@@ -1,7 +1,7 @@
 // Explains the scheduler's reasons for not placing a task, with a remedy for each.
 import type { Node, PortConfig, Task } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
-import { describeHindrances } from "./explain-networks.ts";
+import { describeMissingOverlays } from "./explain-networks.ts";
 import { adviseOnFull, fullNetworksIn } from "./explain-subnets.ts";
 import { findLocalData, type LocalData, warnOfMove } from "./local-data.ts";
 import { nameSome, nodeName } from "./names.ts";
@@ -25,7 +25,7 @@ interface Home {
 const unavailablePattern = /not available for new tasks/;
 const constraintsPattern = /constraints not satisfied/;
 
-interface Hindrance {
+interface SchedulerReason {
   readonly pattern: RegExp;
   /** `detail` replaces the scheduler's text after the node count. */
   readonly isToldByNodes?: boolean;
@@ -35,7 +35,7 @@ interface Hindrance {
   remedy(update: string, task: Task, part: string, home: Home): string;
 }
 
-const hindrances: readonly Hindrance[] = [
+const schedulerReasons: readonly SchedulerReason[] = [
   {
     pattern: unavailablePattern,
     detail: (_, nodes) => describeUnavailable(nodes),
@@ -64,7 +64,7 @@ const hindrances: readonly Hindrance[] = [
     pattern: /without overlay networks/,
     // The detail repeats the reasons with node names.
     isToldByNodes: true,
-    detail: (task, nodes) => `${describePlugins(task)}; ${describeHindrances(nodes)}`,
+    detail: (task, nodes) => `${describePlugins(task)}; ${describeMissingOverlays(nodes)}`,
     remedy: () =>
       "fix the problem on a node and restart its swarmd, or use a node-local network " +
       "('--network host' or '--network bridge')",
@@ -117,7 +117,7 @@ export function explainPlacement(
   return parts.map((part) => {
     const predecessor = findPredecessor(task, places, part);
     if (predecessor !== undefined) return explainPredecessor(predecessor, update);
-    const known = hindrances.find(({ pattern }) => pattern.test(part));
+    const known = schedulerReasons.find(({ pattern }) => pattern.test(part));
     const detail = known?.detail(task, nodes) ?? "";
     const fact = known?.isToldByNodes === true ? part.replace(/: .*/, "") : part;
     const remedy =

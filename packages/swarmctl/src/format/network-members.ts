@@ -18,7 +18,7 @@ import {
 import { toVersion6, version6SubnetOf } from "@swarmkit/spec/addresses";
 import { nodeName, serviceName } from "./names.ts";
 import type { Table } from "./table.ts";
-import { placeName } from "./task-news.ts";
+import { placeName } from "./task-event.ts";
 
 export interface NetworkMember {
   readonly kind: "service" | "task" | "node";

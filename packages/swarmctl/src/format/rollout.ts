@@ -4,7 +4,7 @@ import { isGlobal } from "@swarmkit/spec";
 import type { NamesById } from "./names.ts";
 import { placeOf, type TasksByPlace } from "./predecessor.ts";
 import { toPrintable } from "./printable.ts";
-import { describeHindrance, placeName } from "./task-news.ts";
+import { describeTaskProblem, placeName } from "./task-event.ts";
 
 export interface Counts {
   readonly ready: number;
@@ -35,7 +35,7 @@ export function formatLive(
   const shown = sorted.slice(0, Math.max(0, room.rows));
   const lines = shown.map((task) => {
     const node = room.nodeNames.get(task.nodeId) ?? task.nodeId;
-    const err = describeHindrance(task, room.places.get(placeOf(task)) ?? []);
+    const err = describeTaskProblem(task, room.places.get(placeOf(task)) ?? []);
     return `  ${placeName(task, isByNode)} ${task.status.state} ${node} ${err}`;
   });
   const hidden = sorted.length - shown.length;

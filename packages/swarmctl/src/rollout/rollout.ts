@@ -4,7 +4,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { isGlobal, isWanted } from "@swarmkit/spec";
 import type { NamesById } from "../format/names.ts";
 import { placeOf, type TasksByPlace } from "../format/predecessor.ts";
-import { describeNews, type TaskNews } from "../format/task-news.ts";
+import { describeTaskEvent, type TaskEvent } from "../format/task-event.ts";
 import { countInstances, type Instances } from "./count-instances.ts";
 import { explain, judge, type Verdict } from "./judge.ts";
 import type { ServiceView } from "./service-view.ts";
@@ -21,7 +21,7 @@ export interface RolloutOptions {
 /** A snapshot of a rollout. */
 export interface Progress {
   readonly verdict: Verdict;
-  readonly news: readonly TaskNews[];
+  readonly events: readonly TaskEvent[];
   readonly instances: Instances | undefined;
   /** All tasks by slot, or by node for a global service. */
   readonly places: TasksByPlace;
@@ -60,7 +60,7 @@ export class Rollout {
       rolledBackWhy: this.#rolledBackWhy,
     });
     const places = Map.groupBy(tasks, placeOf);
-    return { verdict, instances, places, news: this.#takeNews(view, places) };
+    return { verdict, instances, places, events: this.#takeEvents(view, places) };
   }
 
   #noteStarts(tasks: readonly Task[], nowMs: number): void {
@@ -70,21 +70,21 @@ export class Rollout {
     this.#running = new Set(running.map(({ id }) => id));
   }
 
-  #takeNews(view: ServiceView, byPlace: TasksByPlace): readonly TaskNews[] {
+  #takeEvents(view: ServiceView, byPlace: TasksByPlace): readonly TaskEvent[] {
     const isByNode = view.service !== undefined && isGlobal(view.service.spec);
     const { nodeNames } = this.#options;
-    const all: TaskNews[] = [];
+    const all: TaskEvent[] = [];
     // Tasks that are being replaced are not reported.
     for (const task of view.tasks.filter((candidate) => view.isUpToDate(candidate))) {
       const places = byPlace.get(placeOf(task)) ?? [];
-      const news = describeNews(task, { isByNode, nodeNames, places });
-      if (news === undefined || this.#said.has(news.text)) continue;
+      const event = describeTaskEvent(task, { isByNode, nodeNames, places });
+      if (event === undefined || this.#said.has(event.text)) continue;
       // Report a task that was already stuck, because it still blocks the rollout.
-      if (!this.#isNew(task) && !(news.isProblem && isWanted(task))) continue;
+      if (!this.#isNew(task) && !(event.isProblem && isWanted(task))) continue;
       const [oldest] = this.#said;
       if (this.#said.size >= saidMax && oldest !== undefined) this.#said.delete(oldest);
-      this.#said.add(news.text);
-      all.push(news);
+      this.#said.add(event.text);
+      all.push(event);
     }
     return all;
   }

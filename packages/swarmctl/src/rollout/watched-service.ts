@@ -65,5 +65,5 @@ export class WatchedService {
 }
 
 function unknown(verdict: Verdict): Progress {
-  return { verdict, news: [], instances: undefined, places: new Map() };
+  return { verdict, events: [], instances: undefined, places: new Map() };
 }

@@ -1,7 +1,7 @@
 // Applies a plan. After each stage and each conflict, it reads the swarm and plans again, so it finishes only when the
 // swarm matches the files. The next deployment resumes an interrupted one in the same way.
 import { RpcError } from "../client/rpc-error.ts";
-import { Patience } from "../commands/patience.ts";
+import { RetryBudget } from "../commands/retry-budget.ts";
 import type { CommandContext } from "../context.ts";
 import { CliError } from "../errors.ts";
 import { DeploymentRecord } from "./deployment-record.ts";
@@ -75,7 +75,7 @@ class Deployment {
 
   /** Applies changes until a fresh plan is empty. */
   async #converge(): Promise<void> {
-    const patience = new Patience(this.#context);
+    const retries = new RetryBudget(this.#context);
     let [fewest, stalls] = [Infinity, 0];
     for (let left = this.#pending(); count(left) > 0; left = this.#pending()) {
       stalls = count(left) < fewest ? 0 : stalls + 1;
@@ -87,7 +87,7 @@ class Deployment {
         if (!(error instanceof RpcError)) throw error;
         if (!isConflict(error)) {
           // After a leader change, the next plan shows whether the request took effect.
-          await patience.bear(error);
+          await retries.backOff(error);
           stalls -= 1;
         } else if (stalls < stallsMax) {
           await this.#context.pause(stallPauseMs * stalls, this.#context.signal);

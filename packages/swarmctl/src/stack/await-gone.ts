@@ -1,5 +1,5 @@
 // Waits until the tasks of removed services are gone.
-import { Patience } from "../commands/patience.ts";
+import { RetryBudget } from "../commands/retry-budget.ts";
 import type { CommandContext } from "../context.ts";
 import { CliError } from "../errors.ts";
 import { TimedIterator } from "../timed-iterator.ts";
@@ -14,12 +14,12 @@ export async function awaitGone(
 ): Promise<void> {
   if (serviceIds.length === 0) return;
   const deadlineMs = context.now() + (context.timeoutMs ?? Infinity);
-  const patience = new Patience(context, { deadlineMs });
+  const retries = new RetryBudget(context, { deadlineMs });
   for (;;) {
     try {
       return await watch(context, serviceIds, deadlineMs);
     } catch (error) {
-      await patience.bear(error);
+      await retries.backOff(error);
     }
   }
 }

@@ -7,7 +7,7 @@ import type { StackService } from "@swarmkit/spec/compose";
 import { findOwedRestart, withOwedRestarts } from "./dependent-restarts.ts";
 import { type Changes, findChanges } from "./find-changes.ts";
 import type { Retry } from "./find-retries.ts";
-import { keepLetters } from "./keep-letters.ts";
+import { keepEquivalent } from "./keep-equivalent.ts";
 import { orderServices } from "./service-order.ts";
 
 export type ServiceStep = { readonly wanted: StackService } & (
@@ -94,7 +94,7 @@ function planService(
   if (modeOf(spec) !== modeOf(service.spec)) return { wanted, kind: "replace", service, spec };
   const update = (forceUpdate: number): Extract<ServiceStep, { kind: "update" }> => {
     const forced = { ...spec, task: { ...spec.task, forceUpdate } };
-    const next = { ...forced, task: withCredentials(keepLetters(service.spec, forced), spec) };
+    const next = { ...forced, task: withCredentials(keepEquivalent(service.spec, forced), spec) };
     return {
       wanted,
       kind: "update",

@@ -1,7 +1,7 @@
 // Waits for all services of a deployment, changed or not, and shows the last log lines of a failed task.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { RpcError } from "../client/rpc-error.ts";
-import { endOf, lostSight } from "../commands/service/rollout-errors.ts";
+import { endOf, explainInterruptedWait } from "../commands/service/rollout-errors.ts";
 import { ServicesWatch, type WatchFailure } from "../commands/service/services-watch.ts";
 import type { CommandContext } from "../context.ts";
 import { CliError } from "../errors.ts";
@@ -83,7 +83,7 @@ export class StackWait {
       for (const added of this.#added.values()) this.#watch.add(added);
       return await this.#watch.until(names);
     } catch (error) {
-      throw lostSight(error, [...names][0] ?? "");
+      throw explainInterruptedWait(error, [...names][0] ?? "");
     }
   }
 }

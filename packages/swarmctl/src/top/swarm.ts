@@ -13,7 +13,7 @@ export interface Swarm {
 }
 
 /** The latest snapshot, and the reason it may be stale. */
-export interface Sight {
+export interface SwarmSnapshot {
   readonly swarm: Swarm;
   /** Why updates have stopped. Undefined while they are arriving. */
   readonly trouble: string | undefined;

@@ -3,7 +3,7 @@ import { PassThrough } from "node:stream";
 import { expect, test } from "vitest";
 import { aSwarm } from "../testing/a-swarm.ts";
 import { aNode, aService } from "../testing/builders.ts";
-import type { Sight } from "../top/swarm.ts";
+import type { SwarmSnapshot } from "../top/swarm.ts";
 import { runTop } from "./run-top.tsx";
 
 const swarm = aSwarm({ nodes: [aNode("a")], services: [aService("api"), aService("web")] });
@@ -46,12 +46,12 @@ class FakeTerminal {
 }
 
 test("keys act on what is shown, and leaving gives the terminal back", async () => {
-  async function* sights(): AsyncGenerator<Sight, void, undefined> {
+  async function* snapshots(): AsyncGenerator<SwarmSnapshot, void, undefined> {
     yield { swarm, trouble: undefined };
     await new Promise(() => undefined);
   }
   const terminal = new FakeTerminal();
-  const end = runTop(sights(), { hasColor: false, ...terminal.streams });
+  const end = runTop(snapshots(), { hasColor: false, ...terminal.streams });
   await terminal.waitFor("> api");
   expect(terminal.text).toContain(enterScreen);
   expect(terminal.isRaw).toBe(true);
@@ -64,12 +64,12 @@ test("keys act on what is shown, and leaving gives the terminal back", async () 
 });
 
 test("a failure gives the terminal back too, and is passed on", async () => {
-  async function* sights(): AsyncGenerator<Sight, void, undefined> {
+  async function* snapshots(): AsyncGenerator<SwarmSnapshot, void, undefined> {
     yield { swarm, trouble: undefined };
     throw new Error("not allowed");
   }
   const terminal = new FakeTerminal();
-  const end = runTop(sights(), { hasColor: false, ...terminal.streams });
+  const end = runTop(snapshots(), { hasColor: false, ...terminal.streams });
   const failure = expect(end).rejects.toThrow("not allowed");
   await terminal.waitFor(leaveScreen);
   await failure;

@@ -1,7 +1,7 @@
 // The entry point of dist/swarmctl-ui.mjs.
 import { render } from "ink";
 import type { ReactNode } from "react";
-import type { Sight } from "../top/swarm.ts";
+import type { SwarmSnapshot } from "../top/swarm.ts";
 import { Top } from "./top.tsx";
 
 export interface TopOptions {
@@ -13,12 +13,14 @@ export interface TopOptions {
 
 /** Renders each snapshot until the user quits, then restores the terminal. */
 export async function runTop(
-  sights: AsyncGenerator<Sight, void, undefined>,
+  snapshots: AsyncGenerator<SwarmSnapshot, void, undefined>,
   { hasColor, ...streams }: TopOptions,
 ): Promise<void> {
-  const toView = (sight: Sight): ReactNode => <Top sight={sight} hasColor={hasColor} />;
+  const toView = (snapshot: SwarmSnapshot): ReactNode => (
+    <Top snapshot={snapshot} hasColor={hasColor} />
+  );
   // An error before the first snapshot is reported like that of any other command.
-  const first = await sights.next();
+  const first = await snapshots.next();
   if (first.done === true) return;
   const app = render(toView(first.value), {
     ...streams,
@@ -31,7 +33,7 @@ export async function runTop(
   });
   const exit = app.waitUntilExit();
   const follow = async (): Promise<void> => {
-    for await (const sight of sights) app.rerender(toView(sight));
+    for await (const snapshot of snapshots) app.rerender(toView(snapshot));
   };
   try {
     await Promise.race([exit, follow()]);

@@ -1,16 +1,16 @@
 import { type Key, useApp, useInput, useWindowSize } from "ink";
 import { type ReactNode, useMemo, useState } from "react";
-import { type Sight, toOverview } from "../top/swarm.ts";
+import { type SwarmSnapshot, toOverview } from "../top/swarm.ts";
 import { firstViewpoint, type Press, pressKey } from "../top/viewpoint.ts";
 import { TopScreen } from "./top-screen.tsx";
 
 export interface TopProps {
-  readonly sight: Sight;
+  readonly snapshot: SwarmSnapshot;
   readonly hasColor: boolean;
 }
 
 /** The root component, which handles key presses. */
-export function Top({ sight: { swarm, trouble }, hasColor }: TopProps): ReactNode {
+export function Top({ snapshot: { swarm, trouble }, hasColor }: TopProps): ReactNode {
   const size = useWindowSize();
   const { exit } = useApp();
   const [viewpoint, setViewpoint] = useState(firstViewpoint);

@@ -7,7 +7,7 @@ import { CliError } from "../../errors.ts";
 import { ObjectTable } from "../../object-table.ts";
 import { TimedIterator } from "../../timed-iterator.ts";
 import { findCluster } from "../find-object.ts";
-import { Patience } from "../patience.ts";
+import { RetryBudget } from "../retry-budget.ts";
 import { measureRootProgress } from "./root-progress.ts";
 
 /** Minimum interval between progress lines, so that a large swarm does not flood the output. */
@@ -24,13 +24,13 @@ export async function awaitRoot(
   const say = (line: string): void => {
     if (!isQuiet) context.tell(`${line}\n`);
   };
-  const patience = new Patience(context, { deadlineMs, say });
+  const retries = new RetryBudget(context, { deadlineMs, say });
   for (;;) {
     try {
-      return await watch(context, id, { deadlineMs, say, succeeded: () => patience.succeeded() });
+      return await watch(context, id, { deadlineMs, say, succeeded: () => retries.succeeded() });
     } catch (error) {
       if (context.signal.aborted) throw stopped(interrupted());
-      await patience.bear(error);
+      await retries.backOff(error);
     }
   }
 }

@@ -1,7 +1,7 @@
 // Waits for one service to converge, and reports progress on stderr.
 import type { Service } from "@swarmkit/proto/types";
 import type { CommandContext } from "../../context.ts";
-import { endOf, lostSight } from "./rollout-errors.ts";
+import { endOf, explainInterruptedWait } from "./rollout-errors.ts";
 import { ServicesWatch } from "./services-watch.ts";
 
 export interface Awaited {
@@ -21,6 +21,6 @@ export async function awaitService(context: CommandContext, awaited: Awaited): P
     const failure = await watch.until(new Set([name]));
     if (failure !== undefined) throw endOf(failure.verdict, name, context.timeoutMs);
   } catch (error) {
-    throw lostSight(error, name);
+    throw explainInterruptedWait(error, name);
   }
 }

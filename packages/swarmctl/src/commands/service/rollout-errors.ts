@@ -72,7 +72,7 @@ function describeWayBack(
 }
 
 /** Rewords an error that interrupted the wait, to make clear that the operation itself continues. */
-export function lostSight(error: unknown, name: string): unknown {
+export function explainInterruptedWait(error: unknown, name: string): unknown {
   const remedy = `run 'swarmctl service ps ${name}' to see the progress`;
   const known = error instanceof RpcError ? describeRpcError(error, "watching") : error;
   if (!(known instanceof CliError)) return error;

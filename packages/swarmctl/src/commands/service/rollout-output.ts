@@ -48,10 +48,10 @@ export class RolloutOutput {
   }
 
   /** Prints new task events. On a terminal, only problems are printed, with the next frame. */
-  report({ news }: Progress): void {
+  report({ events }: Progress): void {
     if (this.#options.isQuiet) return;
-    const shown = this.#live === undefined ? news : news.filter(({ isProblem }) => isProblem);
-    this.#print([...shown.map(({ text }) => text), ...this.#takeHint(news)]);
+    const shown = this.#live === undefined ? events : events.filter(({ isProblem }) => isProblem);
+    this.#print([...shown.map(({ text }) => text), ...this.#takeHint(events)]);
   }
 
   /** Prints the final count of a service's tasks. */
@@ -89,9 +89,9 @@ export class RolloutOutput {
   }
 
   /** Returns a one-time hint about --timeout when the wait may never finish, which would hang a script. */
-  #takeHint(news: Progress["news"]): readonly string[] {
+  #takeHint(events: Progress["events"]): readonly string[] {
     if (this.#isHinted || this.#context.timeoutMs !== undefined) return [];
-    this.#isHinted = news.some(({ isWaiting }) => isWaiting === true);
+    this.#isHinted = events.some(({ isWaiting }) => isWaiting === true);
     return this.#isHinted ? [waitingHint] : [];
   }
 

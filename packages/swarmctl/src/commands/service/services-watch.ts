@@ -4,12 +4,12 @@ import { RpcError } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../context.ts";
 import type { NamesById } from "../../format/names.ts";
 import type { Verdict } from "../../rollout/judge.ts";
-import { PortNews } from "../../rollout/port-news.ts";
+import { PortReporter } from "../../rollout/port-reporter.ts";
 import { ServiceView } from "../../rollout/service-view.ts";
 import { WatchedService } from "../../rollout/watched-service.ts";
 import { TimedIterator } from "../../timed-iterator.ts";
 import { loadNodeNames } from "../load-names.ts";
-import { Patience } from "../patience.ts";
+import { RetryBudget } from "../retry-budget.ts";
 import { RolloutOutput } from "./rollout-output.ts";
 
 export interface WatchOptions {
@@ -42,7 +42,7 @@ export class ServicesWatch {
   readonly #options: WatchOptions;
   readonly #nodeNames: NamesById;
   readonly #output: RolloutOutput;
-  readonly #ports = new PortNews();
+  readonly #ports = new PortReporter();
   readonly #services = new Map<string, WatchedService>();
   /** When a service was last seen starting. Other services may crash until it is up. */
   #startingMs = -Infinity;
@@ -79,7 +79,7 @@ export class ServicesWatch {
     const context = this.#context;
     const deadlineMs = context.now() + (context.timeoutMs ?? Infinity);
     const say = (line: string): void => this.#output.say(line);
-    const patience = new Patience(context, { deadlineMs, say });
+    const retries = new RetryBudget(context, { deadlineMs, say });
     for (;;) {
       const stream = context.client.watch({ entries: this.#listEntries() });
       const messages = new TimedIterator(stream, context.pause);
@@ -87,10 +87,10 @@ export class ServicesWatch {
         // The first message confirms that the watch is established.
         await messages.next(Infinity);
         await this.#list([...this.#services.values()]);
-        patience.succeeded();
+        retries.succeeded();
         return await this.#follow(messages, names, deadlineMs);
       } catch (error) {
-        await patience.bear(error);
+        await retries.backOff(error);
       } finally {
         messages.close();
       }

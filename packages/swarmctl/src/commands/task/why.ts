@@ -6,7 +6,7 @@ import { CliError } from "../../errors.ts";
 import { chooseTask, explainTask, formatExplanation } from "../../format/explain-task.ts";
 import { placeOf } from "../../format/predecessor.ts";
 import { latestTask } from "../../format/slot-task.ts";
-import { placeName } from "../../format/task-news.ts";
+import { placeName } from "../../format/task-event.ts";
 import { findTask } from "../find-object.ts";
 import { type ReportFlags, reportFlags, writeReport } from "../inspect-output.ts";
 

@@ -215,7 +215,7 @@ function findChanges(
   return [...[...right].filter(isNews), ...gone];
 }
 
-function describeNews(before: ServiceSpec, after: ServiceSpec): readonly string[] {
+function describeTaskEvent(before: ServiceSpec, after: ServiceSpec): readonly string[] {
   const toLines = (spec: ServiceSpec): readonly string[] =>
     formatService(aService("x", { spec }) as never, { counts: undefined, nowMs: 0 })
       .split("\n")
@@ -261,7 +261,7 @@ function describeChange(words: string, before: ServiceSpec, after: ServiceSpec):
   return [
     `${words}\n`,
     ...findChanges(before, after).map(([path, text]) => `  ${path} = ${text}\n`),
-    ...describeNews(before, after).map((text) => `  | ${text}\n`),
+    ...describeTaskEvent(before, after).map((text) => `  | ${text}\n`),
   ].join("");
 }
 

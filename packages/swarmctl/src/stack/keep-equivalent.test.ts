@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { aSpec } from "../testing/stack-builders.ts";
-import { keepLetters } from "./keep-letters.ts";
+import { keepEquivalent } from "./keep-equivalent.ts";
 
 /** Writes out what the other leaves to defaults. */
 const before = aSpec({
@@ -16,13 +16,13 @@ const before = aSpec({
 });
 
 test("a task that means what it did stays to the letter", () => {
-  expect(keepLetters(before, aSpec())).toBe(before.task);
+  expect(keepEquivalent(before, aSpec())).toBe(before.task);
 });
 
 test("what is new comes beside what stays", () => {
   const container = { user: "web", pullOptions: { registryAuth: "new" } };
   const after = aSpec({ task: { container, restart: { condition: "NONE" } } });
-  expect(keepLetters(before, after)).toEqual({
+  expect(keepEquivalent(before, after)).toEqual({
     ...before.task,
     restart: after.task.restart,
     container: { ...before.task.container, user: "web", pullOptions: { registryAuth: "new" } },

@@ -5,7 +5,7 @@ import { findPredecessor, placementParts, wasAlive } from "./predecessor.ts";
 import { toPrintable } from "./printable.ts";
 
 /** A task event to report to the user. */
-export interface TaskNews {
+export interface TaskEvent {
   readonly text: string;
   /** The task has failed or is blocked. */
   readonly isProblem: boolean;
@@ -18,7 +18,7 @@ export function placeName({ serviceAnnotations, slot }: Task, isByNode: boolean)
   return isByNode ? serviceAnnotations.name : `${serviceAnnotations.name}.${slot}`;
 }
 
-export interface NewsFacts {
+export interface TaskEventFacts {
   readonly isByNode: boolean;
   readonly nodeNames: NamesById;
   /** The tasks of the same slot. */
@@ -26,33 +26,33 @@ export interface NewsFacts {
 }
 
 /** Describes a task's outcome or what blocks it. Undefined while it is progressing normally. */
-export function describeNews(task: Task, facts: NewsFacts): TaskNews | undefined {
+export function describeTaskEvent(task: Task, facts: TaskEventFacts): TaskEvent | undefined {
   const { state, message } = task.status;
-  const err = describeHindrance(task, facts.places);
+  const err = describeTaskProblem(task, facts.places);
   const node = facts.nodeNames.get(task.nodeId) ?? task.nodeId;
   const why = `: ${err === "" ? message : err}`;
-  const news = (text: string, isProblem: boolean): TaskNews => ({
+  const event = (text: string, isProblem: boolean): TaskEvent => ({
     text: toPrintable(`${placeName(task, facts.isByNode)} ${text}`),
     isProblem,
   });
   switch (state) {
     case "RUNNING":
-      return news(`is running on ${node}`, false);
+      return event(`is running on ${node}`, false);
     case "COMPLETE":
-      return news(`completed on ${node}`, false);
+      return event(`completed on ${node}`, false);
     case "FAILED":
-      return news(`failed on ${node}${why}`, true);
+      return event(`failed on ${node}${why}`, true);
     case "REJECTED":
-      return news(`was rejected by ${node}${why}`, true);
+      return event(`was rejected by ${node}${why}`, true);
     case "ORPHANED":
-      return news(`was orphaned on ${node}`, true);
+      return event(`was orphaned on ${node}`, true);
     case "SHUTDOWN":
     case "REMOVE":
       return undefined;
     default:
       if (err === "") return undefined;
       return {
-        ...news(describeWait(task, err, node), true),
+        ...event(describeWait(task, err, node), true),
         isWaiting: state === "PENDING" || state === "NEW",
       };
   }
@@ -67,7 +67,7 @@ function describeWait(task: Task, err: string, node: string): string {
  * Returns the problem in a task's status. A new task that waits for its predecessor to stop is normal during an update,
  * even though the scheduler reports a port conflict.
  */
-export function describeHindrance(task: Task, places: readonly Task[]): string {
+export function describeTaskProblem(task: Task, places: readonly Task[]): string {
   const { state, err } = task.status;
   if (state !== "PENDING" || err === "") return err;
   const [predecessor] = placementParts(err).flatMap(

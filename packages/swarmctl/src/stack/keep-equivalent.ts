@@ -5,7 +5,7 @@ import type { ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { toComparable } from "./comparable-spec.ts";
 
 /** Returns the task spec of `after`, with every equivalent field copied from `before`. */
-export function keepLetters(before: ServiceSpec, after: ServiceSpec): TaskSpec {
+export function keepEquivalent(before: ServiceSpec, after: ServiceSpec): TaskSpec {
   const [old, next] = [partsOf(toComparable(before))["task"], partsOf(toComparable(after))["task"]];
   if (isDeepStrictEqual(old, next)) return before.task;
   const task = keepEqual([before.task, after.task], [partsOf(old), partsOf(next)]);

@@ -1,15 +1,15 @@
 import { expect, test } from "vitest";
 import { RpcError } from "../client/rpc-error.ts";
-import { Patience } from "./patience.ts";
+import { RetryBudget } from "./retry-budget.ts";
 
 const away = new RpcError("UNAVAILABLE", "this manager stops");
 const interruption = new AbortController();
 
-/** A patience in a world of its own, and what it says there. */
+/** A retry budget with a fake clock, and the lines that it prints. */
 function aPatience() {
   const said: string[] = [];
   const clock = { nowMs: 0 };
-  const patience = new Patience({
+  const retries = new RetryBudget({
     now: () => clock.nowMs,
     pause: async (delayMs) => {
       clock.nowMs += delayMs;
@@ -20,28 +20,28 @@ function aPatience() {
   });
   /** Attempts that fail at once for so long. */
   const failFor = async (durationMs: number): Promise<void> => {
-    for (const endMs = clock.nowMs + durationMs; clock.nowMs < endMs; ) await patience.bear(away);
+    for (const endMs = clock.nowMs + durationMs; clock.nowMs < endMs; ) await retries.backOff(away);
   };
-  return { patience, said, clock, failFor };
+  return { retries, said, clock, failFor };
 }
 
 test("trouble is borne for a minute, at growing distances, and told once", async () => {
-  const { patience, said, clock, failFor } = aPatience();
+  const { retries, said, clock, failFor } = aPatience();
   const times: number[] = [];
   for (let attempt = 1; attempt <= 6; attempt += 1) {
-    await patience.bear(away);
+    await retries.backOff(away);
     times.push(clock.nowMs);
   }
   expect(times).toEqual([100, 300, 700, 1500, 2500, 3500]);
   await failFor(56_500);
-  await expect(patience.bear(away)).rejects.toBe(away);
+  await expect(retries.backOff(away)).rejects.toBe(away);
   expect(said).toEqual(["Connection interrupted: this manager stops; retrying for 60 s\n"]);
 });
 
 test("every trouble has a minute of its own", async () => {
-  const { patience, said, clock, failFor } = aPatience();
+  const { retries, said, clock, failFor } = aPatience();
   await failFor(50_000);
-  patience.succeeded();
+  retries.succeeded();
   await failFor(50_000);
   // Nothing came, but the stream held.
   clock.nowMs += 15_000;
@@ -50,9 +50,9 @@ test("every trouble has a minute of its own", async () => {
 });
 
 test("what does not pass is not borne, and neither is anything after Ctrl-C", async () => {
-  const { patience } = aPatience();
+  const { retries } = aPatience();
   const refusal = new RpcError("INVALID_ARGUMENT", "no such kind");
-  await expect(patience.bear(refusal)).rejects.toBe(refusal);
+  await expect(retries.backOff(refusal)).rejects.toBe(refusal);
   interruption.abort();
-  await expect(patience.bear(away)).rejects.toMatchObject({ kind: "interrupted" });
+  await expect(retries.backOff(away)).rejects.toMatchObject({ kind: "interrupted" });
 });

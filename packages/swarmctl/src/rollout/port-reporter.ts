@@ -3,7 +3,7 @@ import type { Node, Service, WatchMessage } from "@swarmkit/proto/types";
 import { describeTakenPort, findPortProblems } from "../format/taken-ports.ts";
 import { ObjectTable } from "../object-table.ts";
 
-export class PortNews {
+export class PortReporter {
   #nodes = new ObjectTable<Node>([]);
   /** The last line reported for each port. */
   readonly #said = new Map<string, string>();

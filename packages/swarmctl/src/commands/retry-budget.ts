@@ -15,22 +15,22 @@ const soundMs = 15_000;
 
 type World = Pick<CommandContext, "now" | "pause" | "signal" | "tell" | "timeoutMs">;
 
-export interface PatienceOptions {
+export interface RetryOptions {
   /** Absolute deadline for retries. */
   readonly deadlineMs?: number;
   /** Prints a line, given without a newline. Defaults to stderr. */
   readonly say?: (line: string) => void;
 }
 
-export class Patience {
+export class RetryBudget {
   readonly #world: World;
-  readonly #options: PatienceOptions;
+  readonly #options: RetryOptions;
   /** Consecutive failures since the last success. */
   #failures = 0;
   #endMs = Infinity;
   #beganMs: number;
 
-  constructor(world: World, options: PatienceOptions = {}) {
+  constructor(world: World, options: RetryOptions = {}) {
     this.#world = world;
     this.#options = options;
     this.#beganMs = world.now();
@@ -45,7 +45,7 @@ export class Patience {
    * Waits until the next attempt is due. Rethrows the error if it is permanent or has lasted longer than the request
    * timeout. Also throws if the user interrupts.
    */
-  async bear(error: unknown): Promise<void> {
+  async backOff(error: unknown): Promise<void> {
     const { now, pause, signal, timeoutMs = defaultTimeoutMs } = this.#world;
     const { deadlineMs = Infinity, say = (line) => this.#world.tell(`${line}\n`) } = this.#options;
     if (!isPassing(error)) throw error;
