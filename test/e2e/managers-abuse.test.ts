@@ -86,7 +86,7 @@ async function emptyLog(node: LocalNode, raftId: string): Promise<void> {
     segmentBytes: segmentBytesDefault,
     log: silentLogger,
     isJoining: true,
-    founder: { raftId, nodeId: "", addr: "" },
+    self: { raftId, nodeId: "", addr: "" },
   });
   await log.wal.close();
 }

@@ -20,7 +20,7 @@ describe.runIf(hasGoEngine("control-api.test.ts"))(title, () => {
     engine = new GoEngine();
     await engine.start();
     await engine.initSwarm();
-    swarm = await RealManagers.found();
+    swarm = await RealManagers.bootstrap();
     // As the engine's own agent has.
     client = new RpcClient(swarm.first.socket, { kind: "local" });
     const request = getCodec("SessionRequest").create({ description: { hostname: "manager" } });

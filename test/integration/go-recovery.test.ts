@@ -61,7 +61,7 @@ async function openLog(paths: StatePaths, forceNewCluster: boolean): Promise<Raf
     log: silentLogger,
     isJoining: false,
     forceNewCluster,
-    founder: { raftId: "1", nodeId: "nobody", addr: "nowhere:1" },
+    self: { raftId: "1", nodeId: "nobody", addr: "nowhere:1" },
   });
 }
 

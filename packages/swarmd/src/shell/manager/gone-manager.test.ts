@@ -42,7 +42,7 @@ class SkippingClock implements Clock {
 
 test("agents are told when a manager has not been reached for long", async () => {
   const clock = new SkippingClock();
-  const swarm = await RealManagers.found({ clock });
+  const swarm = await RealManagers.bootstrap({ clock });
   onTestFinished(() => swarm.stop());
   const { manager, nodeId } = await swarm.join();
   const third = await swarm.join();

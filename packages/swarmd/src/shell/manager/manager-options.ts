@@ -16,7 +16,7 @@ export interface ManagerOptions {
   /** The settings of a new swarm; undefined if this manager is already a member of a swarm or is joining one. */
   readonly founding: ClusterFounding | undefined;
   /** True if this node has never run tasks, so its log may come from an interrupted initialization. */
-  readonly mayBeUnfounded: boolean;
+  readonly mayBeUninitialized: boolean;
   /** `host:port` of the manager through which to join the Raft group if there is no log yet. */
   readonly joinAddress: string | undefined;
   /** Addresses of the managers known to this node, whether or not they are in its log. */
@@ -47,4 +47,4 @@ export interface ManagerOptions {
 export type ManagerStart =
   | "serving"
   /** Initialization of the swarm in this state directory was interrupted, and the swarm was never used. */
-  | "never-founded";
+  | "uninitialized";

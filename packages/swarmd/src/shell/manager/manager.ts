@@ -87,9 +87,9 @@ export class Manager {
     this.#raft = raft;
     meter.showManager(() => this.#facts());
     keyKeeper.start((key) => raft.rotateDataKey(key));
-    if (joinedMembers !== undefined || !this.#options.mayBeUnfounded)
+    if (joinedMembers !== undefined || !this.#options.mayBeUninitialized)
       this.#settled.resolve("serving");
-    if ((await this.#settled.promise) === "never-founded") return "never-founded";
+    if ((await this.#settled.promise) === "uninitialized") return "uninitialized";
     // Apply the swarm's autolock setting to the key file before local clients can connect.
     await keyKeeper.settled();
     signal.throwIfAborted();
@@ -168,7 +168,7 @@ export class Manager {
       reportUnreachable: (raftId, hasEnded) => replica.reportUnreachable(raftId, hasEnded),
       reportSnapshot: (raftId, isDone) => replica.reportSnapshot(raftId, isDone),
       removed: () => this.#leaveGroup(),
-      copied: (reason) => this.#giveWay(reason),
+      copied: (reason) => this.#stopAsDuplicate(reason),
       activityChanged: () => {
         this.#parts.core.reachabilityChanged();
         this.#parts.leaderTracker.update();
@@ -193,9 +193,9 @@ export class Manager {
         this.#showLeader();
       },
       neverFounded: () => {
-        this.#settled.resolve("never-founded");
-        const { mayBeUnfounded, paths } = this.#options;
-        if (!mayBeUnfounded) this.#fail(lostLogError(paths, "contains no swarm data"));
+        this.#settled.resolve("uninitialized");
+        const { mayBeUninitialized, paths } = this.#options;
+        if (!mayBeUninitialized) this.#fail(lostLogError(paths, "contains no swarm data"));
       },
       committed: (commit) => this.#handleCommit(commit),
       leaderChanged: () => this.#showLeader(),
@@ -254,7 +254,7 @@ export class Manager {
   }
 
   /** Raft is safe only if each member runs once. The state is kept, because it may one day be the only copy left. */
-  #giveWay(reason: string): void {
+  #stopAsDuplicate(reason: string): void {
     if (this.#isStopped) return;
     const message =
       "two hosts have the same manager identity because a state directory was copied: the other host is the active member, so " +

@@ -30,7 +30,7 @@ import { ManagerRoute } from "./manager-route.ts";
 import { ManagerSupervisor } from "./manager-supervisor.ts";
 import { Remotes } from "./remotes.ts";
 import { Removal } from "./removal.ts";
-import { SessionNews } from "./session-news.ts";
+import { SessionUpdates } from "./session-updates.ts";
 
 export interface AssemblyOptions {
   readonly flags: SwarmdFlags;
@@ -63,7 +63,7 @@ export interface NodeParts {
   readonly remotes: Remotes;
   readonly route: ManagerRoute;
   readonly renewer: CertificateRenewer;
-  readonly news: SessionNews;
+  readonly updates: SessionUpdates;
   readonly supervisor: ManagerSupervisor;
   readonly removal: Removal;
 }
@@ -108,18 +108,18 @@ export async function assembleNode(options: AssemblyOptions): Promise<NodeParts>
     },
     adopt: (identity) => keeper.adopt(identity),
   });
-  const news = new SessionNews({ security, keeper, renewer, remotes, log });
-  const parts = { route, renewer, storagePlugins, news };
+  const updates = new SessionUpdates({ security, keeper, renewer, remotes, log });
+  const parts = { route, renewer, storagePlugins, updates };
   const supervisor = createSupervisor(options, parts);
   return { ...parts, paths, security, executor, keeper, remotes, removal, supervisor };
 }
 
 function createSupervisor(
   options: AssemblyOptions,
-  parts: Pick<NodeParts, "route" | "renewer" | "storagePlugins" | "news">,
+  parts: Pick<NodeParts, "route" | "renewer" | "storagePlugins" | "updates">,
 ): ManagerSupervisor {
   const { fatal, flags, gossip, ids, log, meter, paths, security } = options;
-  const { route, renewer, storagePlugins, news } = parts;
+  const { route, renewer, storagePlugins, updates } = parts;
   const clock = systemClock;
   const plugins = createPluginFinder(flags);
   let founding = options.founding;
@@ -130,11 +130,11 @@ function createSupervisor(
     create: (end) => {
       const joinAddress =
         hasLog(paths) || founding !== undefined ? undefined : findJoinAddress(options, route);
-      const mayBeUnfounded = !existsSync(journalPath(paths));
+      const mayBeUninitialized = !existsSync(journalPath(paths));
       const manager = new Manager({
         security,
         founding,
-        mayBeUnfounded,
+        mayBeUninitialized,
         joinAddress,
         otherManagers: () => route.remotes(),
         flags,
@@ -168,7 +168,7 @@ function createSupervisor(
       await clearRaftState(paths, keys);
     },
     renewCertificate: () => renewer.force(),
-    isWanted: () => news.isManagerWanted,
+    isWanted: () => updates.isManagerWanted,
   });
 }
 

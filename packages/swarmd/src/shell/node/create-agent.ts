@@ -24,7 +24,7 @@ export interface NodeAgentOptions {
 
 /** Opens the task journal and creates the agent without starting it. */
 export async function createAgent(parts: NodeParts, options: NodeAgentOptions): Promise<Agent> {
-  const { executor, news, paths, renewer, route, security, supervisor } = parts;
+  const { executor, updates, paths, renewer, route, security, supervisor } = parts;
   const { condition, fatal, flags, gossip, log } = options;
   // With --join-addr there are no other managers to try, so the node exits if these belong to another swarm. A
   // manager can continue from its own log.
@@ -57,7 +57,7 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
     observer: {
       sessionMessage: (message) => {
         gossip.hear(message);
-        news.observe(message);
+        updates.observe(message);
       },
       registered: () => {
         hasOtherWays = true;

@@ -65,10 +65,10 @@ async function run(flags: SwarmdFlags, log: Logger): Promise<void> {
     });
   }
   const service = new ServiceManager({ clock: systemClock, log, environment: process.env });
-  let lastWords = "stopped; tasks keep running";
+  let finalStatus = "stopped; tasks keep running";
   const left = (): void => {
     log.info("this node has left the swarm; shutting down");
-    lastWords = "left the swarm";
+    finalStatus = "left the swarm";
     stopping.resolve();
   };
   const fatal = (error: unknown): never => {
@@ -83,7 +83,7 @@ async function run(flags: SwarmdFlags, log: Logger): Promise<void> {
   setInterval(forgetIdleMessages, idleMessagesMs);
   await stopping.promise;
   await node.stop();
-  service.end(lastWords);
+  service.end(finalStatus);
   // Exit even if some handles are still open.
   process.exit(0);
 }

@@ -20,7 +20,7 @@ export class ManagerRoute {
   readonly #options: ManagerRouteOptions;
   #current: RenewalTarget | undefined;
   #isReached = false;
-  #isOwnPassedOver = false;
+  #isOwnSkipped = false;
 
   constructor(options: ManagerRouteOptions) {
     this.#options = options;
@@ -40,7 +40,7 @@ export class ManagerRoute {
   /** Selects the manager for the agent's next session; undefined if no manager is known. */
   next(): RenewalTarget | undefined {
     const own = this.#own();
-    const isOwnFirst = own !== undefined && !this.#isOwnPassedOver;
+    const isOwnFirst = own !== undefined && !this.#isOwnSkipped;
     this.#current = isOwnFirst ? own : (this.remote() ?? own);
     this.#isReached = false;
     return this.#current;
@@ -49,7 +49,7 @@ export class ManagerRoute {
   /** Records that the session is established. */
   reached(): void {
     this.#isReached = true;
-    this.#isOwnPassedOver = false;
+    this.#isOwnSkipped = false;
     this.#options.remotes.markReached();
   }
 
@@ -66,7 +66,7 @@ export class ManagerRoute {
     if (target.kind === "remote") this.#options.remotes.markFailed(target.address);
     // If an established session with the local manager ends, the leader has changed and the local manager is still
     // usable.
-    this.#isOwnPassedOver = target.kind === "local" && !this.#isReached;
+    this.#isOwnSkipped = target.kind === "local" && !this.#isReached;
   }
 
   /** Whether a session is established. */

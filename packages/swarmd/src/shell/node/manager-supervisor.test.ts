@@ -22,7 +22,7 @@ let security: SecurityConfig;
 let events: string[];
 let supervisor: ManagerSupervisor;
 /** How the next managers start; serving when there is none left. */
-let starts: (() => Promise<"serving" | "never-founded">)[];
+let starts: (() => Promise<"serving" | "uninitialized">)[];
 let expel: (why: Expulsion) => void;
 let isWanted: boolean;
 
@@ -94,9 +94,9 @@ describe("a node that starts", () => {
   });
 
   test("with the log of a swarm that never was says so, and leaves no manager behind", async () => {
-    starts = [() => Promise.resolve("never-founded")];
+    starts = [() => Promise.resolve("uninitialized")];
     supervise(manager);
-    expect(await supervisor.start({ isPatient: false })).toBe("never-founded");
+    expect(await supervisor.start({ isPatient: false })).toBe("uninitialized");
     expect(supervisor.isServing).toBe(false);
     expect(await happened()).toEqual(["start manager 1", "stop manager 1"]);
   });

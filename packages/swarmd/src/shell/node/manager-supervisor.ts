@@ -13,7 +13,7 @@ export const roleChangeTimeoutMs: Millis = 16_000;
 export const restartDelayMs: Millis = 5000;
 
 export interface SupervisedManager {
-  start(): Promise<"serving" | "never-founded">;
+  start(): Promise<"serving" | "uninitialized">;
   /** The Raft members, once the manager has started. */
   members(): readonly ClusterMember[];
   /** Transfers leadership and stops. Must be called even if the manager did not start. */
@@ -21,7 +21,7 @@ export interface SupervisedManager {
 }
 
 /** The result of the first attempt to start the manager. */
-export type FirstStart = "serving" | "starting" | "never-founded" | "not-a-manager";
+export type FirstStart = "serving" | "starting" | "uninitialized" | "not-a-manager";
 
 export interface ManagerSupervisorOptions {
   readonly security: SecurityConfig;
@@ -92,9 +92,9 @@ export class ManagerSupervisor {
       this.#loop = this.#run(first);
       return "starting";
     }
-    if ((await first.outcome) === "never-founded") {
+    if ((await first.outcome) === "uninitialized") {
       await first.manager.stop();
-      return "never-founded";
+      return "uninitialized";
     }
     this.#loop = this.#run(first);
     return "serving";
@@ -132,7 +132,7 @@ export class ManagerSupervisor {
     const expelled = Promise.withResolvers<Expulsion>();
     const manager = create(expelled.resolve);
     this.#manager = manager;
-    const start = async (): Promise<"serving" | "never-founded"> => {
+    const start = async (): Promise<"serving" | "uninitialized"> => {
       const outcome = await manager.start();
       if (outcome === "serving") {
         await started();
@@ -215,7 +215,7 @@ export class ManagerSupervisor {
 
 interface StartedManager {
   readonly manager: SupervisedManager;
-  readonly outcome: Promise<"serving" | "never-founded">;
+  readonly outcome: Promise<"serving" | "uninitialized">;
   readonly expelled: Promise<Expulsion>;
 }
 

@@ -6,7 +6,7 @@ import type { UnlockKey } from "../../core/model/unlock-key.ts";
 import { SwarmdError } from "../base/errors.ts";
 import type { Logger } from "../base/log.ts";
 import type { JoinFlags, SwarmdFlags } from "../base/swarmd-flags.ts";
-import { foundCluster, foundSwarm } from "../identity/founding.ts";
+import { bootstrapCluster, bootstrapSwarm } from "../identity/bootstrap.ts";
 import { askToJoin } from "../identity/join/ask-to-join.ts";
 import { fetchUnlockKey } from "../identity/join/fetch-unlock-key.ts";
 import { joinSwarm } from "../identity/join/join.ts";
@@ -46,8 +46,8 @@ export async function findMembership(options: MembershipOptions): Promise<NodeMe
   const known = await loadNodeCredentials(paths, flags.unlockKey);
   const membership =
     known !== undefined
-      ? { credentials: known, founding: foundAround(known, options) }
-      : await (flags.join === undefined ? found(options) : join(options, flags.join));
+      ? { credentials: known, founding: bootstrapWithExternalCa(known, options) }
+      : await (flags.join === undefined ? bootstrap(options) : join(options, flags.join));
   await dropJoinRequest(paths);
   return membership;
 }
@@ -78,19 +78,19 @@ async function join(options: MembershipOptions, target: JoinFlags): Promise<Node
  * A manager certificate with `--external-ca` and no Raft log means that the external CA issued it for the first manager
  * of a new swarm. The flag has no effect on later starts.
  */
-function foundAround(
+function bootstrapWithExternalCa(
   { identity }: NodeCredentials,
   { flags, paths }: MembershipOptions,
 ): ClusterFounding | undefined {
   const isFirst = flags.externalCas.length > 0 && flags.join === undefined && !hasLog(paths);
   if (!isFirst || isJoining(paths) || identity.role !== "swarm-manager") return undefined;
-  return foundCluster(identity, new Uint8Array(), flags);
+  return bootstrapCluster(identity, new Uint8Array(), flags);
 }
 
-async function found({ flags, ids, nowMs, paths }: MembershipOptions): Promise<NodeMembership> {
+async function bootstrap({ flags, ids, nowMs, paths }: MembershipOptions): Promise<NodeMembership> {
   if ((await loadJoinRequest(paths)) !== undefined) throw waitsElsewhere(paths);
   if (flags.externalCas.length > 0) throw needsCertificates(paths);
-  const { identity, cluster } = foundSwarm({ ...flags, ids, nowMs });
+  const { identity, cluster } = bootstrapSwarm({ ...flags, ids, nowMs });
   return { credentials: await createNodeCredentials(paths, identity), founding: cluster };
 }
 

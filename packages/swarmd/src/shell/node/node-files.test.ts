@@ -7,7 +7,7 @@ import { createIdSource } from "../../core/lib/ids.ts";
 import { createPrng } from "../../core/lib/prng.ts";
 import { testEpoch } from "../../testing/builders.ts";
 import type { SwarmdError } from "../base/errors.ts";
-import { foundSwarm } from "../identity/founding.ts";
+import { bootstrapSwarm } from "../identity/bootstrap.ts";
 import { openStateDir } from "../identity/state-dir/state-dir.ts";
 import type { StatePaths } from "../identity/state-dir/state-paths.ts";
 import { Remotes } from "./remotes.ts";
@@ -35,7 +35,7 @@ async function codeOf(promise: Promise<unknown>): Promise<string> {
 
 test("a founder is a manager of the swarm that it founds", () => {
   const ids = createIdSource(createPrng(1));
-  const founding = foundSwarm({ ids, nowMs: testEpoch, heartbeatTicks: 1, electionTicks: 10 });
+  const founding = bootstrapSwarm({ ids, nowMs: testEpoch, heartbeatTicks: 1, electionTicks: 10 });
   expect(founding.identity.role).toBe("swarm-manager");
   expect(founding.identity.organization).toBe(founding.cluster.id);
 });

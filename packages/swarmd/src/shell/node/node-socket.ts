@@ -7,7 +7,7 @@ import type { Millis } from "../../core/lib/time.ts";
 import type { Logger } from "../base/log.ts";
 import { unwrap } from "../base/refusal-error.ts";
 import { LocalListener } from "../grpc/listen/local-listener.ts";
-import { createServer, strangerLimits } from "../grpc/server/create-server.ts";
+import { createServer, unauthenticatedLimits } from "../grpc/server/create-server.ts";
 import { addService } from "../grpc/server/service.ts";
 import type { NodeIdentity } from "../identity/node-identity.ts";
 
@@ -33,7 +33,7 @@ export class NodeSocket {
     const { nodeId, organization } = identity;
     this.#options = options;
     this.#path = `${controlSocket}.node`;
-    const server = createServer(strangerLimits);
+    const server = createServer(unauthenticatedLimits);
     const peer = { kind: "local", address: this.#path } as const;
     const context = { nodeId, organization, isBlacklisted: () => false };
     const LeaveSwarm = async (request: LeaveSwarmRequest): Promise<LeaveSwarmResponse> =>

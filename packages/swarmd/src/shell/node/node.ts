@@ -214,9 +214,9 @@ export class SwarmNode {
     };
     if (isAgentFirst) await runTasks();
     const isPatient = isAgentFirst && !plan.awaitsManager;
-    if ((await parts.supervisor.start({ isPatient })) === "never-founded") {
+    if ((await parts.supervisor.start({ isPatient })) === "uninitialized") {
       if (hasServed) throw lostLogError(paths, "contains no swarm data");
-      return await this.#foundAgain(paths);
+      return await this.#bootstrapAgain(paths);
     }
     if (!isAgentFirst) await runTasks();
     parts.renewer.start();
@@ -234,7 +234,7 @@ export class SwarmNode {
     await renewAtStart({ keeper, paths, security, targets, isForced, wallNow: Date.now, log });
   }
 
-  async #foundAgain(paths: StatePaths): Promise<NodeParts> {
+  async #bootstrapAgain(paths: StatePaths): Promise<NodeParts> {
     const { flags, log } = this.#options;
     log.warn(
       "the previous start was interrupted before the swarm was initialized; initializing it now",

@@ -10,9 +10,9 @@ import type { Logger } from "../base/log.ts";
 /** Interval between status checks, in milliseconds. */
 const lookEveryMs: Millis = 1000;
 /** Timeout for sending one notification, in milliseconds. */
-const newsLimitMs: Millis = 20_000;
+const notifyTimeoutMs: Millis = 20_000;
 /** Timeout for the final notification, which delays the exit. */
-const lastWordsLimitMs: Millis = 2000;
+const finalStatusTimeoutMs: Millis = 2000;
 /** `systemctl status` shows one line. */
 const textCharactersMax = 400;
 
@@ -81,7 +81,7 @@ export class ServiceManager {
     this.#cancelLook();
     try {
       execFileSync(program, this.#words([`STATUS=${text}`]), {
-        ...this.#spawning(lastWordsLimitMs),
+        ...this.#spawning(finalStatusTimeoutMs),
         stdio: "ignore",
       });
     } catch {
@@ -103,7 +103,7 @@ export class ServiceManager {
   async #send(assignments: readonly string[]): Promise<void> {
     const { log } = this.#options;
     try {
-      await run(program, this.#words(assignments), this.#spawning(newsLimitMs));
+      await run(program, this.#words(assignments), this.#spawning(notifyTimeoutMs));
       this.#hasFailed = false;
     } catch (error) {
       // It is unknown which notifications arrived, so send everything again.

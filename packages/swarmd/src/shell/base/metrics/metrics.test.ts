@@ -13,7 +13,7 @@ let swarm: RealManagers;
 let client: RpcClient;
 
 beforeAll(async () => {
-  swarm = await RealManagers.found({ meter: metrics });
+  swarm = await RealManagers.bootstrap({ meter: metrics });
   client = new RpcClient(swarm.first.socket, { kind: "local" });
 });
 afterAll(async () => {

@@ -9,9 +9,9 @@ import { ConnectionShares } from "./connection-shares.ts";
  * Maximum number of connections without a certificate. Joining nodes need one for a few seconds, and unauthenticated
  * peers must not crowd out members. At the limit, the oldest connection from the network with the most is evicted.
  */
-const strangersMax = 1000;
+const unauthenticatedMax = 1000;
 /** Maximum lifetime of a connection without a certificate, in milliseconds. */
-const strangerLifetimeMs = 300_000;
+const unauthenticatedLifetimeMs = 300_000;
 /**
  * Maximum number of connections per worker; an agent uses a few. At the limit the oldest is evicted, because it may be
  * dead, and an attacker with the worker's key must not be able to lock the worker out.
@@ -31,7 +31,7 @@ export class AdmittedConnections {
   /** Keyed by node ID. */
   readonly #workers = new ConnectionShares();
   /** Connections without a certificate, keyed by source network. */
-  readonly #strangers = new ConnectionShares();
+  readonly #unauthenticated = new ConnectionShares();
 
   /** All current connections. */
   get all(): readonly Admitted[] {
@@ -42,8 +42,12 @@ export class AdmittedConnections {
     return this.#byAddress.size;
   }
 
-  get strangersLoad(): Load {
-    return { name: "connections-of-strangers", used: this.#strangers.count, max: strangersMax };
+  get unauthenticatedLoad(): Load {
+    return {
+      name: "connections-of-strangers",
+      used: this.#unauthenticated.count,
+      max: unauthenticatedMax,
+    };
   }
 
   /** Returns the peer at this address, or undefined if its connection has closed. */
@@ -73,10 +77,10 @@ export class AdmittedConnections {
     if (this.#byAddress.has(addressOf(socket))) {
       return "another connection has the same source address and port";
     }
-    if (peer.kind === "node" || this.#strangers.count < strangersMax) return undefined;
+    if (peer.kind === "node" || this.#unauthenticated.count < unauthenticatedMax) return undefined;
     const network = networkOf(socket.remoteAddress ?? "");
-    if (this.#strangers.makeRoomFor(network)) return undefined;
-    return `the limit of ${strangersMax} unauthenticated connections has been reached`;
+    if (this.#unauthenticated.makeRoomFor(network)) return undefined;
+    return `the limit of ${unauthenticatedMax} unauthenticated connections has been reached`;
   }
 
   /** Managers are exempt from the limit, because they forward the calls of many nodes. */
@@ -88,8 +92,8 @@ export class AdmittedConnections {
       this.#workers.trim(nodeId, workerConnectionsMax);
       return;
     }
-    this.#strangers.add(networkOf(socket.remoteAddress ?? ""), socket);
-    const timer = setTimeout(() => socket.destroy(), strangerLifetimeMs);
+    this.#unauthenticated.add(networkOf(socket.remoteAddress ?? ""), socket);
+    const timer = setTimeout(() => socket.destroy(), unauthenticatedLifetimeMs);
     timer.unref();
     socket.once("close", () => clearTimeout(timer));
   }

@@ -9,13 +9,13 @@ import { systemClock } from "../../base/clock.ts";
 /** Handshakes started per event loop iteration. Each takes about a millisecond. */
 const handshakesPerTurn = 4;
 /** Maximum time in the queue, in milliseconds. Agents time out after this long, and SwarmKit's agents sooner. */
-const patienceMs = 60_000;
+const timeoutMs = 60_000;
 
 export class HandshakeQueue {
   /** Accepts connections without reading from them. */
   readonly acceptor: Server = createServer({ pauseOnConnect: true }, (socket) => this.#add(socket));
   readonly #begin: (socket: Socket) => void;
-  readonly #waiting = new WaitingLine<Socket>(patienceMs);
+  readonly #waiting = new WaitingLine<Socket>(timeoutMs);
   #turn: NodeJS.Immediate | undefined;
 
   constructor(begin: (socket: Socket) => void) {

@@ -32,15 +32,15 @@ export class GrowingWindow {
 
   /** Records received bytes. Returns the new window size if it has grown. */
   count(arrivedBytes: number, now: Millis): number | undefined {
-    if (now - this.#countedSince > momentMs) this.#countAnew(now);
+    if (now - this.#countedSince > momentMs) this.#restartCount(now);
     this.#countedBytes += arrivedBytes;
     if (this.#bytes === windowBytesMax || this.#countedBytes <= this.#bytes) return undefined;
-    this.#countAnew(now);
+    this.#restartCount(now);
     this.#bytes = Math.min(2 * this.#bytes, windowBytesMax);
     return this.#bytes;
   }
 
-  #countAnew(now: Millis): void {
+  #restartCount(now: Millis): void {
     this.#countedSince = now;
     this.#countedBytes = 0;
   }

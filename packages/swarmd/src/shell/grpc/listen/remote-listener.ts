@@ -54,26 +54,26 @@ export class RemoteListener {
   readonly #connections = new AdmittedConnections();
   readonly #sweeper = new ConnectionSweeper(this.#connections);
   readonly #injectMember: Inject;
-  readonly #injectStranger: Inject;
+  readonly #injectUnauthenticated: Inject;
   readonly #log: Logger;
   #rootPem: string;
   #isServing = false;
   #isClosed = false;
 
-  /** Clients without a certificate are served by `strangers`, which may have stricter limits. */
+  /** Clients without a certificate are served by `unauthenticated`, which may have stricter limits. */
   constructor(
     grpcServer: Server,
     identity: ServerIdentity,
     log: Logger,
-    strangers: Server = grpcServer,
+    unauthenticated: Server = grpcServer,
   ) {
     this.#log = log;
     this.#rootPem = identity.rootPem;
     this.#injectMember = createInjector(grpcServer, log, (stream, path) => {
       if (isRaftPath(path)) this.#growWindowOfManager(stream);
     });
-    this.#injectStranger =
-      strangers === grpcServer ? this.#injectMember : createInjector(strangers, log);
+    this.#injectUnauthenticated =
+      unauthenticated === grpcServer ? this.#injectMember : createInjector(unauthenticated, log);
     this.#server = createServer({
       ...toContext(identity),
       requestCert: true,
@@ -94,8 +94,8 @@ export class RemoteListener {
 
   get loads(): readonly Load[] {
     const { maxConnections } = this.#queue.acceptor;
-    const { count, strangersLoad } = this.#connections;
-    return [{ name: "connections", used: count, max: maxConnections }, strangersLoad];
+    const { count, unauthenticatedLoad } = this.#connections;
+    return [{ name: "connections", used: count, max: maxConnections }, unauthenticatedLoad];
   }
 
   /** Returns the peer for an address from `call.getPeer()`, or undefined if its connection has closed. */
@@ -207,7 +207,7 @@ export class RemoteListener {
   }
 
   #inject(socket: TLSSocket, peer: Peer): void {
-    (peer.kind === "node" ? this.#injectMember : this.#injectStranger)(socket);
+    (peer.kind === "node" ? this.#injectMember : this.#injectUnauthenticated)(socket);
   }
 }
 

@@ -14,7 +14,7 @@ export interface ServerLimits {
 /** The message size is SwarmKit's. An agent opens a few streams, and a manager forwards those of many agents. */
 export const memberLimits: ServerLimits = { messageBytesMax: 4 * 1024 * 1024, streamsMax: 1000 };
 /** A joining node makes one call at a time, and the largest carries a CSR. */
-export const strangerLimits: ServerLimits = { messageBytesMax: 16 * 1024, streamsMax: 10 };
+export const unauthenticatedLimits: ServerLimits = { messageBytesMax: 16 * 1024, streamsMax: 10 };
 
 /** Creates a gRPC server, by default with the limits for members. */
 export function createServer(

@@ -75,7 +75,7 @@ class Applicant {
       const hasBegun = this.#request !== undefined && this.#request.nodeId !== "";
       const mayTryAgain = hasBegun || this.#failuresCount < managers.count;
       if (!mayTryAgain || final.has(error.code)) throw toRefusal(error, address);
-      managers.passOver();
+      managers.advance();
       // A new leader may be elected shortly, so a node that is already waiting keeps retrying.
       if (error.code !== "not-found" && this.#told.failure !== error.message) {
         log.warn("no manager is reachable; retrying", { address, reason: error.message });

@@ -20,7 +20,7 @@ export class JoinAddresses {
     return this.#addresses[this.#position] ?? "";
   }
 
-  passOver(): void {
+  advance(): void {
     this.#position = (this.#position + 1) % this.#addresses.length;
   }
 
@@ -31,7 +31,7 @@ export class JoinAddresses {
         return await ask(this.current);
       } catch (error) {
         if (!isSilence(error)) throw error;
-        this.passOver();
+        this.advance();
         if (left <= 1) throw error;
       }
     }

@@ -9,7 +9,7 @@ import { RpcError } from "../../grpc/rpc-error.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
 import { isWrongTime, type JoinAddresses } from "./join-addresses.ts";
 import { firstCallTimeoutMs, requestCertificate } from "./request-certificate.ts";
-import { JoinClient } from "./turning-client.ts";
+import { JoinClient } from "./round-robin-client.ts";
 
 /** Obtains a certificate from any of the managers using a join token. */
 export async function joinSwarm(options: {

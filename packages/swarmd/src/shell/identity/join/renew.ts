@@ -11,7 +11,7 @@ import {
 } from "../node-identity.ts";
 import { JoinAddresses } from "./join-addresses.ts";
 import { requestCertificate, requestForExpired } from "./request-certificate.ts";
-import { TurningClient } from "./turning-client.ts";
+import { RoundRobinClient } from "./round-robin-client.ts";
 
 /** Where to send the request: a remote manager's `host:port` or the local control socket. */
 export type RenewalTarget =
@@ -40,7 +40,7 @@ export async function renewIdentity(
     const request = isExpired ? requestForExpired(client, current) : requestCertificate(order);
     const files = { ...(await request), rootPem: current.rootPem };
     const next = toNodeIdentity(files, "the renewed certificate");
-    const flaw = findFlaw(next, nowMs) ?? findStranger(next, current);
+    const flaw = findFlaw(next, nowMs) ?? findMismatch(next, current);
     if (flaw === undefined) return next;
     const message = `the manager at ${client.address} issued an unusable certificate: ${flaw}; check the clocks on both hosts`;
     throw new SwarmdError("identity-invalid", message);
@@ -94,20 +94,20 @@ export function openClient(
   targets: readonly RenewalTarget[],
   identity: NodeIdentity,
   { isAnonymous }: { readonly isAnonymous: boolean } = { isAnonymous: false },
-): TurningClient {
+): RoundRobinClient {
   const addresses = targets.map((target) =>
     target.kind === "local" ? `${socketScheme}${target.socketPath}` : target.address,
   );
   const anonymous = { kind: "swarm", serverName: "swarm-ca", rootPem: identity.rootPem } as const;
   const remote = isAnonymous ? anonymous : { ...anonymous, identity };
-  return new TurningClient(new JoinAddresses(addresses), (address) =>
+  return new RoundRobinClient(new JoinAddresses(addresses), (address) =>
     address.startsWith(socketScheme) ? { kind: "local" } : remote,
   );
 }
 
 const socketScheme = "unix:";
 
-function findStranger(next: NodeIdentity, current: NodeIdentity): string | undefined {
+function findMismatch(next: NodeIdentity, current: NodeIdentity): string | undefined {
   const isSame = next.nodeId === current.nodeId && next.organization === current.organization;
   return isSame ? undefined : `it was issued to node ${next.nodeId} of swarm ${next.organization}`;
 }

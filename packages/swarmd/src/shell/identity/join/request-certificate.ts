@@ -7,7 +7,7 @@ import { SwarmdError } from "../../base/errors.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
 import { createCertificateRequest, createPrivateKey } from "../../tls/x509.ts";
 import type { NodeIdentity } from "../node-identity.ts";
-import type { TurningClient } from "./turning-client.ts";
+import type { RoundRobinClient } from "./round-robin-client.ts";
 
 /** Timeout of one call, in milliseconds. The same as in SwarmKit. */
 export const callTimeoutMs = 5000;
@@ -25,7 +25,7 @@ const certificateTimeoutMs = 60_000;
 const retryDelayMs = 500;
 
 export interface CertificateOrder {
-  readonly client: TurningClient;
+  readonly client: RoundRobinClient;
   /** Empty if the node authenticates with its certificate. */
   readonly token: string;
   readonly role: "MANAGER" | "WORKER";
@@ -53,7 +53,7 @@ export async function requestCertificate(
 
 /** Requests a new certificate for the key of an expired one, which cannot be used for authentication. */
 export async function requestForExpired(
-  client: TurningClient,
+  client: RoundRobinClient,
   { certificatePem, keyPem, nodeId }: NodeIdentity,
 ): Promise<{ readonly certificatePem: string; readonly keyPem: string }> {
   const csr = Buffer.from(createCertificateRequest(readPrivateKey(keyPem)));
@@ -66,7 +66,7 @@ export async function requestForExpired(
 
 /** Polls until a certificate is issued for this CSR. The node object may still hold one for an earlier CSR. */
 async function awaitSignature(
-  client: TurningClient,
+  client: RoundRobinClient,
   nodeId: string,
   csr: Buffer,
 ): Promise<Uint8Array> {

@@ -3,7 +3,7 @@ import type { RefusalError } from "../../base/refusal-error.ts";
 /** A pull-based message stream for a single reader. */
 export class Feed<Message> {
   readonly #take: () => Message | undefined;
-  #news = Promise.withResolvers<void>();
+  #wakeup = Promise.withResolvers<void>();
   #end: { readonly refusal: RefusalError | undefined } | undefined;
 
   /**
@@ -16,7 +16,7 @@ export class Feed<Message> {
 
   /** Signals that a message may be available. */
   wake(): void {
-    this.#news.resolve();
+    this.#wakeup.resolve();
   }
 
   /** Ends the feed, optionally with a refusal, discarding any remaining messages. */
@@ -37,8 +37,8 @@ export class Feed<Message> {
         if (message !== undefined) {
           yield message;
         } else {
-          await this.#news.promise;
-          this.#news = Promise.withResolvers();
+          await this.#wakeup.promise;
+          this.#wakeup = Promise.withResolvers();
         }
       }
     } finally {

@@ -7,7 +7,7 @@ import { createPrng } from "../../../core/lib/prng.ts";
 import { createCluster } from "../../../core/model/new-cluster.ts";
 import { aNode } from "../../../testing/builders.ts";
 import { silentLogger } from "../../base/log.ts";
-import { foundSwarm } from "../../identity/founding.ts";
+import { bootstrapSwarm } from "../../identity/bootstrap.ts";
 import type { DataKeys } from "../../identity/keys/data-keys.ts";
 import {
   createNodeCredentials,
@@ -26,7 +26,7 @@ const foundedMs = Date.parse("2026-01-01T00:00:00Z");
 const lateMs = foundedMs + 100 * dayMs;
 const segmentBytes = 65_536;
 const ids = createIdSource(createPrng(1));
-const founding = foundSwarm({ ids, nowMs: foundedMs, heartbeatTicks: 1, electionTicks: 10 });
+const founding = bootstrapSwarm({ ids, nowMs: foundedMs, heartbeatTicks: 1, electionTicks: 10 });
 
 let directory: ReturnType<typeof makeTempDir>;
 let state: StateDir;
@@ -54,7 +54,7 @@ async function writeLog(cluster: Cluster, role: NodeRole = "MANAGER"): Promise<v
     segmentBytes,
     log: silentLogger,
     isJoining: false,
-    founder: { raftId: "5", nodeId, addr: "here:1" },
+    self: { raftId: "5", nodeId, addr: "here:1" },
   });
   const codec = getCodec("InternalRaftRequest");
   const kind = { action: "STORE_ACTION_CREATE" } as const;

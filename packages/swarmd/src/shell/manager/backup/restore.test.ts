@@ -6,7 +6,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { formatId, idEntropyBytes } from "../../../core/lib/ids.ts";
 import { createCluster } from "../../../core/model/new-cluster.ts";
 import { silentLogger } from "../../base/log.ts";
-import { foundSwarm } from "../../identity/founding.ts";
+import { bootstrapSwarm } from "../../identity/bootstrap.ts";
 import { KeyStore } from "../../identity/keys/key-store.ts";
 import { loadNodeCredentials } from "../../identity/node-identity.ts";
 import { openStateDir, type StateDir } from "../../identity/state-dir/state-dir.ts";
@@ -22,7 +22,7 @@ const ids = (): string => formatId(randomBytes(idEntropyBytes));
 const nowMs = Date.now();
 const unlockKey = new Uint8Array(32).fill(9);
 const segmentBytes = 65_536;
-const founding = foundSwarm({ ids, nowMs, heartbeatTicks: 1, electionTicks: 10 });
+const founding = bootstrapSwarm({ ids, nowMs, heartbeatTicks: 1, electionTicks: 10 });
 const codec = getCodec("Cluster");
 const cluster = codec.decode(codec.encode(createCluster(founding.cluster)));
 
@@ -81,7 +81,7 @@ async function openLog(key?: Uint8Array): Promise<RaftLog> {
     segmentBytes,
     log: silentLogger,
     isJoining: false,
-    founder: { raftId: "1", nodeId: "nobody", addr: "nowhere:1" },
+    self: { raftId: "1", nodeId: "nobody", addr: "nowhere:1" },
   });
 }
 

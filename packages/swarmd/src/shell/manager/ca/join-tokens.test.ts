@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { RpcClient } from "../../grpc/client/client.ts";
 import { JoinAddresses } from "../../identity/join/join-addresses.ts";
 import { requestCertificate } from "../../identity/join/request-certificate.ts";
-import { JoinClient } from "../../identity/join/turning-client.ts";
+import { JoinClient } from "../../identity/join/round-robin-client.ts";
 import { createCertificateRequest, createPrivateKey } from "../../tls/x509.ts";
 import { RealManagers } from "../testing/real-managers.ts";
 
@@ -24,7 +24,7 @@ let joiner: RpcClient;
 let tokens: JoinTokens;
 
 beforeAll(async () => {
-  swarm = await RealManagers.found();
+  swarm = await RealManagers.bootstrap();
   joiner = new RpcClient(swarm.first.address, swarm.asCaller());
   tokens = swarm.founding.joinTokens;
 });

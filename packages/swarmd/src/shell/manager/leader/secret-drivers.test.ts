@@ -15,7 +15,7 @@ let control: RpcClient;
 let plugin: MockPlugin;
 
 beforeAll(async () => {
-  swarm = await RealManagers.found();
+  swarm = await RealManagers.bootstrap();
   control = new RpcClient(swarm.first.socket, { kind: "local" });
   const socketPath = join(pluginsOf(swarm.first.flags.stateDir), "vault.sock");
   plugin = await MockPlugin.listen(socketPath, (path, request) => {

@@ -44,7 +44,7 @@ class KeyedDisk {
       segmentBytes: 2048,
       log: silentLogger,
       isJoining: false,
-      founder: { raftId: "7", nodeId: "node", addr: "host:1" },
+      self: { raftId: "7", nodeId: "node", addr: "host:1" },
       keyRotated: async () => this.setKeys({ current: this.keys.pending ?? this.keys.current }),
     });
     return new OpenLog(log);

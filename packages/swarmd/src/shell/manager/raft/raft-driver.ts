@@ -109,7 +109,7 @@ export class RaftDriver {
       log: options.log,
       isJoining: options.isJoining ?? false,
       forceNewCluster: options.forceNewCluster ?? false,
-      founder: {
+      self: {
         raftId: options.raftId ?? drawRaftId(options.prng),
         nodeId: options.nodeId,
         addr: options.address,

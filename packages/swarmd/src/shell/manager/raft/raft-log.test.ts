@@ -12,7 +12,7 @@ const open = (files: MemoryDisk, isJoining = false): Promise<RaftLog> =>
     segmentBytes: 1024,
     log: silentLogger,
     isJoining,
-    founder: { raftId: "7", nodeId: "node", addr: "host:1" },
+    self: { raftId: "7", nodeId: "node", addr: "host:1" },
   });
 
 /** A log of 20 entries with a snapshot at 15, and the segments before it removed. */

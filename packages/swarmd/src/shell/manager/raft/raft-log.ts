@@ -31,7 +31,7 @@ export interface RaftLogOptions {
   /** Makes this the only member, keeping its data; see recovery.ts. */
   readonly forceNewCluster?: boolean;
   /** This member's identity for a new log. An existing log has its own. */
-  readonly founder: Pick<RaftMember, "raftId" | "nodeId" | "addr">;
+  readonly self: Pick<RaftMember, "raftId" | "nodeId" | "addr">;
 }
 
 /** A member's open persistent state. */
@@ -49,7 +49,7 @@ export interface RaftLog {
 
 /** Opens the log, or creates one if there is none. */
 export async function openRaftLog(options: RaftLogOptions): Promise<RaftLog> {
-  const raftLog = await openOrFound(options);
+  const raftLog = await openOrBootstrap(options);
   try {
     await resumeKeyRotation(raftLog);
     return raftLog;
@@ -59,7 +59,7 @@ export async function openRaftLog(options: RaftLogOptions): Promise<RaftLog> {
   }
 }
 
-async function openOrFound(options: RaftLogOptions): Promise<RaftLog> {
+async function openOrBootstrap(options: RaftLogOptions): Promise<RaftLog> {
   const { directories, files, segmentBytes } = options;
   const { keyRotated = async () => undefined } = options;
   const keys = new LogKeys(options.keys);
@@ -81,12 +81,12 @@ async function openOrFound(options: RaftLogOptions): Promise<RaftLog> {
     throw nothingToRecover(`there is no Raft log in ${directories.wal}`);
   }
   await refuseOldFormats(options);
-  const metadata = encodeMember(options.founder);
+  const metadata = encodeMember(options.self);
   const wal = await Wal.create(walOptions, metadata);
   const storage = new MemoryStorage();
   if (options.isJoining) await enter(wal, storage);
-  else await found(wal, storage, metadata);
-  const { raftId } = options.founder;
+  else await bootstrap(wal, storage, metadata);
+  const { raftId } = options.self;
   return { wal, snapshots, keys, keyRotated, storage, snapshot: undefined, raftId };
 }
 
@@ -124,7 +124,7 @@ async function openExisting(
     // Creation of the log was interrupted, so nothing has been acknowledged yet.
     if (snapshot === undefined && going.hardState === undefined) {
       if (options.isJoining) await enter(wal, storage);
-      else await found(wal, storage, replay.metadata);
+      else await bootstrap(wal, storage, replay.metadata);
     }
     return { wal, snapshots, storage, snapshot, raftId };
   } catch (error) {
@@ -161,7 +161,7 @@ function fillStorage(snapshot: Snapshot | undefined, replay: Replay): MemoryStor
 }
 
 /** Initializes a new group, whose first entry adds this member. */
-async function found(wal: Wal, storage: MemoryStorage, metadata: Uint8Array): Promise<void> {
+async function bootstrap(wal: Wal, storage: MemoryStorage, metadata: Uint8Array): Promise<void> {
   const { raftId } = getCodec("RaftMember").decode(metadata);
   const change = getCodec("RaftpbConfChange").encode({
     id: "0",

@@ -141,7 +141,7 @@ const open = (
     log,
     isJoining: true,
     forceNewCluster,
-    founder: { raftId: self, nodeId: "node7", addr: "host7:1" },
+    self: { raftId: self, nodeId: "node7", addr: "host7:1" },
   });
 
 /** Writes the trio's log. */

@@ -24,7 +24,7 @@ let swarm: RealManagers;
 let nodeId: string;
 
 beforeAll(async () => {
-  swarm = await RealManagers.found();
+  swarm = await RealManagers.bootstrap();
   nodeId = await swarm.addWorker();
 });
 afterAll(() => swarm.stop());

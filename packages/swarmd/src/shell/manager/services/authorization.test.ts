@@ -201,7 +201,7 @@ let removed: string;
 let worker: string;
 
 beforeAll(async () => {
-  swarm = await RealManagers.found();
+  swarm = await RealManagers.bootstrap();
   follower = await swarm.join();
   removed = await swarm.addWorker();
   await swarm.removeNode(removed);

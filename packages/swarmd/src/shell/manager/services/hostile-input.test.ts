@@ -15,7 +15,7 @@ import { services } from "@swarmkit/proto";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createPrng } from "../../../core/lib/prng.ts";
 import { RpcClient } from "../../grpc/client/client.ts";
-import { strangerLimits } from "../../grpc/server/create-server.ts";
+import { unauthenticatedLimits } from "../../grpc/server/create-server.ts";
 import { connectionBytesMax } from "../../grpc/server/request-budget.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
 import { Draw } from "../testing/hostile-bytes.ts";
@@ -32,7 +32,7 @@ let swarm: RealManagers;
 let target: Target;
 
 beforeAll(async () => {
-  swarm = await RealManagers.found();
+  swarm = await RealManagers.bootstrap();
   const nodeId = await swarm.addWorker();
   const { address, flags } = swarm.first;
   target = {
@@ -80,10 +80,10 @@ test("a member fills no more memory than it may with requests that never end", a
 
 test("a stranger makes few calls at once, and small ones", async () => {
   const session = await dial(undefined);
-  expect(session.remoteSettings.maxConcurrentStreams).toBe(strangerLimits.streamsMax);
+  expect(session.remoteSettings.maxConcurrentStreams).toBe(unauthenticatedLimits.streamsMax);
   const stream = startCall(session, services.CA.GetRootCACertificate.path);
   const header = Buffer.alloc(5);
-  header.writeUInt32BE(strangerLimits.messageBytesMax + 1, 1);
+  header.writeUInt32BE(unauthenticatedLimits.messageBytesMax + 1, 1);
   stream.write(header);
   const [headers] = await once(stream, "response");
   expect(headers["grpc-status"]).toBe(`${status.RESOURCE_EXHAUSTED}`);

@@ -7,7 +7,11 @@ import type { Logger } from "../../base/log.ts";
 import type { Meter } from "../../base/metrics/meter.ts";
 import { LocalListener } from "../../grpc/listen/local-listener.ts";
 import { RemoteListener } from "../../grpc/listen/remote-listener.ts";
-import { createServer, memberLimits, strangerLimits } from "../../grpc/server/create-server.ts";
+import {
+  createServer,
+  memberLimits,
+  unauthenticatedLimits,
+} from "../../grpc/server/create-server.ts";
 import type { NodeIdentity } from "../../identity/node-identity.ts";
 import { addServices, type ManagerServices } from "./add-services.ts";
 import { HealthService } from "./health-service.ts";
@@ -25,7 +29,7 @@ export interface ManagerListenersOptions {
 
 export class ManagerListeners {
   readonly #health = { remote: new HealthService(), local: new HealthService() };
-  readonly #grpc: Readonly<Record<"remote" | "strangers" | "local", Server>>;
+  readonly #grpc: Readonly<Record<"remote" | "unauthenticated" | "local", Server>>;
   readonly #remote: RemoteListener;
   readonly #local: LocalListener;
 
@@ -34,10 +38,10 @@ export class ManagerListeners {
     const { interceptors } = meter;
     this.#grpc = {
       remote: createServer(memberLimits, interceptors),
-      strangers: createServer(strangerLimits, interceptors),
+      unauthenticated: createServer(unauthenticatedLimits, interceptors),
       local: createServer(memberLimits, interceptors),
     };
-    this.#remote = new RemoteListener(this.#grpc.remote, identity, log, this.#grpc.strangers);
+    this.#remote = new RemoteListener(this.#grpc.remote, identity, log, this.#grpc.unauthenticated);
     this.#local = new LocalListener(this.#grpc.local, { path, group, identity, log });
   }
 
@@ -54,7 +58,7 @@ export class ManagerListeners {
       { isRemote: false, peerOf: () => local },
       { ...services, health: this.#health.local },
     );
-    for (const server of [this.#grpc.remote, this.#grpc.strangers]) {
+    for (const server of [this.#grpc.remote, this.#grpc.unauthenticated]) {
       addServices(
         server,
         { isRemote: true, peerOf: (peerAddress) => this.#remote.peerOf(peerAddress) },

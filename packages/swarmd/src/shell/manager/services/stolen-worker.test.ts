@@ -61,7 +61,7 @@ let reading: AbortController;
 let objectCount = 0;
 
 beforeAll(async () => {
-  swarm = await RealManagers.found();
+  swarm = await RealManagers.bootstrap();
   follower = await swarm.join();
   control = new RpcClient(swarm.first.socket, { kind: "local" });
 });

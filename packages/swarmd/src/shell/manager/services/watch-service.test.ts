@@ -22,7 +22,7 @@ let follower: RpcClient;
 let over: AbortController;
 
 beforeAll(async () => {
-  swarm = await RealManagers.found();
+  swarm = await RealManagers.bootstrap();
   leader = new RpcClient(swarm.first.socket, { kind: "local" });
   follower = new RpcClient((await swarm.join()).socket, { kind: "local" });
 });

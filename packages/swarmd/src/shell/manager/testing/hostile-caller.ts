@@ -24,7 +24,7 @@ export interface Target {
 /** Maximum number of concurrent calls on one connection. */
 const callsMax = 12;
 /** How long to wait for a response, in milliseconds. */
-const patienceMs = 200;
+const timeoutMs = 200;
 
 const preface = Buffer.from("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\x04\0\0\0\0\0", "latin1");
 /** ":method POST, :scheme https, :path /, :authority a" (RFC 7541 §6). */
@@ -60,7 +60,7 @@ export class HostileCaller {
     });
     session.on("error", () => undefined);
     const calls = Array.from({ length: 1 + this.#draw.below(callsMax) }, () => this.#call(session));
-    await Promise.race([Promise.all(calls), pause(patienceMs)]);
+    await Promise.race([Promise.all(calls), pause(timeoutMs)]);
     session.destroy();
     socket.destroy();
     await closed(socket);
@@ -136,7 +136,7 @@ export class HostileCaller {
       frames.push(frame(draw.below(12), draw.below(64), draw.below(6), payload));
     }
     socket.write(Buffer.concat(frames));
-    await Promise.race([closed(socket), pause(draw.below(patienceMs / 4))]);
+    await Promise.race([closed(socket), pause(draw.below(timeoutMs / 4))]);
     socket.destroy();
     await closed(socket);
   }
@@ -151,7 +151,7 @@ export class HostileCaller {
     const begin = draw.pick([hello, Buffer.from("GET / HTTP/1.1\r\n\r\n"), preface, Buffer.of()]);
     socket.write(Buffer.concat([begin, draw.bytes(draw.below(400))]));
     if (draw.chance(0.3)) socket.end();
-    await Promise.race([closed(socket), pause(draw.below(patienceMs / 4))]);
+    await Promise.race([closed(socket), pause(draw.below(timeoutMs / 4))]);
     socket.destroy();
     await closed(socket);
   }

@@ -18,7 +18,7 @@ import { RpcClient } from "../../grpc/client/client.ts";
 import type { Trust } from "../../grpc/client/connection.ts";
 import { JoinAddresses } from "../../identity/join/join-addresses.ts";
 import { requestCertificate } from "../../identity/join/request-certificate.ts";
-import { JoinClient } from "../../identity/join/turning-client.ts";
+import { JoinClient } from "../../identity/join/round-robin-client.ts";
 import { SecurityConfig } from "../../identity/security-config.ts";
 import { openStateDir, type StateDir } from "../../identity/state-dir/state-dir.ts";
 import { parseFlags } from "../../node/flags.ts";
@@ -83,7 +83,7 @@ export async function createManager(options: {
   const manager = new Manager({
     security,
     founding,
-    mayBeUnfounded: true,
+    mayBeUninitialized: true,
     joinAddress: join?.address,
     flags,
     paths,
@@ -142,7 +142,7 @@ export class RealManagers {
     this.#shared = shared;
   }
 
-  static async found(shared: SharedParts = {}): Promise<RealManagers> {
+  static async bootstrap(shared: SharedParts = {}): Promise<RealManagers> {
     const swarm = new RealManagers(shared);
     await swarm.#start(undefined);
     return swarm;

@@ -45,7 +45,7 @@ test.each<[string, DeepPartial<RaftpbMessage>]>([
 });
 
 test.each(["MsgVote", "MsgPreVote"] as const)("%s of a stranger is dropped", async (type) => {
-  peer.strangers.add("1");
+  peer.nonMembers.add("1");
   await process(aMessage({ type, index: 5, logTerm: 1 }));
   expect(peer.received).toEqual([]);
   await process(aMessage({ type: "MsgHeartbeat" }));

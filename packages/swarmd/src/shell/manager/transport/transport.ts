@@ -18,10 +18,10 @@ import { endPeerSession, openPeerSession } from "./peer-session.ts";
 const farewellMs: Millis = 8000;
 
 /** Maximum number of unknown members being resolved at once. Messages to further ones are dropped. */
-const strangersMax = 16;
+const lookupsMax = 16;
 
 /** Timeout of each step in reaching an unknown member, in milliseconds. */
-const strangerTimeoutMs: Millis = 2000;
+const lookupTimeoutMs: Millis = 2000;
 
 /** Minimum interval between address lookups for an unreachable member, in milliseconds. */
 const seekIntervalMs: Millis = 2000;
@@ -68,7 +68,7 @@ export class Transport {
   readonly #links = new Map<RaftId, PeerLink>();
   /** Removed members, each with the timer that ends its grace period. */
   readonly #leaving = new Map<RaftId, CancelTimer>();
-  readonly #strangers = new Set<RaftId>();
+  readonly #unknownMembers = new Set<RaftId>();
   /** The members' addresses according to the log. A link may use a different address at which the member was found. */
   readonly #loggedAddresses = new Map<RaftId, string>();
   /** The time of each member's last address lookup. */
@@ -107,7 +107,7 @@ export class Transport {
     for (const message of messages) {
       const link = this.#links.get(message.to);
       if (link === undefined) {
-        this.#sendToStranger(message);
+        this.#sendToUnknownMember(message);
       } else {
         link.add(message);
         touched.add(link);
@@ -252,7 +252,7 @@ export class Transport {
     const { path } = services.Raft.ResolveAddress;
     const request = getCodec("ResolveAddressRequest").encode({ raftId });
     const known = this.#loggedAddresses.get(raftId);
-    const guides = this.#options.guides().slice(0, strangersMax);
+    const guides = this.#options.guides().slice(0, lookupsMax);
     const answers = guides.map(async (guide) =>
       readAddress(await this.#callAt(guide, path, request)),
     );
@@ -288,14 +288,14 @@ export class Transport {
   }
 
   /** Sends a message to a member that is not yet in the local log. Another member may know its address. */
-  #sendToStranger(message: Message): void {
+  #sendToUnknownMember(message: Message): void {
     const { to, type } = message;
     // Raft sends nothing more to that member until the snapshot's result is reported, and then retries.
     if (type === "snapshot") this.#later(() => this.#options.reportSnapshot(to, false));
-    if (type === "snapshot" || to === this.#options.raftId || this.#strangers.has(to)) return;
-    if (this.#strangers.size >= strangersMax) return;
-    this.#strangers.add(to);
-    this.#tryStranger(message)
+    if (type === "snapshot" || to === this.#options.raftId || this.#unknownMembers.has(to)) return;
+    if (this.#unknownMembers.size >= lookupsMax) return;
+    this.#unknownMembers.add(to);
+    this.#resolveAndSend(message)
       .catch((error: Error) => {
         this.#options.log.debug("dropped a message for an unknown member", {
           raftId: to,
@@ -303,10 +303,10 @@ export class Transport {
         });
         this.#noteUnreachable(to);
       })
-      .finally(() => this.#strangers.delete(to));
+      .finally(() => this.#unknownMembers.delete(to));
   }
 
-  async #tryStranger(message: Message): Promise<void> {
+  async #resolveAndSend(message: Message): Promise<void> {
     const address = await this.#resolve(message.to);
     const { path } = services.Raft.StreamRaftMessage;
     const request = { message: toPlainMessage(message) };
@@ -321,10 +321,10 @@ export class Transport {
     const { path } = services.Raft.ResolveAddress;
     const request = getCodec("ResolveAddressRequest").encode({ raftId });
     const guide = this.#links.get(this.longestActive() ?? "");
-    if (guide !== undefined) return readAddress(await guide.call(path, request, strangerTimeoutMs));
+    if (guide !== undefined) return readAddress(await guide.call(path, request, lookupTimeoutMs));
     let failure = new Error("no member is available to resolve the address");
     if (this.#links.size > 0) throw failure;
-    for (const address of this.#options.guides().slice(0, strangersMax)) {
+    for (const address of this.#options.guides().slice(0, lookupsMax)) {
       try {
         return readAddress(await this.#callAt(address, path, request));
       } catch (error) {
@@ -338,7 +338,7 @@ export class Transport {
   async #callAt(address: string, path: string, request: Uint8Array): Promise<CallResult> {
     const { clock, identity } = this.#options;
     const { signal } = this.#abort;
-    const timeoutMs = strangerTimeoutMs;
+    const timeoutMs = lookupTimeoutMs;
     const options = { address, identity: identity(), clock, timeoutMs, signal };
     const session = await openPeerSession(options);
     try {

@@ -41,7 +41,7 @@ export class PeerServer {
   readonly received: Message[] = [];
   readonly removed: Set<RaftId> = new Set();
   /** IDs that have never been members. */
-  readonly strangers: Set<RaftId> = new Set();
+  readonly nonMembers: Set<RaftId> = new Set();
   readonly addresses: Map<RaftId, string> = new Map();
   /** Distinguishes this manager from a copy of it. */
   processId = "first";
@@ -71,7 +71,7 @@ export class PeerServer {
     const inbox = {
       raftId: this.raftId,
       step: (message: Message) => this.take(message),
-      isMember: (raftId: RaftId) => !this.removed.has(raftId) && !this.strangers.has(raftId),
+      isMember: (raftId: RaftId) => !this.removed.has(raftId) && !this.nonMembers.has(raftId),
       isRemoved: (raftId: RaftId) => this.removed.has(raftId),
       addressOf: (raftId: RaftId) => this.addresses.get(raftId),
       nodeId: `node${this.raftId}`,

@@ -13,13 +13,13 @@ import { type NodeIdentity, toNodeIdentity } from "./node-identity.ts";
 const certificateValidityMs = 90 * 24 * 3_600_000;
 
 /** A new swarm, which exists only in memory until its cluster object is committed. */
-export interface Founding {
+export interface NewSwarm {
   readonly identity: NodeIdentity;
   readonly cluster: ClusterFounding;
 }
 
 /** The flags that configure a new swarm. */
-export interface FoundingFlags {
+export interface BootstrapFlags {
   readonly heartbeatTicks: number;
   readonly electionTicks: number;
   /**
@@ -32,9 +32,9 @@ export interface FoundingFlags {
 }
 
 /** Creates a new swarm with this node as its first manager. */
-export function foundSwarm(
-  options: FoundingFlags & { readonly ids: IdSource; readonly nowMs: number },
-): Founding {
+export function bootstrapSwarm(
+  options: BootstrapFlags & { readonly ids: IdSource; readonly nowMs: number },
+): NewSwarm {
   const { ids, nowMs } = options;
   const authority = createRootAuthority(nowMs);
   const key = createPrivateKey();
@@ -51,17 +51,17 @@ export function foundSwarm(
   const rootPem = authority.certificatePem;
   const identity = toNodeIdentity({ certificatePem, keyPem, rootPem }, "the new certificate");
   const rootKeyPem = Buffer.from(authority.key.export({ type: "pkcs8", format: "pem" }));
-  return { identity, cluster: foundCluster(identity, rootKeyPem, options) };
+  return { identity, cluster: bootstrapCluster(identity, rootKeyPem, options) };
 }
 
 /**
  * Builds the cluster object for the swarm that an identity belongs to. Without the root key, the identity was issued by
  * an external CA, which must also issue all other certificates.
  */
-export function foundCluster(
+export function bootstrapCluster(
   { organization, rootPem }: NodeIdentity,
   rootKeyPem: Uint8Array,
-  flags: FoundingFlags,
+  flags: BootstrapFlags,
 ): ClusterFounding {
   const { heartbeatTicks, electionTicks, autolock = false } = flags;
   const { autoAcceptsWorkers = false, externalCas = [] } = flags;

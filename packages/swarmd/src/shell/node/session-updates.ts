@@ -6,7 +6,7 @@ import type { IdentityKeeper } from "../identity/identity-keeper.ts";
 import type { SecurityConfig } from "../identity/security-config.ts";
 import type { Remotes } from "./remotes.ts";
 
-export interface SessionNewsOptions {
+export interface SessionUpdatesOptions {
   readonly security: SecurityConfig;
   readonly keeper: Pick<IdentityKeeper, "adoptRoot">;
   readonly renewer: Pick<CertificateRenewer, "expectRole" | "force">;
@@ -14,13 +14,13 @@ export interface SessionNewsOptions {
   readonly log: Logger;
 }
 
-export class SessionNews {
-  readonly #options: SessionNewsOptions;
+export class SessionUpdates {
+  readonly #options: SessionUpdatesOptions;
   /** The certificate that the swarm has asked this node to replace. */
   #rejectedPem: string | undefined;
   #isManagerWanted = false;
 
-  constructor(options: SessionNewsOptions) {
+  constructor(options: SessionUpdatesOptions) {
     this.#options = options;
   }
 

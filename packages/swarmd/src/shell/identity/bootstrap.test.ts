@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { acceptsWorkers } from "../../core/ca/admission.ts";
 import { createCluster } from "../../core/model/new-cluster.ts";
-import { foundSwarm } from "./founding.ts";
+import { bootstrapSwarm } from "./bootstrap.ts";
 
 test.each([undefined, false, true])("with --auto-accept: %s, the swarm knows", (choice) => {
   const ticks = { heartbeatTicks: 1, electionTicks: 10 };
   const choices = choice === undefined ? {} : { autoAcceptsWorkers: choice };
-  const { cluster } = foundSwarm({ ids: () => "id", nowMs: Date.now(), ...ticks, ...choices });
+  const { cluster } = bootstrapSwarm({ ids: () => "id", nowMs: Date.now(), ...ticks, ...choices });
   expect(acceptsWorkers(createCluster(cluster))).toBe(choice === true);
 });

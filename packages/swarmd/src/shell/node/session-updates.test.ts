@@ -5,18 +5,18 @@ import { silentLogger } from "../base/log.ts";
 import type { KeyStore } from "../identity/keys/key-store.ts";
 import { SecurityConfig } from "../identity/security-config.ts";
 import { SwarmAuthority } from "../tls/testing/swarm-authority.ts";
-import { SessionNews } from "./session-news.ts";
+import { SessionUpdates } from "./session-updates.ts";
 
 const swarm = new SwarmAuthority();
 const identity = swarm.issue("swarm-worker");
 let heard: string[];
-let news: SessionNews;
+let updates: SessionUpdates;
 let security: SecurityConfig;
 
 beforeEach(() => {
   heard = [];
   security = new SecurityConfig({ identity, keys: {} as KeyStore });
-  news = new SessionNews({
+  updates = new SessionUpdates({
     security,
     keeper: {
       adoptRoot: async (bytes) => {
@@ -38,7 +38,7 @@ beforeEach(() => {
 });
 
 function tell(init: DeepPartial<SessionMessage>): readonly string[] {
-  news.observe(getCodec("SessionMessage").create(init));
+  updates.observe(getCodec("SessionMessage").create(init));
   return heard.splice(0).filter((text) => text !== "managers");
 }
 
@@ -54,7 +54,7 @@ test.each([
   ["MANAGER", "WORKER", "WORKER not ready"],
 ] as const)("of role %s and to be %s it is expected to be %s", (role, desiredRole, expected) => {
   expect(tell({ node: { role, spec: { desiredRole } } })).toEqual([expected]);
-  expect(news.isManagerWanted).toBe(role === "MANAGER" && desiredRole === "MANAGER");
+  expect(updates.isManagerWanted).toBe(role === "MANAGER" && desiredRole === "MANAGER");
 });
 
 test("a certificate that is to be rotated is renewed, and once only", () => {
@@ -66,7 +66,7 @@ test("a certificate that is to be rotated is renewed, and once only", () => {
   expect([inState("ROTATE"), inState("ROTATE"), inState("RENEW")]).toEqual([true, false, false]);
 });
 
-test("a root that is known is no news, and neither is none", () => {
+test("a root that is known is no updates, and neither is none", () => {
   expect(tell({ RootCA: Buffer.from(identity.rootPem) })).toEqual([]);
   expect(tell({ RootCA: new Uint8Array() })).toEqual([]);
   expect(tell({ RootCA: Buffer.from("another") })).toEqual(["root another"]);

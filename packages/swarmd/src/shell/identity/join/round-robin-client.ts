@@ -8,7 +8,7 @@ import { isSilence, isWrongTime, type JoinAddresses } from "./join-addresses.ts"
  * Calls managers in round-robin order. If a manager does not respond, the call fails and the next call uses the next
  * manager.
  */
-export class TurningClient {
+export class RoundRobinClient {
   readonly #managers: JoinAddresses;
   readonly #trustAt: (address: string) => Trust;
   #client: RpcClient | undefined;
@@ -34,7 +34,7 @@ export class TurningClient {
     } catch (error) {
       if (isSilence(error)) {
         this.close();
-        this.#managers.passOver();
+        this.#managers.advance();
       }
       throw error;
     }
@@ -50,7 +50,7 @@ export class TurningClient {
  * The client of a joining node. Stops retrying once every manager's certificate has failed the time check, because a
  * wrong clock does not fix itself.
  */
-export class JoinClient extends TurningClient {
+export class JoinClient extends RoundRobinClient {
   #wrongTimesLeft: number;
 
   constructor(managers: JoinAddresses, trust: Trust) {
