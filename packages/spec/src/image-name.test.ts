@@ -49,8 +49,29 @@ test.each([
 
 describe("whatever the text", () => {
   const piece = fc.constantFrom(
-    ...["a", "library", "docker.io", "index.docker.io", "localhost", "B", "x:5", "1.2", "[::1]"],
-    ...["/", "/", ":", ":1", ":latest", `@${digest}`, "@", "-", "_", "__", ".", " ", "\n", ""],
+    "a",
+    "library",
+    "docker.io",
+    "index.docker.io",
+    "localhost",
+    "B",
+    "x:5",
+    "1.2",
+    "[::1]",
+    "/",
+    "/",
+    ":",
+    ":1",
+    ":latest",
+    `@${digest}`,
+    "@",
+    "-",
+    "_",
+    "__",
+    ".",
+    " ",
+    "\n",
+    "",
   );
   const text = fc.oneof(
     fc.string({ maxLength: 40 }),

@@ -13,7 +13,8 @@ export function checkFileReferences(container: ContainerSpec): SpecRefusal | und
     checkReferences(
       "config",
       configs.map(({ configId, configName, ...target }) => ({
-        ...{ id: configId, name: configName },
+        id: configId,
+        name: configName,
         ...target,
       })),
     ) ??

@@ -4,9 +4,22 @@ import { type Plain, writeYaml } from "./write-yaml.ts";
 
 /** Keys that are printed even with a zero value, because omitting them would change the meaning. */
 const keptKeys: ReadonlySet<string> = new Set([
-  ...["attach", "init", "scale", "replicas", "parallelism", "max_attempts", "retries"],
-  ...["mem_swappiness"],
-  ...["enable_ipv4", "enable_ipv6", "required", "command", "entrypoint", "single", "soft", "hard"],
+  "attach",
+  "init",
+  "scale",
+  "replicas",
+  "parallelism",
+  "max_attempts",
+  "retries",
+  "mem_swappiness",
+  "enable_ipv4",
+  "enable_ipv6",
+  "required",
+  "command",
+  "entrypoint",
+  "single",
+  "soft",
+  "hard",
 ]);
 
 /** Converts the project to plain objects and arrays. */

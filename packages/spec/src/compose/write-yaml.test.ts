@@ -22,7 +22,10 @@ test("is read as it was, by readers of old and new YAML", () => {
     data: fc.dictionary(text, tie("value"), { maxKeys: 4 }),
     value: fc.oneof(
       { depthSize: "small", withCrossShrink: true },
-      ...[text, fc.integer(), fc.boolean(), fc.constant(null)],
+      text,
+      fc.integer(),
+      fc.boolean(),
+      fc.constant(null),
       fc.array(tie("value"), { maxLength: 3 }),
       tie("data"),
     ),

@@ -142,8 +142,11 @@ test("a plugin's service says which plugin", () => {
   const value = Uint8Array.from([
     ...text(1, "disk"),
     ...text(2, "r/disk:1"),
-    ...[26, privilege.length, ...privilege],
-    ...[32, 1],
+    26,
+    privilege.length,
+    ...privilege,
+    32,
+    1,
     ...text(5, "A=1"),
   ]);
   const generic = { kind: "plugin", payload: { value } };

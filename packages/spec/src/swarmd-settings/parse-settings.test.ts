@@ -71,8 +71,24 @@ test("no refusal repeats a secret", () => {
 
 test("whatever is in a file, all of it is read, or one line of it is refused without the value", () => {
   const word = fc.constantFrom(
-    ...["hostname", "manager", "external-ca", "join-addr", "true", "=", " = ", " ", "#", '"', "--"],
-    ...["\n", "\r\n", "\r", "\ufeff", "\0", "é", "a"],
+    "hostname",
+    "manager",
+    "external-ca",
+    "join-addr",
+    "true",
+    "=",
+    " = ",
+    " ",
+    "#",
+    '"',
+    "--",
+    "\n",
+    "\r\n",
+    "\r",
+    "\ufeff",
+    "\0",
+    "é",
+    "a",
   );
   const texts = fc.oneof(
     fc.array(word, { maxLength: 30 }).map((words) => words.join("")),

@@ -305,7 +305,9 @@ describe("other values", () => {
     expect(outcome(parseSocketPath("http://a"))).toBe('refused: "http" sockets are not supported');
     expect(outcome(parseSocketPath("unix://"))).toBe("refused: the path is missing");
   });
+});
 
+describe("boolean flags", () => {
   test("switches with values become switches, but values of flags stay as they are", () => {
     const known = {
       valued: new Set(["--env", "-s"]),
@@ -335,7 +337,12 @@ describe("other values", () => {
     };
     const words = ["run", "--tty=1", "-te", "A=1", "-eB=2", "image", "--tty=1"];
     expect(expandSwitches(words, known)).toEqual([
-      ...["run", "--tty", "-te", "A=1", "-eB=2", "image"],
+      "run",
+      "--tty",
+      "-te",
+      "A=1",
+      "-eB=2",
+      "image",
       "--tty=1",
     ]);
   });

@@ -69,7 +69,9 @@ test.each([
   [
     "name=front,alias=db,alias=sql,driver-opt=a=b=c,ip=10.0.0.5",
     {
-      ...{ name: "front", aliases: ["db", "sql"], addresses: ["10.0.0.5"] },
+      name: "front",
+      aliases: ["db", "sql"],
+      addresses: ["10.0.0.5"],
       driverAttachmentOpts: { a: "b=c" },
     },
   ],

@@ -48,7 +48,9 @@ function parseShort(text: string): Parsed<readonly WantedPort[]> {
 
 function parseLong(text: string): Parsed<readonly WantedPort[]> {
   let port: Omit<WantedPort, "targetPort" | "publishedPort"> = {
-    ...{ name: "", protocol: "TCP", publishMode: undefined },
+    name: "",
+    protocol: "TCP",
+    publishMode: undefined,
   };
   let [targets, published]: (Range | undefined)[] = [];
   for (const item of text.split(",")) {

@@ -47,21 +47,27 @@ function judgeInstallation(facts: HostFacts): readonly Finding[] {
   const subject = "installation";
   if (architecture !== undefined && architecture !== "amd64" && architecture !== "arm64") {
     findings.push({
-      ...{ subject, weight: "blocks", what: `swarmd does not support ${architecture}` },
+      subject,
+      weight: "blocks",
+      what: `swarmd does not support ${architecture}`,
       why: "releases are available only for amd64 and arm64",
       remedy: "use another host",
     });
   }
   if (canBeRoot === false) {
     findings.push({
-      ...{ subject, weight: "blocks", what: "this user cannot install software" },
+      subject,
+      weight: "blocks",
+      what: "this user cannot install software",
       why: "the user is not root, and sudo requires a password",
       remedy: "log in as root, or as a user with passwordless sudo",
     });
   }
   if (systemName !== undefined && systemdVersion === undefined) {
     findings.push({
-      ...{ subject, weight: "limits", what: "swarmd will not start at boot" },
+      subject,
+      weight: "limits",
+      what: "swarmd will not start at boot",
       why: "the init system is not systemd",
       remedy: "configure the init system to run 'swarmd --config-file /etc/swarmkit/swarmd.conf'",
     });
@@ -69,7 +75,9 @@ function judgeInstallation(facts: HostFacts): readonly Finding[] {
   if (memoryBytes !== undefined && memoryBytes < memoryBytesMin) {
     const size = Math.round(memoryBytes / mebibyte);
     findings.push({
-      ...{ subject, weight: "limits", what: `this host has only ${size} MiB of memory` },
+      subject,
+      weight: "limits",
+      what: `this host has only ${size} MiB of memory`,
       why: "swarmd and Docker Engine use about 300 MiB before any task runs",
       remedy: "add memory, or use another host",
     });
@@ -85,7 +93,8 @@ function judgeEngine(facts: HostFacts): readonly Finding[] {
     const isThere = engineVersion !== undefined;
     return [
       {
-        ...{ subject, weight: "blocks" },
+        subject,
+        weight: "blocks",
         what: isThere ? "Docker Engine is not responding" : "Docker Engine is not installed",
         why: "this node cannot run containers without it",
         remedy: isThere ? startUnit(facts, "docker") : installEngine(facts),
@@ -98,7 +107,9 @@ function judgeEngine(facts: HostFacts): readonly Finding[] {
   if (engineVersion === undefined || !isOld) return [];
   return [
     {
-      ...{ subject, weight: "blocks", what: `Docker Engine is too old: ${engineVersion}` },
+      subject,
+      weight: "blocks",
+      what: `Docker Engine is too old: ${engineVersion}`,
       why: `swarmd requires ${engineVersionMin.join(".")} or later`,
       remedy: installEngine(facts),
     },
@@ -128,7 +139,9 @@ function judgeCertificate(facts: HostFacts): readonly Finding[] {
   if (clockMs < startsMs) {
     return [
       {
-        ...{ subject: "clock", weight: "blocks", what: "this host's clock is behind" },
+        subject: "clock",
+        weight: "blocks",
+        what: "this host's clock is behind",
         why: `it is earlier than ${formatDay(startsMs)}, when the node's certificate becomes valid`,
         remedy: setClock(facts),
       },
@@ -191,7 +204,8 @@ function judgeFirewall(facts: HostFacts): readonly Finding[] {
   if (firewall === undefined || closed === undefined || closed.length === 0) return [];
   return [
     {
-      ...{ subject: "ports", weight: "limits" },
+      subject: "ports",
+      weight: "limits",
       what: `${firewall.program} blocks ${closed.join(" and ")}`,
       why: closed.map((port) => portUses.get(port)).join(", "),
       remedy: openPorts(facts, firewall.program, closed),
@@ -205,15 +219,19 @@ function judgeKernel(facts: HostFacts): readonly Finding[] {
   const why = "overlay networks are unavailable on this node without them";
   if (missingPrograms.length > 0) {
     findings.push({
-      ...{ subject: "kernel", weight: "limits" },
-      ...{ what: `required programs are missing: ${missingPrograms.join(", ")}`, why },
+      subject: "kernel",
+      weight: "limits",
+      what: `required programs are missing: ${missingPrograms.join(", ")}`,
+      why,
       remedy: installPrograms(facts, missingPrograms),
     });
   }
   if (missingModules.length > 0) {
     findings.push({
-      ...{ subject: "kernel", weight: "limits" },
-      ...{ what: `kernel modules are missing: ${missingModules.join(", ")}`, why },
+      subject: "kernel",
+      weight: "limits",
+      what: `kernel modules are missing: ${missingModules.join(", ")}`,
+      why,
       remedy: facts.systemName?.startsWith("Ubuntu")
         ? asRoot(facts, "apt-get install --yes linux-modules-extra-$(uname -r)")
         : "boot this host with its distribution's full kernel",

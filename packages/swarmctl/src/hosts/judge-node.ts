@@ -80,11 +80,9 @@ function judgeSession({ facts, managers, status, swarm }: NodeSight): readonly F
     if (!isAnyReached) return [];
     return [
       {
-        ...{
-          subject,
-          weight: "blocks",
-          what: "this node is waiting for approval to join the swarm",
-        },
+        subject,
+        weight: "blocks",
+        what: "this node is waiting for approval to join the swarm",
         why: "it joined without a token and has not been accepted yet",
         remedy: `swarmctl node ls; swarmctl node accept ID   # on a manager (${hosts})`,
       },
@@ -96,7 +94,9 @@ function judgeSession({ facts, managers, status, swarm }: NodeSight): readonly F
   if (status.isRegistered !== false || hasReason) return [];
   return [
     {
-      ...{ subject, weight: "blocks", what: "this node has no session with a manager" },
+      subject,
+      weight: "blocks",
+      what: "this node has no session with a manager",
       why: "the swarm has marked it DOWN, or soon will, and reschedules its tasks on other nodes",
       remedy: isWorker
         ? `swarmctl doctor   # on a manager (${hosts}), as there may be no leader`
@@ -131,7 +131,9 @@ function portOf(address: string): string {
 }
 
 const lostQuorum: Finding = {
-  ...{ subject: "managers", weight: "blocks", what: "the managers have no leader" },
+  subject: "managers",
+  weight: "blocks",
+  what: "the managers have no leader",
   why: "a majority of managers must be running and able to reach each other",
   remedy:
     "start swarmd on the other managers; if they are permanently lost, see 'Recover from quorum loss' in docs/how-to/recover-quorum.md",
@@ -151,7 +153,8 @@ function judgeSwarm(
     ...judgeManagers(nodes),
     ...networks.map(
       ({ remedy, why }): Finding => ({
-        ...{ subject: "networks", weight: "limits" },
+        subject: "networks",
+        weight: "limits",
         ...splitReason(why),
         remedy,
       }),
@@ -172,7 +175,8 @@ function judgeAvailability(node: Node): readonly Finding[] {
   const isDrained = availability === "DRAIN";
   return [
     {
-      ...{ subject: "node", weight: "note" },
+      subject: "node",
+      weight: "note",
       what: isDrained ? "this node is drained" : "this node is paused",
       why: isDrained
         ? "its availability is drain, so it runs no tasks"
@@ -189,7 +193,9 @@ function judgeManagers(nodes: readonly Node[]): readonly Finding[] {
   const findings = lost.map((node): Finding => {
     const name = nodeName(node);
     return {
-      ...{ subject, weight: "limits", what: `manager ${name} is unreachable` },
+      subject,
+      weight: "limits",
+      what: `manager ${name} is unreachable`,
       why: `a swarm with ${managers.length} managers can lose ${Math.ceil(managers.length / 2) - 1} and still keep its quorum`,
       remedy: `swarmctl node demote ${name}   # if it is permanently lost; otherwise start swarmd on it`,
     };
@@ -197,7 +203,9 @@ function judgeManagers(nodes: readonly Node[]): readonly Finding[] {
   if (lost.length > 0 || managers.length % 2 === 1 || managers.length === 0) return findings;
   return [
     {
-      ...{ subject, weight: "note", what: `there are ${managers.length} managers` },
+      subject,
+      weight: "note",
+      what: `there are ${managers.length} managers`,
       why: "an even number of managers tolerates no more failures than one manager fewer",
       remedy: "swarmctl node promote NAME   # or demote one",
     },

@@ -44,7 +44,9 @@ function judgeBoot(facts: HostFacts): readonly Finding[] {
   if (facts.swarmdStartsAtBoot !== false) return [];
   return [
     {
-      ...{ subject, weight: "limits", what: "swarmd will not start at boot" },
+      subject,
+      weight: "limits",
+      what: "swarmd will not start at boot",
       why: "its systemd unit is not enabled",
       remedy: asRoot(facts, "systemctl enable swarmd"),
     },

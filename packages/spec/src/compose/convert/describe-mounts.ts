@@ -47,7 +47,9 @@ function describeMount(mount: Mount, used: UsedParts): ComposeMount {
   const { source, target, readonly, consistency } = mount;
   const type = types[mount.type as keyof typeof types] ?? "volume";
   const common = {
-    ...{ type, target, read_only: readonly },
+    type,
+    target,
+    read_only: readonly,
     ...(consistency === "DEFAULT" ? {} : { consistency: consistency.toLowerCase() }),
   };
   if (type === "bind") return { ...common, source, bind: describeBind(mount.bindOptions) };

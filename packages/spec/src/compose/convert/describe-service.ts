@@ -56,7 +56,9 @@ export function describeService(spec: ServiceSpec, used: UsedParts): ComposeServ
         }),
     networks: new Map(attachments),
     ports: ports.map(({ name, protocol, targetPort, publishedPort, publishMode }) => ({
-      ...{ name, mode: publishMode === "HOST" ? "host" : "ingress", target: targetPort },
+      name,
+      mode: publishMode === "HOST" ? "host" : "ingress",
+      target: targetPort,
       ...(publishedPort === 0 ? {} : { published: String(publishedPort) }),
       protocol: protocol.toLowerCase() as "tcp",
     })),
@@ -95,13 +97,16 @@ function describeContainer(container: ContainerSpec, used: UsedParts): ComposeSe
     ...(container.args.length === 0 ? {} : { command: container.args }),
     environment: new Map(environment),
     labels: withoutStackLabel(container.labels),
-    ...{ user: container.user, working_dir: container.dir, hostname: container.hostname },
+    user: container.user,
+    working_dir: container.dir,
+    hostname: container.hostname,
     group_add: container.groups,
     extra_hosts: container.hosts.flatMap((line) => {
       const [address = "", ...names] = line.split(/\s+/);
       return names.map((name) => `${name}=${address}`);
     }),
-    ...{ dns: dnsConfig?.nameservers ?? [], dns_search: dnsConfig?.search ?? [] },
+    dns: dnsConfig?.nameservers ?? [],
+    dns_search: dnsConfig?.search ?? [],
     dns_opt: dnsConfig?.options ?? [],
     ...describeMounts(container.mounts, used),
     secrets: container.secrets.map(({ secretName, file }) => ({
@@ -118,9 +123,12 @@ function describeContainer(container: ContainerSpec, used: UsedParts): ComposeSe
       ? {}
       : { stop_grace_period: formatDuration(stopGracePeriod) }),
     stop_signal: container.stopSignal,
-    ...{ tty: container.tty, stdin_open: container.openStdin, read_only: container.readOnly },
+    tty: container.tty,
+    stdin_open: container.openStdin,
+    read_only: container.readOnly,
     ...(init === undefined ? {} : { init: init.value }),
-    ...{ cap_add: container.capabilityAdd, cap_drop: container.capabilityDrop },
+    cap_add: container.capabilityAdd,
+    cap_drop: container.capabilityDrop,
     security_opt: describePrivileges(container.privileges),
     sysctls: new Map(Object.entries(container.sysctls)),
     ulimits: new Map(container.ulimits.map(({ name, soft, hard }) => [name, { soft, hard }])),

@@ -138,7 +138,8 @@ describe("a running service is described with", () => {
       {
         task: {
           resources: {
-            ...{ limits: { memoryBytes: 100 }, swapBytes: { value: 50 } },
+            limits: { memoryBytes: 100 },
+            swapBytes: { value: 50 },
             memorySwappiness: { value: 0 },
           },
         },
@@ -182,7 +183,9 @@ test("what exists elsewhere is external, whatever it is called", () => {
     task: {
       container: {
         mounts: ["app_data", "data"].map((source, index) => ({
-          ...{ type: "VOLUME", source, target: `/${index}` },
+          type: "VOLUME",
+          source,
+          target: `/${index}`,
           volumeOptions: source === "data" ? {} : { labels },
         })),
       },
@@ -204,7 +207,9 @@ test("configs that are texts are in the file, others external", () => {
     task: {
       container: {
         configs: ["site", "menu", "logo", "bell"].map((name) => ({
-          ...{ configId: `${name}-id`, configName: `app_${name}`, file: { name } },
+          configId: `${name}-id`,
+          configName: `app_${name}`,
+          file: { name },
         })),
       },
     },

@@ -177,7 +177,9 @@ function convertTmpfs(
   const options = formatTmpfsOptions(others);
   const hasOptions = sizeBytes > 0 || mode > 0 || options !== "";
   return {
-    ...{ type: "TMPFS" as const, target, readonly },
+    type: "TMPFS" as const,
+    target,
+    readonly,
     ...(hasOptions ? { tmpfsOptions: { sizeBytes, mode, options } } : {}),
   };
 }

@@ -30,8 +30,11 @@ describe("a network", () => {
           driver: { name: "default" },
           configs: [
             {
-              ...{ family: "IPV4", subnet: "10.9.0.0/24", range: "10.9.0.0/25" },
-              ...{ gateway: "10.9.0.1", reserved: { a: "10.9.0.9" } },
+              family: "IPV4",
+              subnet: "10.9.0.0/24",
+              range: "10.9.0.0/25",
+              gateway: "10.9.0.1",
+              reserved: { a: "10.9.0.9" },
             },
           ],
         },

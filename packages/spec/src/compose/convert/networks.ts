@@ -93,7 +93,10 @@ function toNetworkSpec(
 function toPool({ subnet = "", ip_range = "", gateway = "", aux_addresses }: ComposePool) {
   return {
     family: isVersion6(subnet) ? ("IPV6" as const) : ("IPV4" as const),
-    ...{ subnet, range: ip_range, gateway, reserved: Object.fromEntries(aux_addresses ?? []) },
+    subnet,
+    range: ip_range,
+    gateway,
+    reserved: Object.fromEntries(aux_addresses ?? []),
   };
 }
 

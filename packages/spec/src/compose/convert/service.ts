@@ -38,7 +38,10 @@ export function convertService(input: ServiceInput): StackService | undefined {
   const dependencies = findDependencies(project.name, service);
   const { mounts, binds } = convertMounts(service, project, report);
   return {
-    ...{ key, name, dependencies, place },
+    key,
+    name,
+    dependencies,
+    place,
     spec: toSpec(input, { name, dependencies, mounts, report }),
     seccompPath: findSeccompPath(service, input.folder),
     isAwaited: input.isJob,

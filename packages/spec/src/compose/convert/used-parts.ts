@@ -103,12 +103,15 @@ function describeNetwork({ spec }: Network): ComposeNetwork {
       : {
           ipam: {
             config: pools.map(({ subnet, gateway, range, reserved }) => ({
-              ...{ subnet, gateway, ip_range: range },
+              subnet,
+              gateway,
+              ip_range: range,
               aux_addresses: new Map(Object.entries(reserved)),
             })),
           },
         }),
-    ...{ internal, attachable },
+    internal,
+    attachable,
     labels: withoutStackLabel(annotations.labels),
     ...(ipv6Enabled ? { enable_ipv6: true } : {}),
   };

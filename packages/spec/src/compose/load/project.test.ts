@@ -226,8 +226,12 @@ services:
     expect(messages).toEqual([]);
     expect(project["services"]).toEqual({
       web: {
-        ...{ image: "web@sha256:abc", entrypoint: ["/entry"], command: ["-v"] },
-        ...{ environment: { A: "b" }, working_dir: "/srv", user: "web" },
+        image: "web@sha256:abc",
+        entrypoint: ["/entry"],
+        command: ["-v"],
+        environment: { A: "b" },
+        working_dir: "/srv",
+        user: "web",
         deploy: { labels: { tier: "front" } },
         ports: [{ mode: "ingress", target: 80, protocol: "tcp" }],
         networks: { default: null },

@@ -27,14 +27,22 @@ describe("a file of variables", () => {
       "LATER=${PLAIN}!",
     ].join("\r\n");
     expect(read(text)).toEqual({
-      ...{ PLAIN: "two words", HASH: "a#b", EXPORTED: "x", DOUBLE: '3 $TAG \n "q"' },
-      ...{ SINGLE: "$TAG \\n it's", YAML: "style", EMPTY: "", TAG: "3", LATER: "two words!" },
+      PLAIN: "two words",
+      HASH: "a#b",
+      EXPORTED: "x",
+      DOUBLE: '3 $TAG \n "q"',
+      SINGLE: "$TAG \\n it's",
+      YAML: "style",
+      EMPTY: "",
+      TAG: "3",
+      LATER: "two words!",
     });
   });
 
   test("may have values of several lines", () => {
     expect(read('KEY="-----BEGIN\nabc\n-----END"\nNEXT=1')).toEqual({
-      ...{ KEY: "-----BEGIN\nabc\n-----END", NEXT: "1" },
+      KEY: "-----BEGIN\nabc\n-----END",
+      NEXT: "1",
     });
   });
 

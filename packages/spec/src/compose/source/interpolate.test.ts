@@ -21,7 +21,8 @@ describe("a text with variables", () => {
 
   test("names what is not set", () => {
     expect(interpolate("$LOST-$TAG-${GONE}", lookup)).toEqual({
-      ...{ ok: true, text: "-3-" },
+      ok: true,
+      text: "-3-",
       unset: ["LOST", "GONE"],
     });
   });

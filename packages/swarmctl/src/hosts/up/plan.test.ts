@@ -15,8 +15,11 @@ function asMember(
   const nodeId = `node-${host.wanted.name}`;
   const certificate = { nodeId, swarmId, role, startsMs: 0, endsMs: Number.MAX_SAFE_INTEGER };
   const facts = {
-    ...{ ...host.facts, certificate, hasIdentity: true },
-    ...{ swarmdVersion: "0.1.0", swarmdState: "active" },
+    ...host.facts,
+    certificate,
+    hasIdentity: true,
+    swarmdVersion: "0.1.0",
+    swarmdState: "active",
   };
   return { ...host, facts, settings: planSettings(host).lines };
 }
