@@ -1,10 +1,11 @@
 import { X509Certificate } from "node:crypto";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { formatDuration } from "../words/format-duration.ts";
 import { decodeBase64, encodeBase64 } from "./base64.ts";
 import { readIssuer } from "./certificate-issuer.ts";
 import { readPluginSpec } from "./plugin-spec.ts";
-import { formatDuration, formatTime } from "./time.ts";
+import { formatTime } from "./time.ts";
 import { fileMode } from "./values.ts";
 
 test.each([
@@ -17,7 +18,7 @@ test.each([
   [3600, 0, "1h0m0s"],
   [-60, -1, "-1m0.000000001s"],
 ])("%d s and %d ns are %s", (seconds, nanos, text) => {
-  expect(formatDuration(seconds, nanos)).toBe(text);
+  expect(formatDuration({ seconds, nanos })).toBe(text);
 });
 
 test.each([

@@ -2,8 +2,9 @@
 import type { Duration, Timestamp } from "@swarmkit/proto/types";
 import type { TemplateFields, TemplateScalar, TemplateValue } from "../template/template-values.ts";
 import { decodeUtf8 } from "../template/utf8.ts";
+import { formatDuration } from "../words/format-duration.ts";
 import { encodeBase64 } from "./base64.ts";
-import { formatDuration, formatTime } from "./time.ts";
+import { formatTime } from "./time.ts";
 
 interface GroupRules {
   /** Fields that are written even when empty. Null values are written as null. */
@@ -67,7 +68,7 @@ export function duration(
   return {
     type: "duration",
     json: () => toNanoseconds(seconds, nanos),
-    print: () => formatDuration(seconds, nanos),
+    print: () => formatDuration({ seconds, nanos }),
     isEmpty,
   };
 }

@@ -1,13 +1,17 @@
-/** A value, or an error message for the user. The caller adds the location. */
-export type Parsed<T> =
-  | { readonly ok: true; readonly value: T }
-  | { readonly ok: false; readonly message: string };
+import { collect, type Failure, type Success } from "../result.ts";
+
+/** An error message for the user. The caller adds the location. */
+interface Details {
+  readonly message: string;
+}
+
+export type Parsed<T> = Success<T> | Failure<Details>;
 
 export function parsed<T>(value: T): Parsed<T> {
   return { ok: true, value };
 }
 
-export function failed(message: string): { readonly ok: false; readonly message: string } {
+export function failed(message: string): Failure<Details> {
   return { ok: false, message };
 }
 
@@ -16,11 +20,5 @@ export function parseEach<T, U>(
   items: readonly T[],
   parse: (item: T) => Parsed<U>,
 ): Parsed<readonly U[]> {
-  const values: U[] = [];
-  for (const item of items) {
-    const result = parse(item);
-    if (!result.ok) return result;
-    values.push(result.value);
-  }
-  return parsed(values);
+  return collect<T, U, Details>(items, parse);
 }

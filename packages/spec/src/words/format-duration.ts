@@ -1,17 +1,22 @@
 import type { Duration } from "@swarmkit/proto/types";
 
-/** A duration in Go's notation: `2160h0m0s`, `1m30s`, `500ms`, `0s`. */
+const smallUnits = [
+  { name: "ms", nanos: 1_000_000 },
+  { name: "µs", nanos: 1000 },
+  { name: "ns", nanos: 1 },
+] as const;
+
+/** Formats a duration as Go does: `1h0m5s`, `1.5s`, `20ms`. */
 export function formatDuration({ seconds, nanos }: Duration): string {
   if (seconds === 0 && nanos === 0) return "0s";
-  if (seconds === 0) return formatBelowSecond(nanos);
-  const [hours, minutes] = [Math.floor(seconds / 3600), Math.floor((seconds % 3600) / 60)];
-  const fraction = String(nanos).padStart(9, "0").replace(/0+$/, "");
-  const rest = `${seconds % 60}${fraction === "" ? "" : `.${fraction}`}s`;
-  if (hours > 0) return `${hours}h${minutes}m${rest}`;
-  return minutes > 0 ? `${minutes}m${rest}` : rest;
-}
-
-function formatBelowSecond(nanos: number): string {
-  if (nanos >= 1_000_000) return `${nanos / 1_000_000}ms`;
-  return nanos >= 1000 ? `${nanos / 1000}µs` : `${nanos}ns`;
+  const sign = seconds < 0 || nanos < 0 ? "-" : "";
+  const [whole, rest] = [Math.abs(seconds), Math.abs(nanos)];
+  if (whole === 0) {
+    const unit = smallUnits.find((small) => rest >= small.nanos) ?? smallUnits[2];
+    return `${sign}${rest / unit.nanos}${unit.name}`;
+  }
+  const fraction = rest === 0 ? "" : `.${String(rest).padStart(9, "0").replace(/0+$/, "")}`;
+  const hours = whole >= 3600 ? `${Math.floor(whole / 3600)}h` : "";
+  const minutes = whole >= 60 ? `${Math.floor(whole / 60) % 60}m` : "";
+  return `${sign}${hours}${minutes}${whole % 60}${fraction}s`;
 }

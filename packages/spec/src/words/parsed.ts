@@ -1,18 +1,19 @@
+import { collect, type Failure, type Success } from "../result.ts";
+
+interface Noted {
+  /** A warning for the user, phrased to follow the flag's name. */
+  readonly note?: string;
+}
+
+interface Details {
+  /** What is wrong with the value, phrased to follow "invalid value …:". */
+  readonly why: string;
+  /** What to use instead. */
+  readonly remedy: string;
+}
+
 /** The result of parsing a value that the user supplied. */
-export type Parsed<T> =
-  | {
-      readonly ok: true;
-      readonly value: T;
-      /** A warning for the user, phrased to follow the flag's name. */
-      readonly note?: string;
-    }
-  | {
-      readonly ok: false;
-      /** What is wrong with the value, phrased to follow "invalid value …:". */
-      readonly why: string;
-      /** What to use instead. */
-      readonly remedy: string;
-    };
+export type Parsed<T> = (Success<T> & Noted) | Failure<Details>;
 
 export function accept<T>(value: T, note?: string): Parsed<T> {
   return note === undefined ? { ok: true, value } : { ok: true, value, note };
@@ -27,13 +28,11 @@ export function parseEach<T>(
   items: readonly string[],
   parse: (item: string) => Parsed<T>,
 ): Parsed<readonly T[]> {
-  const values: T[] = [];
   let note: string | undefined;
-  for (const item of items) {
+  const all = collect<string, T, Details>(items, (item) => {
     const parsed = parse(item);
-    if (!parsed.ok) return parsed;
-    values.push(parsed.value);
-    note ??= parsed.note;
-  }
-  return accept(values, note);
+    if (parsed.ok) note ??= parsed.note;
+    return parsed;
+  });
+  return all.ok ? accept(all.value, note) : all;
 }

@@ -44,11 +44,11 @@ const relabelNote =
 /** The kinds of option. Each kind may appear only once. */
 type OptionKind = "access" | "label" | "propagation" | "consistency" | "nocopy";
 
-/** Applies comma-separated options to a mount. */
-export function parseMountOptions(mount: Mount, text: string): Parsed<Mount> {
+/** Applies options to a mount. */
+export function parseMountOptions(mount: Mount, options: readonly string[]): Parsed<Mount> {
   const seen = new Set<OptionKind>();
   let changed = mount;
-  for (const given of text.split(",").map((word) => word.trim())) {
+  for (const given of options.map((word) => word.trim())) {
     // Options are case-insensitive, except z and Z.
     const word = given.length === 1 ? given : given.toLowerCase();
     const option = readOption(changed, word);

@@ -1,6 +1,6 @@
 // Mounts in the syntax of `docker run -v`: SOURCE:TARGET[:OPTION[,OPTION…]].
 import type { Mount, MountType } from "@swarmkit/proto/types";
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, refuse, splitShortMount } from "@swarmkit/spec/words";
 import { parseMountOptions } from "./mount-options.ts";
 
 const bindRemedy = "use SOURCE:TARGET[:OPTIONS], for example /srv/data:/data:ro";
@@ -13,7 +13,7 @@ const namelessNote =
 
 /** Parses a bind mount, `SOURCE:TARGET[:OPTIONS]`. */
 export function parseBind(text: string): Parsed<Mount> {
-  const [source = "", target = "", options, ...more] = splitPlaces(text);
+  const { source, target = "", options, extra } = splitShortMount(text, "flag");
   if (source === "" || target === "") {
     return refuse(`"${text}" must specify both a source and a target`, bindRemedy);
   }
@@ -21,16 +21,16 @@ export function parseBind(text: string): Parsed<Mount> {
     const remedy = `${bindRemedy}; to mount a volume, use --volume`;
     return refuse(`"${source}" is not an absolute path on the node`, remedy);
   }
-  return parseRest(newMount("BIND", source, target), { options, more, remedy: bindRemedy });
+  return parseRest(newMount("BIND", source, target), { options, extra, remedy: bindRemedy });
 }
 
 /** Parses a Windows named pipe mount, `SOURCE:TARGET`. */
 export function parseNpipe(text: string): Parsed<Mount> {
-  const [source = "", target = "", ...more] = splitPlaces(text);
+  const { source, target = "", options } = splitShortMount(text, "flag");
   if (source === "" || target === "") {
     return refuse(`"${text}" must specify both a source and a target`, npipeRemedy);
   }
-  if (more.length > 0) return refuse(`"${text}" has too many fields`, npipeRemedy);
+  if (options.length > 0) return refuse(`"${text}" has too many fields`, npipeRemedy);
   return accept(newMount("NPIPE", source, target));
 }
 
@@ -38,7 +38,7 @@ export function parseNpipe(text: string): Parsed<Mount> {
  * Parses `NAME:TARGET[:OPTIONS]`, or a bare target for an anonymous volume. A path as the source makes it a bind mount.
  */
 export function parseVolume(text: string): Parsed<Mount> {
-  const [source = "", target, options, ...more] = splitPlaces(text);
+  const { source, target, options, extra } = splitShortMount(text, "flag");
   if (text === "") return refuse("the path is missing", volumeRemedy);
   if (target === undefined) {
     if (!isAbsolute(source)) return refuse(`"${source}" is not an absolute path`, volumeRemedy);
@@ -49,7 +49,7 @@ export function parseVolume(text: string): Parsed<Mount> {
     const remedy = `${volumeRemedy}; a name has at least two characters: letters, digits, "_", "." and "-"`;
     return refuse(`"${source}" is not a valid volume name`, remedy);
   }
-  return parseRest(newMount("VOLUME", source, target), { options, more, remedy: volumeRemedy });
+  return parseRest(newMount("VOLUME", source, target), { options, extra, remedy: volumeRemedy });
 }
 
 /** Creates a mount with default options. */
@@ -68,27 +68,19 @@ export function isVolumeName(name: string): boolean {
 }
 
 interface Rest {
-  readonly options: string | undefined;
-  readonly more: readonly string[];
+  readonly options: readonly string[];
+  readonly extra: readonly string[];
   readonly remedy: string;
 }
 
-function parseRest(mount: Mount, { options, more, remedy }: Rest): Parsed<Mount> {
+function parseRest(mount: Mount, { options, extra, remedy }: Rest): Parsed<Mount> {
   const { target } = mount;
   if (!isAbsolute(target)) {
     return refuse(`"${target}" is not an absolute path in the container`, remedy);
   }
   if (/^\/+\.?$/.test(target))
     return refuse("the target cannot be the container's root directory", remedy);
-  if (more.length > 0) return refuse("it has too many colons", remedy);
-  if (options === undefined) return accept(mount);
+  if (extra.length > 0) return refuse("it has too many colons", remedy);
+  if (options.length === 0) return accept(mount);
   return parseMountOptions(mount, options);
-}
-
-/** Splits at colons, except those inside templates and after a Windows drive letter. */
-function splitPlaces(text: string): readonly string[] {
-  const mark = "\0";
-  return text
-    .replace(/\{\{.*?\}\}|(?<![^:])[A-Za-z]:(?=\\)|:/gs, (found) => (found === ":" ? mark : found))
-    .split(mark);
 }

@@ -1,8 +1,7 @@
 import type { PortConfig, PortConfigProtocol } from "@swarmkit/proto/types";
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import { accept, type Parsed, portMax, refuse } from "@swarmkit/spec/words";
 
 const remedy = "use NAME:PORT[/PROTOCOL][:PUBLISHED[/PROTOCOL]], for example web:80:8080";
-const portMax = 65_535;
 
 const protocols: Readonly<Record<string, PortConfigProtocol>> = {
   tcp: "TCP",

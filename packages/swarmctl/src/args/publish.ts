@@ -1,6 +1,13 @@
 // Docker's `--publish`: 8080:80/udp, 8000-8002:80-82, or published=8080,target=80,protocol=udp,mode=host.
 import type { PortConfig, PortConfigProtocol, PortConfigPublishMode } from "@swarmkit/proto/types";
-import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import {
+  accept,
+  type Parsed,
+  type PortRange,
+  parsePortRange,
+  portMax,
+  refuse,
+} from "@swarmkit/spec/words";
 
 /** A port whose publish mode may be unspecified. */
 export interface WantedPort extends Omit<PortConfig, "publishMode"> {
@@ -9,7 +16,6 @@ export interface WantedPort extends Omit<PortConfig, "publishMode"> {
 
 const remedy =
   "use [PUBLISHED:]TARGET[/PROTOCOL], for example 8080:80, or published=8080,target=80,mode=host";
-const portMax = 65_535;
 
 const protocols: Readonly<Record<string, PortConfigProtocol>> = {
   tcp: "TCP",
@@ -30,8 +36,8 @@ function parseShort(text: string): Parsed<readonly WantedPort[]> {
   const protocol = slash === -1 ? "TCP" : pick(protocols, text.slice(slash + 1));
   if (protocol === undefined) return refuse("it has an unknown protocol", "use tcp, udp or sctp");
   const parts = (slash === -1 ? text : text.slice(0, slash)).split(":");
-  const targets = parseRange(parts.at(-1) ?? "");
-  const published = parts.length === 1 ? undefined : parseRange(parts.at(-2) ?? "");
+  const targets = parsePortRange(parts.at(-1) ?? "");
+  const published = parts.length === 1 ? undefined : parsePortRange(parts.at(-2) ?? "");
   if (parts.length > 2) {
     return refuse(
       "it includes an IP address",
@@ -52,14 +58,14 @@ function parseLong(text: string): Parsed<readonly WantedPort[]> {
     protocol: "TCP",
     publishMode: undefined,
   };
-  let [targets, published]: (Range | undefined)[] = [];
+  let [targets, published]: (PortRange | undefined)[] = [];
   for (const item of text.split(",")) {
     const [key = "", value = "", ...more] = item
       .split("=")
       .map((word) => word.trim().toLowerCase());
     const protocol = key === "protocol" ? pick(protocols, value) : undefined;
     const publishMode = key === "mode" ? pick(modes, value) : undefined;
-    const range = parseRange(value);
+    const range = parsePortRange(value);
     if (more.length > 0) return refuse(`"${item}" has more than one equals sign`, remedy);
     if (protocol !== undefined) port = { ...port, protocol };
     else if (publishMode !== undefined) port = { ...port, publishMode };
@@ -71,23 +77,10 @@ function parseLong(text: string): Parsed<readonly WantedPort[]> {
   return pair(targets, published, port);
 }
 
-interface Range {
-  readonly first: number;
-  readonly last: number;
-}
-
-function parseRange(text: string): Range | undefined {
-  const match = /^([0-9]{1,5})(?:-([0-9]{1,5}))?$/.exec(text);
-  if (match === null) return undefined;
-  const first = Number(match[1]);
-  const last = Number(match[2] ?? first);
-  return first <= last && last <= portMax ? { first, last } : undefined;
-}
-
 /** Expands ranges to individual ports. A single target may be published on several ports. */
 function pair(
-  targets: Range,
-  published: Range | undefined,
+  targets: PortRange,
+  published: PortRange | undefined,
   rest: Pick<WantedPort, "protocol" | "publishMode">,
 ): Parsed<readonly WantedPort[]> {
   const targetCount = targets.last - targets.first + 1;

@@ -1,5 +1,12 @@
 // The `volumes` key of a service: `[SOURCE:]TARGET[:OPTIONS]`, or a mapping.
-import { accept, type Parsed, refuse } from "../../words/index.ts";
+import {
+  accept,
+  isPropagationMode,
+  type Parsed,
+  propagationModes,
+  refuse,
+  splitShortMount,
+} from "../../words/index.ts";
 import { pairs } from "../shape/dictionary.ts";
 import { list } from "../shape/list.ts";
 import { withWritten } from "../shape/origin.ts";
@@ -37,8 +44,6 @@ export interface VolumeOptions {
   readonly subpath?: string;
 }
 
-const propagations = ["private", "rprivate", "shared", "rshared", "slave", "rslave"] as const;
-
 const longMount: Shape<ComposeMount> = record<ComposeMount>(
   {
     type: choice("bind", "volume", "tmpfs", "cluster", "npipe", "image"),
@@ -48,7 +53,7 @@ const longMount: Shape<ComposeMount> = record<ComposeMount>(
     consistency: text,
     bind: record<BindOptions>({
       selinux: text,
-      propagation: choice(...propagations),
+      propagation: choice(...propagationModes),
       create_host_path: truth,
       recursive: choice("enabled", "disabled", "writable", "readonly"),
     }),
@@ -94,10 +99,11 @@ function cleanTarget(target: string): string {
 const example = "use [SOURCE:]TARGET[:ro], for example data:/var/lib/data";
 
 function parseShort(given: string, reading: Reading): Parsed<ComposeMount> {
-  const parts = splitMount(given);
-  if (parts.some((part) => part === "")) return refuse("it has an empty field", example);
-  if (parts.length > 3) return refuse("it has too many colons", example);
-  const [first = "", second, options = ""] = parts;
+  const { source: first, target: second, options, extra } = splitShortMount(given, "compose");
+  if ([first, second, ...extra].includes("") || (options.length === 1 && options[0] === "")) {
+    return refuse("it has an empty field", example);
+  }
+  if (extra.length > 0) return refuse("it has too many colons", example);
   const [source, target] = second === undefined ? [undefined, first] : [first, second];
   if (!target.startsWith("/") && !isWindowsPath(target)) {
     return refuse(`"${target}" is not an absolute path in the container`, example);
@@ -116,22 +122,6 @@ function parseShort(given: string, reading: Reading): Parsed<ComposeMount> {
   return accept(withWritten({}, complete.value, ["source", source]));
 }
 
-/** Splits at colons, except the colon of a Windows drive letter, as in `C:\data:/data`. */
-function splitMount(given: string): readonly string[] {
-  const [drive = ""] = /^[a-zA-Z]:[\\/][^:]*/.exec(given) ?? [];
-  const rest = given.slice(drive.length);
-  // `v:/data` mounts a volume named v. The letter is a drive only if a backslash or a second path follows.
-  const isDrive = drive !== "" && (drive[2] === "\\" || /^:(?:\/|[a-zA-Z]:[\\/])/.test(rest));
-  if (!isDrive) return given.startsWith("\\\\") ? splitPipes(given) : given.split(":");
-  const inner = /^:([a-zA-Z]:[\\/][^:]*)(?::(.*))?$/.exec(rest);
-  if (inner !== null) return [drive, ...inner.slice(1).filter((part) => part !== undefined)];
-  return rest === "" ? [drive] : [drive, ...rest.slice(1).split(":")];
-}
-
-function splitPipes(given: string): readonly string[] {
-  return given.split(":");
-}
-
 function isPath(source: string): boolean {
   return /^[./~]/.test(source) || isWindowsPath(source);
 }
@@ -148,9 +138,9 @@ function parseBind(source: string, { folder, home }: Reading): Parsed<Source> {
 /** Consistency options for Docker on macOS. They have no effect on Linux. */
 const consistencies: ReadonlySet<string> = new Set(["cached", "delegated", "consistent"]);
 
-function addOptions(mount: ComposeMount, options: string): Parsed<ComposeMount> {
+function addOptions(mount: ComposeMount, options: readonly string[]): Parsed<ComposeMount> {
   let result = mount;
-  for (const option of options === "" ? [] : options.split(",")) {
+  for (const option of options) {
     const { bind, volume } = result;
     // Zabbix's official Compose files combine both in one option, as in `roz`.
     const [, access = option, selinux] = /^(ro|rw)?([zZ])$/.exec(option) ?? [];
@@ -158,7 +148,7 @@ function addOptions(mount: ComposeMount, options: string): Parsed<ComposeMount> 
     if (access === "ro") result = { ...result, read_only: true };
     else if (option === "nocopy" && volume !== undefined) {
       result = { ...result, volume: { ...volume, nocopy: true } };
-    } else if (propagations.some((known) => known === option) && bind !== undefined) {
+    } else if (isPropagationMode(option) && bind !== undefined) {
       result = { ...result, bind: { ...bind, propagation: option } };
     } else if (access !== "rw" && selinux === undefined && !consistencies.has(option)) {
       return refuse(`"${option}" is not a valid mount option`, "use ro, or remove it");

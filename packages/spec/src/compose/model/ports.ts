@@ -1,6 +1,13 @@
 // Published ports: `[[ADDRESS:]PUBLISHED:]TARGET[/PROTOCOL]`, or a mapping.
 import { parseAddress } from "../../ip-address.ts";
-import { accept, type Parsed, refuse } from "../../words/index.ts";
+import {
+  accept,
+  type Parsed,
+  type PortRange,
+  parsePortRange,
+  portMax,
+  refuse,
+} from "../../words/index.ts";
 import { listOf } from "../shape/list.ts";
 import { record } from "../shape/record.ts";
 import { choice, text } from "../shape/scalars.ts";
@@ -21,18 +28,17 @@ export interface ComposePort {
 type Protocol = "tcp" | "udp" | "sctp";
 
 const protocols: readonly Protocol[] = ["tcp", "udp", "sctp"];
-const portMax = 65_535;
 const example = "use [PUBLISHED:]TARGET[/PROTOCOL], for example 8080:80";
 
 const target: Shape<number> = scalar((written) => {
-  const range = parseRange(written);
+  const range = parsePortRange(written);
   return range === undefined || range.first === 0 || range.first !== range.last
     ? refuse(`"${written}" is not a valid port`, `use a number from 1 to ${portMax}`)
     : accept(range.first);
 });
 
 const published: Shape<string> = scalar((written) => {
-  const range = parseRange(written);
+  const range = parsePortRange(written);
   return range === undefined
     ? refuse(`"${written}" is not a valid port`, `use a number from 0 to ${portMax}, or a range`)
     : accept(formatRange(range));
@@ -79,11 +85,11 @@ function parseShort(given: string): Parsed<readonly ComposePort[]> {
     return refuse(`"${word}" is not a valid protocol`, "use tcp, udp or sctp");
   const [, before, inside = ""] = /^(?:(.*):)?([^:]*)$/s.exec(body) ?? [];
   const [, host, open = ""] = /^(?:(.*):)?([^:]*)$/s.exec(before ?? "") ?? [];
-  const targets = parseRange(inside);
+  const targets = parsePortRange(inside);
   if (targets === undefined || targets.first === 0) {
     return refuse(`"${inside}" is not a valid container port`, example);
   }
-  const opened = open === "" ? undefined : parseRange(open);
+  const opened = open === "" ? undefined : parsePortRange(open);
   if (open !== "" && opened === undefined)
     return refuse(`"${open}" is not a valid published port`, example);
   const hostIp = (host ?? "").replace(/^\[(.*)\]$/, "$1");
@@ -93,27 +99,14 @@ function parseShort(given: string): Parsed<readonly ComposePort[]> {
   return pair(targets, opened, { ...(hostIp === "" ? {} : { host_ip: hostIp }), protocol });
 }
 
-interface Range {
-  readonly first: number;
-  readonly last: number;
-}
-
-function parseRange(written: string): Range | undefined {
-  const match = /^([0-9]{1,5})(?:-([0-9]{1,5}))?$/.exec(written);
-  if (match === null) return undefined;
-  const first = Number(match[1]);
-  const last = Number(match[2] ?? first);
-  return first <= last && last <= portMax ? { first, last } : undefined;
-}
-
-function formatRange({ first, last }: Range): string {
+function formatRange({ first, last }: PortRange): string {
   return first === last ? String(first) : `${first}-${last}`;
 }
 
 /** With a single target, a range means any free port in it. Two ranges are paired port by port. */
 function pair(
-  targets: Range,
-  opened: Range | undefined,
+  targets: PortRange,
+  opened: PortRange | undefined,
   { protocol, ...hostIp }: { readonly host_ip?: string; readonly protocol: Protocol },
 ): Parsed<readonly ComposePort[]> {
   const count = targets.last - targets.first + 1;

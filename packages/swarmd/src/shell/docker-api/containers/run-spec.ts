@@ -1,4 +1,5 @@
 // Converts the body of `containers/create` to a service spec in Docker's JSON format.
+import { isPropagationMode, splitShortMount } from "@swarmkit/spec/words";
 import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
 import { autoRemoveLabel, runLabel } from "../../../core/model/run-labels.ts";
 import type { RunBody, RunHostConfig } from "./run-body.ts";
@@ -123,18 +124,17 @@ function toContainer(body: RunBody, host: RunHostConfig): object {
 
 /** Parses `SOURCE:TARGET:OPTIONS`. A source that is not an absolute path is a volume name. */
 function toBind(text: string): object {
-  const [source = "", target = "", options = ""] = text.split(":");
-  const words = options.split(",").filter((word) => word !== "");
+  const { source, target = "", options } = splitShortMount(text, "api");
   const isPath = source.startsWith("/");
-  const propagation = words.find((word) => /^r?(shared|slave|private)$/.test(word));
+  const propagation = options.find(isPropagationMode);
   return {
     Type: isPath ? "bind" : "volume",
     Source: source,
     Target: target,
-    ReadOnly: words.includes("ro"),
+    ReadOnly: options.includes("ro"),
     // Like the engine, create a missing source directory for this syntax.
     ...(isPath ? { BindOptions: { CreateMountpoint: true, Propagation: propagation ?? "" } } : {}),
-    ...(!isPath && words.includes("nocopy") ? { VolumeOptions: { NoCopy: true } } : {}),
+    ...(!isPath && options.includes("nocopy") ? { VolumeOptions: { NoCopy: true } } : {}),
   };
 }
 
