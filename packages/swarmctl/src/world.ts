@@ -46,7 +46,7 @@ export interface Keyboard {
 export type ShowTop = (snapshots: AsyncGenerator<SwarmSnapshot, void, undefined>) => Promise<void>;
 
 /** Whether a manager's address responds, and the time on its clock. */
-export type ManagerSight =
+export type ManagerProbe =
   | { readonly isReached: true; readonly clockMs?: number }
   | { readonly isReached: false; readonly why: string };
 
@@ -55,7 +55,7 @@ export interface ThisHost {
   /** Runs a script with `sh` and returns its output up to the timeout. Throws CliError if there is no shell. */
   runScript(script: string): Promise<string>;
   /** `address` is `host:port`. */
-  lookAtManager(address: string): Promise<ManagerSight>;
+  probeManager(address: string): Promise<ManagerProbe>;
 }
 
 /** All of the program's I/O, behind an interface that tests can replace. */

@@ -1,4 +1,3 @@
-export { networkHindranceOf, withNetworkHindrance } from "./hindrance.ts";
 export {
   type NetworkProblem,
   type NetworkProblems,
@@ -34,3 +33,4 @@ export { type NetworkProgram, neededPrograms, packagesOf } from "./programs.ts";
 export { isSticky } from "./sticky.ts";
 export { type TakenPorts, takenPortsOf, withTakenPorts } from "./taken-ports.ts";
 export { canEncrypt, tunnelKeyOf, withTunnelKey } from "./tunnel-key.ts";
+export { networkHindranceOf, withNetworkHindrance } from "./unsupported-reason.ts";

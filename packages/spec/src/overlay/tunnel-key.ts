@@ -1,7 +1,7 @@
 // A node's WireGuard public key. SwarmKit has no field for it, so it is an engine label.
 import type { EngineDescription } from "@swarmkit/proto/types";
 import { swarmdVersionLabel } from "../swarmd-version.ts";
-import { networkHindranceOf } from "./hindrance.ts";
+import { networkHindranceOf } from "./unsupported-reason.ts";
 
 const label = "swarmkit.ts.tunnel-key";
 /** Matches a WireGuard key in the base64 format of `wg`. */

@@ -1,7 +1,7 @@
 import { type AnyCommand, defineCommand } from "../define-command.ts";
 import { CommandExit, exitCodes, usageError } from "../errors.ts";
 import { formatShellLine } from "../format/shell-line.ts";
-import { examineHost } from "../hosts/examine-host.ts";
+import { diagnoseHost } from "../hosts/diagnose-host.ts";
 import { formatReport } from "../hosts/format-report.ts";
 import { sshArguments } from "../ssh/target.ts";
 import { type ReportFlags, reportFlags, writeReport } from "./inspect-output.ts";
@@ -30,7 +30,7 @@ export const doctorCommand: AnyCommand = defineCommand<DoctorFlags>({
         `run '${line}', or 'swarmctl --context default doctor' for this host`,
       );
     }
-    const { facts, report } = await examineHost(context);
+    const { facts, report } = await diagnoseHost(context);
     if (flags.quiet !== true) {
       await writeReport(context, flags, report, () =>
         formatReport(report, facts, context.widthMax),

@@ -4,13 +4,13 @@ import { type AnyCommand, defineCommand, type FlagValues } from "../define-comma
 import { CliError, usageError } from "../errors.ts";
 import { describeDown, findObstacle, planDown } from "../hosts/down/plan-down.ts";
 import { DownRun } from "../hosts/run/down-run.ts";
-import { type InventoryFlag, inventoryFlag, loadWanted } from "../hosts/run/load-wanted.ts";
+import { type InventoryFlag, inventoryFlag, loadHosts } from "../hosts/run/load-hosts.ts";
 import { Progress } from "../hosts/run/progress.ts";
 import { hostsAtOnceMax, surveyHosts } from "../hosts/run/survey-hosts.ts";
+import type { DesiredHost } from "../hosts/up/desired-host.ts";
 import { nodesStep } from "../hosts/up/steps.ts";
 import type { SurveyedHost } from "../hosts/up/survey.ts";
 import { readNodes } from "../hosts/up/swarm-node.ts";
-import type { WantedHost } from "../hosts/up/wanted-host.ts";
 import { inTurns } from "./in-turns.ts";
 import { type YesFlag, yesFlag } from "./stack/yes-flag.ts";
 
@@ -63,25 +63,25 @@ async function loadChosen(
   context: CommandContext,
   words: readonly string[],
   flags: FlagValues<InventoryFlag>,
-): Promise<{ readonly wanted: readonly WantedHost[]; readonly others: readonly WantedHost[] }> {
+): Promise<{ readonly wanted: readonly DesiredHost[]; readonly others: readonly DesiredHost[] }> {
   if (flags.inventory === undefined || words.length === 0) {
-    return { wanted: await loadWanted(context, words, flags), others: [] };
+    return { wanted: await loadHosts(context, words, flags), others: [] };
   }
-  const all = await loadWanted(context, [], flags);
+  const all = await loadHosts(context, [], flags);
   const unknown = words.find((word) => !all.some(({ name }) => name === word));
   if (unknown !== undefined) {
     const why = `it is not listed in ${flags.inventory}`;
     throw usageError(`unknown host ${unknown}`, why, "use the name from the inventory");
   }
-  const isWanted = ({ name }: WantedHost): boolean => words.includes(name);
+  const isWanted = ({ name }: DesiredHost): boolean => words.includes(name);
   return { wanted: all.filter(isWanted), others: all.filter((host) => !isWanted(host)) };
 }
 
 /** Returns the current context's manager, if it is reached over SSH and is not being removed. */
 function findContextHost(
   context: CommandContext,
-  leaving: readonly WantedHost[],
-): readonly WantedHost[] {
+  leaving: readonly DesiredHost[],
+): readonly DesiredHost[] {
   const { ssh } = context.findPlace();
   if (ssh === undefined || leaving.some(({ target }) => target.host === ssh.host)) return [];
   return [{ name: ssh.host, target: ssh, labels: new Map(), settings: new Map() }];
@@ -91,8 +91,8 @@ function findContextHost(
 async function findHelper(
   { hosts: { run } }: CommandContext,
   hosts: readonly SurveyedHost[],
-  others: readonly WantedHost[],
-): Promise<{ readonly helper?: WantedHost; readonly nodes?: readonly Node[] }> {
+  others: readonly DesiredHost[],
+): Promise<{ readonly helper?: DesiredHost; readonly nodes?: readonly Node[] }> {
   const ids = new Set(hosts.flatMap(({ facts }) => facts.certificate?.nodeId ?? []));
   if (ids.size === 0) return {};
   const leaving = hosts.filter(({ facts }) => facts.certificate?.role === "manager");

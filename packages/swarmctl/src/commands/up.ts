@@ -3,15 +3,15 @@ import { parseTexts } from "../args/text.ts";
 import type { CommandContext } from "../context.ts";
 import { type AnyCommand, defineCommand } from "../define-command.ts";
 import { CliError } from "../errors.ts";
-import { UpRun } from "../hosts/run/carry-out.ts";
 import { checkResults } from "../hosts/run/check-results.ts";
 import { HostRunner } from "../hosts/run/host-runner.ts";
-import { type InventoryFlag, inventoryFlag, loadWanted } from "../hosts/run/load-wanted.ts";
+import { type InventoryFlag, inventoryFlag, loadHosts } from "../hosts/run/load-hosts.ts";
 import { type PreparedUp, prepareUp } from "../hosts/run/prepare-up.ts";
 import { Progress } from "../hosts/run/progress.ts";
+import { UpRun } from "../hosts/run/up-run.ts";
+import type { Role } from "../hosts/up/desired-host.ts";
 import { formatPlan, formatResults, formatSettingChanges } from "../hosts/up/format-up.ts";
 import { readSettingFlags } from "../hosts/up/setting-flags.ts";
-import type { Role } from "../hosts/up/wanted-host.ts";
 import { describeTarget } from "../ssh/target.ts";
 import { choiceFlag } from "./choice-flag.ts";
 
@@ -74,7 +74,7 @@ export const upCommand: AnyCommand = defineCommand<Flags>({
     const { managers: managerCount, package: packages = [], role } = flags;
     const settings = readSettingFlags(flags.setting ?? [], flags.settingRm ?? []);
     // The command line takes precedence over the inventory.
-    const wanted = (await loadWanted(context, more, flags)).map((host) => ({
+    const wanted = (await loadHosts(context, more, flags)).map((host) => ({
       ...host,
       ...(role !== undefined && { role }),
       settings: new Map([...host.settings, ...settings]),

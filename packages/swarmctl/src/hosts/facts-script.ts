@@ -7,7 +7,7 @@ export const factMark = "swarmkit-fact:";
 /** The kernel modules that overlay networks require. */
 const neededModules = ["vxlan", "bridge", "br_netfilter", "nf_tables"];
 /** The timeout in seconds for each program that might hang. */
-const patience = 8;
+const timeoutSeconds = 8;
 
 /**
  * A POSIX sh script that can be piped to `sh`. It changes nothing and does not need root, although root sees more. The
@@ -18,18 +18,18 @@ PATH="$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 export LC_ALL PATH
 unset DOCKER_HOST DOCKER_CONTEXT GREP_OPTIONS
 
-tell() {
+report() {
   key=$1
   shift
   printf '${factMark}%s %s\\n' "$key" "$*"
 }
 
-tell_lines() {
-  while IFS= read -r line || [ -n "$line" ]; do tell "$1" "$line"; done
+report_lines() {
+  while IFS= read -r line || [ -n "$line" ]; do report "$1" "$line"; done
 }
 
-tell_file() {
-  [ -r "$2" ] && IFS= read -r line <"$2" && tell "$1" "$line"
+report_file() {
+  [ -r "$2" ] && IFS= read -r line <"$2" && report "$1" "$line"
 }
 
 has() {
@@ -38,32 +38,32 @@ has() {
 
 # Runs a program that may hang, but only if timeout is available.
 bounded() {
-  has timeout && has "$1" && timeout ${patience} "$@" 2>/dev/null
+  has timeout && has "$1" && timeout ${timeoutSeconds} "$@" 2>/dev/null
 }
 
-tell_system() {
-  tell_file hostname /proc/sys/kernel/hostname
-  tell_file kernel /proc/sys/kernel/osrelease
-  has uname && tell machine "$(uname -m)"
-  has getconf && tell word-bits "$(getconf LONG_BIT)"
+report_system() {
+  report_file hostname /proc/sys/kernel/hostname
+  report_file kernel /proc/sys/kernel/osrelease
+  has uname && report machine "$(uname -m)"
+  has getconf && report word-bits "$(getconf LONG_BIT)"
   for file in /etc/os-release /usr/lib/os-release; do
     [ -r "$file" ] || continue
-    tell_lines os-release <"$file"
+    report_lines os-release <"$file"
     break
   done
   while read -r name _ user _; do
     [ "$name" = Uid: ] || continue
-    tell user "$user"
-    [ "$user" = 0 ] || [ -n "$keeps_user" ] || { bounded sudo -n true && tell sudo yes || tell sudo no; }
+    report user "$user"
+    [ "$user" = 0 ] || [ -n "$keeps_user" ] || { bounded sudo -n true && report sudo yes || report sudo no; }
   done <"/proc/$$/status"
   while read -r name size _; do
-    [ "$name" = MemTotal: ] && tell memory "$size"
+    [ "$name" = MemTotal: ] && report memory "$size"
   done </proc/meminfo
-  [ -d /run/systemd/system ] && systemctl --version 2>/dev/null | tell_lines systemd
+  [ -d /run/systemd/system ] && systemctl --version 2>/dev/null | report_lines systemd
   # BusyBox provides a dpkg even on hosts that do not use it.
-  has dpkg && [ -d /var/lib/dpkg/info ] && tell dpkg yes || tell dpkg no
+  has dpkg && [ -d /var/lib/dpkg/info ] && report dpkg yes || report dpkg no
   for program in apt-get dnf yum zypper apk pacman; do
-    has "$program" && tell installer "$program" && break
+    has "$program" && report installer "$program" && break
   done
 }
 
@@ -71,55 +71,55 @@ find_setting() {
   sed -n "s/^[[:space:]]*$1[[:space:]]*=[[:space:]]*//p" /etc/swarmkit/swarmd.conf | tail -n 1
 }
 
-tell_engine() {
+report_engine() {
   socket=$(find_setting engine-addr)
   socket=\${socket#unix://}
   socket=\${socket:-/var/run/docker.sock}
-  has dockerd && dockerd --version 2>/dev/null | tell_lines engine-program
-  if [ ! -S "$socket" ]; then tell engine missing
-  elif [ ! -w "$socket" ]; then tell engine forbidden
+  has dockerd && dockerd --version 2>/dev/null | report_lines engine-program
+  if [ ! -S "$socket" ]; then report engine missing
+  elif [ ! -w "$socket" ]; then report engine forbidden
   elif has timeout && has docker; then
-    tell engine asked
-    bounded docker -H "unix://$socket" version --format '{{.Server.Version}}' | tell_lines engine-answer
+    report engine asked
+    bounded docker -H "unix://$socket" version --format '{{.Server.Version}}' | report_lines engine-answer
   elif has curl; then
-    tell engine asked
-    curl -s -m ${patience} --unix-socket "$socket" http://engine/version | tell_lines engine-answer
+    report engine asked
+    curl -s -m ${timeoutSeconds} --unix-socket "$socket" http://engine/version | report_lines engine-answer
   fi
 }
 
-tell_swarmd() {
+report_swarmd() {
   if has swarmd; then
-    tell swarmd
-    bounded swarmd --version | tell_lines swarmd
+    report swarmd
+    bounded swarmd --version | report_lines swarmd
   fi
   folder=$(find_setting state-dir)
   folder=\${folder:-/var/lib/swarmd}
-  tell state-dir "$folder"
-  tell executor "$(find_setting executor)"
-  tell_file executor "$folder/worker/executor"
+  report state-dir "$folder"
+  report executor "$(find_setting executor)"
+  report_file executor "$folder/worker/executor"
   certificate=$folder/certificates/swarm-node.crt
   if [ -r "$certificate" ]; then
-    tell identity yes
-    tell_lines certificate <"$certificate"
-  elif [ -e "$certificate" ]; then tell identity yes
-  elif [ ! -e "$folder" ] || [ -x "$folder/certificates" ]; then tell identity no
-  elif [ -r "$folder" ] && [ -x "$folder" ] && [ ! -e "$folder/certificates" ]; then tell identity no
+    report identity yes
+    report_lines certificate <"$certificate"
+  elif [ -e "$certificate" ]; then report identity yes
+  elif [ ! -e "$folder" ] || [ -x "$folder/certificates" ]; then report identity no
+  elif [ -r "$folder" ] && [ -x "$folder" ] && [ ! -e "$folder/certificates" ]; then report identity no
   fi
   while [ ! -d "$folder" ] && [ "$folder" != "\${folder%/*}" ]; do folder=\${folder%/*}; done
-  bounded df -P -k "\${folder:-/}" | tell_lines disk
+  bounded df -P -k "\${folder:-/}" | report_lines disk
 }
 
-tell_unit() {
+report_unit() {
   [ -d /run/systemd/system ] || return 0
-  bounded systemctl show swarmd.service -p LoadState -p ActiveState -p SubState -p UnitFileState | tell_lines unit
+  bounded systemctl show swarmd.service -p LoadState -p ActiveState -p SubState -p UnitFileState | report_lines unit
   bounded journalctl --unit=swarmd.service --lines=100 --output=short-unix --no-pager --quiet |
-    grep 'swarmd: error: ' | tail -n 1 | tell_lines failure
+    grep 'swarmd: error: ' | tail -n 1 | report_lines failure
 }
 
-tell_networks() {
+report_networks() {
   missing=
   for program in ${neededPrograms.join(" ")}; do has "$program" || missing="$missing $program"; done
-  tell missing-programs "$missing"
+  report missing-programs "$missing"
   modules=/lib/modules/$(uname -r 2>/dev/null)
   missing=
   blocked=
@@ -131,69 +131,69 @@ tell_networks() {
     elif modprobe -n -v "$module" 2>/dev/null | grep -Eq '^install (\\S*/)?(false|true) *$'; then blocked="$blocked $module"
     fi
   done
-  [ -z "$blocked" ] || tell blocked-modules "$blocked"
-  if [ -z "$missing" ] || [ -r "$modules/modules.dep" ]; then tell missing-modules "$missing"; fi
-  if has ip; then ip -o addr show scope global 2>/dev/null | tell_lines address
-  elif has hostname; then tell addresses "$(hostname -I 2>/dev/null)"
+  [ -z "$blocked" ] || report blocked-modules "$blocked"
+  if [ -z "$missing" ] || [ -r "$modules/modules.dep" ]; then report missing-modules "$missing"; fi
+  if has ip; then ip -o addr show scope global 2>/dev/null | report_lines address
+  elif has hostname; then report addresses "$(hostname -I 2>/dev/null)"
   fi
 }
 
 # Finds listening TCP and all UDP sockets on 4242, 4789, 7946 and 51821, which the kernel lists in hex.
-tell_ports() {
+report_ports() {
   has grep || return 0
   inodes=
   for protocol in tcp tcp6 udp udp6; do
     sockets=$(grep -E '^ *[0-9]+: [0-9A-F]+:(1092|12B5|1F0A|CA6D) [0-9A-F]+:[0-9A-F]+ (0A|07) ' "/proc/net/$protocol" 2>/dev/null)
     [ -n "$sockets" ] || continue
-    printf '%s\\n' "$sockets" | tell_lines "socket-$protocol"
+    printf '%s\\n' "$sockets" | report_lines "socket-$protocol"
     inodes="$inodes$(printf '%s\\n' "$sockets" | while read -r _ _ _ _ _ _ _ _ _ inode _; do printf '|%s' "$inode"; done)"
   done
-  tell ports-seen yes
-  tell_firewall
+  report ports-seen yes
+  report_firewall
   for namespace in /run/netns/sk-*; do
-    [ -e "$namespace" ] && tell own-networks yes && break
+    [ -e "$namespace" ] && report own-networks yes && break
   done
   [ -n "$inodes" ] || return 0
   ls -l /proc/[0-9]*/fd 2>/dev/null | grep -E "^/proc/|socket:.(\${inodes#|}).\\$" | while read -r line; do
     case $line in
       /proc/*) process=\${line%/fd:} ;;
-      *) tell_owner "\${line##*:}" "$process" ;;
+      *) report_owner "\${line##*:}" "$process" ;;
     esac
   done
 }
 
-tell_firewall() {
-  bounded ufw status verbose | tell_lines ufw
+report_firewall() {
+  bounded ufw status verbose | report_lines ufw
   zone=$(bounded firewall-cmd --get-default-zone) || return 0
-  tell firewalld-default "$zone"
-  bounded firewall-cmd --list-all-zones | tell_lines firewalld
+  report firewalld-default "$zone"
+  bounded firewall-cmd --list-all-zones | report_lines firewalld
   for file in /etc/firewalld/services/*.xml; do
     service=\${file##*/}
-    [ -f "$file" ] && bounded firewall-cmd --info-service="\${service%.xml}" | tell_lines firewalld-service
+    [ -f "$file" ] && bounded firewall-cmd --info-service="\${service%.xml}" | report_lines firewalld-service
   done
 }
 
 # Reports only the program name, because command lines may contain secrets.
-tell_owner() {
+report_owner() {
   name=$(readlink "$2/exe") || return 0
   name=\${name##*/}
   grep -qs swarmd "$2/cmdline" && name=swarmd
-  tell owner "$1 $name"
+  report owner "$1 $name"
 }
 
-tell_all() {
-  tell_system
-  tell_engine
-  tell_swarmd
-  tell_unit
-  tell_networks
-  tell_ports
+report_all() {
+  report_system
+  report_engine
+  report_swarmd
+  report_unit
+  report_networks
+  report_ports
   # Read the clock last, as close as possible to when the caller receives the output.
-  has date && tell clock "$(date +%s)"
+  has date && report clock "$(date +%s)"
   return 0
 }
 
-tell_all </dev/null 2>/dev/null
+report_all </dev/null 2>/dev/null
 `;
 
 /**

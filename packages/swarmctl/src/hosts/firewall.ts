@@ -20,14 +20,17 @@ export function readFirewall(all: FindLines): Firewall | undefined {
   const interfaces = readInterfaces(all("address"));
   const ufw = interfaces.flatMap((local) => readUfw(all("ufw"), local) ?? []);
   const firewalld = interfaces.flatMap((local) => readFirewalld(all, local) ?? []);
-  const found = [judge("ufw", ufw), judge("firewalld", firewalld)].filter(
+  const found = [evaluate("ufw", ufw), evaluate("firewalld", firewalld)].filter(
     (one) => one !== undefined,
   );
   return found.find(({ closedPorts }) => closedPorts.length > 0) ?? found[0];
 }
 
 /** The address that nodes will use is unknown, so a port counts as closed only if it is closed on every address. */
-function judge(program: Firewall["program"], ruleSets: readonly RuleSet[]): Firewall | undefined {
+function evaluate(
+  program: Firewall["program"],
+  ruleSets: readonly RuleSet[],
+): Firewall | undefined {
   const closedPorts = neededPorts.filter((port) => !ruleSets.some((set) => isOpen(set, port)));
   const isPermissive = closedPorts.length === 0 && ruleSets.some((set) => set.allowsByDefault);
   const [first] = ruleSets;

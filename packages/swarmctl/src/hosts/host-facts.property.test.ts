@@ -1,12 +1,12 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { printFacts } from "../testing/fake-host.ts";
+import { checkHost } from "./check-host.ts";
 import { factMark, hostFactsScript } from "./facts-script.ts";
 import { readHostFacts } from "./host-facts.ts";
-import { judgeHost } from "./judge-host.ts";
 
 /** Every key that the script has. */
-const keys = [...new Set(hostFactsScript.match(/(?<=tell(?:_lines|_file)? )[a-z][a-z0-9-]+/g))];
+const keys = [...new Set(hostFactsScript.match(/(?<=report(?:_lines|_file)? )[a-z][a-z0-9-]+/g))];
 const seed = 21;
 
 const line = fc.oneof(
@@ -29,7 +29,7 @@ test("whatever a host prints is read and judged, and nothing is a number that is
         if (typeof value === "number") expect(value).toBeGreaterThanOrEqual(0);
       }
       for (const { port } of facts.takenPorts ?? []) expect(port).toBeLessThan(65_536);
-      for (const { remedy, what, why } of judgeHost(facts)) {
+      for (const { remedy, what, why } of checkHost(facts)) {
         expect([remedy, what, why]).not.toContain("");
         expect(`${remedy}${what}${why}`).not.toMatch(/undefined|NaN/);
       }

@@ -51,7 +51,7 @@ export interface HostFacts {
   /** The last error that swarmd exited with. It may have restarted since. */
   readonly swarmdFailure?: SwarmdFailure | undefined;
   /** swarmd's state directory, according to its settings. */
-  readonly stateFolder?: string | undefined;
+  readonly stateDirectory?: string | undefined;
   /** Whether the host has a node certificate. */
   readonly hasIdentity?: boolean | undefined;
   readonly certificate?: HostCertificate | undefined;
@@ -125,7 +125,7 @@ type SwarmdFacts = Pick<
   | "swarmdState"
   | "swarmdStartsAtBoot"
   | "swarmdFailure"
-  | "stateFolder"
+  | "stateDirectory"
   | "hasIdentity"
   | "certificate"
 >;
@@ -141,7 +141,7 @@ function readSwarmd(all: FindLines): SwarmdFacts {
     swarmdState: isLoaded === "not-found" && state !== "active" ? "missing" : state,
     swarmdStartsAtBoot: file === undefined ? undefined : file.startsWith("enabled"),
     swarmdFailure: readFailure(all("failure")[0]),
-    stateFolder: all("state-dir")[0] || undefined,
+    stateDirectory: all("state-dir")[0] || undefined,
     hasIdentity: toSwitch(all("identity")[0]),
     certificate: readCertificate(all("certificate")),
   };

@@ -24,18 +24,18 @@ test("a manager tells the time to anybody who calls", async () => {
   });
   const address = await listen(server);
   const clockMs = Date.UTC(2026, 2, 1, 12);
-  expect(await host.lookAtManager(address)).toEqual({ isReached: true, clockMs });
+  expect(await host.probeManager(address)).toEqual({ isReached: true, clockMs });
 });
 
 test("a port where nobody listens, and one where no manager does", async () => {
   const closed = createServer();
   const address = await listen(closed);
   await new Promise((resolve) => closed.close(resolve));
-  expect(await host.lookAtManager(address)).toMatchObject({
+  expect(await host.probeManager(address)).toMatchObject({
     isReached: false,
     why: expect.stringContaining("ECONNREFUSED"),
   });
   const rude = createServer((socket) => socket.destroy());
-  expect(await host.lookAtManager(await listen(rude))).toMatchObject({ isReached: false });
-  expect(await host.lookAtManager("no address")).toMatchObject({ isReached: false });
+  expect(await host.probeManager(await listen(rude))).toMatchObject({ isReached: false });
+  expect(await host.probeManager("no address")).toMatchObject({ isReached: false });
 });

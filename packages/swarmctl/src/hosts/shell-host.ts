@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { type ClientHttp2Session, connect } from "node:http2";
 import { CliError } from "../errors.ts";
-import type { ManagerSight, ThisHost } from "../world.ts";
+import type { ManagerProbe, ThisHost } from "../world.ts";
 
 /** After this timeout, the script's partial output is used. */
 const scriptMsMax = 60_000;
@@ -43,15 +43,15 @@ export class ShellHost implements ThisHost {
   /**
    * Managers accept an unauthenticated request, and any response has a Date header. Nothing in the response is trusted.
    */
-  async lookAtManager(address: string): Promise<ManagerSight> {
+  async probeManager(address: string): Promise<ManagerProbe> {
     if (!URL.canParse(`https://${address}`))
       return { isReached: false, why: "the address is invalid" };
     return await new Promise((resolve) => {
       const session = openSession(address);
-      const finish = (sight: ManagerSight): void => {
+      const finish = (probe: ManagerProbe): void => {
         clearTimeout(timer);
         session.destroy();
-        resolve(sight);
+        resolve(probe);
       };
       const timer = setTimeout(() => {
         finish({ isReached: false, why: `no response within ${managerMsMax / 1000} s` });
@@ -64,7 +64,7 @@ export class ShellHost implements ThisHost {
         finish(hasSpoken ? { isReached: true } : { isReached: false, why });
       session.on("error", (error) => fail(error.message));
       session.once("close", () => fail("it closed the connection"));
-      const request = session.request(strangersCall);
+      const request = session.request(unauthenticatedRequest);
       // If the request never started, the underlying reason is in `cause`.
       request.on("error", ({ cause, message }) => {
         fail(cause instanceof Error ? cause.message : message);
@@ -79,7 +79,7 @@ export class ShellHost implements ThisHost {
 }
 
 /** The RPC that a machine without a certificate calls. */
-const strangersCall = {
+const unauthenticatedRequest = {
   ":method": "POST",
   ":path": "/docker.swarmkit.v1.CA/GetRootCACertificate",
   "content-type": "application/grpc",

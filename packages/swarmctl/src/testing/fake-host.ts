@@ -1,5 +1,5 @@
 import { factMark } from "../hosts/facts-script.ts";
-import type { ManagerSight, ThisHost } from "../world.ts";
+import type { ManagerProbe, ThisHost } from "../world.ts";
 import { testNowMs } from "./builders.ts";
 
 /** What a Debian host prints with an engine and a swarmd that run, by the keys of the script. */
@@ -28,7 +28,7 @@ export interface FakeHostOptions {
   /** What the host tells otherwise; undefined for what it does not tell. */
   readonly facts?: Readonly<Record<string, string | readonly string[] | undefined>>;
   /** By address; others are reached, and have the same time. */
-  readonly managers?: Readonly<Record<string, ManagerSight>>;
+  readonly managers?: Readonly<Record<string, ManagerProbe>>;
 }
 
 export function printFacts(facts: FakeHostOptions["facts"] = {}): string {
@@ -42,6 +42,6 @@ export function printFacts(facts: FakeHostOptions["facts"] = {}): string {
 export function fakeHost({ facts, managers = {} }: FakeHostOptions = {}): ThisHost {
   return {
     runScript: async () => printFacts(facts),
-    lookAtManager: async (address) => managers[address] ?? { isReached: true, clockMs: testNowMs },
+    probeManager: async (address) => managers[address] ?? { isReached: true, clockMs: testNowMs },
   };
 }

@@ -2,8 +2,8 @@
 
 import { factMark } from "../hosts/facts-script.ts";
 import type { HostAccess } from "../hosts/run/host-access.ts";
+import type { DesiredHost } from "../hosts/up/desired-host.ts";
 import { readSurvey, type SurveyedHost } from "../hosts/up/survey.ts";
-import type { WantedHost } from "../hosts/up/wanted-host.ts";
 import { testNowMs } from "./builders.ts";
 
 /** No host is in reach. */
@@ -44,14 +44,14 @@ export function tellFacts(facts: Readonly<Record<string, string | undefined>>): 
     .join("");
 }
 
-export function wantHost(name: string, more: Partial<WantedHost> = {}): WantedHost {
+export function wantHost(name: string, more: Partial<DesiredHost> = {}): DesiredHost {
   return { name, target: { host: name }, labels: new Map(), settings: new Map(), ...more };
 }
 
 /** A host that is called as its user calls it, at 10.0.0.NUMBER. */
 export function surveyHost(
   number: number,
-  more: Partial<WantedHost> = {},
+  more: Partial<DesiredHost> = {},
   facts: Readonly<Record<string, string | undefined>> = {},
 ): SurveyedHost {
   const name = `host-${number}`;

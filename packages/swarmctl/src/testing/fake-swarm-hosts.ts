@@ -1,10 +1,10 @@
 // A swarm on hosts in memory, for the order and the decisions of `up`. What the scripts do is tested on real hosts.
 import { factMark } from "../hosts/facts-script.ts";
 import type { HostAccess } from "../hosts/run/host-access.ts";
+import type { Role } from "../hosts/up/desired-host.ts";
 import { nodesStep, type Step } from "../hosts/up/steps.ts";
 import { surveyScript } from "../hosts/up/survey.ts";
 import { statusStep } from "../hosts/up/swarmd-steps.ts";
-import type { Role } from "../hosts/up/wanted-host.ts";
 import type { SshAnswer } from "../ssh/run-script.ts";
 import { noHosts, tellFacts } from "./fake-hosts.ts";
 

@@ -30,9 +30,9 @@ export function convertMounts(
   const binds: BindSource[] = [];
   for (const [index, mount] of volumes.entries()) {
     const place = placeOf(volumes, index);
-    const hindrance = findHindrance(mount);
-    if (hindrance !== undefined) {
-      report.cannot("volumes", hindrance, place);
+    const reason = findUnsupportedReason(mount);
+    if (reason !== undefined) {
+      report.cannot("volumes", reason, place);
       continue;
     }
     mounts.push(convertMount(mount, project));
@@ -53,7 +53,7 @@ export function convertMounts(
   return { mounts, binds };
 }
 
-function findHindrance({
+function findUnsupportedReason({
   type,
   source = "",
   target,

@@ -20,7 +20,7 @@ export function convertPorts(
   }
   const usable = ports.filter((port, index) => {
     const place = placeOf(port, "host_ip") ?? placeOf(ports, index);
-    const reason = findHindrance(port);
+    const reason = findUnsupportedReason(port);
     if (reason !== undefined) report.cannot("ports", reason, place);
     return reason === undefined;
   });
@@ -28,7 +28,7 @@ export function convertPorts(
 }
 
 /** A swarm publishes on every address of every node, so a port bound to one address is rejected, not widened. */
-function findHindrance({
+function findUnsupportedReason({
   host_ip,
   published,
   mode,

@@ -1,7 +1,7 @@
 import { beginScript, dpkgFunction, quoteWord, type Step } from "../up/steps.ts";
 
 /** How many seconds to wait for a demoted manager to become a worker, which is allowed to leave. */
-const demotionPatience = 30;
+const demotionTimeoutSeconds = 30;
 
 /** Runs on a manager and drains the nodes. */
 export function drainStep(nodeIds: readonly string[]): Step {
@@ -42,7 +42,7 @@ export function leaveStep({ isForced, purges }: LeaveOptions): Step {
 folder=\${folder:-/var/lib/swarmd}
 if [ -e "$folder/certificates/swarm-node.crt" ]; then
   systemctl start swarmd.service
-  end=$(($(date +%s) + ${demotionPatience}))
+  end=$(($(date +%s) + ${demotionTimeoutSeconds}))
   until answer=$(${leave} 2>&1 </dev/null); do
     if [ "$(date +%s)" -ge "$end" ]; then echo "$answer" >&2; exit 1; fi
     sleep 1

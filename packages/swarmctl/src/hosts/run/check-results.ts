@@ -5,7 +5,7 @@ import type { HostResult } from "../up/format-up.ts";
 import type { HostPlan, UpPlan } from "../up/plan.ts";
 import { isReachable } from "../up/swarm-node.ts";
 import { readStatus, type SwarmdStatus, statusStep } from "../up/swarmd-steps.ts";
-import type { Trouble } from "./explain-answer.ts";
+import type { FailureDetails } from "./explain-failure.ts";
 import { HostError } from "./host-error.ts";
 import type { HostRunner } from "./host-runner.ts";
 import { hostsAtOnceMax } from "./survey-hosts.ts";
@@ -35,19 +35,19 @@ export async function checkResults(
     nodes = undefined;
     nodes = await swarm.loadNodes();
     const running = describe(nodes).filter((_, index) => statuses[index]?.state === "active");
-    const [trouble] = running.flatMap((result) => findTrouble(result) ?? []);
-    if (trouble !== undefined) throw new HostError(trouble);
+    const [details] = running.flatMap((result) => findFailure(result) ?? []);
+    if (details !== undefined) throw new HostError(details);
   };
   try {
     await (hadFailed ? look() : runner.retry(look));
   } catch (error) {
     if (!(error instanceof HostError)) throw error;
-    if (nodes === undefined && !hadFailed) runner.fail({ host: swarm.name, ...error.trouble });
+    if (nodes === undefined && !hadFailed) runner.fail({ host: swarm.name, ...error.details });
   }
   const results = describe(nodes);
   for (const result of hadFailed || nodes === undefined ? [] : results) {
-    const trouble = findTrouble(result);
-    if (trouble !== undefined) runner.fail({ host: result.plan.host.wanted.name, ...trouble });
+    const details = findFailure(result);
+    if (details !== undefined) runner.fail({ host: result.plan.host.wanted.name, ...details });
   }
   return results;
 }
@@ -70,7 +70,7 @@ function toResult(
   };
 }
 
-function findTrouble({ node, plan, status }: HostResult): Trouble | undefined {
+function findFailure({ node, plan, status }: HostResult): FailureDetails | undefined {
   if (node === undefined || status !== "READY") {
     return { what: "it is not a READY node", why: `its status is ${status}`, remedy };
   }

@@ -10,8 +10,8 @@ import {
   tasksStep,
 } from "../down/down-steps.ts";
 import type { DownPlan } from "../down/plan-down.ts";
+import type { DesiredHost } from "../up/desired-host.ts";
 import { isManagerNow, type SurveyedHost } from "../up/survey.ts";
-import type { WantedHost } from "../up/wanted-host.ts";
 import type { Failure } from "./host-error.ts";
 import { HostRunner, type RunContext } from "./host-runner.ts";
 import type { Progress } from "./progress.ts";
@@ -19,12 +19,12 @@ import { hostsAtOnceMax } from "./survey-hosts.ts";
 
 /** How long to wait for tasks to stop on drained nodes before leaving anyway. */
 const drainMsMax = 60_000;
-const lookMs = 1000;
+const pollIntervalMs = 1000;
 
 export interface DownOptions {
   readonly plan: DownPlan;
   /** The manager that drains, demotes and removes the nodes. Undefined if none is reachable. */
-  readonly helper: WantedHost | undefined;
+  readonly helper: DesiredHost | undefined;
   readonly purges: boolean;
   readonly progress: Progress;
 }
@@ -60,13 +60,13 @@ export class DownRun {
     ];
     for (const wave of waves) await inTurns(wave, hostsAtOnceMax, (host) => this.#leave(host));
     const last = plan.hosts.find(({ wanted }) => wanted === helper);
-    if (!plan.endsSwarm) await this.#forget(helper, members, last);
+    if (!plan.endsSwarm) await this.#removeNodes(helper, members, last);
     const hasFailed = this.failures.some(({ host }) => host === last?.wanted.name);
     if (last !== undefined && !hasFailed) await this.#leave(last);
   }
 
   /** Drains the nodes and demotes the managers among them. */
-  async #release(helper: WantedHost, members: readonly SurveyedHost[]): Promise<void> {
+  async #release(helper: DesiredHost, members: readonly SurveyedHost[]): Promise<void> {
     const nodeIds = members.map(nodeIdOf);
     await this.#runner.run(helper, "drain", drainStep(nodeIds));
     const { now, pause, signal } = this.#context;
@@ -74,7 +74,7 @@ export class DownRun {
     while (now() < endMs && !signal.aborted) {
       const output = await this.#runner.run(helper, "wait for tasks", tasksStep(nodeIds));
       if (!readTasks(output).some(({ status }) => status.state === "RUNNING")) break;
-      await pause(lookMs, signal);
+      await pause(pollIntervalMs, signal);
     }
     for (const host of members.filter(isManagerNow)) {
       // The helper must stay a manager until the end.
@@ -83,8 +83,8 @@ export class DownRun {
     }
   }
 
-  async #forget(
-    helper: WantedHost | undefined,
+  async #removeNodes(
+    helper: DesiredHost | undefined,
     members: readonly SurveyedHost[],
     last: SurveyedHost | undefined,
   ): Promise<void> {

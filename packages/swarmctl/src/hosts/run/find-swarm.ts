@@ -5,9 +5,9 @@ import type { CommandContext } from "../../context.ts";
 import { defaultPlace } from "../../contexts/find-place.ts";
 import { CliError } from "../../errors.ts";
 import { describeTarget } from "../../ssh/target.ts";
-import type { Obstacle } from "../up/find-obstacles.ts";
+import type { DesiredHost } from "../up/desired-host.ts";
+import type { Obstacle } from "../up/preflight.ts";
 import { isManagerNow, type SurveyedHost } from "../up/survey.ts";
-import type { WantedHost } from "../up/wanted-host.ts";
 import { HostError } from "./host-error.ts";
 import type { HostRunner } from "./host-runner.ts";
 import { ContextManager, ManagerHosts } from "./swarm-access.ts";
@@ -21,7 +21,7 @@ export interface FoundSwarm {
 }
 
 export interface SwarmSearch {
-  readonly wanted: readonly WantedHost[];
+  readonly wanted: readonly DesiredHost[];
   readonly hosts: readonly SurveyedHost[];
   readonly ignoresContext: boolean;
 }
@@ -78,13 +78,13 @@ async function askManagers(
       ({ facts, isCrashing, isUnconfirmed }) =>
         facts.swarmdState !== "active" || isCrashing || isUnconfirmed,
     );
-    return { nodes: [], obstacles: isRepairable ? [] : [{ host: access.name, ...error.trouble }] };
+    return { nodes: [], obstacles: isRepairable ? [] : [{ host: access.name, ...error.details }] };
   }
 }
 
 function findContextManager(
   context: CommandContext,
-  wanted: readonly WantedHost[],
+  wanted: readonly DesiredHost[],
 ): ContextManager | undefined {
   const place = context.findPlace();
   const { socketPath, ssh } = place;
@@ -102,7 +102,7 @@ async function askContext(manager: ContextManager): Promise<FoundSwarm> {
     return { nodes: await manager.loadNodes(), context: { manager, swarmId }, obstacles: [] };
   } catch (error) {
     if (!(error instanceof HostError)) throw error;
-    const { what, why, remedy } = error.trouble;
+    const { what, why, remedy } = error.details;
     throw new CliError("failed", {
       what: `cannot add hosts to the swarm of ${manager.name}`,
       why: `${what}: ${why}`,

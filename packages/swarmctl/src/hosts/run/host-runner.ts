@@ -1,7 +1,7 @@
 import type { CommandContext } from "../../context.ts";
+import type { DesiredHost } from "../up/desired-host.ts";
 import type { Step } from "../up/steps.ts";
-import type { WantedHost } from "../up/wanted-host.ts";
-import { explainAnswer } from "./explain-answer.ts";
+import { explainFailure } from "./explain-failure.ts";
 import { type Failure, HostError } from "./host-error.ts";
 import type { Progress } from "./progress.ts";
 import { checkInterruption } from "./survey-hosts.ts";
@@ -10,7 +10,7 @@ export type RunContext = Pick<CommandContext, "hosts" | "now" | "pause" | "signa
 
 /** How long to wait for a manager to catch up with the others, or for a node to become READY. */
 const waitMsMax = 60_000;
-const lookMs = 500;
+const pollIntervalMs = 500;
 
 /** Runs steps on hosts, shows progress and collects failures. */
 export class HostRunner {
@@ -28,13 +28,13 @@ export class HostRunner {
   }
 
   /** Returns the step's output. Throws HostError when it fails, and CliError when the user interrupts. */
-  async run(host: WantedHost, name: string, step: Step): Promise<string> {
+  async run(host: DesiredHost, name: string, step: Step): Promise<string> {
     const answer = await this.progress.during(host.name, name, () =>
       this.#context.hosts.run(host.target, step),
     );
     checkInterruption(this.#context);
     if (answer.exitCode === 0) return answer.output;
-    throw new HostError(explainAnswer(host, name, answer), answer.exitCode === 1);
+    throw new HostError(explainFailure(host, name, answer), answer.exitCode === 1);
   }
 
   /** Runs `work`. If it throws HostError, records a failure for the host and returns undefined. */
@@ -43,7 +43,7 @@ export class HostRunner {
       return await work();
     } catch (error) {
       if (!(error instanceof HostError)) throw error;
-      this.fail({ host, ...error.trouble });
+      this.fail({ host, ...error.details });
       return undefined;
     }
   }
@@ -63,7 +63,7 @@ export class HostRunner {
       } catch (error) {
         if (!(error instanceof HostError) || this.#context.now() >= endMs) throw error;
       }
-      await this.pause(lookMs);
+      await this.pause(pollIntervalMs);
     }
   }
 

@@ -5,25 +5,25 @@ import { inTurns } from "../../commands/in-turns.ts";
 import type { CommandContext } from "../../context.ts";
 import { CliError } from "../../errors.ts";
 import { toPrintable } from "../../format/printable.ts";
-import { findObstacles, findRemoved, judgeSurvey, type Obstacle } from "../up/find-obstacles.ts";
-import { findPackageObstacles } from "../up/package-obstacles.ts";
+import type { DesiredHost } from "../up/desired-host.ts";
+import { findPackageObstacles } from "../up/package-preflight.ts";
 import { type HostPlan, planUp, type UpPlan } from "../up/plan.ts";
 import { findSettingObstacles, findUnknownRemovals } from "../up/plan-settings.ts";
-import { type ManagerAddress, reachScript, readReach } from "../up/reach.ts";
+import { checkSurvey, findObstacles, findRemoved, type Obstacle } from "../up/preflight.ts";
+import { type ManagerAddress, reachScript, readReach } from "../up/reachability.ts";
 import { isManagerNow, type SurveyedHost } from "../up/survey.ts";
 import { isManager, isReachable } from "../up/swarm-node.ts";
 import { findOutdated } from "../up/upgrade.ts";
-import type { WantedHost } from "../up/wanted-host.ts";
-import type { UpRunOptions } from "./carry-out.ts";
 import { findSwarm } from "./find-swarm.ts";
 import type { HostPackage } from "./host-package.ts";
 import type { HostRunner } from "./host-runner.ts";
 import type { Progress } from "./progress.ts";
 import { checkInterruption, hostsAtOnceMax, surveyHosts } from "./survey-hosts.ts";
 import { ManagerHosts, type SwarmAccess } from "./swarm-access.ts";
+import type { UpRunOptions } from "./up-run.ts";
 
-export interface UpWish {
-  readonly wanted: readonly WantedHost[];
+export interface UpRequest {
+  readonly wanted: readonly DesiredHost[];
   readonly managerCount: number | undefined;
   /** Paths of release packages. */
   readonly packages: readonly string[];
@@ -39,16 +39,16 @@ export type PreparedUp = UpRunOptions;
 export async function prepareUp(
   context: CommandContext,
   runner: HostRunner,
-  wish: UpWish,
+  request: UpRequest,
 ): Promise<PreparedUp> {
-  const { ignoresContext, upgrades, wanted } = wish;
+  const { ignoresContext, upgrades, wanted } = request;
   const { progress } = runner;
   // Report an invalid package before contacting what may be a hundred hosts.
-  const given = await Promise.all(wish.packages.map((path) => context.hosts.readPackage(path)));
+  const given = await Promise.all(request.packages.map((path) => context.hosts.readPackage(path)));
   const { hosts, unreached } = await surveyHosts(context, wanted, progress);
   const found = await findSwarm(context, runner, { wanted, hosts, ignoresContext });
   const { nodes } = found;
-  const plan = planUp({ hosts, nodes, managerCount: wish.managerCount, context: found.context });
+  const plan = planUp({ hosts, nodes, managerCount: request.managerCount, context: found.context });
   const listed = new Set(hosts.map(({ facts }) => facts.certificate?.nodeId));
   const others = nodes.filter((node) => isManager(node) && !listed.has(node.id));
   const managerCount = plan.hosts.filter(({ role }) => role === "manager").length + others.length;
@@ -66,9 +66,9 @@ export async function prepareUp(
   obstacles.push(...(await findUnreached(context, { plan, others: joined }, progress)));
   checkInterruption(context);
   progress.close();
-  tellLimits(context, hosts);
+  printWarnings(context, hosts);
   refuse(context, wanted, obstacles);
-  checkCount(managerCount, wish.managerCount);
+  checkCount(managerCount, request.managerCount);
   const upgraded = upgrades ? findOutdated(plan, packages) : [];
   return { plan, packages, upgraded, swarm: found.context?.manager ?? toAccess(runner, plan) };
 }
@@ -86,7 +86,7 @@ function checkCount(found: number, count = 1): void {
 /** Prefers hosts that are already managers and will remain so. */
 function toAccess(runner: HostRunner, { hosts }: UpPlan): SwarmAccess {
   const weigh = ({ host, membership, role }: HostPlan): number =>
-    Number(isManagerNow(host) || membership === "found") * 2 + Number(role === "manager");
+    Number(isManagerNow(host) || membership === "init") * 2 + Number(role === "manager");
   const [first, ...others] = hosts
     .filter((plan) => weigh(plan) > 0)
     .toSorted((left, right) => weigh(right) - weigh(left))
@@ -156,10 +156,10 @@ const ownUnitWarning =
   "the settings are not applied: its swarmd.service unit does not read /etc/swarmkit/swarmd.conf; change the flags in that unit";
 
 /** Prints non-blocking problems, each once with all the hosts that it affects. */
-function tellLimits({ tell }: CommandContext, hosts: readonly SurveyedHost[]): void {
+function printWarnings({ tell }: CommandContext, hosts: readonly SurveyedHost[]): void {
   const alike = new Map<string, string[]>();
   for (const host of hosts) {
-    const texts = judgeSurvey(host)
+    const texts = checkSurvey(host)
       .filter(({ weight }) => weight === "limits")
       .map(({ what, why, remedy }) => `${what}: ${why}; ${remedy}`);
     if (host.hasOwnUnit && host.wanted.settings.size > 0) texts.push(ownUnitWarning);
@@ -180,7 +180,7 @@ function nameHosts(names: readonly string[]): string {
 /** Prints the blocking problems by host, in the order in which the hosts were given, and throws. */
 function refuse(
   { tell }: CommandContext,
-  wanted: readonly WantedHost[],
+  wanted: readonly DesiredHost[],
   obstacles: readonly Obstacle[],
 ): void {
   if (obstacles.length === 0) return;

@@ -1,10 +1,10 @@
 import { inTurns } from "../../commands/in-turns.ts";
 import type { CommandContext } from "../../context.ts";
 import { CliError } from "../../errors.ts";
-import type { Obstacle } from "../up/find-obstacles.ts";
+import type { DesiredHost } from "../up/desired-host.ts";
+import type { Obstacle } from "../up/preflight.ts";
 import { readSurvey, type SurveyedHost, surveyScript } from "../up/survey.ts";
-import type { WantedHost } from "../up/wanted-host.ts";
-import { explainAnswer } from "./explain-answer.ts";
+import { explainFailure } from "./explain-failure.ts";
 import type { Progress } from "./progress.ts";
 
 /** The most concurrent ssh connections. More would be limited by the local CPU. */
@@ -19,7 +19,7 @@ export interface Survey {
 /** Inspects every host without changing it. */
 export async function surveyHosts(
   { hosts: { run }, now, signal }: Pick<CommandContext, "hosts" | "now" | "signal">,
-  wanted: readonly WantedHost[],
+  wanted: readonly DesiredHost[],
   progress: Progress,
 ): Promise<Survey> {
   const hosts: SurveyedHost[] = [];
@@ -33,7 +33,7 @@ export async function surveyHosts(
   checkInterruption({ signal });
   for (const { host, answer, nowMs } of answers) {
     if (answer.exitCode === 0) hosts.push(readSurvey(host, answer.output, nowMs));
-    else unreached.push({ host: host.name, ...explainAnswer(host, "check the host", answer) });
+    else unreached.push({ host: host.name, ...explainFailure(host, "check the host", answer) });
   }
   return { hosts, unreached };
 }

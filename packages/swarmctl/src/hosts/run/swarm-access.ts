@@ -5,9 +5,9 @@ import { findNode } from "../../commands/find-object.ts";
 import { changeNode } from "../../commands/node/change-node.ts";
 import type { CommandContext } from "../../context.ts";
 import { CliError } from "../../errors.ts";
+import type { DesiredHost, Role } from "../up/desired-host.ts";
 import { changeNodesStep, type NodeChange, nodesStep, tokenStep } from "../up/steps.ts";
 import { readNodes } from "../up/swarm-node.ts";
-import type { Role, WantedHost } from "../up/wanted-host.ts";
 import { HostError } from "./host-error.ts";
 import type { HostRunner } from "./host-runner.ts";
 
@@ -26,10 +26,10 @@ export interface SwarmAccess {
 /** Uses the first of these hosts that responds as a manager. */
 export class ManagerHosts implements SwarmAccess {
   readonly #runner: HostRunner;
-  readonly #hosts: readonly WantedHost[];
-  #current: WantedHost;
+  readonly #hosts: readonly DesiredHost[];
+  #current: DesiredHost;
 
-  constructor(runner: HostRunner, first: WantedHost, others: readonly WantedHost[]) {
+  constructor(runner: HostRunner, first: DesiredHost, others: readonly DesiredHost[]) {
     this.#runner = runner;
     this.#hosts = [first, ...others];
     this.#current = first;

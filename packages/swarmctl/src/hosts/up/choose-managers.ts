@@ -1,4 +1,4 @@
-import type { Role } from "./wanted-host.ts";
+import type { Role } from "./desired-host.ts";
 
 /** The default number of managers in a swarm of three or more hosts. */
 const managersDefault = 3;
@@ -12,7 +12,7 @@ export interface Candidate {
   readonly isManager: boolean;
 }
 
-export interface ManagerWish {
+export interface ManagerRequest {
   /** Undefined if the user did not specify a count. */
   readonly count: number | undefined;
   /** The number of the swarm's managers that are not among the candidates. */
@@ -26,7 +26,7 @@ export interface ManagerWish {
  */
 export function chooseManagers(
   candidates: readonly Candidate[],
-  { count, others }: ManagerWish,
+  { count, others }: ManagerRequest,
 ): ReadonlySet<string> {
   const chosen = candidates.filter(({ role }) => role === "manager");
   const said = chosen.length;

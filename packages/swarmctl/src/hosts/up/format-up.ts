@@ -54,7 +54,7 @@ function describeSteps(plan: HostPlan, isUpgraded: boolean): readonly string[] {
   const { changesRole, host, installs, labels, membership, role, starts } = plan;
   const steps: string[] = [];
   if (installs) steps.push("install");
-  if (membership === "found") steps.push("initialize the swarm");
+  if (membership === "init") steps.push("initialize the swarm");
   else if (membership === "join") steps.push("join");
   else if (starts) steps.push(plan.changesSettings ? "change settings" : "start");
   if (isUpgraded) steps.push("upgrade");

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { surveyHost } from "../../testing/fake-hosts.ts";
+import type { DesiredHost } from "./desired-host.ts";
 import { planSettings } from "./plan-settings.ts";
 import { formatJoinSettings } from "./settings-file.ts";
 import type { SurveyedHost } from "./survey.ts";
-import type { WantedHost } from "./wanted-host.ts";
 
 /** A node with the addresses 10.0.0.1, at which ssh reaches it, and 10.1.0.1. */
-function memberWith(file: string, more: Partial<WantedHost> = {}): SurveyedHost {
+function memberWith(file: string, more: Partial<DesiredHost> = {}): SurveyedHost {
   const host = surveyHost(1, more, {
     "up-settings": Buffer.from(file).toString("base64"),
     addresses: "10.0.0.1 10.1.0.1",

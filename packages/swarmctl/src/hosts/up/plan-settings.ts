@@ -1,8 +1,9 @@
 // Plans the changes to a host's settings file, and validates the result.
 import { findSettingsConflict, findValueFault } from "@swarmkit/spec/swarmd-settings";
-import type { Obstacle } from "./find-obstacles.ts";
+import type { Settings } from "./desired-host.ts";
 import { settingsFile } from "./host-files.ts";
 import type { HostPlan } from "./plan.ts";
+import type { Obstacle } from "./preflight.ts";
 import {
   describeUnknownSetting,
   editSettings,
@@ -14,7 +15,6 @@ import {
   toJoinAddress,
 } from "./settings-file.ts";
 import type { SurveyedHost } from "./survey.ts";
-import type { Settings } from "./wanted-host.ts";
 
 export function planSettings(host: SurveyedHost): SettingsEdit {
   const { address, facts, hasOwnUnit, settings, wanted } = host;
@@ -65,7 +65,7 @@ export function findUnknownRemovals(hosts: readonly SurveyedHost[]): readonly Ob
   );
 }
 
-export interface SettingsCircumstances {
+export interface SettingsContext {
   /** Whether running nodes are upgraded before their settings change. */
   readonly upgrades: boolean;
   readonly managerCount: number;
@@ -77,7 +77,7 @@ type Fault = Omit<Obstacle, "host">;
 
 export function findSettingObstacles(
   plan: HostPlan,
-  { managerCount, upgrades }: SettingsCircumstances,
+  { managerCount, upgrades }: SettingsContext,
 ): readonly Obstacle[] {
   const { host, installs, isRunning, settings, starts } = plan;
   const future = readSettings(settings.lines);

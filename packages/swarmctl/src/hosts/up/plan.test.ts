@@ -1,10 +1,10 @@
 import type { Node } from "@swarmkit/proto/types";
 import { describe, expect, test } from "vitest";
 import { surveyHost } from "../../testing/fake-hosts.ts";
-import { findObstacles, findRemoved } from "./find-obstacles.ts";
 import { formatPlan } from "./format-up.ts";
 import { planUp } from "./plan.ts";
 import { planSettings } from "./plan-settings.ts";
+import { findObstacles, findRemoved } from "./preflight.ts";
 import type { SurveyedHost } from "./survey.ts";
 
 /** The host as a node of a swarm. */

@@ -1,19 +1,19 @@
 // Compares the actual and desired state of the hosts, and plans only the steps needed to reconcile them.
 import type { Node } from "@swarmkit/proto/types";
 import { chooseManagers } from "./choose-managers.ts";
-import { findSwarmId } from "./find-obstacles.ts";
+import type { Role } from "./desired-host.ts";
 import { planSettings } from "./plan-settings.ts";
+import { findSwarmId } from "./preflight.ts";
 import type { SettingsEdit } from "./settings-file.ts";
 import type { SurveyedHost } from "./survey.ts";
 import { isManager } from "./swarm-node.ts";
-import type { Role } from "./wanted-host.ts";
 
 export interface HostPlan {
   readonly host: SurveyedHost;
   readonly role: Role;
   readonly installs: boolean;
-  /** `found` initializes a new swarm. `stay` means that the host is already a member. */
-  readonly membership: "found" | "join" | "stay";
+  /** `init` initializes a new swarm. `stay` means that the host is already a member. */
+  readonly membership: "init" | "join" | "stay";
   /** Whether the host is a member with a running swarmd, so that a restart affects the swarm. */
   readonly isRunning: boolean;
   /** The host's settings file, without the join settings. */
@@ -70,14 +70,14 @@ export function planUp({ hosts, nodes, managerCount, context }: PlanInput): UpPl
       others: nodes.filter((node) => isManager(node) && !listed.has(node.id)).length,
     },
   );
-  const founder = swarmId === undefined ? [...managers][0] : undefined;
+  const initializer = swarmId === undefined ? [...managers][0] : undefined;
   return {
     swarmId,
     contextManager: context?.manager.name,
     hosts: hosts.map((host) => {
       const { name } = host.wanted;
       const role = managers.has(name) ? "manager" : "worker";
-      return planHost(host, { role, isFounder: name === founder, node: ownNode(host) });
+      return planHost(host, { role, initializes: name === initializer, node: ownNode(host) });
     }),
   };
 }
@@ -86,9 +86,9 @@ function planHost(
   host: SurveyedHost,
   {
     role,
-    isFounder,
+    initializes,
     node,
-  }: { readonly role: Role; readonly isFounder: boolean; readonly node: Node | undefined },
+  }: { readonly role: Role; readonly initializes: boolean; readonly node: Node | undefined },
 ): HostPlan {
   const { facts, wanted } = host;
   const isMember = facts.certificate !== undefined;
@@ -106,7 +106,7 @@ function planHost(
     host,
     role,
     installs: facts.swarmdVersion === undefined || host.isUnfinished,
-    membership: isMember ? "stay" : isFounder ? "found" : "join",
+    membership: isMember ? "stay" : initializes ? "init" : "join",
     isRunning,
     settings,
     changesSettings,

@@ -1,6 +1,6 @@
 import { usageError } from "../../errors.ts";
+import type { Settings } from "./desired-host.ts";
 import { parseSettings } from "./settings-file.ts";
-import type { Settings } from "./wanted-host.ts";
 
 /** Combines `--setting` and `--setting-rm`. Throws CliError if they are invalid. */
 export function readSettingFlags(items: readonly string[], removals: readonly string[]): Settings {

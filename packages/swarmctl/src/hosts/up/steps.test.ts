@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { surveyHost } from "../../testing/fake-hosts.ts";
-import { readReach } from "./reach.ts";
+import { readReach } from "./reachability.ts";
 import { changeNodesStep, quoteWord } from "./steps.ts";
 import { startStep } from "./swarmd-steps.ts";
 

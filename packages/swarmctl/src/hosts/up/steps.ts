@@ -1,7 +1,8 @@
 // The steps that run on a host, each a root `sh` script with optional input. Every step is idempotent, so it can resume
 // after an interrupted run.
+
+import type { Role } from "./desired-host.ts";
 import { releaseFile, settingsFile, takeLockScript, unfinishedMark } from "./host-files.ts";
-import type { Role } from "./wanted-host.ts";
 
 export interface Step {
   readonly script: string;

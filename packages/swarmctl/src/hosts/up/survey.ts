@@ -3,6 +3,7 @@ import { decodeText } from "../../args/decode-text.ts";
 import { type FindLines, readFactLines } from "../fact-lines.ts";
 import { type HostFacts, hostFactsScript, readHostFacts } from "../host-facts.ts";
 import { chooseAddress } from "./choose-address.ts";
+import type { DesiredHost } from "./desired-host.ts";
 import {
   awaitLockScript,
   pendingFile,
@@ -12,43 +13,42 @@ import {
   unfinishedMark,
 } from "./host-files.ts";
 import { splitLines, withoutJoinLines } from "./settings-file.ts";
-import type { WantedHost } from "./wanted-host.ts";
 
 /** A swarmd that systemd has restarted repeatedly and that has been up for less than this is in a crash loop. */
 const crashLoopSeconds = 30;
 
 export const surveyScript: string = `${awaitLockScript}${hostFactsScript}
 exec </dev/null 2>/dev/null
-tell up-connection "\${SSH_CONNECTION:-}"
-[ -e ${unfinishedMark} ] && tell up-unfinished yes
+report up-connection "\${SSH_CONNECTION:-}"
+[ -e ${unfinishedMark} ] && report up-unfinished yes
 unit=$(systemctl cat swarmd.service) &&
-  case $unit in *${settingsFile}*) ;; *) tell up-own-unit yes ;; esac
-tell_file up-release ${releaseFile}
+  case $unit in *${settingsFile}*) ;; *) report up-own-unit yes ;; esac
+report_file up-release ${releaseFile}
 file=${settingsFile}
 if [ -r $file ]; then
   digest=$(sha256sum <$file)
-  tell up-digest "$digest"
+  report up-digest "$digest"
   [ -e ${previousFile} ] && grep -qxF "$digest" ${pendingFile} && file=${previousFile}
-  tell up-confirmed-digest "$(sha256sum <$file)"
-  tell up-settings "$(base64 <$file | tr -d '\\n')"
+  report up-confirmed-digest "$(sha256sum <$file)"
+  report up-settings "$(base64 <$file | tr -d '\\n')"
 fi
-[ -e ${pendingFile} ] && tell up-unconfirmed yes
-bounded swarmd --help | sed -n 's/^  \\(-., \\)\\{0,1\\}--\\([a-z0-9-]*\\).*/\\2/p' | tell_lines up-flag
+[ -e ${pendingFile} ] && report up-unconfirmed yes
+bounded swarmd --help | sed -n 's/^  \\(-., \\)\\{0,1\\}--\\([a-z0-9-]*\\).*/\\2/p' | report_lines up-flag
 folder=$(find_setting state-dir)
 grep -q ENCRYPTED "\${folder:-/var/lib/swarmd}/certificates/swarm-node.key" &&
-  case $unit in *SWARMD_UNLOCK_KEY* | *EnvironmentFile* | *--unlock-key*) ;; *) tell up-locked yes ;; esac
+  case $unit in *SWARMD_UNLOCK_KEY* | *EnvironmentFile* | *--unlock-key*) ;; *) report up-locked yes ;; esac
 if [ "$(systemctl show -p NRestarts --value swarmd.service)" -ge 2 ]; then
   started=$(cut -d ' ' -f 22 "/proc/$(systemctl show -p MainPID --value swarmd.service)/stat")
-  [ $(($(cut -d . -f 1 /proc/uptime) - \${started:-0} / 100)) -lt ${crashLoopSeconds} ] && tell up-crashing yes
+  [ $(($(cut -d . -f 1 /proc/uptime) - \${started:-0} / 100)) -lt ${crashLoopSeconds} ] && report up-crashing yes
 fi
-for program in tar gzip; do has $program || tell up-missing $program; done
-tell up-libc "$(getconf GNU_LIBC_VERSION || ls /lib/ld-musl-*)"
-inode=$(stat -c %i /var/lib/dpkg/lock-frontend) && grep -q ":$inode " /proc/locks && tell up-dpkg-locked yes
+for program in tar gzip; do has $program || report up-missing $program; done
+report up-libc "$(getconf GNU_LIBC_VERSION || ls /lib/ld-musl-*)"
+inode=$(stat -c %i /var/lib/dpkg/lock-frontend) && grep -q ":$inode " /proc/locks && report up-dpkg-locked yes
 true
 `;
 
 export interface SurveyedHost {
-  readonly wanted: WantedHost;
+  readonly wanted: DesiredHost;
   readonly facts: HostFacts;
   /** The address at which other hosts reach this host. */
   readonly address: string;
@@ -84,7 +84,7 @@ export interface SurveyedHost {
 }
 
 /** Parses the output of the survey script. `nowMs` is the local time when the output arrived. */
-export function readSurvey(wanted: WantedHost, output: string, nowMs: number): SurveyedHost {
+export function readSurvey(wanted: DesiredHost, output: string, nowMs: number): SurveyedHost {
   const all = readFactLines(output);
   const has = (key: string): boolean => all(key).length > 0;
   const facts = readHostFacts(output);

@@ -85,7 +85,7 @@ restart_swarmd() {
 `;
 }
 
-export const tellStatusScript: string = `echo "${factMark}pid $(main_pid)"
+export const printStatusScript: string = `echo "${factMark}pid $(main_pid)"
 echo "${factMark}state $(systemctl is-active swarmd.service)"
 echo "${factMark}digest $(cat ${settingsFile} 2>/dev/null | sha256sum)"
 folder=$(read_setting state-dir)
@@ -94,7 +94,7 @@ sed 's/^/${factMark}certificate /' "\${folder:-/var/lib/swarmd}/certificates/swa
 
 /** Reports swarmd's status without changing anything. */
 export const statusStep: Step = {
-  script: `${beginScript}${awaitLockScript}${nodeFunctions}${tellStatusScript}`,
+  script: `${beginScript}${awaitLockScript}${nodeFunctions}${printStatusScript}`,
 };
 
 export interface SwarmdStatus {
@@ -128,17 +128,17 @@ export interface StartOptions {
 }
 
 /** Removes the join settings, so that the token cannot be read from the host. */
-const forgetJoining = `sed -i -e '/^join-/d' -e ${quoteWord(`/^${joinComment}$/d`)} ${settingsFile}\n`;
+const removeJoinSettingsScript = `sed -i -e '/^join-/d' -e ${quoteWord(`/^${joinComment}$/d`)} ${settingsFile}\n`;
 
 /** Cleans up a host that joined during a run that was then interrupted. */
-export const forgetStep: Step = { script: beginScript + forgetJoining };
+export const removeJoinSettingsStep: Step = { script: beginScript + removeJoinSettingsScript };
 
 /** Starts swarmd with new settings. If it does not become healthy, the old file is restored and the step fails. */
 export function startStep({ health, isMember, replacedDigest, settings }: StartOptions): Step {
   const begin = `${beginScript}${takeLockScript}${restartFunction(health)}`;
   const enable = `answer=$(systemctl enable swarmd.service 2>&1) || fail "$answer"\n`;
   if (settings === undefined) {
-    return { script: `${begin}${enable}restart_swarmd || fail "$why"\n${tellStatusScript}` };
+    return { script: `${begin}${enable}restart_swarmd || fail "$why"\n${printStatusScript}` };
   }
   const script = `${begin}${enable}${replaceScript(settings.length, replacedDigest)}if ! restart_swarmd; then
   reason=$why
@@ -152,8 +152,8 @@ export function startStep({ health, isMember, replacedDigest, settings }: StartO
   rm ${pendingFile}
   fail "$reason ($outcome)"
 fi
-${isMember ? "" : forgetJoining}rm -f ${pendingFile} ${previousFile}
-${tellStatusScript}`;
+${isMember ? "" : removeJoinSettingsScript}rm -f ${pendingFile} ${previousFile}
+${printStatusScript}`;
   return { script, input: settings, changesSettings: true };
 }
 

@@ -2,7 +2,7 @@
 import { takeLockScript } from "./host-files.ts";
 import type { HostPlan, UpPlan } from "./plan.ts";
 import { beginScript, noteScript, type Release, type Step, unpackScript } from "./steps.ts";
-import { type HealthCheck, restartFunction, tellStatusScript } from "./swarmd-steps.ts";
+import { type HealthCheck, printStatusScript, restartFunction } from "./swarmd-steps.ts";
 
 /** Returns the hosts whose release differs from the package for their architecture. */
 export function findOutdated(
@@ -55,6 +55,6 @@ systemctl reenable swarmd.service >/dev/null 2>&1
 restart_swarmd || exit 1
 trap - EXIT
 ${noteScript(release)}rm -rf "$old"
-${tellStatusScript}`;
+${printStatusScript}`;
   return { script, input: release.bytes };
 }

@@ -1,7 +1,7 @@
 import { Problems, readYaml } from "@swarmkit/spec/compose";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { WantedHost } from "../wanted-host.ts";
+import type { DesiredHost } from "../desired-host.ts";
 import { parseHostWord } from "./read-host.ts";
 import { readInventory } from "./read-inventory.ts";
 
@@ -12,7 +12,7 @@ function read(name: string, text: string) {
 }
 
 /** In one line, so that a table of them can be read. */
-function describeHost(host: WantedHost): string {
+function describeHost(host: DesiredHost): string {
   const { name, target, role = "-", zone = "-", address, labels, settings } = host;
   const where = `${target.user ?? ""}@${target.host}:${target.port ?? ""}`;
   const pairs = [...labels, ...settings].map(([key, value]) => `${key}=${value}`);

@@ -3,8 +3,8 @@ import { findLeadingZero, parseAddress } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 import { parseSshTarget, parseSshUrl, type SshTarget } from "../../../ssh/target.ts";
+import type { DesiredHost, Role, Settings } from "../desired-host.ts";
 import { findSettingFault } from "../settings-file.ts";
-import type { Role, Settings, WantedHost } from "../wanted-host.ts";
 import { collectVariables, type Key, type Variable } from "./host-variables.ts";
 import type { NamedHost } from "./precedence.ts";
 import { readPairs } from "./read-pairs.ts";
@@ -19,7 +19,7 @@ export function readHost(
   named: NamedHost,
   { isOwn }: { readonly isOwn: boolean },
   problems: Problems,
-): WantedHost | undefined {
+): DesiredHost | undefined {
   const reader = new VariableReader(collectVariables(named, isOwn, problems), isOwn, problems);
   reader.read("connection", parseConnection);
   const target = readTarget(named, reader, problems);

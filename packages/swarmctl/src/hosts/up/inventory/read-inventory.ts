@@ -1,6 +1,6 @@
 // Parses an inventory into the desired hosts. An Ansible inventory is either interpreted as Ansible would, or rejected.
 import type { Problems } from "@swarmkit/spec/compose";
-import type { WantedHost } from "../wanted-host.ts";
+import type { DesiredHost } from "../desired-host.ts";
 import type { Inventory } from "./inventory.ts";
 import { listHosts } from "./precedence.ts";
 import { readHost } from "./read-host.ts";
@@ -21,7 +21,7 @@ export function readInventory(
   file: InventoryFile & { readonly beside?: VariableTrees },
   problems: Problems,
   readYaml: ReadYaml,
-): readonly WantedHost[] {
+): readonly DesiredHost[] {
   const inventory = parse(file, problems, readYaml);
   if ((inventory?.hosts.size ?? 0) === 0 && problems.count("error") === 0) {
     problems.refuse(undefined, {

@@ -1,21 +1,21 @@
 // Checks that hosts can reach the managers before anything listens: a refused connection also proves reachability.
-import type { Obstacle } from "./find-obstacles.ts";
+import type { Obstacle } from "./preflight.ts";
 import type { SurveyedHost } from "./survey.ts";
 
 const port = 4242;
 /** The connection timeout in seconds. */
-const patience = 5;
+const timeoutSeconds = 5;
 
 /** Probes all addresses in parallel using bash's /dev/tcp. Without `bash`, the script reports nothing. */
 export function reachScript(addresses: readonly string[]): string {
   return `command -v bash >/dev/null && command -v timeout >/dev/null || exit 0
 for address in ${addresses.map((address) => `'${address.replaceAll("'", "")}'`).join(" ")}; do
   (
-    answer=$(LC_ALL=C timeout ${patience} bash -c 'exec 3<>"/dev/tcp/$1/${port}"' bash "$address" 2>&1) && exit 0
+    answer=$(LC_ALL=C timeout ${timeoutSeconds} bash -c 'exec 3<>"/dev/tcp/$1/${port}"' bash "$address" 2>&1) && exit 0
     case $answer in
       *refused*) ;;
       *"No route"*|*nreachable*) echo "unreached $address there is no route to it" ;;
-      *) echo "unreached $address the connection timed out after ${patience} seconds" ;;
+      *) echo "unreached $address the connection timed out after ${timeoutSeconds} seconds" ;;
     esac
   ) &
 done

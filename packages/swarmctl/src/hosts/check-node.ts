@@ -4,13 +4,13 @@ import type { Node, Service } from "@swarmkit/proto/types";
 import type { NodeStatus } from "../client/node-status.ts";
 import { nameSome, nodeName } from "../format/names.ts";
 import { findNetworkHealth } from "../format/network-health.ts";
-import type { ManagerSight } from "../world.ts";
+import type { ManagerProbe } from "../world.ts";
 import type { Finding } from "./finding.ts";
 import { setClock, showLog } from "./host-commands.ts";
 import type { HostFacts } from "./host-facts.ts";
 
 /** The swarm state as reported by a manager on this host. */
-export type SwarmSight =
+export type SwarmSnapshot =
   | {
       readonly kind: "seen";
       readonly nodes: readonly Node[];
@@ -21,12 +21,12 @@ export type SwarmSight =
   /** There is no manager on this host, or (`denied`) this user may not query it. */
   | { readonly kind: "unseen" | "denied" };
 
-export interface NodeSight {
+export interface NodeSnapshot {
   readonly facts: HostFacts;
   readonly status: NodeStatus;
   /** The probe results of other managers, by address. */
-  readonly managers: ReadonlyMap<string, ManagerSight>;
-  readonly swarm: SwarmSight;
+  readonly managers: ReadonlyMap<string, ManagerProbe>;
+  readonly swarm: SwarmSnapshot;
   /** This host's time when the probes finished. */
   readonly nowMs: number;
 }
@@ -36,18 +36,18 @@ const skewMsMax = 30_000;
 /** Certificates are backdated by an hour, so a host whose clock is further behind rejects new ones. */
 const skewMsFatal = 50 * 60_000;
 
-export function judgeNode(sight: NodeSight): readonly Finding[] {
-  const { swarm } = sight;
+export function checkNode(snapshot: NodeSnapshot): readonly Finding[] {
+  const { swarm } = snapshot;
   return [
-    ...judgeClock(sight),
-    ...judgeSession(sight),
-    ...judgeReach(sight),
+    ...checkClock(snapshot),
+    ...checkSession(snapshot),
+    ...checkReach(snapshot),
     ...(swarm.kind === "leaderless" ? [lostQuorum] : []),
-    ...(swarm.kind === "seen" ? judgeSwarm(sight, swarm) : []),
+    ...(swarm.kind === "seen" ? checkSwarm(snapshot, swarm) : []),
   ];
 }
 
-function judgeClock({ facts, managers, nowMs }: NodeSight): readonly Finding[] {
+function checkClock({ facts, managers, nowMs }: NodeSnapshot): readonly Finding[] {
   const skews = [...managers].flatMap(([address, manager]) =>
     manager.isReached && manager.clockMs !== undefined
       ? [{ address, skewMs: nowMs - manager.clockMs }]
@@ -70,7 +70,7 @@ function judgeClock({ facts, managers, nowMs }: NodeSight): readonly Finding[] {
   ];
 }
 
-function judgeSession({ facts, managers, status, swarm }: NodeSight): readonly Finding[] {
+function checkSession({ facts, managers, status, swarm }: NodeSnapshot): readonly Finding[] {
   const subject = "node";
   const hosts = nameSome([
     ...new Set([...managers.keys()].map((address) => address.replace(/:\d+$/, ""))),
@@ -106,7 +106,7 @@ function judgeSession({ facts, managers, status, swarm }: NodeSight): readonly F
 }
 
 /** The swarm state also reports unreachable managers, but a worker has only these probes. */
-function judgeReach({ managers, status, swarm }: NodeSight): readonly Finding[] {
+function checkReach({ managers, status, swarm }: NodeSnapshot): readonly Finding[] {
   const silent = [...managers].flatMap(([address, manager]) =>
     manager.isReached ? [] : [{ address, why: manager.why }],
   );
@@ -139,9 +139,9 @@ const lostQuorum: Finding = {
     "start swarmd on the other managers; if they are permanently lost, see 'Recover from quorum loss' in docs/how-to/recover-quorum.md",
 };
 
-function judgeSwarm(
-  { facts, status }: NodeSight,
-  { nodes, services }: SwarmSight & { readonly kind: "seen" },
+function checkSwarm(
+  { facts, status }: NodeSnapshot,
+  { nodes, services }: SwarmSnapshot & { readonly kind: "seen" },
 ): readonly Finding[] {
   const node = nodes.find(({ id }) => id === status.nodeId);
   const networks =
@@ -149,8 +149,8 @@ function judgeSwarm(
       ? []
       : findNetworkHealth({ nodes, services }, node).findings;
   return [
-    ...(node === undefined ? [] : judgeAvailability(node)),
-    ...judgeManagers(nodes),
+    ...(node === undefined ? [] : checkAvailability(node)),
+    ...checkManagers(nodes),
     ...networks.map(
       ({ remedy, why }): Finding => ({
         subject: "networks",
@@ -169,7 +169,7 @@ function splitReason(text: string): Pick<Finding, "what" | "why"> {
   return { what: text.slice(0, index), why: text.slice(index + 2) };
 }
 
-function judgeAvailability(node: Node): readonly Finding[] {
+function checkAvailability(node: Node): readonly Finding[] {
   const { availability } = node.spec;
   if (availability === "ACTIVE") return [];
   const isDrained = availability === "DRAIN";
@@ -186,7 +186,7 @@ function judgeAvailability(node: Node): readonly Finding[] {
   ];
 }
 
-function judgeManagers(nodes: readonly Node[]): readonly Finding[] {
+function checkManagers(nodes: readonly Node[]): readonly Finding[] {
   const managers = nodes.filter(({ managerStatus }) => managerStatus !== undefined);
   const lost = managers.filter(({ managerStatus }) => managerStatus?.reachability !== "REACHABLE");
   const subject = "managers";

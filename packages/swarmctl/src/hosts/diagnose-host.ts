@@ -3,40 +3,40 @@ import type { NodeStatus } from "../client/node-status.ts";
 import { RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../context.ts";
 import { CliError } from "../errors.ts";
-import type { ManagerSight } from "../world.ts";
+import type { ManagerProbe } from "../world.ts";
+import { checkHost } from "./check-host.ts";
+import { checkNode, type SwarmSnapshot } from "./check-node.ts";
+import { hasJustFailed } from "./check-swarmd.ts";
 import { ownFactsScript } from "./facts-script.ts";
-import { findUnseen } from "./find-unseen.ts";
 import { sortFindings } from "./finding.ts";
 import type { HostReport } from "./format-report.ts";
 import { type HostFacts, readHostFacts } from "./host-facts.ts";
-import { judgeHost } from "./judge-host.ts";
-import { judgeNode, type SwarmSight } from "./judge-node.ts";
-import { hasJustFailed } from "./judge-swarmd.ts";
+import { findSkippedChecks } from "./skipped-checks.ts";
 
 /** The most managers to probe. */
 const managersMax = 7;
 /** How long a manager without a leader may take to respond. An election takes a second or two. */
 const leaderMsMax = 10_000;
 
-export interface Examination {
+export interface Diagnosis {
   readonly facts: HostFacts;
   readonly report: HostReport;
 }
 
-type Examiner = Pick<CommandContext, "client" | "findHost" | "now" | "pause">;
+type DiagnosisContext = Pick<CommandContext, "client" | "findHost" | "now" | "pause">;
 
-export async function examineHost(context: Examiner): Promise<Examination> {
+export async function diagnoseHost(context: DiagnosisContext): Promise<Diagnosis> {
   const host = await context.findHost();
   const [output, status] = await Promise.all([
     host.runScript(ownFactsScript),
     context.client.findStatus(),
   ]);
   const facts = correctState(readHostFacts(output), status);
-  const ofHost = judgeHost(facts).filter(({ subject }) => subject !== "installation");
+  const ofHost = checkHost(facts).filter(({ subject }) => subject !== "installation");
   const [ofNode, isSwarmHidden] =
-    status === undefined ? [[], false] : await examineNode(context, { facts, status });
+    status === undefined ? [[], false] : await diagnoseNode(context, { facts, status });
   const unseen = [
-    ...findUnseen(facts),
+    ...findSkippedChecks(facts),
     ...(isSwarmHidden ? ["the node's status in the swarm"] : []),
   ];
   // The host's own findings describe missing network support in more detail.
@@ -62,21 +62,21 @@ function correctState(facts: HostFacts, status: NodeStatus | undefined): HostFac
   return facts.swarmdState === "active" ? { ...facts, swarmdState: "activating" } : facts;
 }
 
-async function examineNode(
-  context: Examiner,
+async function diagnoseNode(
+  context: DiagnosisContext,
   { facts, status }: { readonly facts: HostFacts; readonly status: NodeStatus },
-): Promise<readonly [ReturnType<typeof judgeNode>, boolean]> {
+): Promise<readonly [ReturnType<typeof checkNode>, boolean]> {
   const host = await context.findHost();
   const isReady = status.state === "manager" && status.nodeId !== undefined;
-  const [swarm, ...sights] = await Promise.all([
-    isReady ? lookAtSwarm(context) : ({ kind: "unseen" } as const),
+  const [swarm, ...probes] = await Promise.all([
+    isReady ? querySwarm(context) : ({ kind: "unseen" } as const),
     ...status.managers
       .slice(0, managersMax)
       .sort()
-      .map(async (address) => [address, await host.lookAtManager(address)] as const),
+      .map(async (address) => [address, await host.probeManager(address)] as const),
   ]);
-  const managers: ReadonlyMap<string, ManagerSight> = new Map(sights);
-  const findings = judgeNode({ facts, status, managers, swarm, nowMs: context.now() });
+  const managers: ReadonlyMap<string, ManagerProbe> = new Map(probes);
+  const findings = checkNode({ facts, status, managers, swarm, nowMs: context.now() });
   return [findings, swarm.kind === "denied"];
 }
 
@@ -88,9 +88,9 @@ function isDenied({ background }: CliError): boolean {
   return background === "EACCES" || background === "EPERM";
 }
 
-async function lookAtSwarm({ client, pause }: Examiner): Promise<SwarmSight> {
+async function querySwarm({ client, pause }: DiagnosisContext): Promise<SwarmSnapshot> {
   const over = new AbortController();
-  const late = pause(leaderMsMax, over.signal).then((): SwarmSight => {
+  const late = pause(leaderMsMax, over.signal).then((): SwarmSnapshot => {
     return { kind: "leaderless" };
   });
   try {

@@ -6,10 +6,10 @@ import type { FlagRecords, FlagValues } from "../../define-command.ts";
 import { CliError, usageError } from "../../errors.ts";
 import { loadCompose } from "../../stack/load-compose.ts";
 import { reportProblems } from "../../stack/report-problems.ts";
+import type { DesiredHost } from "../up/desired-host.ts";
 import { loadVariableFiles } from "../up/inventory/load-variable-files.ts";
 import { parseHostWord } from "../up/inventory/read-host.ts";
 import { readInventory } from "../up/inventory/read-inventory.ts";
-import type { WantedHost } from "../up/wanted-host.ts";
 
 export interface InventoryFlag {
   readonly inventory: string;
@@ -26,11 +26,11 @@ export const inventoryFlag: FlagRecords<InventoryFlag> = {
 };
 
 /** Throws CliError if there are no hosts, or if the input is invalid. */
-export async function loadWanted(
+export async function loadHosts(
   context: CommandContext,
   words: readonly string[],
   { inventory }: FlagValues<InventoryFlag>,
-): Promise<readonly WantedHost[]> {
+): Promise<readonly DesiredHost[]> {
   if ((inventory === undefined) === (words.length === 0)) {
     const why =
       words.length === 0
@@ -41,7 +41,7 @@ export async function loadWanted(
   return inventory === undefined ? words.map(readWord) : await loadInventory(context, inventory);
 }
 
-function readWord(word: string): WantedHost {
+function readWord(word: string): DesiredHost {
   const target = parseHostWord(word);
   if (!target.ok) throw usageError(`invalid host "${word}"`, target.why, target.remedy);
   const name = target.value.host;
@@ -51,7 +51,7 @@ function readWord(word: string): WantedHost {
 async function loadInventory(
   context: CommandContext,
   path: string,
-): Promise<readonly WantedHost[]> {
+): Promise<readonly DesiredHost[]> {
   const found =
     path === "-"
       ? { ok: true as const, bytes: await context.readInput("-") }

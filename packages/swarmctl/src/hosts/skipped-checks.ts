@@ -1,7 +1,7 @@
 import type { HostFacts } from "./host-facts.ts";
 
 /** Lists the checks that were skipped because they need root, each as a phrase for the report. */
-export function findUnseen(facts: HostFacts): readonly string[] {
+export function findSkippedChecks(facts: HostFacts): readonly string[] {
   if (facts.userId === 0) return [];
   const { certificate, engineAnswers, hasIdentity, needsNoEngine, swarmdFailure, swarmdState } =
     facts;

@@ -9,7 +9,7 @@ export type Role = "manager" | "worker";
 export type Settings = ReadonlyMap<string, readonly string[]>;
 
 /** The desired state of a host. */
-export interface WantedHost {
+export interface DesiredHost {
   /** The name from the command line or the inventory. */
   readonly name: string;
   readonly target: SshTarget;

@@ -8,9 +8,9 @@ const installPackage = "install the same swarmkit package as on the other hosts"
 const restartMsMax = 60_000;
 
 /** Checks that swarmd is installed and running, and reports why it exited if it is not. */
-export function judgeSwarmd(facts: HostFacts): readonly Finding[] {
+export function checkSwarmd(facts: HostFacts): readonly Finding[] {
   const { swarmdFailure, swarmdState, swarmdVersion } = facts;
-  if (swarmdState === "active") return judgeBoot(facts);
+  if (swarmdState === "active") return checkBoot(facts);
   if (swarmdVersion === undefined) {
     const why = "a host needs swarmd to be a node";
     return [blocking("swarmd is not installed", why, installPackage)];
@@ -40,7 +40,7 @@ export function hasJustFailed({ clockMs, swarmdFailure, swarmdState }: HostFacts
   return swarmdState !== "inactive" && clockMs - swarmdFailure.timeMs < restartMsMax;
 }
 
-function judgeBoot(facts: HostFacts): readonly Finding[] {
+function checkBoot(facts: HostFacts): readonly Finding[] {
   if (facts.swarmdStartsAtBoot !== false) return [];
   return [
     {

@@ -1,6 +1,7 @@
 // Executes an `up` plan in phases and stops at the first failure. Existing members are changed before new hosts join.
 import type { Node } from "@swarmkit/proto/types";
 import { inTurns } from "../../commands/in-turns.ts";
+import type { Role } from "../up/desired-host.ts";
 import type { HostPlan, UpPlan } from "../up/plan.ts";
 import { orderRestarts } from "../up/restart-order.ts";
 import {
@@ -12,9 +13,13 @@ import {
 import { installStep, type NodeChange, type Release } from "../up/steps.ts";
 import { isManagerNow } from "../up/survey.ts";
 import { isManager, isReachable } from "../up/swarm-node.ts";
-import { forgetStep, type HealthCheck, settleSeconds, startStep } from "../up/swarmd-steps.ts";
+import {
+  type HealthCheck,
+  removeJoinSettingsStep,
+  settleSeconds,
+  startStep,
+} from "../up/swarmd-steps.ts";
 import { upgradeStep } from "../up/upgrade.ts";
-import type { Role } from "../up/wanted-host.ts";
 import { HostError } from "./host-error.ts";
 import type { HostRunner } from "./host-runner.ts";
 import { Restarts } from "./restarts.ts";
@@ -91,7 +96,7 @@ export class UpRun {
       progress.say(host.wanted.name, "installed");
     }
     if (starts) return;
-    if (host.hasJoinSettings) await this.#runner.run(host.wanted, "finish", forgetStep);
+    if (host.hasJoinSettings) await this.#runner.run(host.wanted, "finish", removeJoinSettingsStep);
     progress.finish(host.wanted.name);
   }
 
@@ -125,7 +130,7 @@ export class UpRun {
   }
 
   async #upgrade(plan: HostPlan): Promise<void> {
-    const level = isManagerNow(plan.host) || plan.membership === "found" ? "manager" : "worker";
+    const level = isManagerNow(plan.host) || plan.membership === "init" ? "manager" : "worker";
     const step = upgradeStep(this.#releaseOf(plan), { level, settles: true });
     await this.#restarts.restart(plan, "upgrade", step);
     this.#runner.progress.say(plan.host.wanted.name, "upgraded");
@@ -134,8 +139,8 @@ export class UpRun {
   /** The first new host joins alone, as a canary. The rest join in parallel and are monitored together. */
   async #addHosts(): Promise<void> {
     const { plan, swarm } = this.#options;
-    const founders = plan.hosts.filter(({ membership }) => membership === "found");
-    await this.#restarts.inGroups([founders], (host) =>
+    const initializers = plan.hosts.filter(({ membership }) => membership === "init");
+    await this.#restarts.inGroups([initializers], (host) =>
       this.#start(host, { level: "manager", settles: true }),
     );
     const joining = plan.hosts.filter(({ membership }) => membership === "join");
@@ -144,7 +149,7 @@ export class UpRun {
       const addresses = this.#findJoinAddresses(nodes);
       const roles = [...new Set(joining.map(joinsAs))];
       const tokens = await inTurns(roles, hostsAtOnceMax, (role) => swarm.loadToken(role));
-      const trial = founders.length === 0 ? joining[0] : undefined;
+      const trial = initializers.length === 0 ? joining[0] : undefined;
       const alone = joining.filter((host) => host === trial || joinsAs(host) === "manager");
       const rest = joining.filter((host) => !alone.includes(host));
       await this.#restarts.inGroups([...alone.map((host) => [host]), rest], (host) => {
@@ -227,7 +232,7 @@ function joinsAs({ role, settings }: HostPlan): Role {
 }
 
 function describeStart(plan: HostPlan): string {
-  if (plan.membership === "found") return "initialized the swarm";
+  if (plan.membership === "init") return "initialized the swarm";
   return plan.membership === "join"
     ? `joined as ${joinsAs(plan)}`
     : "started with the configured settings";

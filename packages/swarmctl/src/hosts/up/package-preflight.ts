@@ -1,4 +1,4 @@
-import type { Obstacle } from "./find-obstacles.ts";
+import type { Obstacle } from "./preflight.ts";
 import type { PackageFormat } from "./steps.ts";
 import type { SurveyedHost } from "./survey.ts";
 

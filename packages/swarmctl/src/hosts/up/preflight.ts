@@ -1,7 +1,7 @@
 // Finds every problem that prevents the hosts from forming one swarm, before anything is changed.
 import type { Node } from "@swarmkit/proto/types";
+import { checkHost } from "../check-host.ts";
 import type { Finding } from "../finding.ts";
-import { judgeHost } from "../judge-host.ts";
 import { isLinkLocal } from "./choose-address.ts";
 import { findFutureSettings } from "./plan-settings.ts";
 import type { SurveyedHost } from "./survey.ts";
@@ -22,11 +22,11 @@ const clockDifferenceMaxMs = 30 * 60_000;
 const withoutEngine: ReadonlySet<string | undefined> = new Set(["process", "fake"]);
 
 /** Returns all findings for a host, whether or not they are blocking. */
-export function judgeSurvey(host: SurveyedHost): readonly Finding[] {
+export function checkSurvey(host: SurveyedHost): readonly Finding[] {
   const { facts } = host;
   const executor = findFutureSettings(host).get("executor")?.at(-1);
   const needsNoEngine = facts.needsNoEngine === true || withoutEngine.has(executor);
-  return judgeHost({ ...facts, needsNoEngine }).filter(({ subject }) => !ownSubjects.has(subject));
+  return checkHost({ ...facts, needsNoEngine }).filter(({ subject }) => !ownSubjects.has(subject));
 }
 
 /** `swarmId` is the swarm that the hosts should be in. */
@@ -37,15 +37,15 @@ export function findObstacles(
   return [
     ...hosts.flatMap(findOwn),
     ...hosts.flatMap(findLinkLocal),
-    ...findDoubles(hosts),
+    ...findDuplicates(hosts),
     ...findWrongClocks(hosts),
-    ...findForeigners(hosts, swarmId),
+    ...findOtherSwarmMembers(hosts, swarmId),
   ];
 }
 
 function findOwn(host: SurveyedHost): readonly Obstacle[] {
   const { name } = host.wanted;
-  const obstacles = judgeSurvey(host)
+  const obstacles = checkSurvey(host)
     .filter(({ weight }) => weight === "blocks")
     .map(({ what, why, remedy }) => ({ host: name, what, why, remedy }));
   if (host.hasOwnUnit && host.facts.certificate === undefined) {
@@ -71,7 +71,7 @@ function findLinkLocal({ address, wanted }: SurveyedHost): readonly Obstacle[] {
 }
 
 /** Finds hosts that share an address, hostname or node ID. */
-function findDoubles(hosts: readonly SurveyedHost[]): readonly Obstacle[] {
+function findDuplicates(hosts: readonly SurveyedHost[]): readonly Obstacle[] {
   const kinds = [
     {
       keyOf: ({ address }: SurveyedHost) => address,
@@ -157,11 +157,11 @@ export function findRemoved(
     host: wanted.name,
     what: "it was removed from the swarm",
     why: `it still has the identity of node ${facts.certificate?.nodeId}, which no manager lists`,
-    remedy: `stop swarmd on it and empty ${facts.stateFolder ?? "/var/lib/swarmd"}, so that it joins as a new node`,
+    remedy: `stop swarmd on it and empty ${facts.stateDirectory ?? "/var/lib/swarmd"}, so that it joins as a new node`,
   }));
 }
 
-function findForeigners(
+function findOtherSwarmMembers(
   hosts: readonly SurveyedHost[],
   swarmId: string | undefined,
 ): readonly Obstacle[] {

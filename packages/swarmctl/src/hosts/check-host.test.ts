@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { printFacts } from "../testing/fake-host.ts";
+import { checkHost } from "./check-host.ts";
 import { subjects } from "./finding.ts";
 import { type HostFacts, readHostFacts } from "./host-facts.ts";
-import { judgeHost } from "./judge-host.ts";
 
 const well = readHostFacts(printFacts());
 const dayMs = 24 * 3_600_000;
@@ -14,8 +14,8 @@ function certificate(startsInDays: number, endsInDays: number): Partial<HostFact
 }
 
 test("a host that has all has no findings, and one that says nothing only lacks swarmd", () => {
-  expect(judgeHost(well)).toEqual([]);
-  expect(judgeHost({}).map(({ what }) => what)).toEqual(["swarmd is not installed"]);
+  expect(checkHost(well)).toEqual([]);
+  expect(checkHost({}).map(({ what }) => what)).toEqual(["swarmd is not installed"]);
 });
 
 /** What differs from a host that is well, what is wrong with it, and what to do. */
@@ -147,7 +147,7 @@ const cases: readonly (readonly [Partial<HostFacts>, string, string])[] = [
 ];
 
 test.each(cases)("%j", (facts, wrong, remedy) => {
-  const findings = judgeHost({ ...well, ...facts });
+  const findings = checkHost({ ...well, ...facts });
   const texts = findings.map(({ subject, weight, what }) => `${subject} ${weight}: ${what}`);
   expect(texts).toContainEqual(expect.stringContaining(wrong));
   const found = findings[texts.findIndex((text) => text.includes(wrong))];
@@ -156,25 +156,25 @@ test.each(cases)("%j", (facts, wrong, remedy) => {
 
 test("all at once come in the order in which to mend them", () => {
   const facts = Object.assign({}, well, ...cases.map(([parts]) => parts)) as HostFacts;
-  const order = judgeHost(facts).map(({ subject }) => subjects.indexOf(subject));
+  const order = checkHost(facts).map(({ subject }) => subjects.indexOf(subject));
   expect(order.length).toBeGreaterThan(5);
   expect(order).toEqual(order.toSorted((left, right) => left - right));
 });
 
 test("what is swarmd's own is nobody else's", () => {
   const ports = [4242, 4789].map((port) => ({ port, protocol: "tcp" as const }));
-  expect(judgeHost({ ...well, takenPorts: ports })).toEqual([]);
+  expect(checkHost({ ...well, takenPorts: ports })).toEqual([]);
   const owned = ports.map((port) => ({ ...port, program: "swarmd" }));
-  expect(judgeHost({ ...well, hasIdentity: false, takenPorts: owned })).toEqual([]);
+  expect(checkHost({ ...well, hasIdentity: false, takenPorts: owned })).toEqual([]);
 });
 
 test("a node whose tasks are processes needs no engine", () => {
-  expect(judgeHost({ ...well, engineAnswers: false, needsNoEngine: true })).toEqual([]);
+  expect(checkHost({ ...well, engineAnswers: false, needsNoEngine: true })).toEqual([]);
 });
 
 test("the VXLAN port of swarmd's leftover networks is not taken, though the state is gone", () => {
   const takenPorts = [{ port: 4789, protocol: "udp" as const }];
   const wiped = { ...well, hasIdentity: false, swarmdState: "inactive", takenPorts };
-  const isTaken = (facts: HostFacts) => judgeHost(facts).some(({ subject }) => subject === "ports");
+  const isTaken = (facts: HostFacts) => checkHost(facts).some(({ subject }) => subject === "ports");
   expect([isTaken(wiped), isTaken({ ...wiped, hasOwnNetworks: true })]).toEqual([true, false]);
 });

@@ -1,5 +1,6 @@
 // Checks a host using only its facts. These functions are pure, because the facts include the host's time.
 import { formatShellLine } from "../format/shell-line.ts";
+import { checkSwarmd } from "./check-swarmd.ts";
 import { type Finding, sortFindings } from "./finding.ts";
 import {
   asRoot,
@@ -10,7 +11,6 @@ import {
   startUnit,
 } from "./host-commands.ts";
 import type { HostFacts } from "./host-facts.ts";
-import { judgeSwarmd } from "./judge-swarmd.ts";
 
 export type { Finding, Subject } from "./finding.ts";
 
@@ -28,20 +28,20 @@ const renewedShare = 0.85;
  * Returns findings in the order in which to fix them. A caller that installs the engine or swarmd itself ignores those
  * subjects. Facts that could not be determined produce no finding.
  */
-export function judgeHost(facts: HostFacts): readonly Finding[] {
+export function checkHost(facts: HostFacts): readonly Finding[] {
   return sortFindings([
-    ...judgeInstallation(facts),
-    ...judgeEngine(facts),
-    ...judgeSwarmd(facts),
-    ...judgeDisk(facts),
-    ...judgeCertificate(facts),
-    ...judgePorts(facts),
-    ...judgeFirewall(facts),
-    ...judgeKernel(facts),
+    ...checkInstallation(facts),
+    ...checkEngine(facts),
+    ...checkSwarmd(facts),
+    ...checkDisk(facts),
+    ...checkCertificate(facts),
+    ...checkPorts(facts),
+    ...checkFirewall(facts),
+    ...checkKernel(facts),
   ]);
 }
 
-function judgeInstallation(facts: HostFacts): readonly Finding[] {
+function checkInstallation(facts: HostFacts): readonly Finding[] {
   const { architecture, canBeRoot, memoryBytes, systemdVersion, systemName } = facts;
   const findings: Finding[] = [];
   const subject = "installation";
@@ -85,7 +85,7 @@ function judgeInstallation(facts: HostFacts): readonly Finding[] {
   return findings;
 }
 
-function judgeEngine(facts: HostFacts): readonly Finding[] {
+function checkEngine(facts: HostFacts): readonly Finding[] {
   const { engineAnswers, engineVersion, needsNoEngine } = facts;
   if (needsNoEngine === true) return [];
   const subject = "engine";
@@ -116,8 +116,8 @@ function judgeEngine(facts: HostFacts): readonly Finding[] {
   ];
 }
 
-function judgeDisk(facts: HostFacts): readonly Finding[] {
-  const { freeBytes, mountPoint = "/", stateFolder = "/var/lib" } = facts;
+function checkDisk(facts: HostFacts): readonly Finding[] {
+  const { freeBytes, mountPoint = "/", stateDirectory = "/var/lib" } = facts;
   if (freeBytes === undefined || freeBytes >= freeBytesScarce) return [];
   const isFull = freeBytes < freeBytesMin;
   const left = `${Math.floor(freeBytes / mebibyte)} MiB free`;
@@ -125,14 +125,14 @@ function judgeDisk(facts: HostFacts): readonly Finding[] {
     {
       subject: "disk",
       weight: isFull ? "blocks" : "limits",
-      what: `the disk that holds ${stateFolder} is ${isFull ? "full" : "nearly full"}: ${left}`,
+      what: `the disk that holds ${stateDirectory} is ${isFull ? "full" : "nearly full"}: ${left}`,
       why: "swarmd exits if it cannot write its state, and images need space",
       remedy: `${asRoot(facts, formatShellLine(["du", "-xh", "-d", "3", mountPoint]))} | sort -h | tail -n 20   # shows the largest directories`,
     },
   ];
 }
 
-function judgeCertificate(facts: HostFacts): readonly Finding[] {
+function checkCertificate(facts: HostFacts): readonly Finding[] {
   const { certificate, clockMs } = facts;
   if (certificate === undefined || clockMs === undefined) return [];
   const { endsMs, startsMs } = certificate;
@@ -172,7 +172,7 @@ const portUses: ReadonlyMap<string, string> = new Map([
   ["51821/udp", "encrypted networks use port 51821"],
 ]);
 
-function judgePorts(facts: HostFacts): readonly Finding[] {
+function checkPorts(facts: HostFacts): readonly Finding[] {
   // A port with an unknown owner may belong to swarmd, or to the kernel on swarmd's behalf.
   const isOurs = facts.hasIdentity !== false || facts.swarmdState === "active";
   return (facts.takenPorts ?? []).flatMap(({ port, program, protocol }) => {
@@ -196,7 +196,7 @@ function judgePorts(facts: HostFacts): readonly Finding[] {
   });
 }
 
-function judgeFirewall(facts: HostFacts): readonly Finding[] {
+function checkFirewall(facts: HostFacts): readonly Finding[] {
   const { certificate, firewall } = facts;
   const closed = firewall?.closedPorts.filter(
     (port) => !(port === "4242/tcp" && certificate?.role === "worker"),
@@ -213,7 +213,7 @@ function judgeFirewall(facts: HostFacts): readonly Finding[] {
   ];
 }
 
-function judgeKernel(facts: HostFacts): readonly Finding[] {
+function checkKernel(facts: HostFacts): readonly Finding[] {
   const { blockedModules = [], missingModules = [], missingPrograms = [] } = facts;
   const findings: Finding[] = [];
   const why = "overlay networks are unavailable on this node without them";
