@@ -14,7 +14,7 @@ test.each([
   ],
   ["done\n", "silent", "nothing is listening on the socket"],
   ["heard\ndone\n", "heard", "set 'AllowStreamLocalForwarding yes'"],
-  ["This account is for forwarding only.\n", "unknown", "see with 'ssh -l me manager' whether"],
+  ["This account is for forwarding only.\n", "unknown", "log in with 'ssh -l me manager'"],
 ])("what the host says of its socket, %j, means %s", (output, state, line) => {
   const answer = readAnswer(output);
   expect(answer.state).toBe(state);

@@ -15,15 +15,15 @@ test.each([
   ["ssh: connect to host manager port 2222: Connection timed out\r\n", "the host does not respond"],
   [
     "me@manager: Permission denied (publickey).\r\n",
-    "see whether 'ssh -p 2222 -l me manager' lets",
+    "check that you can log in with 'ssh -p 2222 -l me manager'",
   ],
   ["Host key verification failed.\r\n", "its host key is unknown to ssh"],
   [
     "@ WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED! @\r\nHost key verification failed.\r\n",
-    "'ssh-keygen -R manager' forgets the old key",
+    "'ssh-keygen -R manager' removes the old key",
   ],
   ["ssh: not found\n", "ssh is not installed on this machine"],
-  ["Bad configuration option: x\r\n", "Bad configuration option: x; see whether 'ssh -p 2222"],
+  ["Bad configuration option: x\r\n", "Bad configuration option: x; check whether 'ssh -p 2222"],
   ["", "ssh exited without a message"],
 ])("%j is told in our words", (log, line) => {
   const { message } = explainSshEnd(log, target);
