@@ -21,7 +21,9 @@ async function findUnknown(
     // A comment, an overview of several commands at once, or an ellipsis.
     const line = rest.replace(/ +#.*/, "").trim();
     if (/[|…]|\.\.\./.test(line)) continue;
-    const why = await readCommandLine(line.split(/ +/), 80).then(() => "", String);
+    // As in a shell, single quotes keep a value with spaces together.
+    const words = line.match(/(?:'[^']*'|\S)+/g) ?? [];
+    const why = await readCommandLine(words, 80).then(() => "", String);
     if (/unknown (?:command|option)|too many arguments/.test(why)) {
       unknown.push(`${path}: swarmctl ${line}: ${why}`);
     }
