@@ -2,10 +2,10 @@
 // whole hosts are killed. Left alone, each kernel must come to have exactly what core/network computes from what managers
 // tell, and no address may have two owners at any time.
 import { getCodec, services } from "../../../packages/proto/src/index.ts";
+import { bare } from "../../../packages/swarmd/src/core/network/addresses.ts";
 import { EndpointMap } from "../../../packages/swarmd/src/core/network/endpoint-map.ts";
 import { toKnownNeighbours } from "../../../packages/swarmd/src/core/network/kernel-network.ts";
 import {
-  bare,
   type NetworkPlan,
   planNetworks,
 } from "../../../packages/swarmd/src/core/network/network-plan.ts";

@@ -19,9 +19,9 @@ import {
 } from "../gossip/records.ts";
 import { isEqual } from "../lib/equal.ts";
 import type { Millis } from "../lib/time.ts";
+import { bare, macOf } from "./addresses.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
 import { gossipProtocols } from "./engine-endpoints.ts";
-import { bare, macOf } from "./network-plan.ts";
 
 export interface Announcement {
   readonly peer: GossipPeerRecord;

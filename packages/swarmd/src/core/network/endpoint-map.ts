@@ -7,9 +7,9 @@ import type {
   EndpointsMessage,
 } from "@swarmkit/proto/types";
 import { defaultPort } from "@swarmkit/spec/overlay";
+import { bare } from "./addresses.ts";
 import { EndpointSources } from "./endpoint-sources.ts";
 import type { EngineRecords } from "./engine-endpoints.ts";
-import { bare } from "./network-plan.ts";
 import { RecordIndex } from "./record-index.ts";
 
 export class EndpointMap {

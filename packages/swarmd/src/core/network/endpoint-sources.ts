@@ -3,8 +3,8 @@
 // while tasks are running.
 import type { CarriedEndpoint, CarriedService } from "@swarmkit/proto/types";
 import { isEqual } from "../lib/equal.ts";
+import { bare } from "./addresses.ts";
 import type { EngineRecords } from "./engine-endpoints.ts";
-import { bare } from "./network-plan.ts";
 import { RecordIndex } from "./record-index.ts";
 
 export interface SourcesObserver {

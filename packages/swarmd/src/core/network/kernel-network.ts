@@ -1,8 +1,9 @@
 // Computes the `ip -batch` and `bridge -batch` commands that move a network's namespace from one state to another. The
 // commands are idempotent.
 import { isVersion6 } from "@swarmkit/spec/addresses";
+import { addressOf } from "./addresses.ts";
 import { anyNode } from "./mesh-rules.ts";
-import { addressOf, type Neighbour, type NetworkPlan, tunnelPrefix } from "./network-plan.ts";
+import { type Neighbour, type NetworkPlan, tunnelPrefix } from "./network-plan.ts";
 
 /** The state of a namespace that depends on the network's endpoints. */
 export interface KernelNetwork {

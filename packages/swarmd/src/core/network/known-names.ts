@@ -1,8 +1,8 @@
 // Lists the names that `Names` resolves on a network, so that the kernel can recognize them while swarmd is not running.
 import type { CarriedNetwork, CarriedService } from "@swarmkit/proto/types";
+import { bare } from "./addresses.ts";
 import { type EndpointMap, normalizeName } from "./endpoint-map.ts";
 import { tasksPrefix } from "./names.ts";
-import { bare } from "./network-plan.ts";
 
 /** A name that ends with a dot matches only itself. Any other also matches the names that continue with more labels. */
 export type NamePattern = string;

@@ -3,8 +3,9 @@
 // default gateway interface. The reply therefore returns the same way and is forwarded to the entry node.
 import type { CarriedEndpoint, CarriedNetwork } from "@swarmkit/proto/types";
 import { parseIpv4, parseSubnet } from "@swarmkit/spec";
+import { bare, macOf } from "./addresses.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
-import { bare, deviceOf, macOf } from "./network-plan.ts";
+import { deviceOf } from "./network-plan.ts";
 
 /** Facts that the node discovers locally. */
 export interface OwnTasks {

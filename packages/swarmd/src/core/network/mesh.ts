@@ -1,8 +1,8 @@
 // The routing mesh: every node accepts connections on a published port and routes them to a task on any node.
 import type { PortConfigProtocol } from "@swarmkit/proto/types";
+import { bare } from "./addresses.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
 import { type CallersPlan, type OwnTasks, planCallers } from "./mesh-callers.ts";
-import { bare } from "./network-plan.ts";
 
 export interface MeshPort {
   readonly protocol: "tcp" | "udp" | "sctp";

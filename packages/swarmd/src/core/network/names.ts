@@ -9,8 +9,8 @@ import type {
 import { compareText } from "@swarmkit/spec";
 import { isVersion6, toVersion4, toVersion6 } from "@swarmkit/spec/addresses";
 import { hasVersion4 } from "@swarmkit/spec/overlay";
+import { bare } from "./addresses.ts";
 import { type EndpointMap, normalizeName } from "./endpoint-map.ts";
-import { bare } from "./network-plan.ts";
 
 /** `tasks.web` resolves to the tasks of `web` instead of its virtual IP. */
 export const tasksPrefix = "tasks.";

@@ -3,6 +3,7 @@ import type { CarriedEndpoint, CarriedNetwork } from "@swarmkit/proto/types";
 import { formatSubnet, isInSubnet, parseIpv4, parseSubnet, subnetAt } from "@swarmkit/spec";
 import { isVersion6, toVersion6 } from "@swarmkit/spec/addresses";
 import { hasVersion4, isEncrypted, overlayMtu, overlayPort } from "@swarmkit/spec/overlay";
+import { bare, macOf } from "./addresses.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
 
 /** The name prefix of VXLAN interfaces. */
@@ -146,18 +147,6 @@ export function namespaceOf(networkId: string): string {
   return `sk-${networkId.slice(0, 12)}`;
 }
 
-/** Derives the MAC from an IPv4 address as Docker does, so no ARP request is needed. */
-export function macOf(address: string): string {
-  const octets = bare(address).split(".").map(Number);
-  return ["02", "42", ...octets.map((octet) => octet.toString(16).padStart(2, "0"))].join(":");
-}
-
-/** The inverse of `macOf`. Returns undefined for any other MAC. */
-export function addressOf(mac: string): string | undefined {
-  const octets = /^02:42:(..):(..):(..):(..)$/.exec(mac)?.slice(1);
-  return octets?.map((octet) => Number.parseInt(octet, 16)).join(".");
-}
-
 /** A subnet is divided into 2^partBits ranges. Engines use the upper half, because managers allocate from the start. */
 const partBits = 4;
 const prefixBitsMax = 28;
@@ -176,12 +165,6 @@ export function chooseEngineRange({ address }: Pick<NetworkPlan, "address">): st
   const half = 2 ** (partBits - 1);
   const part = half + ((own - subnet.first) % half);
   return formatSubnet(subnetAt(subnet.first + part * 2 ** (32 - prefixBits), prefixBits));
-}
-
-/** Strips the prefix length from an address. */
-export function bare(address: string): string {
-  const end = address.indexOf("/");
-  return end === -1 ? address : address.slice(0, end);
 }
 
 /** An encrypted network needs separate tunnels to Docker Engine nodes, which use only the swarm's data path port. */

@@ -1,7 +1,7 @@
 // Overlay connectivity checks: chooses the nodes to probe and evaluates the results.
 import { hasVersion4, overlayPort, type PathFault } from "@swarmkit/spec/overlay";
+import { bare } from "./addresses.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
-import { bare } from "./network-plan.ts";
 
 /**
  * The number of nodes that each node probes. A sample is enough, because a blocked host usually cannot reach most of

@@ -2,7 +2,8 @@
 import { isInSubnet, parseIpv4, parseSubnet } from "@swarmkit/spec";
 import { isVersion6, toVersion4 } from "@swarmkit/spec/addresses";
 import type { Millis } from "../../../core/lib/time.ts";
-import { bare, macOf, type NetworkPlan } from "../../../core/network/network-plan.ts";
+import { bare, macOf } from "../../../core/network/addresses.ts";
+import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
 import type { AttachedContainers, Attachment } from "./attached-containers.ts";

@@ -2,7 +2,8 @@
 import type { RemoteInfo } from "node:dgram";
 import type { Socket } from "node:net";
 import type { Millis } from "../../../core/lib/time.ts";
-import { bare, type NetworkPlan } from "../../../core/network/network-plan.ts";
+import { bare } from "../../../core/network/addresses.ts";
+import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import type { Clock } from "../../base/clock.ts";
 import { bindInside, type InsideSockets } from "./dns/bind-inside.ts";
 import { isResponse, withLength } from "./dns/dns-message.ts";

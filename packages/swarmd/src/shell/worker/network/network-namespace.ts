@@ -3,6 +3,7 @@
 
 import { isVersion6 } from "@swarmkit/spec/addresses";
 import { isEqual } from "../../../core/lib/equal.ts";
+import { macOf } from "../../../core/network/addresses.ts";
 import { type BalancedNetwork, balancerScript } from "../../../core/network/balancer-rules.ts";
 import {
   changeKernelNetwork,
@@ -10,7 +11,7 @@ import {
   toKernelNetwork,
 } from "../../../core/network/kernel-network.ts";
 import type { MeshPlan } from "../../../core/network/mesh.ts";
-import { macOf, type NetworkPlan } from "../../../core/network/network-plan.ts";
+import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import { networkTranslations } from "../../../core/network/udp-flows.ts";
 import { HeldNamespace } from "./held-namespace.ts";
 import { changeBridge, changeLinks, changeRules, forgetConnections } from "./kernel-tools.ts";

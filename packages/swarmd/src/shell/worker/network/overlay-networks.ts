@@ -10,13 +10,13 @@ import {
   type TakenPorts,
 } from "@swarmkit/spec/overlay";
 import type { Millis } from "../../../core/lib/time.ts";
+import { bare } from "../../../core/network/addresses.ts";
 import { planEncryption } from "../../../core/network/encryption.ts";
 import { EndpointMap } from "../../../core/network/endpoint-map.ts";
 import { planIpsec } from "../../../core/network/ipsec.ts";
 import { type MeshPlan, planMesh } from "../../../core/network/mesh.ts";
 import { calledTasks } from "../../../core/network/mesh-callers.ts";
 import {
-  bare,
   chooseEngineRange,
   type NetworkPlan,
   withoutForeign,

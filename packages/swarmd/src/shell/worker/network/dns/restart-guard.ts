@@ -1,5 +1,7 @@
 // Keeps DNS working across a swarmd exit at any moment. The kernel knows which queries to hold, and the next swarmd
 // process finds the state it needs to answer them before it reaches a manager.
+
+import { bare } from "../../../../core/network/addresses.ts";
 import {
   standbyNamesScript,
   stopServingScript,
@@ -13,7 +15,6 @@ import {
   takeSnapshot,
 } from "../../../../core/network/map-snapshot.ts";
 import { Names } from "../../../../core/network/names.ts";
-import { bare } from "../../../../core/network/network-plan.ts";
 import { changeRules } from "../kernel-tools.ts";
 import type { ServedNetwork } from "../name-servers.ts";
 import type { RedirectedContainer } from "./redirected-container.ts";

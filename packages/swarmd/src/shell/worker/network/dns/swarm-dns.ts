@@ -1,10 +1,10 @@
 // DNS for the containers on this node's overlay networks. See docs/inside/decisions/0006-dns.md for the design.
 import type { Task } from "@swarmkit/proto/types";
 import type { Millis } from "../../../../core/lib/time.ts";
+import { bare } from "../../../../core/network/addresses.ts";
 import { type DnsProfile, dnsProfileOf } from "../../../../core/network/dns-upstream.ts";
 import type { EndpointMap } from "../../../../core/network/endpoint-map.ts";
 import { Names } from "../../../../core/network/names.ts";
-import { bare } from "../../../../core/network/network-plan.ts";
 import type { CancelTimer, Clock } from "../../../base/clock.ts";
 import type { Logger } from "../../../base/log.ts";
 import { pause } from "../../../base/pause.ts";
