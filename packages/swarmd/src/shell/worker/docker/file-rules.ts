@@ -1,4 +1,4 @@
-import type { EngineSetup } from "./engine.ts";
+import type { EngineSetup } from "./engine-info.ts";
 
 /** The requirements for a host file to be readable in the engine's containers. */
 export interface FileRules {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { DockerInfo } from "./engine.ts";
+import type { DockerInfo } from "./engine-info.ts";
 import { toDescription } from "./node-description.ts";
 
 test("a node has the generic resources that its engine was configured with", () => {

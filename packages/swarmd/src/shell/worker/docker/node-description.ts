@@ -12,7 +12,7 @@ import {
 } from "@swarmkit/spec/overlay";
 import type { PluginInfo } from "dockerode";
 import type { ExecutorDescription } from "../executor/port.ts";
-import type { DockerGenericResource, DockerInfo } from "./engine.ts";
+import type { DockerGenericResource, DockerInfo } from "./engine-info.ts";
 
 /** SwarmKit's names for the capabilities of managed plugins. Other capabilities keep their names. */
 const capabilityTypes: Readonly<Record<string, string>> = {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { lowerVersion } from "./engine.ts";
+import { lowerVersion } from "./engine-transport.ts";
 
 test.each([
   ["1.41", "1.47", "1.41"],

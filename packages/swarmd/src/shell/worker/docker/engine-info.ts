@@ -1,0 +1,29 @@
+// The Docker Engine's description of itself and its host.
+
+/** The fields of `/info` that swarmd uses. dockerode types the response as `any`. */
+export interface DockerInfo {
+  readonly Name: string;
+  readonly OSType: string;
+  readonly Architecture: string;
+  readonly NCPU: number;
+  readonly MemTotal: number;
+  readonly ServerVersion: string;
+  readonly Labels: readonly string[] | null;
+  readonly DockerRootDir: string;
+  /** The engine's own node ID in Docker's swarm mode. Empty if the engine is not in a swarm. */
+  readonly Swarm?: { readonly NodeID: string };
+  /** From the engine's `node-generic-resources`. */
+  readonly GenericResources?: readonly DockerGenericResource[] | null;
+  /** For example, `name=userns`. */
+  readonly SecurityOptions?: readonly string[] | null;
+  readonly Plugins: Readonly<Record<string, readonly string[] | null>>;
+}
+
+/** Settings that do not change while the engine is running. */
+export type EngineSetup = Pick<DockerInfo, "DockerRootDir" | "SecurityOptions">;
+
+/** Exactly one of the fields is set. */
+export interface DockerGenericResource {
+  readonly NamedResourceSpec?: { readonly Kind: string; readonly Value: string };
+  readonly DiscreteResourceSpec?: { readonly Kind: string; readonly Value: number };
+}
