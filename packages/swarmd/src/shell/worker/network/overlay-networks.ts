@@ -1,60 +1,39 @@
 // This node's overlay networks. Receives endpoints from the managers, reconciles the kernel with them, and connects the
 // engine's containers.
-import { join } from "node:path";
 import type { EncryptionKey, Node, Task } from "@swarmkit/proto/types";
-import {
-  chosenDataPathOf,
-  defaultPort,
-  isEncrypted,
-  type PathFault,
-  type TakenPorts,
-} from "@swarmkit/spec/overlay";
+import type { PathFault, TakenPorts } from "@swarmkit/spec/overlay";
 import type { Millis } from "../../../core/lib/time.ts";
 import { bare } from "../../../core/network/addresses.ts";
 import { planEncryption } from "../../../core/network/encryption.ts";
-import { EndpointMap } from "../../../core/network/endpoint-map.ts";
 import { planIpsec } from "../../../core/network/ipsec.ts";
 import { type MeshPlan, planMesh } from "../../../core/network/mesh.ts";
 import { calledTasks } from "../../../core/network/mesh-callers.ts";
-import {
-  chooseEngineRange,
-  type NetworkPlan,
-  withoutForeign,
-} from "../../../core/network/network-plan.ts";
-import { NetworkPlanner } from "../../../core/network/network-planner.ts";
+import { chooseEngineRange, withoutForeign } from "../../../core/network/network-plan.ts";
 import { choosePaths } from "../../../core/network/paths.ts";
 import type { Clock } from "../../base/clock.ts";
 import { descriptorsMax } from "../../base/descriptors.ts";
-import { type Turn, takeTurn } from "../../base/host-turn.ts";
 import type { Logger } from "../../base/log.ts";
 import type { NetworkFacts } from "../../base/metrics/metrics.ts";
 import { pause } from "../../base/pause.ts";
 import type { SwarmGossip } from "../../gossip/swarm-gossip.ts";
-import { type EndpointSource, ExecutorError, type HostNetworks } from "../executor/port.ts";
+import type { EndpointSource, HostNetworks } from "../executor/port.ts";
 import { AttachedContainers } from "./attached-containers.ts";
 import { ContainerPorts } from "./container-ports.ts";
 import { SwarmDns } from "./dns/swarm-dns.ts";
-import { DrainReports } from "./drain-reports.ts";
-import { EndpointFeed } from "./endpoint-feed.ts";
-import { driverName, EnginePlugin, pluginFolder } from "./engine-plugin.ts";
-import { GossipFeed } from "./gossip-feed.ts";
+import { driverName } from "./engine-plugin.ts";
 import { HostEncryption } from "./host-encryption.ts";
-import { hasKeptCallers } from "./host-rules.ts";
+import { HostSetup } from "./host-setup.ts";
 import { KernelNetworks } from "./kernel-networks.ts";
 import { MeshTasks } from "./mesh-tasks.ts";
-import { hasNetworks } from "./namespaces.ts";
 import { findMissingPrograms } from "./needed-programs.ts";
-import { type NetworkedEngine, registerDriver, repairEngine } from "./networked-engine.ts";
-import { OwnFeed } from "./own-feed.ts";
+import { type NetworkedEngine, repairEngine } from "./networked-engine.ts";
+import { NodeEndpoints } from "./node-endpoints.ts";
 import { PathProbes } from "./path-probes.ts";
-import { probeKernel } from "./probe-kernel.ts";
 import { ProblemReports } from "./problem-reports.ts";
 import { PublishedPorts } from "./published-ports.ts";
 import { noConntrack } from "./udp-flows.ts";
+import { waitForNetwork } from "./wait-for-network.ts";
 
-/** How long a task waits for its network. After that, the manager may find a better node. */
-const readyMsMax: Millis = 60_000;
-const retryDelayMs: Millis = 1000;
 /** How long the node description waits for the engine to find the network driver. */
 const openingMsMax: Millis = 10_000;
 
@@ -68,52 +47,48 @@ export interface OverlayNetworksOptions {
 
 export class OverlayNetworks implements HostNetworks {
   readonly #options: OverlayNetworksOptions;
-  readonly #map = new EndpointMap();
-  readonly #planner = new NetworkPlanner();
   /** The addresses of local tasks, from before their containers are created until they are removed. */
   readonly #met = new Set<string>();
+  readonly #endpoints: NodeEndpoints;
+  readonly #host: HostSetup;
   readonly #dns: SwarmDns;
   readonly #paths: PathProbes;
   readonly #ports: PublishedPorts;
   readonly #kernel: KernelNetworks;
-  readonly #feed: EndpointFeed;
-  readonly #gossip: GossipFeed;
-  readonly #own: OwnFeed;
   readonly #meshTasks: MeshTasks;
-  readonly #drains: DrainReports;
   /** Standalone containers on this node's networks. */
   readonly attached: AttachedContainers;
   readonly problems: ProblemReports = new ProblemReports(() => this.#describe());
   readonly #closing = new AbortController();
-  #nodeId = "";
-  #plugin: EnginePlugin | undefined;
   readonly #encryption = new HostEncryption();
-  #turn: Turn | undefined;
   /** Whether this host supports overlay networks. */
   #isAble = false;
   /** Whether a manager or a Docker Engine node provides endpoints. Undefined until that is known. */
   #isWanted: boolean | undefined;
-  #isTold = false;
   readonly #opened = Promise.withResolvers<void>();
-  #hasEngines = false;
-  /** The reason why this host does not support overlay networks. */
-  #lack: string | undefined;
-  /** Whether this host can preserve source IPs in the routing mesh. */
-  #canKeepCallers = false;
-  /** Whether it currently preserves them. */
+  /** Whether the routing mesh currently preserves source IPs. */
   #takesCallers = false;
   #describe: () => void = () => undefined;
 
   constructor(options: OverlayNetworksOptions) {
     this.#options = options;
-    const { clock, log } = options;
-    const { engine } = options;
-    this.attached = new AttachedContainers({ clock, engine, signal: this.#closing.signal });
-    this.#dns = new SwarmDns({ clock, log, engine, map: this.#map, problems: this.problems });
+    const { clock, engine, gossip, log } = options;
+    const { signal } = this.#closing;
+    this.#endpoints = new NodeEndpoints({
+      clock,
+      log,
+      gossip,
+      changed: () => this.#mapChanged(),
+      served: () => this.#set({ isWanted: true }),
+      enginesChanged: () => this.#describe(),
+    });
+    const { map } = this.#endpoints;
+    this.attached = new AttachedContainers({ clock, engine, signal });
+    this.#dns = new SwarmDns({ clock, log, engine, map, problems: this.problems });
     this.#paths = new PathProbes({
       clock,
       names: this.#dns.servers,
-      paths: () => choosePaths(this.#map, this.#nodeId),
+      paths: () => choosePaths(map, this.#endpoints.nodeId),
       mtuOf: (networkId) => this.#kernel.find(networkId)?.plan?.mtu,
       changed: () => this.#describe(),
     });
@@ -124,62 +99,25 @@ export class OverlayNetworks implements HostNetworks {
       changed: () => this.#describe(),
       problems: this.problems,
     });
-    const isTold = (): void => {
-      this.#isTold = true;
-      this.#changed();
-    };
-    const changed = ({ hasEngines }: { readonly hasEngines: boolean }): void => {
-      this.#own.stop();
-      this.#set({ isWanted: true });
-      this.#noteEngines(hasEngines);
-      isTold();
-    };
-    const unserved = (): void => {
-      this.#noteEngines(true);
-      this.#own.start();
-    };
-    this.#feed = new EndpointFeed({ map: this.#map, clock, log, changed, unserved });
-    this.#own = new OwnFeed({ map: this.#map, changed: isTold });
-    this.#gossip = new GossipFeed({
-      clock,
-      gossip: options.gossip,
-      map: this.#map,
-      changed: () => this.#changed(),
-      met: () => this.#set({ isWanted: true }),
-    });
-    this.#drains = new DrainReports(log);
-    this.#kernel = new KernelNetworks({
-      clock,
-      log,
-      names: this.#dns,
-      ports: this.#ports,
-      encryption: this.#encryption,
-      problems: this.problems,
-      wanted: () => ({
-        plans: this.#whyNoEngines ? this.#plans().map(withoutForeign) : this.#plans(),
-        encryption: planEncryption(this.#map, this.#nodeId),
-        ipsec: this.#whyNoEngines ? undefined : planIpsec(this.#map, this.#nodeId),
-        mesh: this.#planMesh(),
-        drainingTaskIds: this.#map.drainingTaskIds(),
-      }),
-      done: ({ drainingTaskIds }) => this.#drains.tell(drainingTaskIds),
-      meshDone: ({ callers }) => this.#set({ takesCallers: callers !== undefined }),
-      checked: (absentAddresses) => {
-        const isLost = (address: string): Promise<boolean> => this.#kernel.isAbsent(address);
-        void repairEngine(options.engine, { addresses: absentAddresses, isLost }, log);
-        void this.#dns.check();
-        this.attached.checked(absentAddresses);
-        this.#meshTasks.look();
-      },
-    });
+    this.#kernel = this.#createKernel();
     this.#meshTasks = new MeshTasks({
       log,
       problems: this.problems,
-      readHostAddresses: () => options.engine.readHostAddresses(),
+      readHostAddresses: () => engine.readHostAddresses(),
       plan: () => this.#planMesh(),
       changed: async () => {
         if (this.#isAble) await this.#kernel.catchUp();
       },
+    });
+    this.#host = new HostSetup({
+      clock,
+      log,
+      engine,
+      signal,
+      dns: this.#dns,
+      encryption: this.#encryption,
+      unblocked: () => this.#opened.resolve(),
+      changed: () => this.#describe(),
     });
     void this.#open().finally(() => this.#opened.resolve());
   }
@@ -199,7 +137,7 @@ export class OverlayNetworks implements HostNetworks {
 
   /** The reason why overlay networks are unavailable, or undefined if they are available or still starting. */
   get hindrance(): string | undefined {
-    return this.#lack ?? this.#whyNoEngines;
+    return this.#host.unavailableReason ?? this.#whyNoEngines;
   }
 
   /** Whether other nodes may forward routing mesh traffic to this node with the client's source IP. */
@@ -209,7 +147,7 @@ export class OverlayNetworks implements HostNetworks {
 
   /** The reason why this node cannot share encrypted networks with the swarm's Docker Engine nodes. */
   get #whyNoEngines(): string | undefined {
-    return this.#hasEngines && this.#isAble ? this.#encryption.hindrance : undefined;
+    return this.#endpoints.hasEngines && this.#isAble ? this.#encryption.hindrance : undefined;
   }
 
   /** This node's WireGuard public key, or undefined if WireGuard is unavailable. */
@@ -230,8 +168,8 @@ export class OverlayNetworks implements HostNetworks {
   /** Counters for monitoring. */
   get facts(): NetworkFacts {
     return {
-      networks: this.#plans().length,
-      endpoints: this.#map.endpoints.size,
+      networks: this.#endpoints.plans().length,
+      endpoints: this.#endpoints.map.endpoints.size,
       failures: this.#kernel.failureCount,
       questions: this.#dns.questions,
       unreachedNodes: this.#paths.faults.size,
@@ -244,75 +182,44 @@ export class OverlayNetworks implements HostNetworks {
   }
 
   configure(node: Node): void {
-    this.#nodeId = node.id;
-    this.#map.dataPathPort = node.VXLANUDPPort || defaultPort;
-    this.#map.chosenDataPath = chosenDataPathOf(node);
-    this.#own.configure(node);
-    this.#changed();
+    this.#endpoints.configure(node);
   }
 
   taskChanged(task: Task): void {
-    this.#own.taskChanged(task);
+    this.#endpoints.taskChanged(task);
   }
 
   taskGone(taskId: string): void {
-    this.#own.taskGone(taskId);
+    this.#endpoints.taskGone(taskId);
     this.#dns.taskGone(taskId);
   }
 
   follow(source: EndpointSource, keys: readonly EncryptionKey[]): void {
-    if (this.#encryption.setKeys(keys)) this.#changed();
-    this.#drains.follow(source);
+    if (this.#encryption.setKeys(keys)) this.#endpoints.refresh();
     this.attached.follow(source);
-    this.#feed.follow(source);
+    this.#endpoints.follow(source);
   }
 
   sourceLost(): void {
-    this.#drains.stop();
     this.attached.follow(undefined);
-    this.#feed.stop();
+    this.#endpoints.sourceLost();
   }
 
   async drained(taskId: string): Promise<void> {
-    const byManagers = this.#own.isOn ? undefined : this.#drains.wait(taskId);
-    await Promise.all([byManagers, this.#gossip.drained(taskId)]);
+    await this.#endpoints.drained(taskId);
   }
 
   /**
    * Resolves when the task with this address can join the network. Until then, the node's own address in it may change.
    */
   async ready(networkId: string, address: string, signal: AbortSignal): Promise<void> {
-    const { clock } = this.#options;
-    const endAt = clock.now() + readyMsMax;
-    while (!this.#kernel.find(networkId)?.plan?.localAddresses.includes(bare(address))) {
-      signal.throwIfAborted();
-      // Docker Engine managers do not know about this limitation. Rejecting the task lets them try another node.
-      const { options = {} } = this.#map.networks.get(networkId) ?? {};
-      const hindrance = isEncrypted(options) ? this.#whyNoEngines : undefined;
-      if (hindrance !== undefined) throw new ExecutorError("rejected", hindrance);
-      if (clock.now() > endAt) {
-        throw new ExecutorError("unavailable", this.#whyMissing(networkId));
-      }
-      const waiting = new AbortController();
-      const given = AbortSignal.any([signal, waiting.signal]);
-      await Promise.race([this.#kernel.nextRound(), pause(clock, retryDelayMs, given)]);
-      waiting.abort();
-    }
-  }
-
-  #whyMissing(networkId: string): string {
-    const network = this.#map.networks.get(networkId);
-    if (network === undefined) {
-      return "this node has no address on the task's network: the network is full, or no manager has answered yet";
-    }
-    const { name } = network;
-    const isPlanned = this.#plans().some(({ id }) => id === networkId);
-    if (!isPlanned) {
-      const remedy = "stop tasks on it, or use one with a larger subnet";
-      return `network ${name} has no free address for this node: ${remedy}`;
-    }
-    const reason = this.#kernel.failures.get(name) ?? "configuring the kernel is taking too long";
-    return `cannot set up network ${name} on this node: ${reason}`;
+    await waitForNetwork(networkId, address, {
+      clock: this.#options.clock,
+      signal,
+      endpoints: this.#endpoints,
+      kernel: this.#kernel,
+      whyNoIpsec: () => this.#whyNoEngines,
+    });
   }
 
   /** Returns the DNS server to configure for a task on this network, or undefined if its queries are redirected. */
@@ -354,87 +261,75 @@ export class OverlayNetworks implements HostNetworks {
   async close(): Promise<void> {
     const isUsed =
       this.#planMesh()?.ports.length !== 0 ||
-      this.#plans().some(({ localAddresses }) => localAddresses.length > 0);
+      this.#endpoints.plans().some(({ localAddresses }) => localAddresses.length > 0);
     await this.#close({ isUsed });
   }
 
   async #close({ isUsed }: { readonly isUsed: boolean }): Promise<void> {
     if (this.#closing.signal.aborted) return;
     this.#closing.abort();
-    this.#feed.stop();
-    this.#gossip.stop();
+    this.#endpoints.stop();
     this.#kernel.stop();
     this.#paths.stop();
     this.#ports.close();
     await this.#dns.close({ isUsed });
-    await this.#plugin?.close();
+    await this.#host.closeDriver();
     if (this.#isAble && !isUsed) await this.#kernel.removeAll().catch(() => undefined);
-    this.#turn?.end();
+    this.#host.unlock();
   }
 
-  /** Sets up overlay networking. If the host does not support it, the node runs without it. */
+  #createKernel(): KernelNetworks {
+    const { clock, engine, log } = this.#options;
+    const { map } = this.#endpoints;
+    return new KernelNetworks({
+      clock,
+      log,
+      names: this.#dns,
+      ports: this.#ports,
+      encryption: this.#encryption,
+      problems: this.problems,
+      wanted: () => ({
+        plans: this.#whyNoEngines
+          ? this.#endpoints.plans().map(withoutForeign)
+          : this.#endpoints.plans(),
+        encryption: planEncryption(map, this.#endpoints.nodeId),
+        ipsec: this.#whyNoEngines ? undefined : planIpsec(map, this.#endpoints.nodeId),
+        mesh: this.#planMesh(),
+        drainingTaskIds: map.drainingTaskIds(),
+      }),
+      done: ({ drainingTaskIds }) => this.#endpoints.reportDrained(drainingTaskIds),
+      meshDone: ({ callers }) => this.#set({ takesCallers: callers !== undefined }),
+      checked: (absentAddresses) => {
+        const isLost = (address: string): Promise<boolean> => this.#kernel.isAbsent(address);
+        void repairEngine(engine, { addresses: absentAddresses, isLost }, log);
+        void this.#dns.check();
+        this.attached.checked(absentAddresses);
+        this.#meshTasks.look();
+      },
+    });
+  }
+
   async #open(): Promise<void> {
-    const { log } = this.#options;
-    const { signal } = this.#closing;
-    // After a restart, delay the description. Reporting no overlay support would release the node's endpoints and
-    // interrupt its published ports.
-    const hadNetworks = await hasNetworks();
-    if (!hadNetworks) this.#opened.resolve();
-    try {
-      // Resume DNS first, because queries from containers are being held.
-      if (hadNetworks && process.getuid?.() === 0) {
-        await this.#takeTurn(signal);
-        signal.throwIfAborted();
-        await this.#dns.resume();
-      }
-      const { whyNoCallers: reason } = await probeKernel();
-      this.#canKeepCallers = reason === undefined;
-      if (reason !== undefined) {
-        log.warn(
-          "cannot preserve client source IPs in the routing mesh; tasks see a node's address instead",
-          {
-            reason,
-          },
-        );
-      }
-      if (this.#turn === undefined) await this.#takeTurn(signal);
-      signal.throwIfAborted();
-      // Other nodes are still forwarding traffic with preserved source IPs.
-      this.#takesCallers = hadNetworks && this.#canKeepCallers && (await hasKeptCallers());
-      await this.#encryption.open(log);
-      const ports = new ContainerPorts({
-        clock: this.#options.clock,
-        networks: this.#kernel,
-        plans: () => this.#plans(),
-        attached: this.attached,
-        dns: this.#dns,
-        isMet: (address) => this.#met.has(address),
-        left: (address) => {
-          this.#met.delete(address);
-          this.#meshTasks.forget(address);
-          this.attached.left(address);
-        },
-      });
-      this.#plugin = await EnginePlugin.open(join(pluginFolder, `${driverName}.sock`), ports);
-      if (this.#plugin === undefined)
-        throw new Error("another swarmd on this host manages overlay networks");
-      if (signal.aborted) await this.#plugin.close();
-      await registerDriver(this.#options.engine, this.#options.clock, signal);
-      await this.#dns.probe();
-    } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      if (!signal.aborted) log.info("overlay networks are unavailable on this node", { reason });
-      await this.#plugin?.close();
-      await this.#dns.close({ isUsed: true });
-      this.#turn?.end();
-      this.#lack = reason;
-      this.#describe();
-      return;
-    }
-    if (signal.aborted) return;
-    if (this.#canKeepCallers) await this.#meshTasks.readHost().catch(() => undefined);
-    this.#set({ isAble: true, isWanted: this.#isWanted ?? hadNetworks });
-    this.#changed();
+    const { clock, log } = this.#options;
+    const ports = new ContainerPorts({
+      clock,
+      networks: this.#kernel,
+      plans: () => this.#endpoints.plans(),
+      attached: this.attached,
+      dns: this.#dns,
+      isMet: (address) => this.#met.has(address),
+      left: (address) => {
+        this.#met.delete(address);
+        this.#meshTasks.forget(address);
+        this.attached.left(address);
+      },
+    });
+    const previous = await this.#host.open(ports);
+    if (previous === undefined || this.#closing.signal.aborted) return;
+    this.#takesCallers = previous.takesCallers;
+    if (this.#host.canKeepCallers) await this.#meshTasks.readHost().catch(() => undefined);
+    this.#set({ isAble: true, isWanted: this.#isWanted ?? previous.hadNetworks });
+    this.#endpoints.refresh();
     void this.#paths.start();
     const reason = await findMissingPrograms(["conntrack"]);
     if (reason !== undefined) {
@@ -443,50 +338,18 @@ export class OverlayNetworks implements HostNetworks {
     }
   }
 
-  /**
-   * Acquires the host's network lock. Only one swarmd manages a host's networks, and another takes over when it exits.
-   */
-  async #takeTurn(signal: AbortSignal): Promise<void> {
-    const { clock, log } = this.#options;
-    const taking = takeTurn("networks", signal);
-    const isTaken = await Promise.race([
-      taking.then(() => true),
-      pause(clock, retryDelayMs, signal).then(() => false),
-    ]);
-    if (!isTaken && !signal.aborted) {
-      const reason = "another swarmd on this host manages overlay networks";
-      log.info("overlay networks are not available on this node yet", { reason });
-      this.#lack = reason;
-      this.#opened.resolve();
-      this.#describe();
-    }
-    this.#turn = await taking;
-    this.#lack = undefined;
-  }
-
-  #plans(): readonly NetworkPlan[] {
-    return this.#planner.plan(this.#map, this.#nodeId);
-  }
-
-  #noteEngines(hasEngines: boolean): void {
-    if (hasEngines) this.#gossip.start();
-    if (hasEngines !== this.#hasEngines) this.#describe();
-    this.#hasEngines = hasEngines;
-  }
-
   #planMesh(): MeshPlan | undefined {
-    const ownTasks = this.#canKeepCallers ? this.#meshTasks.own : undefined;
-    return planMesh(this.#map, { id: this.#nodeId, ownTasks });
+    const ownTasks = this.#host.canKeepCallers ? this.#meshTasks.own : undefined;
+    return planMesh(this.#endpoints.map, { id: this.#endpoints.nodeId, ownTasks });
   }
 
-  /** The kernel state from a previous swarmd process is left alone until the endpoint map is complete. */
-  #changed(): void {
-    this.#gossip.update(this.#nodeId);
-    if (!this.#isTold || (this.#own.isOn && !this.#gossip.isSettled)) return;
-    if (this.#isAble || this.#dns.isResumed) this.#dns.changed(this.#nodeId, () => this.#plans());
+  #mapChanged(): void {
+    const { map, nodeId } = this.#endpoints;
+    if (this.#isAble || this.#dns.isResumed)
+      this.#dns.changed(nodeId, () => this.#endpoints.plans());
     if (!this.#isAble) return;
     this.#kernel.changed();
-    if (this.#canKeepCallers) this.#meshTasks.note(calledTasks(this.#map, this.#nodeId));
+    if (this.#host.canKeepCallers) this.#meshTasks.note(calledTasks(map, nodeId));
   }
 
   #set({

@@ -1,0 +1,59 @@
+// Holds a task back until its overlay network is set up on this node, and explains why if that does not happen.
+import { isEncrypted } from "@swarmkit/spec/overlay";
+import type { Millis } from "../../../core/lib/time.ts";
+import { bare } from "../../../core/network/addresses.ts";
+import type { Clock } from "../../base/clock.ts";
+import { pause } from "../../base/pause.ts";
+import { ExecutorError } from "../executor/port.ts";
+import type { KernelNetworks } from "./kernel-networks.ts";
+import type { NodeEndpoints } from "./node-endpoints.ts";
+
+/** How long a task waits for its network. After that, the manager may find a better node. */
+const readyMsMax: Millis = 60_000;
+const retryDelayMs: Millis = 1000;
+
+export interface WaitOptions {
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  readonly endpoints: Pick<NodeEndpoints, "map" | "plans">;
+  readonly kernel: Pick<KernelNetworks, "failures" | "find" | "nextRound">;
+  /** Returns the reason why this node cannot share encrypted networks with Docker Engine nodes, if there is one. */
+  readonly whyNoIpsec: () => string | undefined;
+}
+
+/** Resolves when the task with this address can join the network. Throws an `ExecutorError` if it cannot. */
+export async function waitForNetwork(
+  networkId: string,
+  address: string,
+  options: WaitOptions,
+): Promise<void> {
+  const { clock, endpoints, kernel, signal, whyNoIpsec } = options;
+  const endAt = clock.now() + readyMsMax;
+  while (!kernel.find(networkId)?.plan?.localAddresses.includes(bare(address))) {
+    signal.throwIfAborted();
+    // Docker Engine managers do not know about this limitation. Rejecting the task lets them try another node.
+    const network = endpoints.map.networks.get(networkId);
+    const reason = isEncrypted(network?.options ?? {}) ? whyNoIpsec() : undefined;
+    if (reason !== undefined) throw new ExecutorError("rejected", reason);
+    if (clock.now() > endAt) throw new ExecutorError("unavailable", whyMissing(networkId, options));
+    const waiting = new AbortController();
+    const either = AbortSignal.any([signal, waiting.signal]);
+    await Promise.race([kernel.nextRound(), pause(clock, retryDelayMs, either)]);
+    waiting.abort();
+  }
+}
+
+function whyMissing(networkId: string, { endpoints, kernel }: WaitOptions): string {
+  const network = endpoints.map.networks.get(networkId);
+  if (network === undefined) {
+    return "this node has no address on the task's network: the network is full, or no manager has answered yet";
+  }
+  const { name } = network;
+  const isPlanned = endpoints.plans().some(({ id }) => id === networkId);
+  if (!isPlanned) {
+    const remedy = "stop tasks on it, or use one with a larger subnet";
+    return `network ${name} has no free address for this node: ${remedy}`;
+  }
+  const reason = kernel.failures.get(name) ?? "configuring the kernel is taking too long";
+  return `cannot set up network ${name} on this node: ${reason}`;
+}
