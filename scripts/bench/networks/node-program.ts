@@ -39,7 +39,7 @@ const networks = new OverlayNetworks({
   engine: {
     findDriver: async () => undefined,
     removeUnused: async () => undefined,
-    giveAgain: async () => [],
+    reconnect: async () => [],
     readHostAddresses: async () => new Map(),
     listSandboxes: async function* () {},
     readContainerNames: async () => undefined,

@@ -4,7 +4,7 @@
 import { getCodec, services } from "../../../packages/proto/src/index.ts";
 import { bare } from "../../../packages/swarmd/src/core/network/addresses.ts";
 import { EndpointMap } from "../../../packages/swarmd/src/core/network/endpoint-map.ts";
-import { toKnownNeighbours } from "../../../packages/swarmd/src/core/network/kernel-network.ts";
+import { toKnownNeighbors } from "../../../packages/swarmd/src/core/network/kernel-network.ts";
 import {
   type NetworkPlan,
   planNetworks,
@@ -173,10 +173,10 @@ export class NetworkChaos {
   }
 
   async #compareKernel(host: string, plan: NetworkPlan): Promise<readonly string[]> {
-    const { address, balancers, localAddresses, namespace, neighbours } = plan;
+    const { address, balancers, localAddresses, namespace, neighbors } = plan;
     const read = async (tool: string, ...words: readonly string[]) =>
       JSON.parse((await this.#hosts.runOn(host, tool, "-n", namespace, "-j", ...words)) || "[]");
-    const known = toKnownNeighbours(
+    const known = toKnownNeighbors(
       await read("ip", "neigh", "show", "nud", "permanent"),
       await read("bridge", "fdb", "show"),
     );
@@ -189,7 +189,7 @@ export class NetworkChaos {
     const inside = ["nsenter", `--net=/run/netns/${namespace}`, "nft", "list", "table"];
     const rules = await this.#hosts.runOn(host, ...inside, "ip", "swarmkit");
     const pairs = {
-      neighbours: [[...known.values()].map(toText), neighbours.map(toText)],
+      neighbors: [[...known.values()].map(toText), neighbors.map(toText)],
       addresses: [addresses, [address, ...balancers.map((each) => `${each.address}/32`)]],
       ports: [ports.map(({ ifalias }) => ifalias), localAddresses.map(toMac)],
       rules: [readTargets(rules), balancers.map((each) => `${each.address}: ${each.targets}`)],
@@ -253,8 +253,8 @@ function findSharedAddresses({ endpoints, services: known }: EndpointMap): reado
   return places.filter((place, position) => places.indexOf(place) !== position);
 }
 
-function toText({ address, device, host, mac }: NetworkPlan["neighbours"][number]): string {
-  return `${address}/${mac}/${device}/${host}`;
+function toText({ address, iface, host, mac }: NetworkPlan["neighbors"][number]): string {
+  return `${address}/${mac}/${iface}/${host}`;
 }
 
 /** As the engine gets it for a container. */

@@ -5,7 +5,7 @@ import type {
   EndpointsMessage,
 } from "@swarmkit/proto/types";
 import { isEqual } from "../lib/equal.ts";
-import type { BookChange, EndpointBook } from "./endpoint-book.ts";
+import type { EndpointIndex, IndexChange } from "./endpoint-index.ts";
 
 /**
  * Tracks which network records one node has received and which are pending. Changes are recorded by ID and looked up at
@@ -45,7 +45,7 @@ export class EndpointFollower {
   }
 
   /** Records a change. Returns true if it may affect this node. */
-  note({ kind, id, networkId, ownerId }: BookChange): boolean {
+  note({ kind, id, networkId, ownerId }: IndexChange): boolean {
     const mayHaveMoved = kind === "network" || ownerId === this.nodeId;
     if (mayHaveMoved) this.#mayHaveMoved = true;
     if (!mayHaveMoved && !this.#networks.has(networkId)) return false;
@@ -57,11 +57,11 @@ export class EndpointFollower {
   }
 
   /** Returns a full snapshot on the first call and deltas afterwards, or undefined if nothing has changed. */
-  toMessage(book: EndpointBook, index: number): EndpointsMessage | undefined {
-    const removedNetworkIds = this.#mayHaveMoved ? this.#move(book) : [];
-    const networks = this.#takeNetworks(book);
-    const endpoints = this.#takeEndpoints(book);
-    const services = this.#takeServices(book);
+  toMessage(source: EndpointIndex, index: number): EndpointsMessage | undefined {
+    const removedNetworkIds = this.#mayHaveMoved ? this.#move(source) : [];
+    const networks = this.#takeNetworks(source);
+    const endpoints = this.#takeEndpoints(source);
+    const services = this.#takeServices(source);
     const isComplete = !this.#hasSpoken;
     const count =
       removedNetworkIds.length +
@@ -70,7 +70,7 @@ export class EndpointFollower {
       endpoints.removed.length +
       services.changed.length +
       services.removed.length;
-    const { hasEngines } = book;
+    const { hasEngines } = source;
     if (count === 0 && !isComplete && hasEngines === this.#hasEngines) return undefined;
     this.#hasSpoken = true;
     this.#hasEngines = hasEngines;
@@ -91,10 +91,10 @@ export class EndpointFollower {
   /**
    * Marks all records of the networks that the node joined or left as pending. Returns the IDs of the networks it left.
    */
-  #move(book: EndpointBook): readonly string[] {
+  #move(source: EndpointIndex): readonly string[] {
     this.#mayHaveMoved = false;
     const present = new Set(
-      book.networksOf(this.nodeId).filter((id) => book.network(id) !== undefined),
+      source.networksOf(this.nodeId).filter((id) => source.network(id) !== undefined),
     );
     const left = [...this.#networks.keys()].filter((id) => !present.has(id));
     for (const id of left) {
@@ -105,8 +105,8 @@ export class EndpointFollower {
     for (const networkId of present) {
       if (this.#networks.has(networkId)) continue;
       this.#notedNetworks.add(networkId);
-      for (const id of book.endpointIds(networkId)) this.#notedEndpoints.set(id, networkId);
-      for (const id of book.serviceIds(networkId)) this.#notedServices.add(id);
+      for (const id of source.endpointIds(networkId)) this.#notedEndpoints.set(id, networkId);
+      for (const id of source.serviceIds(networkId)) this.#notedServices.add(id);
     }
     return left;
   }
@@ -120,9 +120,9 @@ export class EndpointFollower {
     }
   }
 
-  #takeNetworks(book: EndpointBook): readonly CarriedNetwork[] {
+  #takeNetworks(source: EndpointIndex): readonly CarriedNetwork[] {
     const changed = [...this.#notedNetworks].sort().flatMap((id) => {
-      const network = book.network(id);
+      const network = source.network(id);
       // A network is removed only when the node leaves it.
       if (network === undefined || isEqual(this.#networks.get(id), network)) return [];
       this.#networks.set(id, network);
@@ -132,26 +132,26 @@ export class EndpointFollower {
     return changed;
   }
 
-  #takeEndpoints(book: EndpointBook): Taken<CarriedEndpoint> {
+  #takeEndpoints(source: EndpointIndex): Taken<CarriedEndpoint> {
     const noted = [...this.#notedEndpoints].sort(([left], [right]) => (left < right ? -1 : 1));
     this.#notedEndpoints.clear();
     return take(
       this.#endpoints,
       noted.map(([id, networkId]) => ({
         id,
-        record: this.#networks.has(networkId) ? book.endpoint(networkId, id) : undefined,
+        record: this.#networks.has(networkId) ? source.endpoint(networkId, id) : undefined,
       })),
     );
   }
 
   /** A node receives only the parts of a service that concern its own networks. */
-  #takeServices(book: EndpointBook): Taken<CarriedService> {
+  #takeServices(source: EndpointIndex): Taken<CarriedService> {
     const noted = [...this.#notedServices].sort();
     this.#notedServices.clear();
     return take(
       this.#services,
       noted.map((id) => {
-        const service = book.service(id);
+        const service = source.service(id);
         const places = (service?.places ?? []).filter(({ networkId }) =>
           this.#networks.has(networkId),
         );

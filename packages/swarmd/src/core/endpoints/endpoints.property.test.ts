@@ -7,9 +7,9 @@ import { aNode, aService, aTask } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
 import { createPrng, type Prng } from "../lib/prng.ts";
 import { EndpointMap } from "../network/endpoint-map.ts";
-import { EndpointBook } from "./endpoint-book.ts";
 import { EndpointFollower } from "./endpoint-follower.ts";
 import { EndpointFollowers } from "./endpoint-followers.ts";
+import { EndpointIndex } from "./endpoint-index.ts";
 
 const seeds = [...Array(40).keys()];
 const nodeIds = ["n0", "n1", "n2"];
@@ -93,7 +93,7 @@ test.each(seeds)("a node knows its networks (seed %d)", (seed) => {
       }
       const message = followers.nextMessage(node.follower, seen);
       if (message !== undefined) map.take(message);
-      const fresh = new EndpointBook();
+      const fresh = new EndpointIndex();
       fresh.start(harness.view);
       const whole = new EndpointMap();
       whole.take(new EndpointFollower(id).toMessage(fresh, seen) as EndpointsMessage);

@@ -64,7 +64,7 @@ export class GossipMember {
   readonly members: Members;
   readonly #options: GossipMemberOptions;
   readonly #health = new Health();
-  readonly #news = new BroadcastQueue();
+  readonly #broadcasts = new BroadcastQueue();
   readonly #probes: Probes;
   readonly #effects: GossipEffect[] = [];
   readonly #changed = new Set<string>();
@@ -80,7 +80,7 @@ export class GossipMember {
     this.networks = new NetworkDb({
       own: own.name,
       broadcast: (about, content) =>
-        this.#news.push(about, writeMessage({ kind: "user", content })),
+        this.#broadcasts.push(about, writeMessage({ kind: "user", content })),
       changed: (network) => this.#changed.add(network),
     });
     const health = this.#health;
@@ -89,7 +89,8 @@ export class GossipMember {
         own,
         health,
         prng,
-        broadcast: (about, message) => this.#news.push(`member ${about}`, writeMessage(message)),
+        broadcast: (about, message) =>
+          this.#broadcasts.push(`member ${about}`, writeMessage(message)),
         joined: ({ address, name, changedAt }) => {
           this.networks.peers.join(name, address, changedAt);
           this.networks.noteChange(name);
@@ -161,13 +162,13 @@ export class GossipMember {
     return this.networks.peers.size > 0;
   }
 
-  get hasNews(): boolean {
-    return this.#news.size > 0;
+  get hasBroadcasts(): boolean {
+    return this.#broadcasts.size > 0;
   }
 
   nextDeadline(): Millis {
     const timers = [...this.#timers].flatMap(([name, at]) =>
-      name === "gossip" && !this.#hasAnyNews() ? [] : [at],
+      name === "gossip" && !this.#hasAnyBroadcasts() ? [] : [at],
     );
     const all = [...timers, this.members.nextDeadline(), this.#probes.nextDeadline()];
     return earliest(all) ?? Infinity;
@@ -274,15 +275,18 @@ export class GossipMember {
     return exchangeMs * (Math.ceil(Math.log2(size) - Math.log2(exchangeMembersMax)) + 1);
   }
 
-  #hasAnyNews(): boolean {
-    return this.#news.size > 0 || this.networks.networks.some((it) => this.networks.hasNews(it));
+  #hasAnyBroadcasts(): boolean {
+    return (
+      this.#broadcasts.size > 0 ||
+      this.networks.networks.some((it) => this.networks.hasBroadcasts(it))
+    );
   }
 
   #gossip(now: Millis): void {
     const isHeard = ({ changedAt, state }: Member): boolean =>
       !isGone(state) || (state === "dead" && changedAt + deadHeardMs > now);
     for (const { address } of this.members.choose(gossipTo, isHeard)) {
-      const messages = this.#takeNews(packetBytesMax);
+      const messages = this.#takeBroadcasts(packetBytesMax);
       if (messages.length > 0) this.#sendPacket(address, messages);
     }
     for (const network of this.networks.networks) this.#gossipAbout(network);
@@ -294,9 +298,13 @@ export class GossipMember {
     const members = new Set(peers.activeIn(network));
     const copies = copiesFor(members.size + 1);
     const limits = { copies, overhead: envelopeOverhead };
-    const news = this.networks.takeNews(network, packetBytesMax - envelopeOverhead, limits);
-    if (news.length === 0) return;
-    const content = writeMessage({ kind: "user", content: writeParts(news) });
+    const broadcasts = this.networks.takeBroadcasts(
+      network,
+      packetBytesMax - envelopeOverhead,
+      limits,
+    );
+    if (broadcasts.length === 0) return;
+    const content = writeMessage({ kind: "user", content: writeParts(broadcasts) });
     for (const { address } of this.members.choose(gossipTo, ({ name }) => members.has(name))) {
       this.#sendPacket(address, [content]);
     }
@@ -360,12 +368,12 @@ export class GossipMember {
   #send(to: GossipAddress, messages: readonly MemberMessage[]): void {
     const written = messages.map(writeMessage);
     const used = written.reduce((sum, { length }) => sum + length + partOverhead, 0);
-    this.#sendPacket(to, [...written, ...this.#takeNews(packetBytesMax - used)]);
+    this.#sendPacket(to, [...written, ...this.#takeBroadcasts(packetBytesMax - used)]);
   }
 
-  #takeNews(bytesMax: number): readonly Uint8Array[] {
+  #takeBroadcasts(bytesMax: number): readonly Uint8Array[] {
     const limits = { copies: copiesFor(this.members.size), overhead: partOverhead };
-    return this.#news.take(bytesMax - partsOverhead, limits);
+    return this.#broadcasts.take(bytesMax - partsOverhead, limits);
   }
 
   #sendPacket(to: GossipAddress, messages: readonly Uint8Array[]): void {

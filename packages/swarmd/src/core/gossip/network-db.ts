@@ -24,7 +24,7 @@ interface OwnNetwork {
   /** True once a bulk sync for the network has been received since joining. */
   hasHeard: boolean;
   /** This member's own events, which are sent before relayed ones. */
-  readonly news: BroadcastQueue;
+  readonly broadcasts: BroadcastQueue;
   readonly relayed: BroadcastQueue;
 }
 
@@ -88,7 +88,7 @@ export class NetworkDb {
     const known = this.#own.get(network);
     const attachment = { time: this.#memberClock.next(), isLeaving: false, since: now };
     if (known === undefined) {
-      const queues = { news: new BroadcastQueue(), relayed: new BroadcastQueue() };
+      const queues = { broadcasts: new BroadcastQueue(), relayed: new BroadcastQueue() };
       this.#own.set(network, { attachment, hasHeard: false, ...queues });
     } else {
       known.attachment = attachment;
@@ -137,21 +137,21 @@ export class NetworkDb {
   }
 
   /** Returns the pending events for a network's next packet. */
-  takeNews(
+  takeBroadcasts(
     network: string,
     bytesMax: number,
     limits: { readonly copies: number; readonly overhead: number },
   ): readonly Uint8Array[] {
     const own = this.#own.get(network);
     if (own === undefined) return [];
-    const news = own.news.take(bytesMax, limits);
-    const used = news.reduce((sum, { length }) => sum + length + limits.overhead, 0);
-    return [...news, ...own.relayed.take(bytesMax - used, limits)];
+    const broadcasts = own.broadcasts.take(bytesMax, limits);
+    const used = broadcasts.reduce((sum, { length }) => sum + length + limits.overhead, 0);
+    return [...broadcasts, ...own.relayed.take(bytesMax - used, limits)];
   }
 
-  hasNews(network: string): boolean {
+  hasBroadcasts(network: string): boolean {
     const own = this.#own.get(network);
-    return own !== undefined && own.news.size + own.relayed.size > 0;
+    return own !== undefined && own.broadcasts.size + own.relayed.size > 0;
   }
 
   /** Broadcasts that this member is joining or leaving. */
@@ -229,8 +229,8 @@ export class NetworkDb {
       case "node": {
         const { kind, node, time } = message.event;
         this.#memberClock.hear(time);
-        const isNews = this.peers.hearOfNode(node, kind === eventKinds.join, time, now);
-        if (isNews) this.#relayNode(message, node);
+        const isNew = this.peers.hearOfNode(node, kind === eventKinds.join, time, now);
+        if (isNew) this.#relayNode(message, node);
         return [];
       }
       case "network":
@@ -342,8 +342,8 @@ export class NetworkDb {
     const written = { table, key, value, forgetAt, owner, time, isInherited: false };
     if (!this.#entries.set(network, written)) return;
     const event = { ...toEvent(network, written, now), kind };
-    const news = writeNetworkMessage({ kind: "table", event });
-    this.#own.get(network)?.news.push(`${table}/${key}`, news);
+    const broadcasts = writeNetworkMessage({ kind: "table", event });
+    this.#own.get(network)?.broadcasts.push(`${table}/${key}`, broadcasts);
     changed(network);
   }
 

@@ -89,7 +89,7 @@ test("one that has never had names gets none when it is to stop", () => {
 
 test("what has been said already is not said again", () => {
   say(task);
-  while (db.takeNews("n1", 10_000, { copies: 1, overhead: 0 }).length > 0);
+  while (db.takeBroadcasts("n1", 10_000, { copies: 1, overhead: 0 }).length > 0);
   say(task);
-  expect(db.hasNews("n1")).toBe(false);
+  expect(db.hasBroadcasts("n1")).toBe(false);
 });

@@ -120,7 +120,7 @@ function nameTask(
 ): GossipEndpointRecord | undefined {
   if (state === "REACHABLE") return undefined;
   const service = map.services.get(serviceId);
-  const place = service?.places.find((each) => each.networkId === networkId);
+  const attachment = service?.places.find((each) => each.networkId === networkId);
   const isOfMesh = map.networks.get(networkId)?.ingress === true;
   const ports = isOfMesh ? (service?.ports ?? []) : [];
   return getCodec("GossipEndpointRecord").create({
@@ -128,8 +128,8 @@ function nameTask(
     ip: bare(address),
     serviceId,
     serviceName: service?.name ?? "",
-    virtualIp: toVirtualIp(bare(place?.virtualAddress ?? "")),
-    serviceAliases: place?.aliases ?? [],
+    virtualIp: toVirtualIp(bare(attachment?.virtualAddress ?? "")),
+    serviceAliases: attachment?.aliases ?? [],
     taskAliases: aliases,
     ports: ports.map(({ name, protocol, publishedPort, targetPort }) => ({
       name,

@@ -16,14 +16,14 @@ interface Family {
   readonly sctpRefusal: string;
 }
 
-const version4: Family = {
+const ipv4: Family = {
   table: "ip swarmkit",
   address: "ip",
   type: "ipv4_addr",
   controlProtocol: "icmp",
   sctpRefusal: "icmp type prot-unreachable",
 };
-const version6: Family = {
+const ipv6: Family = {
   table: "ip6 swarmkit",
   address: "ip6",
   type: "ipv6_addr",
@@ -44,7 +44,7 @@ export function balancerScript(
   before: BalancedNetwork | undefined,
   after: BalancedNetwork,
 ): string {
-  const families = after.version6Address === undefined ? [version4] : [version4, version6];
+  const families = after.version6Address === undefined ? [ipv4] : [ipv4, ipv6];
   const lines = families.flatMap((family) => {
     const [old, wanted] = [ofFamily(before ?? nothing, family), ofFamily(after, family)];
     return [
@@ -57,7 +57,7 @@ export function balancerScript(
 }
 
 function ofFamily({ balancers, localAddresses }: typeof nothing, family: Family): typeof nothing {
-  const isOf = (address: string): boolean => isVersion6(address) === (family === version6);
+  const isOf = (address: string): boolean => isVersion6(address) === (family === ipv6);
   return {
     balancers: balancers.filter(({ address }) => isOf(address)),
     localAddresses: localAddresses.filter(isOf),

@@ -9,8 +9,8 @@ import type { NamePattern } from "./known-names.ts";
 
 const table = "ip swarmkit-dns";
 const holdAddress = "169.254.53.53";
-export const holdDevice = "dns-hold";
-const releaseDevice = "dns-release";
+export const holdInterface = "dns-hold";
+const releaseInterface = "dns-release";
 const releaseMac = "02:53:00:00:00:01";
 /**
  * Measured in full-size packets. This is about 400 queries, as many as the socket buffer holds when they are released
@@ -38,21 +38,21 @@ const compareBytesMax = 16;
 const caseMask = 0xdf;
 
 /** Arguments for `ip`. */
-export const addHoldDevices: string = `link add ${holdDevice} type veth peer name ${releaseDevice} address ${releaseMac}`;
+export const addHoldInterfaces: string = `link add ${holdInterface} type veth peer name ${releaseInterface} address ${releaseMac}`;
 
 /** Idempotent `ip -batch` commands that configure the hold interfaces. */
-export const holdDeviceLines: readonly string[] = [
-  `link set ${releaseDevice} arp off up`,
-  `link set ${holdDevice} up`,
-  `ntable change name arp_cache dev ${holdDevice} retrans ${probeIntervalMs} ` +
+export const holdInterfaceLines: readonly string[] = [
+  `link set ${releaseInterface} arp off up`,
+  `link set ${holdInterface} up`,
+  `ntable change name arp_cache dev ${holdInterface} retrans ${probeIntervalMs} ` +
     `mcast_probes ${probesMax} queue ${holdQueueLength}`,
-  `route replace ${holdAddress}/32 dev ${holdDevice}`,
+  `route replace ${holdAddress}/32 dev ${holdInterface}`,
 ];
 
 /** `ip -batch` commands that deliver the held queries. */
 export const releaseLines: readonly string[] = [
-  `neigh replace ${holdAddress} lladdr ${releaseMac} dev ${holdDevice} nud reachable`,
-  `neigh del ${holdAddress} dev ${holdDevice}`,
+  `neigh replace ${holdAddress} lladdr ${releaseMac} dev ${holdInterface} nud reachable`,
+  `neigh del ${holdAddress} dev ${holdInterface}`,
 ];
 
 /**
@@ -108,7 +108,7 @@ table ${table} {
     tcp sport set 53 goto turn-back
   }
   chain arriving {
-    iifname ${releaseDevice} ip daddr ${holdAddress} ip daddr set ${address} notrack accept
+    iifname ${releaseInterface} ip daddr ${holdAddress} ip daddr set ${address} notrack accept
     ip daddr != ${address} accept
     ip saddr @redirected udp sport ${engineResolverPort} notrack goto response
     ip saddr @redirected tcp sport ${engineResolverPort} notrack goto response
@@ -123,7 +123,7 @@ table ${table} {
  * Holds a copy of each query for the next swarmd process. Earlier releases need this because they exit without
  * answering the queries they have received. Clients ignore a duplicate response.
  */
-export const keepCopiesScript: string = `insert rule ${table} serving meta l4proto udp iifname != ${releaseDevice} dup to ${holdAddress} device ${holdDevice}\n`;
+export const keepCopiesScript: string = `insert rule ${table} serving meta l4proto udp iifname != ${releaseInterface} dup to ${holdAddress} device ${holdInterface}\n`;
 
 /** Handles new UDP queries as if swarmd had exited, so that it can finish the queries in progress. */
 export const stopServingScript: string = `flush chain ${table} serving\n`;

@@ -11,7 +11,7 @@ import {
 } from "@swarmkit/spec/overlay";
 import type { EndpointMap } from "./endpoint-map.ts";
 
-export const tunnelDevice = "sk-wg";
+export const tunnelInterface = "sk-wg";
 /** Selects these keys from the swarm's network bootstrap keys. */
 const subsystem = "networking:ipsec";
 const table = "inet swarmkit-encrypted";
@@ -87,11 +87,11 @@ delete table ${table}
 table ${table} {
   chain arriving {
     type filter hook input priority raw; policy accept;
-    udp dport ${encryptedPort} iifname != "${tunnelDevice}" drop
+    udp dport ${encryptedPort} iifname != "${tunnelInterface}" drop
   }
   chain leaving {
     type filter hook output priority raw; policy accept;
-    udp dport ${encryptedPort} oifname != "${tunnelDevice}" drop
+    udp dport ${encryptedPort} oifname != "${tunnelInterface}" drop
   }
 }
 `;

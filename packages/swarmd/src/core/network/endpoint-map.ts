@@ -80,7 +80,7 @@ export class EndpointMap {
     return this.#byNetwork.find(networkId);
   }
 
-  placesOfTask(taskId: string): readonly CarriedEndpoint[] {
+  endpointsOfTask(taskId: string): readonly CarriedEndpoint[] {
     return this.#byTask.find(taskId);
   }
 

@@ -13,15 +13,15 @@ export interface SourcesObserver {
   readonly service: (id: string, record: CarriedService | undefined) => void;
 }
 
-type Place = string;
+type AddressKey = string;
 
 export class EndpointSources {
   readonly #observer: SourcesObserver;
   readonly #told = new Map<string, CarriedEndpoint>();
-  readonly #toldAt = new RecordIndex<CarriedEndpoint>((endpoint) => [placeOf(endpoint)]);
+  readonly #toldAt = new RecordIndex<CarriedEndpoint>((endpoint) => [keyOf(endpoint)]);
   readonly #toldServices = new Map<string, CarriedService>();
   /** Records from gossip, by network ID. */
-  readonly #heard = new Map<string, ReadonlyMap<Place, CarriedEndpoint>>();
+  readonly #heard = new Map<string, ReadonlyMap<AddressKey, CarriedEndpoint>>();
   readonly #heardServices = new Map<string, ReadonlyMap<string, CarriedService>>();
 
   constructor(observer: SourcesObserver) {
@@ -45,7 +45,7 @@ export class EndpointSources {
       this.#told.set(id, record);
       this.#toldAt.add(record);
     }
-    this.#observer.endpoint(id, record && this.#withWay(record));
+    this.#observer.endpoint(id, record && this.#withRoute(record));
     for (const endpoint of [before, record]) if (endpoint) this.#showHeard(endpoint);
   }
 
@@ -57,16 +57,16 @@ export class EndpointSources {
 
   /** Replaces a network's records from gossip. */
   hear(networkId: string, { endpoints, services }: EngineRecords): void {
-    const before = this.#heard.get(networkId) ?? new Map<Place, CarriedEndpoint>();
-    const after = new Map<Place, CarriedEndpoint>();
+    const before = this.#heard.get(networkId) ?? new Map<AddressKey, CarriedEndpoint>();
+    const after = new Map<AddressKey, CarriedEndpoint>();
     for (const endpoint of endpoints) {
-      const place = placeOf(endpoint);
+      const key = keyOf(endpoint);
       // Two containers can have the same address while one replaces the other. Prefer the active one.
-      if (after.get(place)?.state !== "ACTIVE") after.set(place, endpoint);
+      if (after.get(key)?.state !== "ACTIVE") after.set(key, endpoint);
     }
     setOrDelete(this.#heard, networkId, after);
-    for (const [place, old] of before) if (!after.has(place)) this.#changeHeard(old, undefined);
-    for (const [place, next] of after) this.#changeHeard(before.get(place), next);
+    for (const [key, old] of before) if (!after.has(key)) this.#changeHeard(old, undefined);
+    for (const [key, next] of after) this.#changeHeard(before.get(key), next);
     this.#hearServices(networkId, services);
   }
 
@@ -86,24 +86,24 @@ export class EndpointSources {
     }
     const [endpoint = after] = [before];
     if (endpoint === undefined) return;
-    for (const told of this.#toldAt.find(placeOf(endpoint))) {
-      if (told.byGossip) this.#observer.endpoint(told.id, this.#withWay(told));
+    for (const told of this.#toldAt.find(keyOf(endpoint))) {
+      if (told.byGossip) this.#observer.endpoint(told.id, this.#withRoute(told));
     }
     this.#showHeard(endpoint);
   }
 
   /** Publishes an endpoint from gossip only if the managers do not know its address. */
   #showHeard(endpoint: Pick<CarriedEndpoint, "address" | "networkId">): void {
-    const place = placeOf(endpoint);
-    const heard = this.#heard.get(endpoint.networkId)?.get(place);
+    const key = keyOf(endpoint);
+    const heard = this.#heard.get(endpoint.networkId)?.get(key);
     if (heard === undefined) return;
-    const isTold = this.#toldAt.find(place).length > 0;
+    const isTold = this.#toldAt.find(key).length > 0;
     this.#observer.endpoint(heard.id, isTold ? undefined : heard);
   }
 
   /** Applies the MAC and data path address from gossip, because the engine may have chosen different ones. */
-  #withWay(told: CarriedEndpoint): CarriedEndpoint {
-    const heard = told.byGossip ? this.#heard.get(told.networkId)?.get(placeOf(told)) : undefined;
+  #withRoute(told: CarriedEndpoint): CarriedEndpoint {
+    const heard = told.byGossip ? this.#heard.get(told.networkId)?.get(keyOf(told)) : undefined;
     if (heard === undefined) return told;
     const { aliases, mac, nodeAddress } = heard;
     // Managers do not know the names of standalone containers.
@@ -132,6 +132,6 @@ function setOrDelete<Kind>(
   else all.set(key, some);
 }
 
-function placeOf({ address, networkId }: Pick<CarriedEndpoint, "address" | "networkId">): Place {
+function keyOf({ address, networkId }: Pick<CarriedEndpoint, "address" | "networkId">): AddressKey {
   return `${networkId} ${bare(address)}`;
 }

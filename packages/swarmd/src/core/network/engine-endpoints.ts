@@ -31,7 +31,7 @@ function toEndpoint(
   networkId: string,
   { key, names, owner, peer }: GossipEndpoint,
 ): CarriedEndpoint {
-  const place = {
+  const record = {
     id: `${networkId} ${key}`,
     networkId,
     address: peer.ip,
@@ -41,11 +41,11 @@ function toEndpoint(
     byGossip: true,
   };
   const codec = getCodec("CarriedEndpoint");
-  if (names === undefined || names.name === balancerName) return codec.create(place);
+  if (names === undefined || names.name === balancerName) return codec.create(record);
   // A standalone container has an arbitrary name and no task ID.
   const [, name = names.name, taskId = key] = taskName.exec(names.name) ?? [];
   return codec.create({
-    ...place,
+    ...record,
     taskId,
     taskName: name,
     serviceId: names.serviceId,
@@ -60,7 +60,7 @@ function toService(
   endpoint: GossipEndpoint | undefined,
 ): CarriedService {
   const names = endpoint?.names;
-  const place = {
+  const record = {
     networkId,
     virtualAddress: names === undefined ? "" : virtualAddressOf(names),
     aliases: names?.serviceAliases ?? [],
@@ -75,7 +75,7 @@ function toService(
   return getCodec("CarriedService").create({
     id,
     name: names?.serviceName ?? "",
-    places: [place],
+    places: [record],
     ports,
   });
 }

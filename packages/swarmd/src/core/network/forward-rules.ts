@@ -41,7 +41,7 @@ export function removeForwardRules({ forward, mesh, user }: ForwardChains): read
 
 /** Earlier releases put these rules into DOCKER-USER, and a saved ruleset can bring them back. */
 function acceptsIn(chain: string): readonly string[] {
-  return ["-i", "-o"].map((direction) => `${chain} ${direction} ${meshLink.host.device} -j ACCEPT`);
+  return ["-i", "-o"].map((direction) => `${chain} ${direction} ${meshLink.host.iface} -j ACCEPT`);
 }
 
 function placeJumps(forward: readonly string[]): readonly string[] {

@@ -66,10 +66,10 @@ export function ipsecLines(
   const bits = isVersion6(host) ? 128 : 32;
   for (const other of others) {
     for (const key of own) addState(other, host, key);
-    const way = `src ${host} dst ${other} proto esp spi 0x${addState(host, other, primary)}`;
+    const route = `src ${host} dst ${other} proto esp spi 0x${addState(host, other, primary)}`;
     lines.set(
       `policy src ${host}/${bits} dst ${other}/${bits} proto udp dport ${port} dir out mark ${ipsecMark}`,
-      `tmpl ${way} reqid ${ipsecMark} mode transport`,
+      `tmpl ${route} reqid ${ipsecMark} mode transport`,
     );
   }
   return lines;

@@ -1,16 +1,16 @@
 import { describe, expect, test } from "vitest";
-import { changeKernelNetwork, type KernelNetwork, toKnownNeighbours } from "./kernel-network.ts";
+import { changeKernelNetwork, type KernelNetwork, toKnownNeighbors } from "./kernel-network.ts";
 
-const neighbour = {
+const neighbor = {
   address: "10.0.1.6",
   mac: "02:42:0a:00:01:06",
   host: "192.0.2.2",
-  device: "vx4097",
+  iface: "vx4097",
 };
 
-function aNetwork(neighbours = [neighbour], addresses = ["10.0.1.9/32"]): KernelNetwork {
+function aNetwork(neighbors = [neighbor], addresses = ["10.0.1.9/32"]): KernelNetwork {
   return {
-    neighbours: new Map(neighbours.map((each) => [each.address, each])),
+    neighbors: new Map(neighbors.map((each) => [each.address, each])),
     serviceAddresses: new Set(addresses),
   };
 }
@@ -51,18 +51,18 @@ test("whoever has gone is forgotten, with the connections to him", () => {
 });
 
 test("an address that moves to another host leads there", () => {
-  const moved = { ...neighbour, host: "192.0.2.3" };
+  const moved = { ...neighbor, host: "192.0.2.3" };
   const { bridge, goneAddresses } = changeKernelNetwork(aNetwork(), aNetwork([moved]));
   expect(bridge).toContain("fdb replace 02:42:0a:00:01:06 dev vx4097 dst 192.0.2.3 self static");
   expect(goneAddresses).toEqual(["10.0.1.6"]);
 });
 
 describe("what is read back from the kernel", () => {
-  const shown = { dst: "10.0.1.6", dev: "vx4097", lladdr: neighbour.mac };
-  const tunnel = { mac: neighbour.mac, ifname: "vx4097", dst: "192.0.2.2" };
-  const port = { mac: neighbour.mac, ifname: "vx4097", master: "br0", state: "static" };
-  const change = (...[neighbours, forwards]: Parameters<typeof toKnownNeighbours>) => {
-    const before = { ...aNetwork(), neighbours: toKnownNeighbours(neighbours, forwards) };
+  const shown = { dst: "10.0.1.6", dev: "vx4097", lladdr: neighbor.mac };
+  const tunnel = { mac: neighbor.mac, ifname: "vx4097", dst: "192.0.2.2" };
+  const port = { mac: neighbor.mac, ifname: "vx4097", master: "br0", state: "static" };
+  const change = (...[neighbors, forwards]: Parameters<typeof toKnownNeighbors>) => {
+    const before = { ...aNetwork(), neighbors: toKnownNeighbors(neighbors, forwards) };
     return changeKernelNetwork(before, aNetwork());
   };
 
@@ -71,11 +71,11 @@ describe("what is read back from the kernel", () => {
   });
 
   test.each([
-    { lacks: "the neighbour", neighbours: [], forwards: [tunnel, port] },
-    { lacks: "the way by the tunnel", neighbours: [shown], forwards: [port] },
-    { lacks: "the way to the tunnel", neighbours: [shown], forwards: [tunnel] },
-  ])("is made whole without a break when it lacks $lacks", ({ forwards, neighbours }) => {
-    const { bridge, goneAddresses, ip } = change(neighbours, forwards);
+    { lacks: "the neighbour", neighbors: [], forwards: [tunnel, port] },
+    { lacks: "the way by the tunnel", neighbors: [shown], forwards: [port] },
+    { lacks: "the way to the tunnel", neighbors: [shown], forwards: [tunnel] },
+  ])("is made whole without a break when it lacks $lacks", ({ forwards, neighbors }) => {
+    const { bridge, goneAddresses, ip } = change(neighbors, forwards);
     expect(ip).toContain(
       "neigh replace 10.0.1.6 lladdr 02:42:0a:00:01:06 dev vx4097 nud permanent",
     );
@@ -84,7 +84,7 @@ describe("what is read back from the kernel", () => {
   });
 
   test("is removed when nobody is there, whatever is left", () => {
-    const left = { ...aNetwork(), neighbours: toKnownNeighbours([], [tunnel]) };
+    const left = { ...aNetwork(), neighbors: toKnownNeighbors([], [tunnel]) };
     const { bridge } = changeKernelNetwork(left, aNetwork([]));
     expect(bridge).toContain("fdb del 02:42:0a:00:01:06 dev vx4097 self");
   });
@@ -92,12 +92,12 @@ describe("what is read back from the kernel", () => {
   test("says nothing of what stands for the mesh's nodes", () => {
     const mac = "02:42:ff:ff:ff:fe";
     const shownNode = { dst: "169.254.253.1", dev: "br0", lladdr: mac };
-    expect(toKnownNeighbours([shownNode], [{ ...port, mac }]).size).toBe(0);
+    expect(toKnownNeighbors([shownNode], [{ ...port, mac }]).size).toBe(0);
   });
 
   test("says nothing of this host's own devices", () => {
     const own = { mac: "02:42:0a:00:01:05", ifname: "v0a1b2c3d", master: "br0", state: "static" };
     const permanent = { ...port, mac: "9a:09:f3:38:bd:2a", state: "permanent" };
-    expect(toKnownNeighbours([], [own, permanent]).size).toBe(0);
+    expect(toKnownNeighbors([], [own, permanent]).size).toBe(0);
   });
 });

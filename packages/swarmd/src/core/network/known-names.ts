@@ -22,13 +22,13 @@ export function listKnownNames(map: EndpointMap, network: CarriedNetwork): reado
       reverseNameOf(address),
     ]);
   const services = [...map.services.values()].flatMap((service) => {
-    const place = service.places.find(({ networkId }) => networkId === network.id);
-    if (place === undefined) return [];
+    const attachment = service.places.find(({ networkId }) => networkId === network.id);
+    if (attachment === undefined) return [];
     const prefixes = ["", tasksPrefix, ...portPrefixesOf(service)];
-    const names = [service.name, ...place.aliases];
+    const names = [service.name, ...attachment.aliases];
     return [
       ...names.flatMap((name) => prefixes.flatMap((prefix) => qualify(prefix + name))),
-      ...(place.virtualAddress === "" ? [] : [reverseNameOf(place.virtualAddress)]),
+      ...(attachment.virtualAddress === "" ? [] : [reverseNameOf(attachment.virtualAddress)]),
     ];
   });
   return [...tasks, ...services];

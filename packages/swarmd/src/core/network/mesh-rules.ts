@@ -1,14 +1,14 @@
 // The nftables rules of the routing mesh, for the host namespace and the ingress namespace. Each script replaces whole
 // tables. Established connections keep the translation chosen for their first packet.
-import type { EngineCalls, MeshPlan, MeshPort } from "./mesh.ts";
-import type { CallersPlan } from "./mesh-callers.ts";
+import type { EngineTraffic, MeshPlan, MeshPort } from "./mesh.ts";
+import type { SourceIpPlan } from "./mesh-source-ip.ts";
 
 const table = "swarmkit-mesh";
 
 /** The veth pair between the host and the ingress namespace. */
 export const meshLink = {
-  host: { device: "sk-ing", address: "169.254.254.1" },
-  inside: { device: "host0", address: "169.254.254.2" },
+  host: { iface: "sk-ing", address: "169.254.254.1" },
+  inside: { iface: "host0", address: "169.254.254.2" },
   subnet: "169.254.254.0/30",
   prefixBits: 30,
 } as const;
@@ -27,7 +27,7 @@ export const meshMarks = {
  * The source address of probes that check whether local tasks can reply to external clients (the dummy address of RFC
  * 7600).
  */
-export const strangerAddress = "192.0.0.8";
+export const probeAddress = "192.0.0.8";
 
 /** A placeholder next hop. On egress, its MAC is replaced by that of the node that the packet's mark identifies. */
 export const anyNode = { address: "169.254.253.1", mac: "02:42:ff:ff:ff:fe" } as const;
@@ -36,14 +36,14 @@ export const anyNode = { address: "169.254.253.1", mac: "02:42:ff:ff:ff:fe" } as
  * Forwards published ports into the ingress namespace, for both local and remote clients. The set `called` duplicates
  * the keys of the map `tasks`, because Linux 6.1 cannot test whether a map contains a key.
  */
-export function hostMeshScript({ callers, ports }: Pick<MeshPlan, "callers" | "ports">): string {
+export function hostMeshScript({ sourceIp, ports }: Pick<MeshPlan, "sourceIp" | "ports">): string {
   const published = ports.map((port) => `${port.protocol} . ${port.published}`);
-  const here = callers?.here ?? [];
+  const here = sourceIp?.here ?? [];
   const tasks = here.map((task) => `${task.address} : ${task.hostAddress}`);
-  const { device } = meshLink.host;
+  const { iface } = meshLink.host;
   const mark = meshMarks.throughHost;
   const lead = `fib daddr type local meta l4proto . th dport @ports dnat to ${meshLink.inside.address}`;
-  return `${anew("ip")}table ip ${table} {
+  return `${recreate("ip")}table ip ${table} {
   set ports {
     type inet_proto . inet_service
 ${elements(published)}  }
@@ -55,12 +55,12 @@ ${elements(tasks)}  }
 ${elements(here.map(({ address }) => address))}  }
   chain steering {
     type filter hook prerouting priority mangle; policy accept;
-    iifname "${device}" ip daddr @called ct mark set ct mark or ${mark}
+    iifname "${iface}" ip daddr @called ct mark set ct mark or ${mark}
     ct mark and ${mark} == ${mark} meta mark set meta mark or ${mark}
   }
   chain arriving {
     type nat hook prerouting priority dstnat - 5; policy accept;
-    iifname "${device}" dnat to ip daddr map @tasks
+    iifname "${iface}" dnat to ip daddr map @tasks
     ${lead}
   }
   chain from-here {
@@ -69,7 +69,7 @@ ${elements(here.map(({ address }) => address))}  }
   }
   chain leaving {
     type nat hook postrouting priority srcnat - 1; policy accept;
-    oifname "${device}" fib saddr type local masquerade
+    oifname "${iface}" fib saddr type local masquerade
   }
 }
 `;
@@ -80,35 +80,35 @@ const refuseSctp = "reject with icmp type prot-unreachable";
 
 /** Load-balances each published port across its tasks. */
 export function insideMeshScript({
-  callers,
-  engineCalls,
+  sourceIp,
+  engineTraffic,
   ports,
 }: Omit<MeshPlan, "networkId">): string {
-  const { device } = meshLink.inside;
+  const { iface } = meshLink.inside;
   // Each port has its own chain, so that its tasks can be updated independently.
   const groups = groupPorts(ports);
   const chains = groups
     .map((group) => `  chain ${chainOf(group[0])} {\n    ${choose(group)}\n  }\n`)
     .join("");
-  const rules = groups.map((group) => `    iifname "${device}" ${lead(group)}\n`).join("");
-  return `${anew("ip")}${anew("bridge")}table ip ${table} {
+  const rules = groups.map((group) => `    iifname "${iface}" ${lead(group)}\n`).join("");
+  return `${recreate("ip")}${recreate("bridge")}table ip ${table} {
 ${chains}  chain arriving {
     type nat hook prerouting priority dstnat - 5; policy accept;
-${engineCalls === undefined ? "" : translate(engineCalls)}${rules}  }
+${engineTraffic === undefined ? "" : translate(engineTraffic)}${rules}  }
   chain refusing {
     type filter hook input priority filter; policy accept;
-    iifname "${device}" ct direction original meta l4proto tcp reject with tcp reset
-    iifname "${device}" ct direction original meta l4proto sctp ${refuseSctp}
-    iifname "${device}" ct direction original meta l4proto != icmp reject
+    iifname "${iface}" ct direction original meta l4proto tcp reject with tcp reset
+    iifname "${iface}" ct direction original meta l4proto sctp ${refuseSctp}
+    iifname "${iface}" ct direction original meta l4proto != icmp reject
   }
-${callers === undefined ? translateAll : keepCallers(callers)}}
-${callers === undefined ? "" : findNodes(callers)}`;
+${sourceIp === undefined ? translateAll : preserveSourceIps(sourceIp)}}
+${sourceIp === undefined ? "" : findNodes(sourceIp)}`;
 }
 
 /** Masquerades all clients, for nodes that cannot preserve source IPs. */
 const translateAll = `  chain leaving {
     type nat hook postrouting priority srcnat; policy accept;
-    iifname "${meshLink.inside.device}" ct status dnat masquerade
+    iifname "${meshLink.inside.iface}" ct status dnat masquerade
   }
 `;
 
@@ -118,8 +118,8 @@ const translateAll = `  chain leaving {
  * - The TCP MSS is clamped to the tunnel's MTU.
  * - Clients whose source IP cannot be preserved are masqueraded.
  */
-function keepCallers({ ambiguous, elsewhere, here, nodes, subnet }: CallersPlan): string {
-  const { device } = meshLink.inside;
+function preserveSourceIps({ ambiguous, elsewhere, here, nodes, subnet }: SourceIpPlan): string {
+  const { iface } = meshLink.inside;
   const answering = here.filter(({ isAnswering }) => isAnswering);
   return `  map nodes {
     typeof ether saddr : ct zone
@@ -148,23 +148,23 @@ ${elements([meshLink.subnet, ...ambiguous])}  }
   }
   chain steering-errors {
     type route hook output priority mangle; policy accept;
-    ip saddr ${strangerAddress} meta mark set ${meshMarks.toHost} accept
+    ip saddr ${probeAddress} meta mark set ${meshMarks.toHost} accept
     jump steering
   }
   chain fitting {
     type filter hook forward priority mangle; policy accept;
-    iifname "${device}" oifname "br0" tcp flags & (syn|rst) == syn tcp option maxseg size set rt mtu
+    iifname "${iface}" oifname "br0" tcp flags & (syn|rst) == syn tcp option maxseg size set rt mtu
   }
   chain leaving {
     type nat hook postrouting priority srcnat; policy accept;
     oifname != "br0" accept
-    iifname "${device}" ip saddr @ambiguous masquerade
+    iifname "${iface}" ip saddr @ambiguous masquerade
     ip saddr != ${subnet} ip daddr != @elsewhere masquerade
   }
 `;
 }
 
-function findNodes({ elsewhere, nodes, subnet }: CallersPlan): string {
+function findNodes({ elsewhere, nodes, subnet }: SourceIpPlan): string {
   return `table bridge ${table} {
   map nodes {
     typeof meta mark : ether daddr
@@ -181,7 +181,7 @@ ${elements(elsewhere.map(({ address, mac }) => `${address} : ${mac}`))}  }
 `;
 }
 
-function anew(family: "ip" | "bridge"): string {
+function recreate(family: "ip" | "bridge"): string {
   return `table ${family} ${table}\ndelete table ${family} ${table}\n`;
 }
 
@@ -190,7 +190,7 @@ function elements(items: readonly string[]): string {
 }
 
 /** Translates the published port to the container's target port. */
-function translate({ callers, ports }: EngineCalls): string {
+function translate({ ports, sources }: EngineTraffic): string {
   const lines = [...Map.groupBy(ports, ({ protocol }) => protocol)]
     .sort()
     .map(([protocol, own]) => {
@@ -200,7 +200,7 @@ function translate({ callers, ports }: EngineCalls): string {
         )
         .sort();
       const to = `ip daddr . ${protocol} dport map { ${choices.join(", ")} }`;
-      return `    iifname "br0" ip saddr { ${callers.join(", ")} } dnat ip addr . port to ${to}\n`;
+      return `    iifname "br0" ip saddr { ${sources.join(", ")} } dnat ip addr . port to ${to}\n`;
     });
   return lines.join("");
 }

@@ -2,7 +2,7 @@
 import type { PortConfigProtocol } from "@swarmkit/proto/types";
 import { bare } from "./addresses.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
-import { type CallersPlan, type OwnTasks, planCallers } from "./mesh-callers.ts";
+import { type OwnTasks, planSourceIp, type SourceIpPlan } from "./mesh-source-ip.ts";
 
 export interface MeshPort {
   readonly protocol: "tcp" | "udp" | "sctp";
@@ -27,9 +27,9 @@ export interface TranslatedPort {
 }
 
 /** Traffic that Docker Engine nodes route to this node's tasks. */
-export interface EngineCalls {
+export interface EngineTraffic {
   /** The addresses of those nodes in the ingress network. */
-  readonly callers: readonly string[];
+  readonly sources: readonly string[];
   readonly ports: readonly TranslatedPort[];
 }
 
@@ -38,9 +38,9 @@ export interface MeshPlan {
   readonly networkId: string;
   readonly ports: readonly MeshPort[];
   /** Undefined if the swarm has no Docker Engine nodes. */
-  readonly engineCalls?: EngineCalls | undefined;
+  readonly engineTraffic?: EngineTraffic | undefined;
   /** Undefined if source IPs are not preserved, in which case tasks see the entry node's address. */
-  readonly callers: CallersPlan | undefined;
+  readonly sourceIp: SourceIpPlan | undefined;
 }
 
 /** The node for which the plan is made. */
@@ -78,21 +78,21 @@ export function planMesh(map: EndpointMap, node: MeshNode): MeshPlan | undefined
   return {
     networkId: network.id,
     ports: ports.sort((left, right) => (order(left) < order(right) ? -1 : 1)),
-    engineCalls: planEngineCalls(map, network.id, node.id),
-    callers: node.ownTasks && planCallers(map, network, node.id, node.ownTasks),
+    engineTraffic: planEngineTraffic(map, network.id, node.id),
+    sourceIp: node.ownTasks && planSourceIp(map, network, node.id, node.ownTasks),
   };
 }
 
-function planEngineCalls(
+function planEngineTraffic(
   map: EndpointMap,
   networkId: string,
   nodeId: string,
-): EngineCalls | undefined {
-  const callers = map
+): EngineTraffic | undefined {
+  const sources = map
     .endpointsOf(networkId)
     .filter(({ byGossip, taskId }) => byGossip && taskId === "")
     .map(({ address }) => bare(address));
-  if (callers.length === 0) return undefined;
+  if (sources.length === 0) return undefined;
   const ports = [...map.services.values()].flatMap(({ id, ports: published }) => {
     const own = map.tasksOfService(networkId, id).filter((task) => task.nodeId === nodeId);
     return published.flatMap(({ protocol, publishedPort, targetPort: target }) =>
@@ -104,5 +104,5 @@ function planEngineCalls(
       })),
     );
   });
-  return { callers: callers.sort(), ports: ports.filter((port) => port.published !== port.target) };
+  return { sources: sources.sort(), ports: ports.filter((port) => port.published !== port.target) };
 }

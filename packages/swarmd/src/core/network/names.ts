@@ -56,7 +56,7 @@ export class Names {
   scopeOf(addresses: readonly string[]): NameScope {
     const endpoints = addresses
       .flatMap((address) => this.#map.tasksAt(this.#toVersion4(address)))
-      .flatMap(({ taskId }) => this.#map.placesOfTask(taskId));
+      .flatMap(({ taskId }) => this.#map.endpointsOfTask(taskId));
     const ids = new Set(endpoints.map(({ networkId }) => networkId));
     const all = [...ids].flatMap((id) => this.#map.networks.get(id) ?? []);
     const [endpoint] = endpoints;
@@ -153,8 +153,8 @@ export class Names {
     if (match !== undefined) {
       const { network, services } = match;
       const addresses = services.flatMap((service) => {
-        const place = service.places.find(({ networkId }) => networkId === network.id);
-        if (place?.virtualAddress && !isOfTasks) return [bare(place.virtualAddress)];
+        const attachment = service.places.find(({ networkId }) => networkId === network.id);
+        if (attachment?.virtualAddress && !isOfTasks) return [bare(attachment.virtualAddress)];
         return this.#healthyTasks(network, service).map(({ address }) => bare(address));
       });
       return { network, addresses };

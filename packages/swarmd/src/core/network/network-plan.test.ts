@@ -35,10 +35,10 @@ test("a network has a namespace, a tunnel, and ways to all who are elsewhere", (
     isInternal: false,
     isEncrypted: false,
     isAttachable: false,
-    tunnels: [{ device: "vx4097", vxlanId: 4097, port: 4789, source: "0.0.0.0" }],
-    neighbours: [
-      { address: "10.0.1.3", mac: "02:42:0a:00:01:03", host: "192.0.2.2", device: "vx4097" },
-      { address: "10.0.1.6", mac: "02:42:0a:00:01:06", host: "192.0.2.2", device: "vx4097" },
+    tunnels: [{ iface: "vx4097", vxlanId: 4097, port: 4789, source: "0.0.0.0" }],
+    neighbors: [
+      { address: "10.0.1.3", mac: "02:42:0a:00:01:03", host: "192.0.2.2", iface: "vx4097" },
+      { address: "10.0.1.6", mac: "02:42:0a:00:01:06", host: "192.0.2.2", iface: "vx4097" },
     ],
     balancers: [{ address: "10.0.1.9", targets: ["10.0.1.5", "10.0.1.6"], isSticky: false }],
     localAddresses: ["10.0.1.5"],
@@ -69,7 +69,7 @@ test("connections go to tasks that take them, and to none while there is none", 
   const [plan] = planNetworks(map, "n1");
   expect(plan?.balancers).toEqual([{ address: "10.0.1.9", targets: [], isSticky: false }]);
   // What has begun goes on.
-  expect(plan?.neighbours.map(({ address }) => address)).toEqual(["10.0.1.6"]);
+  expect(plan?.neighbors.map(({ address }) => address)).toEqual(["10.0.1.6"]);
 });
 
 test("with IPv6, whoever has an address has another one too", () => {
@@ -78,9 +78,9 @@ test("with IPv6, whoever has an address has another one too", () => {
   const [plan] = planNetworks(aMapOf({ networks, endpoints, services: [aCarriedService()] }), "n1");
   const mac = "02:42:0a:00:01:06";
   expect(plan?.version6Address).toBe("fd00:1::a00:102/64");
-  expect(plan?.neighbours).toEqual([
-    { address: "10.0.1.6", mac, host: "192.0.2.2", device: "vx4097" },
-    { address: "fd00:1::a00:106", mac, host: "192.0.2.2", device: "vx4097" },
+  expect(plan?.neighbors).toEqual([
+    { address: "10.0.1.6", mac, host: "192.0.2.2", iface: "vx4097" },
+    { address: "fd00:1::a00:106", mac, host: "192.0.2.2", iface: "vx4097" },
   ]);
   expect(plan?.balancers[1]).toEqual({
     address: "fd00:1::a00:109",
@@ -118,8 +118,8 @@ test("on an encrypted network Docker's nodes have a tunnel of their own, which a
   const options = { encrypted: "", "data-path-port": "4790" };
   const networks = [aCarriedNetwork({ options })];
   const [plan] = planNetworks(aMapOf({ networks, endpoints }), "n1");
-  const ways = (planned = plan) => planned?.neighbours.map(({ device, host }) => [device, host]);
-  expect(plan?.tunnels.map(({ device, port }) => [device, port])).toEqual([
+  const ways = (planned = plan) => planned?.neighbors.map(({ iface, host }) => [iface, host]);
+  expect(plan?.tunnels.map(({ iface, port }) => [iface, port])).toEqual([
     ["vx4097", 789],
     ["vxe4097", 4789],
   ]);
@@ -140,7 +140,7 @@ test("between IPv6 hosts the tunnel is IPv6, packets are smaller, and IPv4 hosts
   expect(plan).toMatchObject({
     mtu: 1430,
     tunnels: [{ source: "::" }],
-    neighbours: [{ host: "fd77::3" }],
+    neighbors: [{ host: "fd77::3" }],
   });
 });
 

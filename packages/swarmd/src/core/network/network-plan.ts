@@ -13,7 +13,7 @@ const foreignPrefix = `${tunnelPrefix}e`;
 
 /** The VXLAN interface that connects one subnet to the other nodes. */
 export interface Tunnel {
-  readonly device: string;
+  readonly iface: string;
   readonly vxlanId: number;
   readonly port: number;
   /** The source address, or `anySource`. A VXLAN interface uses only the IP version of this address. */
@@ -26,13 +26,13 @@ export function anySource(host: string): string {
 }
 
 /** An address on another node. */
-export interface Neighbour {
+export interface Neighbor {
   readonly address: string;
   readonly mac: string;
   /** The data path address of the remote node. */
   readonly host: string;
   /** The VXLAN interface that reaches it. */
-  readonly device: string;
+  readonly iface: string;
 }
 
 /** A service's virtual IP and its backends. */
@@ -63,47 +63,47 @@ export interface NetworkPlan {
   /** Whether standalone containers can attach. */
   readonly isAttachable: boolean;
   readonly tunnels: readonly Tunnel[];
-  readonly neighbours: readonly Neighbour[];
+  readonly neighbors: readonly Neighbor[];
   readonly balancers: readonly Balancer[];
   /** The addresses of this node's tasks. A task that connects to its own service may be balanced to itself. */
   readonly localAddresses: readonly string[];
 }
 
 /** The addresses derived from an endpoint. They stay the same as long as the endpoint does. */
-export interface Place {
+export interface EndpointAddresses {
   readonly address: string;
   /** Empty on a network without IPv6. */
   readonly version6Address: string;
   /** The neighbor entries through which other nodes reach the endpoint, one per address. */
-  readonly neighbours: readonly Neighbour[];
+  readonly neighbors: readonly Neighbor[];
 }
 
 /** Plans a node's networks, sorted by ID. Networks in which the node has no endpoint yet are omitted. */
 export function planNetworks(map: EndpointMap, nodeId: string): readonly NetworkPlan[] {
   return sortById([...map.networks.values()]).flatMap(
-    (network) => planNetwork(map, { network, nodeId, toPlace: placesOf(network) }) ?? [],
+    (network) => planNetwork(map, { network, nodeId, toAddresses: addressesOf(network) }) ?? [],
   );
 }
 
 export interface PlannedNetwork {
   readonly network: CarriedNetwork;
   readonly nodeId: string;
-  /** The result of `placesOf` for this network. */
-  readonly toPlace: (endpoint: CarriedEndpoint) => Place;
+  /** The result of `addressesOf` for this network. */
+  readonly toAddresses: (endpoint: CarriedEndpoint) => EndpointAddresses;
 }
 
 /** Returns undefined if the node has no endpoint in the network. */
 export function planNetwork(
   map: EndpointMap,
-  { network, nodeId, toPlace }: PlannedNetwork,
+  { network, nodeId, toAddresses }: PlannedNetwork,
 ): NetworkPlan | undefined {
   const { attachable, id, ingress, internal, name, options } = network;
   const endpoints = sortById(map.endpointsOf(id));
   const own = endpoints.find((endpoint) => endpoint.taskId === "" && endpoint.nodeId === nodeId);
   if (own === undefined) return undefined;
-  const hasVersion6 = network.version6Subnet !== "";
+  const hasIpv6 = network.version6Subnet !== "";
   const tasks = endpoints.filter(({ taskId }) => taskId !== "");
-  const local = tasks.filter((task) => task.nodeId === nodeId).map(toPlace);
+  const local = tasks.filter((task) => task.nodeId === nodeId).map(toAddresses);
   const host = own.nodeAddress;
   const underlay = { isVersion6: isVersion6(host) };
   // Older managers ignore `--data-path-addr` and advertise a different address to the other nodes.
@@ -117,7 +117,7 @@ export function planNetwork(
     namespace: namespaceOf(id),
     address: own.address,
     hasVersion4: hasVersion4(options),
-    version6Address: hasVersion6 ? toVersion6(own.address, network.version6Subnet) : undefined,
+    version6Address: hasIpv6 ? toVersion6(own.address, network.version6Subnet) : undefined,
     mac: macOf(own.address),
     mtu: overlayMtu(options, underlay),
     isIngress: ingress,
@@ -125,11 +125,11 @@ export function planNetwork(
     isEncrypted: isEncrypted(options),
     isAttachable: attachable,
     tunnels: tunnelsOf(network, { port: map.dataPathPort, source }, endpoints.some(isForeign)),
-    neighbours: remote.flatMap((endpoint) => toPlace(endpoint).neighbours),
-    balancers: balancersOf(map, network, tasks, toPlace),
+    neighbors: remote.flatMap((endpoint) => toAddresses(endpoint).neighbors),
+    balancers: balancersOf(map, network, tasks, toAddresses),
     localAddresses: [
       ...local.map(({ address }) => address),
-      ...(hasVersion6 ? local.map(({ version6Address }) => version6Address) : []),
+      ...(hasIpv6 ? local.map(({ version6Address }) => version6Address) : []),
     ],
   };
 }
@@ -137,9 +137,9 @@ export function planNetwork(
 /** Removes Docker Engine nodes from an encrypted network's plan, for a host without IPsec support. */
 export function withoutForeign(plan: NetworkPlan): NetworkPlan {
   if (!plan.isEncrypted) return plan;
-  const isOurs = ({ device }: Pick<Tunnel, "device">): boolean => !device.startsWith(foreignPrefix);
-  const { neighbours, tunnels } = plan;
-  return { ...plan, neighbours: neighbours.filter(isOurs), tunnels: tunnels.filter(isOurs) };
+  const isOurs = ({ iface }: Pick<Tunnel, "iface">): boolean => !iface.startsWith(foreignPrefix);
+  const { neighbors, tunnels } = plan;
+  return { ...plan, neighbors: neighbors.filter(isOurs), tunnels: tunnels.filter(isOurs) };
 }
 
 /** The name is also short enough for an interface name. */
@@ -175,14 +175,14 @@ function tunnelsOf(
 ): readonly Tunnel[] {
   const port = overlayPort(options, swarmPort);
   const tunnels = subnets.map(({ vxlanId }) => ({
-    device: deviceOf(vxlanId),
+    iface: interfaceOf(vxlanId),
     vxlanId,
     port,
     source,
   }));
   if (!isEncrypted(options) || !hasForeign) return tunnels;
   const foreign = subnets.map(({ vxlanId }) => ({
-    device: foreignDeviceOf(vxlanId),
+    iface: foreignInterfaceOf(vxlanId),
     vxlanId,
     port: swarmPort,
     source,
@@ -190,11 +190,11 @@ function tunnelsOf(
   return [...tunnels, ...foreign];
 }
 
-export function deviceOf(vxlanId: number): string {
+export function interfaceOf(vxlanId: number): string {
   return `${tunnelPrefix}${vxlanId}`;
 }
 
-function foreignDeviceOf(vxlanId: number): string {
+function foreignInterfaceOf(vxlanId: number): string {
   return `${foreignPrefix}${vxlanId}`;
 }
 
@@ -203,16 +203,16 @@ function isForeign({ byGossip }: CarriedEndpoint): boolean {
 }
 
 /** Returns a function that derives the addresses of the network's endpoints. */
-export function placesOf({
+export function addressesOf({
   options,
   subnets,
   version6Subnet,
-}: CarriedNetwork): (endpoint: CarriedEndpoint) => Place {
-  const toForeign = isEncrypted(options) ? foreignDeviceOf : deviceOf;
+}: CarriedNetwork): (endpoint: CarriedEndpoint) => EndpointAddresses {
+  const toForeign = isEncrypted(options) ? foreignInterfaceOf : interfaceOf;
   const homes = subnets.flatMap(({ subnet, vxlanId }) => {
     const range = parseSubnet(subnet);
-    const [device, foreign] = [deviceOf(vxlanId), toForeign(vxlanId)];
-    return range === undefined ? [] : [{ range, device, foreign }];
+    const [iface, foreign] = [interfaceOf(vxlanId), toForeign(vxlanId)];
+    return range === undefined ? [] : [{ range, iface, foreign }];
   });
   return (endpoint) => {
     const address = bare(endpoint.address);
@@ -220,14 +220,14 @@ export function placesOf({
     const number = parseIpv4(address);
     const home = homes.find(({ range }) => number !== undefined && isInSubnet(range, number));
     const isReached = home !== undefined && endpoint.nodeAddress !== "";
-    const way = {
+    const route = {
       mac: endpoint.mac || macOf(address),
       host: endpoint.nodeAddress,
-      device: (endpoint.byGossip ? home?.foreign : home?.device) ?? "",
+      iface: (endpoint.byGossip ? home?.foreign : home?.iface) ?? "",
     };
     const addresses = version6Address === "" ? [address] : [address, version6Address];
-    const neighbours = isReached ? addresses.map((own) => ({ address: own, ...way })) : [];
-    return { address, version6Address, neighbours };
+    const neighbors = isReached ? addresses.map((own) => ({ address: own, ...route })) : [];
+    return { address, version6Address, neighbors };
   };
 }
 
@@ -236,16 +236,17 @@ function balancersOf(
   map: EndpointMap,
   { id: networkId, version6Subnet }: CarriedNetwork,
   tasks: readonly CarriedEndpoint[],
-  toPlace: (endpoint: CarriedEndpoint) => Place,
+  toAddresses: (endpoint: CarriedEndpoint) => EndpointAddresses,
 ): readonly Balancer[] {
   const active = Map.groupBy(
     tasks.filter(({ state }) => state === "ACTIVE"),
     ({ serviceId }) => serviceId,
   );
   const balancers = [...map.services.values()].flatMap(({ id, places, sticky: isSticky }) => {
-    const virtual = places.find((place) => place.networkId === networkId)?.virtualAddress ?? "";
+    const virtual =
+      places.find((attachment) => attachment.networkId === networkId)?.virtualAddress ?? "";
     if (virtual === "") return [];
-    return [{ address: bare(virtual), isSticky, targets: (active.get(id) ?? []).map(toPlace) }];
+    return [{ address: bare(virtual), isSticky, targets: (active.get(id) ?? []).map(toAddresses) }];
   });
   return [
     ...balancers.map(({ address, isSticky, targets }) => ({

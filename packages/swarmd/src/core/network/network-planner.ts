@@ -1,10 +1,10 @@
 import type { CarriedEndpoint, CarriedNetwork } from "@swarmkit/proto/types";
 import type { EndpointMap } from "./endpoint-map.ts";
 import {
+  addressesOf,
+  type EndpointAddresses,
   type NetworkPlan,
-  type Place,
   type PlannedNetwork,
-  placesOf,
   planNetwork,
   sortById,
 } from "./network-plan.ts";
@@ -35,21 +35,21 @@ export class NetworkPlanner {
     const isSame =
       last?.network === network && last.nodeId === nodeId && last.dataPath === dataPath;
     if (isSame && last.revision === revision) return last;
-    const toPlace = isSame ? last.toPlace : rememberPlaces(network);
-    const planned = { network, nodeId, toPlace };
+    const toAddresses = isSame ? last.toAddresses : cacheAddresses(network);
+    const planned = { network, nodeId, toAddresses };
     return { ...planned, revision, dataPath, plan: planNetwork(map, planned) };
   }
 }
 
 /** Caches by object identity, because a changed endpoint is a new object. */
-function rememberPlaces(network: CarriedNetwork): (endpoint: CarriedEndpoint) => Place {
-  const places = new WeakMap<CarriedEndpoint, Place>();
-  const make = placesOf(network);
+function cacheAddresses(network: CarriedNetwork): (endpoint: CarriedEndpoint) => EndpointAddresses {
+  const cache = new WeakMap<CarriedEndpoint, EndpointAddresses>();
+  const make = addressesOf(network);
   return (endpoint) => {
-    const known = places.get(endpoint);
+    const known = cache.get(endpoint);
     if (known !== undefined) return known;
-    const place = make(endpoint);
-    places.set(endpoint, place);
-    return place;
+    const addresses = make(endpoint);
+    cache.set(endpoint, addresses);
+    return addresses;
   };
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { aCarriedNetwork, aMapOf, aNodePlace, aTaskPlace } from "../../testing/endpoint-world.ts";
-import { choosePaths, PathBook } from "./paths.ts";
+import { choosePaths, PathTracker } from "./paths.ts";
 
 const place = (nodeId: string, networkId: string, address: string) => ({
   ...aNodePlace(nodeId, address),
@@ -39,15 +39,15 @@ test("in a large swarm each node tries some, and each is tried by as many", () =
 });
 
 test("a way counts as broken when it fails twice, and as mended at once", () => {
-  const book = new PathBook();
+  const tracker = new PathTracker();
   const silent = { kind: "silent", networkId: "a" } as const;
-  expect(book.note(new Map([["n1", silent]]))).toBe(false);
-  expect(book.faults.size).toBe(0);
-  expect(book.note(new Map([["n1", silent]]))).toBe(true);
-  expect([...book.faults]).toEqual([["n1", silent]]);
-  expect(book.note(new Map([["n1", { ...silent, kind: "large" }]]))).toBe(true);
-  expect(book.note(new Map([["n1", undefined]]))).toBe(true);
-  expect(book.faults.size).toBe(0);
+  expect(tracker.note(new Map([["n1", silent]]))).toBe(false);
+  expect(tracker.faults.size).toBe(0);
+  expect(tracker.note(new Map([["n1", silent]]))).toBe(true);
+  expect([...tracker.faults]).toEqual([["n1", silent]]);
+  expect(tracker.note(new Map([["n1", { ...silent, kind: "large" }]]))).toBe(true);
+  expect(tracker.note(new Map([["n1", undefined]]))).toBe(true);
+  expect(tracker.faults.size).toBe(0);
 });
 
 test("networks with their own port and encrypted ones are tried too, one for each port", () => {

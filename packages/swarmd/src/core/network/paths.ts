@@ -27,16 +27,16 @@ export interface Path {
  */
 export function choosePaths(map: EndpointMap, ownId: string): readonly Path[] {
   // Docker Engine nodes do not answer probes.
-  const places = [...map.endpoints.values()].filter(
+  const endpoints = [...map.endpoints.values()].filter(
     ({ byGossip, taskId }) => taskId === "" && !byGossip,
   );
   const own = new Set(
-    places.filter(({ nodeId }) => nodeId === ownId).map(({ networkId }) => networkId),
+    endpoints.filter(({ nodeId }) => nodeId === ownId).map(({ networkId }) => networkId),
   );
   const rank = (networkId: string): string =>
     `${map.networks.get(networkId)?.ingress === true ? 0 : 1}${networkId}`;
   // Skip nodes that are already known to be down.
-  const others = places
+  const others = endpoints
     .filter(
       ({ networkId, nodeId, state }) =>
         nodeId !== ownId && state !== "DRAINING" && own.has(networkId),
@@ -59,7 +59,7 @@ export function choosePaths(map: EndpointMap, ownId: string): readonly Path[] {
   return chosen.flatMap((nodeId) => [...(byNode.get(nodeId)?.values() ?? [])]);
 }
 
-export class PathBook {
+export class PathTracker {
   readonly #failed = new Map<string, { readonly fault: PathFault; readonly rounds: number }>();
 
   /**

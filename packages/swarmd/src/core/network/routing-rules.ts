@@ -33,7 +33,7 @@ const blockLength = 5;
 const tunnelRule = `ipproto udp dport ${encryptedPort} lookup ${routeTables.tunnel}`;
 const meshRule = `fwmark ${meshMarks.throughHost}/${meshMarks.throughHost} lookup ${routeTables.mesh}`;
 /** These packets have the mesh's bit in their mark too, but must not enter the mesh. */
-const fromMesh = `iif ${meshLink.host.device}`;
+const fromMesh = `iif ${meshLink.host.iface}`;
 const forIpsec = `fwmark 0x${ipsecMark.toString(16)}`;
 
 /** Lines for `ip -batch`. New rules are added before old ones are deleted, so no packet is misrouted in between. */

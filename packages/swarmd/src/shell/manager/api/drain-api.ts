@@ -1,14 +1,14 @@
 // Connection draining, independent of the protocol. Nodes report the tasks that they no longer route new connections
 // to, and a task's own node waits until all have done so.
 import type { AwaitDrainedRequest, ReportDrainedRequest } from "@swarmkit/proto/types";
-import { DrainBook } from "../../../core/endpoints/drain-book.ts";
+import { DrainTracker } from "../../../core/endpoints/drain-tracker.ts";
 import type { Commit } from "../../../core/store/types.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import type { StoreClient } from "../store/store-client.ts";
 
 export class DrainApi {
   readonly #store: StoreClient;
-  readonly #book = new DrainBook();
+  readonly #tracker = new DrainTracker();
   /** One promise per task, shared by all its waiters. */
   readonly #waits = new Map<string, PromiseWithResolvers<void>>();
 
@@ -19,19 +19,19 @@ export class DrainApi {
   start(): void {}
 
   handle(commit: Commit): void {
-    for (const taskId of this.#book.handle(commit)) this.#answer(taskId);
+    for (const taskId of this.#tracker.handle(commit)) this.#answer(taskId);
   }
 
   /** Nodes report again to the next leader. */
   stop(): void {
-    this.#book.clear();
+    this.#tracker.clear();
     const refusal = new RefusalError("unavailable", "this manager is no longer the leader");
     for (const { reject } of this.#waits.values()) reject(refusal);
     this.#waits.clear();
   }
 
   report(nodeId: string, { taskIds }: ReportDrainedRequest): void {
-    const drained = this.#book.report(nodeId, taskIds, this.#store.view());
+    const drained = this.#tracker.report(nodeId, taskIds, this.#store.view());
     for (const taskId of drained) this.#answer(taskId);
   }
 
@@ -39,7 +39,7 @@ export class DrainApi {
   async wait(nodeId: string, { taskId }: AwaitDrainedRequest): Promise<void> {
     const view = this.#store.view();
     const isOwn = view.get("task", taskId)?.nodeId === nodeId;
-    const isDrained = isOwn ? this.#book.isDrained(taskId, view) : undefined;
+    const isDrained = isOwn ? this.#tracker.isDrained(taskId, view) : undefined;
     if (isDrained === undefined) {
       throw new RefusalError("not-found", `task ${taskId} is not being stopped on this node`);
     }

@@ -27,8 +27,8 @@ export class AttachmentController implements Controller {
   async start(): Promise<void> {}
 
   async wait(signal: AbortSignal): Promise<TaskExit> {
-    const [place] = this.#task.networks;
-    const [address = ""] = place?.addresses[0]?.split("/") ?? [];
+    const [attachment] = this.#task.networks;
+    const [address = ""] = attachment?.addresses[0]?.split("/") ?? [];
     await this.#options.containers.untilLeft(address, signal);
     return { exitCode: 0 };
   }

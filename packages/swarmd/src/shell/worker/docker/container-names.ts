@@ -27,9 +27,9 @@ export async function readContainerNames(
   const [id] = Object.entries(Containers).find(([, own]) => own.EndpointID === endpointId) ?? [];
   const info = id === undefined ? undefined : await engine.findContainer(id);
   if (info === undefined) return undefined;
-  const places = Object.values(info.NetworkSettings.Networks);
+  const endpoints = Object.values(info.NetworkSettings.Networks);
   const aliases: readonly string[] =
-    places.find((own) => own.EndpointID === endpointId)?.Aliases ?? [];
+    endpoints.find((own) => own.EndpointID === endpointId)?.Aliases ?? [];
   const names = [
     info.Name.slice(1),
     ...aliases,

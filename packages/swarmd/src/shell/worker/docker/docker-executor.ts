@@ -25,7 +25,7 @@ import { EngineEvents } from "./engine-events.ts";
 import { readHostAddresses } from "./host-addresses.ts";
 import { ImagePuller } from "./image-puller.ts";
 import { LocalNetworks } from "./local-networks.ts";
-import { giveAgain } from "./lost-places.ts";
+import { reconnect } from "./lost-endpoints.ts";
 import { toDescription } from "./node-description.ts";
 import { SharedEngine } from "./shared-engine.ts";
 import { SocketMounts } from "./socket-mounts.ts";
@@ -62,7 +62,7 @@ export class DockerExecutor implements Executor {
     const networks = overlays?.({
       findDriver: (name) => this.#engine.findNetworkDriver(name),
       removeUnused: (driver) => this.#localNetworks.removeUnused(driver),
-      giveAgain: (places) => giveAgain(this.#engine, places),
+      reconnect: (endpoints) => reconnect(this.#engine, endpoints),
       readHostAddresses: () => readHostAddresses(this.#engine),
       listSandboxes: () => listSandboxes(this.#engine),
       readContainerNames: (network, id) => readContainerNames(this.#engine, network, id),
@@ -77,13 +77,13 @@ export class DockerExecutor implements Executor {
     const hasOverlays = (await this.networks?.isOffered()) ?? false;
     const description = toDescription(info, plugins, {
       hasOverlays,
-      hindrance: this.networks?.hindrance,
+      hindrance: this.networks?.unavailableReason,
       pathFaults: this.networks?.pathFaults,
       tunnelKey: this.networks?.tunnelKey,
       takenPorts: this.networks?.takenPorts,
       problems: this.networks?.problems.all,
     });
-    return this.networks?.takesCallers ? withMeshCallers(description) : description;
+    return this.networks?.preservesSourceIps ? withMeshCallers(description) : description;
   }
 
   async configure(node: Node): Promise<void> {

@@ -19,7 +19,7 @@ import {
   compareEndpoints,
   type Endpoint,
   isPredefined,
-  lacksVersion4,
+  lacksIpv4,
   networkIdLabel,
   toEndpointSettings,
   toNetworkOptions,
@@ -28,7 +28,7 @@ import { holdsSubnetOf, isPredecessor } from "./obsolete-networks.ts";
 import { orAborted } from "./or-aborted.ts";
 
 /** The first engine version that supports IPv6-only networks. */
-const version6OnlyEngine = 28;
+const ipv6OnlyEngine = 28;
 
 /** The overlay network operations that are needed here. */
 type Overlays = Pick<OverlayNetworks, "engineRangeOf" | "nameServerOf" | "ready">;
@@ -103,9 +103,9 @@ export class LocalNetworks {
   }
 
   /** Disconnects a standalone container from the network of its attachment task. */
-  async disconnect({ networks: [place] }: Task, signal: AbortSignal): Promise<void> {
-    const name = place?.network?.spec.annotations.name ?? "";
-    const address = place?.addresses[0];
+  async disconnect({ networks: [attachment] }: Task, signal: AbortSignal): Promise<void> {
+    const name = attachment?.network?.spec.annotations.name ?? "";
+    const address = attachment?.addresses[0];
     for (const { Id } of await this.#engine.listNetworks(name, signal)) {
       const { Containers = {} } = (await this.#engine.findNetwork(Id)) ?? {};
       for (const [container, { IPv4Address }] of Object.entries(Containers)) {
@@ -193,7 +193,7 @@ export class LocalNetworks {
   /** Adds the network's name to errors, because the engine's messages omit it. */
   async #create(network: AttachedNetwork): Promise<void> {
     try {
-      if (lacksVersion4(network)) await this.#checkVersion6Only();
+      if (lacksIpv4(network)) await this.#checkIpv6Only();
       const range = this.#overlays?.engineRangeOf(network.attachment.network?.id ?? "");
       await this.#engine.createNetwork(toNetworkOptions(network, range));
     } catch (error) {
@@ -203,10 +203,10 @@ export class LocalNetworks {
     }
   }
 
-  async #checkVersion6Only(): Promise<void> {
+  async #checkIpv6Only(): Promise<void> {
     const { ServerVersion: version } = await this.#engine.info();
-    if (Number.parseInt(version, 10) >= version6OnlyEngine) return;
-    const why = `IPv6-only networks require Docker ${version6OnlyEngine} or later, but this node has ${version}`;
+    if (Number.parseInt(version, 10) >= ipv6OnlyEngine) return;
+    const why = `IPv6-only networks require Docker ${ipv6OnlyEngine} or later, but this node has ${version}`;
     throw new ExecutorError("rejected", why);
   }
 
@@ -275,9 +275,9 @@ export class LocalNetworks {
   ): Promise<T> {
     // If the engine is down, the following request reports that.
     const engine = await stat(this.#engine.socketPath).catch(() => undefined);
-    const place = `${engine?.dev}-${engine?.ino}-${name}`;
+    const key = `${engine?.dev}-${engine?.ino}-${name}`;
     // Lock names have a length limit.
-    const digest = createHash("sha256").update(place).digest("hex");
+    const digest = createHash("sha256").update(key).digest("hex");
     return await inTurn(`network-${digest}`, signal, work);
   }
 }

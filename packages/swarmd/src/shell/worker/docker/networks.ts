@@ -49,7 +49,7 @@ export function attachedNetworks(task: Task): readonly AttachedNetwork[] {
 }
 
 /** Whether this is an IPv6-only overlay network. */
-export function lacksVersion4({ attachment, isOverlay }: AttachedNetwork): boolean {
+export function lacksIpv4({ attachment, isOverlay }: AttachedNetwork): boolean {
   return isOverlay && !hasVersion4(attachment.network?.driverState?.options ?? {});
 }
 
@@ -92,7 +92,7 @@ function poolsOf(
   network: AttachedNetwork,
   configs: readonly IPAMConfig[] = [],
 ): readonly IPAMConfig[] {
-  return lacksVersion4(network) ? configs.filter(({ subnet }) => isVersion6(subnet)) : configs;
+  return lacksIpv4(network) ? configs.filter(({ subnet }) => isVersion6(subnet)) : configs;
 }
 
 /** Builds a container's endpoint settings: its addresses and aliases in the network. */
@@ -103,7 +103,7 @@ export function toEndpointSettings(network: AttachedNetwork): EndpointSettings {
   const ipv6 = addresses.find((address) => address.includes(":"));
   return {
     IPAMConfig: {
-      ...(ipv4 !== undefined && !lacksVersion4(network) && { IPv4Address: ipv4 }),
+      ...(ipv4 !== undefined && !lacksIpv4(network) && { IPv4Address: ipv4 }),
       ...(ipv6 !== undefined && { IPv6Address: ipv6 }),
     },
     // The engine would resolve an alias to its own containers, healthy or not, instead of the service's virtual IP.

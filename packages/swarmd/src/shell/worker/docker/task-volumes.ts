@@ -18,8 +18,8 @@ export type VolumesOwner = Pick<Task, "id" | "nodeId">;
 export function nameVolumes(task: Task, imageVolumes: readonly string[]): Task {
   const container = task.spec.container;
   if (container === undefined) return task;
-  const taken = new Set(container.mounts.map(({ target }) => toPlace(target)));
-  const declared = imageVolumes.map(toPlace).filter((place) => !taken.has(place));
+  const taken = new Set(container.mounts.map(({ target }) => normalizePath(target)));
+  const declared = imageVolumes.map(normalizePath).filter((path) => !taken.has(path));
   const attempt = randomBytes(attemptBytes).toString("hex");
   const mounts = [...container.mounts, ...declared.map(toVolume)].map((mount, index) =>
     mount.type === "VOLUME" && mount.source === ""
@@ -60,6 +60,6 @@ function toVolume(target: string): Mount {
 }
 
 /** Normalizes a path as the engine does. */
-function toPlace(path: string): string {
+function normalizePath(path: string): string {
   return posix.resolve("/", path);
 }

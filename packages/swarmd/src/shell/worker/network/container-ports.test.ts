@@ -17,7 +17,7 @@ const plan: NetworkPlan = {
   address: "10.0.1.2/24",
   mac: "02:42:0a:00:01:02",
   tunnels: [],
-  neighbours: [],
+  neighbors: [],
   balancers: [],
   localAddresses: ["10.0.1.7"],
 };

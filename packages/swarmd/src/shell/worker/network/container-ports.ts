@@ -14,7 +14,7 @@ import { changeLinks } from "./kernel-tools.ts";
 import type { Port } from "./network-namespace.ts";
 
 /** How long to wait for an endpoint record. A task can arrive before the manager has sent it. */
-const newsMsMax: Millis = 5000;
+const endpointTimeoutMs: Millis = 5000;
 
 export interface ContainerPortsOptions {
   readonly clock: Clock;
@@ -46,8 +46,8 @@ export class ContainerPorts implements NetworkPorts {
     const plan = await this.#findPlan(address, endpointId);
     const own = toOwn(plan, address);
     const mac = macOf(own);
-    const devices = { device: deviceOf(endpointId), peer: `v${endpointId.slice(0, 8)}` };
-    this.#ports.set(endpointId, { ...devices, mac, address: own, networkId: plan.id });
+    const interfaces = { iface: interfaceOf(endpointId), peer: `v${endpointId.slice(0, 8)}` };
+    this.#ports.set(endpointId, { ...interfaces, mac, address: own, networkId: plan.id });
     return { mac };
   }
 
@@ -60,14 +60,14 @@ export class ContainerPorts implements NetworkPorts {
     const planNow = (): NetworkPlan | undefined =>
       plans().find((candidate) => holds(candidate, address));
     if (isMet(bare(address)) || !planNow()?.isAttachable) {
-      const found = await this.#waitForPlace(address);
+      const found = await this.#waitForEndpoint(address);
       if (found !== undefined) return found;
     }
     const plan = planNow();
     if (!plan?.isAttachable) throw refuse(plan, address);
     const wish: Attachment = { networkId: plan.id, address: toOwn(plan, address), endpointId };
     const attachmentId = await attached.ask(wish);
-    const given = await this.#waitForPlace(address);
+    const given = await this.#waitForEndpoint(address);
     if (given !== undefined) return given;
     await attached.giveUp(attachmentId);
     const why = `address ${bare(address)} on network ${plan.name} is already allocated elsewhere in the swarm`;
@@ -75,9 +75,9 @@ export class ContainerPorts implements NetworkPorts {
   }
 
   /** Returns undefined if no manager reports a local task with this address in time. */
-  async #waitForPlace(address: string): Promise<NetworkPlan | undefined> {
+  async #waitForEndpoint(address: string): Promise<NetworkPlan | undefined> {
     const { clock, networks, plans } = this.#options;
-    const endAt = clock.now() + newsMsMax;
+    const endAt = clock.now() + endpointTimeoutMs;
     for (;;) {
       const plan = plans().find((candidate) => holds(candidate, address));
       if (plan?.localAddresses.includes(bare(address))) return plan;
@@ -97,10 +97,10 @@ export class ContainerPorts implements NetworkPorts {
         "swarmd restarted while the container was starting: start the container again",
       );
     }
-    const { address, device, networkId } = port;
+    const { address, iface, networkId } = port;
     const { hasVersion4, isInternal, name } = namespace.plan;
     const serverAddress = bare(namespace.plan.address);
-    await removeDevice(device);
+    await removeInterface(iface);
     await namespace.addPort(port);
     await this.#options.dns.join(sandbox, {
       endpointId,
@@ -111,20 +111,20 @@ export class ContainerPorts implements NetworkPorts {
     });
     this.#options.attached.joined(endpointId, name);
     // Queries to 127.0.0.11 are IPv4 in any network.
-    return { device, isInternal, routes: hasVersion4 ? [] : [`${serverAddress}/32`] };
+    return { iface, isInternal, routes: hasVersion4 ? [] : [`${serverAddress}/32`] };
   }
 
   async leave(endpointId: string): Promise<void> {
     const address = this.#ports.get(endpointId)?.address ?? this.#options.dns.addressOf(endpointId);
     if (address !== undefined) this.#options.left(address);
     await this.#options.dns.leave(endpointId);
-    await removeDevice(deviceOf(endpointId));
+    await removeInterface(interfaceOf(endpointId));
   }
 
   async remove(endpointId: string): Promise<void> {
     await this.#options.dns.leave(endpointId);
     this.#ports.delete(endpointId);
-    await removeDevice(deviceOf(endpointId));
+    await removeInterface(interfaceOf(endpointId));
   }
 }
 
@@ -137,12 +137,12 @@ function refuse(plan: NetworkPlan | undefined, address: string): Error {
   );
 }
 
-function deviceOf(endpointId: string): string {
+function interfaceOf(endpointId: string): string {
   return `sk${endpointId.slice(0, 8)}`;
 }
 
-async function removeDevice(device: string): Promise<void> {
-  await changeLinks([`link del ${device}`], { isForced: true });
+async function removeInterface(iface: string): Promise<void> {
+  await changeLinks([`link del ${iface}`], { isForced: true });
 }
 
 /** Returns the IPv4 address that managers track. On an IPv6-only network, the engine knows only the IPv6 address. */

@@ -7,7 +7,7 @@ import {
   type EncryptionPlan,
   onlyByTunnelScript,
   removeOnlyByTunnelScript,
-  tunnelDevice,
+  tunnelInterface,
   tunnelSettings,
 } from "../../../core/network/encryption.ts";
 import { routeTables } from "../../../core/network/routing-rules.ts";
@@ -46,10 +46,10 @@ export class EncryptedTunnel {
   static async open(): Promise<EncryptedTunnel> {
     const missing = await findMissingPrograms(["wg"]);
     if (missing !== undefined) throw new KernelError(missing);
-    const known = await readTunnelKey(tunnelDevice);
+    const known = await readTunnelKey(tunnelInterface);
     if (known !== undefined) return new EncryptedTunnel(known);
-    await makeDevice();
-    await changeLinks([`link del ${tunnelDevice}`]);
+    await createInterface();
+    await changeLinks([`link del ${tunnelInterface}`]);
     const { privateKey } = generateKeyPairSync("x25519");
     const raw = privateKey.export({ format: "der", type: "pkcs8" }).subarray(-keyBytes);
     return new EncryptedTunnel(raw.toString("base64"));
@@ -64,7 +64,7 @@ export class EncryptedTunnel {
   }
 
   /** Makes the next `apply` reconfigure everything, in case of external changes. */
-  doubt(): void {
+  invalidate(): void {
     this.#last = undefined;
   }
 
@@ -78,23 +78,23 @@ export class EncryptedTunnel {
     if (next === this.#last) return;
     if (this.#last === undefined) {
       await changeRules(onlyByTunnelScript);
-      if ((await readTunnelKey(tunnelDevice)) === undefined) await makeDevice();
+      if ((await readTunnelKey(tunnelInterface)) === undefined) await createInterface();
     }
     this.#last = undefined;
-    await changeTunnel(tunnelDevice, settings);
+    await changeTunnel(tunnelInterface, settings);
     await changeLinks([
-      `addr replace ${ownAddress} dev ${tunnelDevice}`,
-      `link set ${tunnelDevice} mtu ${plan.mtu} up`,
-      `route replace default dev ${tunnelDevice} src ${plan.host} table ${routeTables.tunnel}`,
+      `addr replace ${ownAddress} dev ${tunnelInterface}`,
+      `link set ${tunnelInterface} mtu ${plan.mtu} up`,
+      `route replace default dev ${tunnelInterface} src ${plan.host} table ${routeTables.tunnel}`,
     ]);
     // Use loose reverse path filtering, because the peers' addresses are routed through another interface.
-    await changeSettings([`net.ipv4.conf.${tunnelDevice}.rp_filter=2`]);
+    await changeSettings([`net.ipv4.conf.${tunnelInterface}.rp_filter=2`]);
     this.#last = next;
   }
 
   async #remove(): Promise<void> {
     if (this.#last === "") return;
-    await changeLinks([`link del ${tunnelDevice}`], { isForced: true });
+    await changeLinks([`link del ${tunnelInterface}`], { isForced: true });
     await changeRules(removeOnlyByTunnelScript);
     this.#last = "";
   }
@@ -104,10 +104,10 @@ export class EncryptedTunnel {
  * Creates the interface in the kernel, or else with the slower wireguard-go. Deletes any half-configured interface
  * first.
  */
-async function makeDevice(): Promise<void> {
-  await changeLinks([`link del ${tunnelDevice}`], { isForced: true });
+async function createInterface(): Promise<void> {
+  await changeLinks([`link del ${tunnelInterface}`], { isForced: true });
   try {
-    await changeLinks([`link add ${tunnelDevice} type wireguard`]);
+    await changeLinks([`link add ${tunnelInterface} type wireguard`]);
   } catch (error) {
     if (!(error instanceof KernelError)) throw error;
     const missing = await findMissingPrograms(["wireguard-go"]);
@@ -120,7 +120,7 @@ async function makeDevice(): Promise<void> {
         },
       );
     }
-    await startTunnelProgram(tunnelDevice).catch((cause: unknown) => {
+    await startTunnelProgram(tunnelInterface).catch((cause: unknown) => {
       // The program's own error output is only a banner.
       const reason = "wireguard-go failed to start: it requires /dev/net/tun and CAP_NET_ADMIN";
       throw new KernelError(reason, { cause });

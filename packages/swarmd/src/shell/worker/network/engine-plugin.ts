@@ -15,7 +15,7 @@ import { dirname } from "node:path";
 /** The driver's name in the engine, and the name of its socket. */
 export const driverName = "swarmkit";
 /** The directory in which the engine looks for plugin sockets. */
-export const pluginFolder = "/run/docker/plugins";
+export const pluginDirectory = "/run/docker/plugins";
 
 const bodyBytesMax = 1024 * 1024;
 const probeTimeoutMs = 5000;
@@ -24,7 +24,7 @@ const connectedRoute = 1;
 
 export interface JoinedPort {
   /** The interface that the engine moves into the container. */
-  readonly device: string;
+  readonly iface: string;
   readonly isInternal: boolean;
   /** Further destinations on that interface, in CIDR notation. */
   readonly routes: readonly string[];
@@ -98,9 +98,9 @@ function toHandlers(ports: NetworkPorts): Readonly<Record<string, Handler>> {
     "NetworkDriver.EndpointOperInfo": () => ({ Value: {} }),
     // If no gateway is returned, the engine adds another interface for external connectivity.
     "NetworkDriver.Join": async ({ EndpointID, SandboxKey = "" }) => {
-      const { device, isInternal, routes } = await ports.join(EndpointID, SandboxKey);
+      const { iface, isInternal, routes } = await ports.join(EndpointID, SandboxKey);
       return {
-        InterfaceName: { SrcName: device, DstPrefix: "eth" },
+        InterfaceName: { SrcName: iface, DstPrefix: "eth" },
         StaticRoutes: routes.map((Destination) => ({ Destination, RouteType: connectedRoute })),
         DisableGatewayService: isInternal,
       };

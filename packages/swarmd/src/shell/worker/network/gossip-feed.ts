@@ -112,20 +112,20 @@ export class GossipFeed implements GossipListener {
       }
     });
     for (const taskId of this.#withdrawn) {
-      if (map.placesOfTask(taskId).length === 0) this.#withdrawn.delete(taskId);
+      if (map.endpointsOfTask(taskId).length === 0) this.#withdrawn.delete(taskId);
     }
   }
 
   /** Resolves when Docker Engine nodes have stopped routing new connections to a local task. */
   async drained(taskId: string): Promise<void> {
     const { clock, gossip, map } = this.#options;
-    const places = map.placesOfTask(taskId);
+    const endpoints = map.endpointsOfTask(taskId);
     const isShared = gossip.act(({ networks: { peers } }) =>
-      places.some(({ networkId }) => peers.activeIn(networkId).length > 0),
+      endpoints.some(({ networkId }) => peers.activeIn(networkId).length > 0),
     );
     if (isShared !== true) return;
     this.#withdrawn.add(taskId);
-    for (const { networkId } of places) this.#announced.delete(networkId);
+    for (const { networkId } of endpoints) this.#announced.delete(networkId);
     this.update(this.#nodeId);
     await pause(clock, drainMs, this.#closing.signal);
   }

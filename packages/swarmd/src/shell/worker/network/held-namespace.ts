@@ -4,7 +4,7 @@ import { execFile } from "node:child_process";
 import { type FileHandle, open, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { changeLinks, namespacesFolder } from "./kernel-tools.ts";
+import { changeLinks, namespacesDirectory } from "./kernel-tools.ts";
 import { listLinks, removeNamespace, type ShownLink } from "./namespaces.ts";
 
 export class HeldNamespace {
@@ -18,7 +18,7 @@ export class HeldNamespace {
 
   /** Creates the namespace if necessary and returns its interfaces. */
   async open(): Promise<readonly ShownLink[]> {
-    const path = join(namespacesFolder, this.#name);
+    const path = join(namespacesDirectory, this.#name);
     const named = await stat(path).catch(() => undefined);
     const held = await this.#handle?.stat();
     if (held !== undefined && (named?.ino !== held.ino || named.dev !== held.dev)) {

@@ -38,7 +38,7 @@ export class HostEncryption {
   }
 
   /** The reason why IPsec is unavailable, or undefined if it works. */
-  get hindrance(): string | undefined {
+  get unavailableReason(): string | undefined {
     const reason = this.#whyNoIpsec;
     return (
       reason &&
@@ -56,14 +56,14 @@ export class HostEncryption {
   }
 
   /** Makes the next `apply` reconfigure everything, in case of external changes. */
-  doubt(): void {
-    this.#tunnel?.doubt();
-    this.#ipsec.doubt();
+  invalidate(): void {
+    this.#tunnel?.invalidate();
+    this.#ipsec.invalidate();
   }
 
   async apply({ encryption, ipsec }: EncryptionPlans): Promise<void> {
     if (this.#whyNoIpsec === undefined) await this.#ipsec.apply(ipsec);
-    else if (ipsec !== undefined) throw new KernelError(this.hindrance);
+    else if (ipsec !== undefined) throw new KernelError(this.unavailableReason);
     if (this.#tunnel === undefined && encryption !== undefined && encryption.peers.length > 0) {
       throw new KernelError("this host cannot encrypt traffic to other nodes");
     }

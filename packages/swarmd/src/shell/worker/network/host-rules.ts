@@ -18,8 +18,8 @@ import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
 import {
   changeFirewall,
+  changeIpv6Rules,
   changeLinks,
-  changeVersion6Rules,
   readFirewallChain,
   readHostRulesChecksum,
   readKernel,
@@ -34,7 +34,7 @@ export interface WantedHostRules extends WantedRouting {
   /** The FORWARD chain lets the routing mesh through. */
   readonly forwardsMesh: boolean;
   /** Like `hasTunnel`, for a node with an IPv6 data path address. */
-  readonly hasVersion6Tunnel?: boolean;
+  readonly hasIpv6Tunnel?: boolean;
 }
 
 export interface HostRulesOptions {
@@ -52,7 +52,7 @@ export class HostRules {
     this.#options = options;
   }
 
-  doubt(): void {
+  invalidate(): void {
     this.#last = undefined;
   }
 
@@ -63,9 +63,9 @@ export class HostRules {
     await this.#applyForwarding(wanted);
     try {
       await changeLinks(changeRoutingRules(await readRouting(), wanted), { isForced: true });
-      await routeVersion6(wanted);
+      await routeIpv6(wanted);
     } catch (error) {
-      this.doubt();
+      this.invalidate();
       throw error;
     }
   }
@@ -101,7 +101,7 @@ export class HostRules {
 }
 
 /** Whether a previous swarmd process preserved source IPs. Such connections may still be open. */
-export async function hasKeptCallers(): Promise<boolean> {
+export async function hasPreservedSourceIps(): Promise<boolean> {
   return (await readRouting()).some(({ table }) => table === String(routeTables.mesh));
 }
 
@@ -117,11 +117,11 @@ async function changeForwarding(isWanted: boolean): Promise<void> {
   await changeFirewall(toLines({ forward, user, mesh }));
 }
 
-async function routeVersion6({ hasVersion6Tunnel = false }: WantedHostRules): Promise<void> {
+async function routeIpv6({ hasIpv6Tunnel = false }: WantedHostRules): Promise<void> {
   // A kernel without IPv6 has no such rules.
   const shown = await readKernel<ShownRule>("ip", ["-6", "rule", "show"]).catch(() => []);
-  const lines = changeRoutingRules(shown, { hasMesh: false, hasTunnel: hasVersion6Tunnel });
-  if (lines.length > 0) await changeVersion6Rules(lines);
+  const lines = changeRoutingRules(shown, { hasMesh: false, hasTunnel: hasIpv6Tunnel });
+  if (lines.length > 0) await changeIpv6Rules(lines);
 }
 
 async function readRouting(): Promise<readonly ShownRule[]> {

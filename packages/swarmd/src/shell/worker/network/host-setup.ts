@@ -7,9 +7,9 @@ import { type Turn, takeTurn } from "../../base/host-turn.ts";
 import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
 import type { SwarmDns } from "./dns/swarm-dns.ts";
-import { driverName, EnginePlugin, type NetworkPorts, pluginFolder } from "./engine-plugin.ts";
+import { driverName, EnginePlugin, type NetworkPorts, pluginDirectory } from "./engine-plugin.ts";
 import type { HostEncryption } from "./host-encryption.ts";
-import { hasKeptCallers } from "./host-rules.ts";
+import { hasPreservedSourceIps } from "./host-rules.ts";
 import { hasNetworks } from "./namespaces.ts";
 import { type NetworkedEngine, registerDriver } from "./networked-engine.ts";
 import { probeKernel } from "./probe-kernel.ts";
@@ -35,7 +35,7 @@ export interface HostSetupOptions {
 export interface PreviousState {
   readonly hadNetworks: boolean;
   /** If true, other nodes are still forwarding traffic with preserved source IPs. */
-  readonly takesCallers: boolean;
+  readonly preservesSourceIps: boolean;
 }
 
 export class HostSetup {
@@ -43,7 +43,7 @@ export class HostSetup {
   #plugin: EnginePlugin | undefined;
   #lock: Turn | undefined;
   #unavailableReason: string | undefined;
-  #canKeepCallers = false;
+  #canPreserveSourceIps = false;
 
   constructor(options: HostSetupOptions) {
     this.#options = options;
@@ -55,8 +55,8 @@ export class HostSetup {
   }
 
   /** Whether this host can preserve source IPs in the routing mesh. */
-  get canKeepCallers(): boolean {
-    return this.#canKeepCallers;
+  get canPreserveSourceIps(): boolean {
+    return this.#canPreserveSourceIps;
   }
 
   /** Returns undefined if the host does not support overlay networks. The node then runs without them. */
@@ -97,8 +97,8 @@ export class HostSetup {
       signal.throwIfAborted();
       await dns.resume();
     }
-    const { whyNoCallers: reason } = await probeKernel();
-    this.#canKeepCallers = reason === undefined;
+    const { whyNoSourceIps: reason } = await probeKernel();
+    this.#canPreserveSourceIps = reason === undefined;
     if (reason !== undefined) {
       const message =
         "cannot preserve client source IPs in the routing mesh; tasks see a node's address instead";
@@ -106,14 +106,15 @@ export class HostSetup {
     }
     if (this.#lock === undefined) await this.#acquireLock();
     signal.throwIfAborted();
-    const takesCallers = hadNetworks && this.#canKeepCallers && (await hasKeptCallers());
+    const preservesSourceIps =
+      hadNetworks && this.#canPreserveSourceIps && (await hasPreservedSourceIps());
     await encryption.open(log);
-    this.#plugin = await EnginePlugin.open(join(pluginFolder, `${driverName}.sock`), ports);
+    this.#plugin = await EnginePlugin.open(join(pluginDirectory, `${driverName}.sock`), ports);
     if (this.#plugin === undefined) throw new Error(lockedByOther);
     if (signal.aborted) await this.#plugin.close();
     await registerDriver(engine, clock, signal);
     await dns.probe();
-    return { hadNetworks, takesCallers };
+    return { hadNetworks, preservesSourceIps };
   }
 
   /** Only one swarmd manages a host's networks. Another takes over when that one exits. */

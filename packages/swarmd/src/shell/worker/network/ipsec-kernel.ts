@@ -21,7 +21,7 @@ export class IpsecKernel {
   }
 
   /** Makes the next `apply` reconfigure everything. */
-  doubt(): void {
+  invalidate(): void {
     this.#last = undefined;
   }
 

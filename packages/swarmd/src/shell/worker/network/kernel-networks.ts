@@ -12,7 +12,7 @@ import type { EncryptionPlans, HostEncryption } from "./host-encryption.ts";
 import { HostRules } from "./host-rules.ts";
 import { changeLinks } from "./kernel-tools.ts";
 import { MeshKernel, removeMesh } from "./mesh-kernel.ts";
-import { listUnderWay, listUnused, removeNamespace } from "./namespaces.ts";
+import { listDetached, listUnused, removeNamespace } from "./namespaces.ts";
 import { NetworkNamespace } from "./network-namespace.ts";
 import type { ProblemReports } from "./problem-reports.ts";
 import type { PublishedPorts } from "./published-ports.ts";
@@ -55,7 +55,7 @@ export class KernelNetworks {
   /** Errors by network name, for the last round and for the current one. */
   #failures: ReadonlyMap<string, string> = new Map();
   #newFailures = new Map<string, string>();
-  #seenUnderWay: ReadonlySet<string> = new Set();
+  #seenDetached: ReadonlySet<string> = new Set();
   #failureCount = 0;
   #isStarted = false;
   #isStale = false;
@@ -158,9 +158,9 @@ export class KernelNetworks {
     const hasHostRules = await this.#try("host rules", () =>
       this.#hostRules.apply({
         forwardsMesh: mesh !== undefined,
-        hasMesh: mesh?.callers !== undefined,
+        hasMesh: mesh?.sourceIp !== undefined,
         hasTunnel: encryption !== undefined,
-        hasVersion6Tunnel: isVersion6(encryption?.host ?? ""),
+        hasIpv6Tunnel: isVersion6(encryption?.host ?? ""),
       }),
     );
     const problem = await this.#options.encryption.apply(wanted).then(
@@ -229,20 +229,20 @@ export class KernelNetworks {
    * Removes interfaces that leaked when the engine or swarmd was killed. An interface must be seen twice, because the
    * engine may be about to move it into a container.
    */
-  async #removeLeftDevices(): Promise<void> {
-    const found = await listUnderWay();
-    const left = found.filter((device) => this.#seenUnderWay.has(device));
-    this.#seenUnderWay = new Set(found);
+  async #removeLeakedInterfaces(): Promise<void> {
+    const found = await listDetached();
+    const left = found.filter((iface) => this.#seenDetached.has(iface));
+    this.#seenDetached = new Set(found);
     await changeLinks(
-      left.map((device) => `link del ${device}`),
+      left.map((iface) => `link del ${iface}`),
       { isForced: true },
     );
   }
 
   /** Whatever changed the host's rules may also have flushed the routing mesh's table. */
   #recheckHost(): void {
-    this.#hostRules.doubt();
-    this.#mesh.doubt();
+    this.#hostRules.invalidate();
+    this.#mesh.invalidate();
     this.changed();
   }
 
@@ -250,11 +250,11 @@ export class KernelNetworks {
     const { checked, clock } = this.#options;
     const { signal } = this.#closing;
     while (!signal.aborted) {
-      for (const namespace of this.#namespaces.values()) namespace.doubt();
-      this.#mesh.doubt();
-      this.#hostRules.doubt();
-      this.#options.encryption.doubt();
-      await this.#try("unused interfaces", () => this.#removeLeftDevices());
+      for (const namespace of this.#namespaces.values()) namespace.invalidate();
+      this.#mesh.invalidate();
+      this.#hostRules.invalidate();
+      this.#options.encryption.invalidate();
+      await this.#try("unused interfaces", () => this.#removeLeakedInterfaces());
       // Wait for a new round, because one in progress may have read the kernel's state long ago.
       await this.catchUp();
       checked([...this.#namespaces.values()].flatMap(({ absentAddresses }) => absentAddresses));

@@ -11,7 +11,7 @@ const outputBytesMax = 64 * 1024 * 1024;
 /** Exit statuses from here up mean that the program was killed by a signal and may have done only part of its work. */
 const signalStatusMin = 128;
 /** The directory in which iproute2 keeps named namespaces. */
-export const namespacesFolder = "/run/netns";
+export const namespacesDirectory = "/run/netns";
 
 /** EX_TEMPFAIL. */
 export const notYetStatus = 75;
@@ -24,14 +24,14 @@ export class KernelError extends Error {
 }
 
 /** Selects a named namespace. The default is swarmd's own. */
-export interface Place {
+export interface NamespaceOption {
   readonly namespace?: string | undefined;
 }
 
 /** Runs commands with `ip -batch`. With `isForced`, failing commands are ignored. */
 export async function changeLinks(
   lines: readonly string[],
-  { namespace, isForced = false }: Place & { readonly isForced?: boolean } = {},
+  { namespace, isForced = false }: NamespaceOption & { readonly isForced?: boolean } = {},
 ): Promise<void> {
   if (lines.length === 0) return;
   const force = isForced ? ["-force"] : [];
@@ -39,14 +39,14 @@ export async function changeLinks(
 }
 
 /** Runs commands with `ip -6 -force -batch`, because the text of a routing rule does not select its IP version. */
-export async function changeVersion6Rules(lines: readonly string[]): Promise<void> {
+export async function changeIpv6Rules(lines: readonly string[]): Promise<void> {
   await change("ip", ["-6", "-force", "-batch", "-"], lines, true);
 }
 
 /** Runs commands with `bridge -batch`. */
 export async function changeBridge(
   lines: readonly string[],
-  { namespace, isForced = false }: Place & { readonly isForced?: boolean } = {},
+  { namespace, isForced = false }: NamespaceOption & { readonly isForced?: boolean } = {},
 ): Promise<void> {
   if (lines.length === 0) return;
   const force = isForced ? ["-force"] : [];
@@ -54,9 +54,9 @@ export async function changeBridge(
 }
 
 /** Runs one nftables transaction. */
-export async function changeRules(script: string, place: Place = {}): Promise<void> {
+export async function changeRules(script: string, target: NamespaceOption = {}): Promise<void> {
   if (script === "") return;
-  await change(...within(place, "nft", ["-f", "-"]), [script]);
+  await change(...within(target, "nft", ["-f", "-"]), [script]);
 }
 
 /** Runs a shell script in the network namespace at a path. False when it exits with `notYetStatus`. */
@@ -75,59 +75,62 @@ export async function hasTable(table: string): Promise<boolean> {
 /** Applies `sysctl` settings. */
 export async function changeSettings(
   settings: readonly string[],
-  place: Place = {},
+  target: NamespaceOption = {},
 ): Promise<void> {
-  await run(...within(place, "sysctl", ["-qw", ...settings]), []);
+  await run(...within(target, "sysctl", ["-qw", ...settings]), []);
 }
 
 /** Like `changeSettings`, but ignores settings that the kernel lacks. */
 export async function changeKnownSettings(
   settings: readonly string[],
-  place: Place = {},
+  target: NamespaceOption = {},
 ): Promise<void> {
-  await run(...within(place, "sysctl", ["-qew", ...settings]), []);
+  await run(...within(target, "sysctl", ["-qew", ...settings]), []);
 }
 
 /** Returns the parsed output of `ip -json` or `bridge -json`. */
 export async function readKernel<Shown>(
   tool: "ip" | "bridge",
   words: readonly string[],
-  { namespace }: Place = {},
+  { namespace }: NamespaceOption = {},
 ): Promise<readonly Shown[]> {
   const text = await run(tool, [...inNamespace(namespace), "-json", ...words], []);
   return text.trim() === "" ? [] : (JSON.parse(text) as readonly Shown[]);
 }
 
 /** Deletes the conntrack entries for a released address. Succeeds if there are none. */
-export async function forgetConnections(address: string, place: Place): Promise<void> {
+export async function forgetConnections(address: string, target: NamespaceOption): Promise<void> {
   const words = ["-D", "-f", familyOf(address), "--reply-src", address];
-  await change(...within(place, "conntrack", words), [], true);
+  await change(...within(target, "conntrack", words), [], true);
 }
 
 /** The output of `conntrack -L` for UDP; empty on a host without that program. */
 export async function readUdpFlows(
-  { hasVersion6 }: { readonly hasVersion6: boolean },
-  place: Place,
+  { hasIpv6 }: { readonly hasIpv6: boolean },
+  target: NamespaceOption,
 ): Promise<string> {
-  const listings = (hasVersion6 ? ["ipv4", "ipv6"] : ["ipv4"]).map((family) =>
-    run(...within(place, "conntrack", ["-L", "-f", family, "-p", "udp"]), [], true),
+  const listings = (hasIpv6 ? ["ipv4", "ipv6"] : ["ipv4"]).map((family) =>
+    run(...within(target, "conntrack", ["-L", "-f", family, "-p", "udp"]), [], true),
   );
   return (await Promise.all(listings)).join("");
 }
 
 export async function forgetUdpFlows(
   { address, backend, port }: StaleFlows,
-  place: Place,
+  target: NamespaceOption,
 ): Promise<void> {
   const flows = ["-p", "udp", "--orig-dst", address, "--orig-port-dst", String(port)];
   const words = ["-D", "-f", familyOf(address), ...flows, "--reply-src", backend];
-  await change(...within(place, "conntrack", words), [], true);
+  await change(...within(target, "conntrack", words), [], true);
 }
 
 /** Deletes unmarked flows only. In the ingress namespace, flows that preserve their source IP have a mark. */
-export async function forgetMasqueradedUdpFlows(backend: string, place: Place): Promise<void> {
+export async function forgetMasqueradedUdpFlows(
+  backend: string,
+  target: NamespaceOption,
+): Promise<void> {
   const words = ["-D", "-p", "udp", "--reply-src", backend, "--mark", "0"];
-  await change(...within(place, "conntrack", words), [], true);
+  await change(...within(target, "conntrack", words), [], true);
 }
 
 /** The lines of `iptables -S`; empty when the chain or the program does not exist. */
@@ -150,32 +153,32 @@ export async function readHostRulesChecksum(): Promise<string> {
 }
 
 /** Tries to load the module; the caller checks the result. Leaves a rule in the namespace, which must be a temporary one. */
-export async function loadBridgeNetfilter(place: Required<Place>): Promise<void> {
+export async function loadBridgeNetfilter(target: Required<NamespaceOption>): Promise<void> {
   await change("modprobe", ["br_netfilter"], [], true);
   // A container has no modprobe. For this match the kernel loads the module itself, with the host's modprobe.
   const rule = ["-w", "-A", "FORWARD", "-m", "physdev", "--physdev-is-bridged"];
-  await change(...within(place, "iptables", rule), [], true);
+  await change(...within(target, "iptables", rule), [], true);
 }
 
 /** Configures a WireGuard interface. The settings contain keys, so they never appear on a command line or on disk. */
-export async function changeTunnel(device: string, settings: string): Promise<void> {
+export async function changeTunnel(iface: string, settings: string): Promise<void> {
   // `wg` opens a file and cannot open the stdin that Node provides, so use a pipe. /dev/stdin may not exist.
-  await run("sh", ["-c", 'cat | wg syncconf "$0" /proc/self/fd/0', device], [settings]);
+  await run("sh", ["-c", 'cat | wg syncconf "$0" /proc/self/fd/0', iface], [settings]);
 }
 
 /** Returns a WireGuard interface's private key, or undefined if the interface or key is missing. */
-export async function readTunnelKey(device: string): Promise<string | undefined> {
-  const key = (await run("wg", ["show", device, "private-key"], [], true)).trim();
+export async function readTunnelKey(iface: string): Promise<string | undefined> {
+  const key = (await run("wg", ["show", iface, "private-key"], [], true)).trim();
   return key === "" || key === "(none)" ? undefined : key;
 }
 
 /** Starts userspace WireGuard, which keeps running until its interface is deleted. */
-export async function startTunnelProgram(device: string): Promise<void> {
-  await run("wireguard-go", [device], []);
+export async function startTunnelProgram(iface: string): Promise<void> {
+  await run("wireguard-go", [iface], []);
   // The program has daemonized and needs a moment to start listening.
   const answering =
     'for _ in $(seq 100); do wg show "$0" > /dev/null 2>&1 && exit; sleep 0.05; done; exit 1';
-  await run("sh", ["-c", answering, device], []);
+  await run("sh", ["-c", answering, iface], []);
 }
 
 /** Returns the output of `ip xfrm state list`. */
@@ -193,12 +196,12 @@ function inNamespace(namespace: string | undefined): readonly string[] {
 
 /** `nsenter` changes only the network namespace, whereas `ip netns exec` would also hide cgroups. */
 function within(
-  { namespace }: Place,
+  { namespace }: NamespaceOption,
   program: string,
   words: readonly string[],
 ): [string, readonly string[]] {
   if (namespace === undefined) return [program, words];
-  return ["nsenter", [`--net=${namespacesFolder}/${namespace}`, "--", program, ...words]];
+  return ["nsenter", [`--net=${namespacesDirectory}/${namespace}`, "--", program, ...words]];
 }
 
 /** Runs a tool through the persistent shell, for the frequent changes that endpoints cause. */

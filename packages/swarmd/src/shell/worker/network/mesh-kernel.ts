@@ -1,27 +1,27 @@
 // Configures the routing mesh in this host's kernel, from the host namespace into the ingress namespace.
 import { changeChains } from "../../../core/network/changed-chains.ts";
-import { bridgeDevice } from "../../../core/network/kernel-network.ts";
+import { bridgeInterface } from "../../../core/network/kernel-network.ts";
 import type { MeshPlan } from "../../../core/network/mesh.ts";
-import type { CallersPlan } from "../../../core/network/mesh-callers.ts";
 import {
   anyNode,
   hostMeshScript,
   insideMeshScript,
   meshLink,
   meshMarks,
-  strangerAddress,
+  probeAddress,
 } from "../../../core/network/mesh-rules.ts";
+import type { SourceIpPlan } from "../../../core/network/mesh-source-ip.ts";
 import { routeTables } from "../../../core/network/routing-rules.ts";
 import { hostTranslations } from "../../../core/network/udp-flows.ts";
 import { changeBridge, changeLinks, changeRules, changeSettings } from "./kernel-tools.ts";
-import { listDevices } from "./namespaces.ts";
+import { listInterfaces } from "./namespaces.ts";
 import type { PublishedPorts } from "./published-ports.ts";
 import { UdpFlows } from "./udp-flows.ts";
 
 /** Routing table IDs in the ingress namespace. */
 const [nodeTable, taskTable] = [29548, 29549];
 const { toHost, toNode } = meshMarks;
-const insideWays = [
+const insideRules = [
   `pref 999 fwmark ${toHost}/${toHost} lookup ${taskTable}`,
   `pref 1000 fwmark ${toNode}/${toNode} lookup ${nodeTable}`,
 ];
@@ -32,7 +32,7 @@ export class MeshKernel {
   #namespace = "";
   #isLinked = false;
   /** Whether the routes for marked packets are installed. */
-  #hasWays = false;
+  #hasRoutes = false;
   /** The last applied scripts for the namespace and for the host. */
   #last: readonly string[] = [];
   /** True once the routing mesh has been removed from this host. */
@@ -43,14 +43,14 @@ export class MeshKernel {
   }
 
   async apply(plan: MeshPlan, namespace: string): Promise<void> {
-    if (namespace !== this.#namespace) this.doubt();
+    if (namespace !== this.#namespace) this.invalidate();
     this.#namespace = namespace;
     this.#isRemoved = false;
     if (!this.#isLinked) await link(namespace);
     this.#isLinked = true;
-    if (!this.#hasWays && plan.callers !== undefined) {
-      await layWays(plan.callers, namespace);
-      this.#hasWays = true;
+    if (!this.#hasRoutes && plan.sourceIp !== undefined) {
+      await addRoutes(plan.sourceIp, namespace);
+      this.#hasRoutes = true;
     }
     const ports = await this.#ports.claim(plan.ports);
     const [inside, host] = [insideMeshScript(plan), hostMeshScript({ ...plan, ports })];
@@ -71,75 +71,75 @@ export class MeshKernel {
     await this.#ports.claim([]);
     this.#ports.keepOnly([]);
     await this.#flows.follow(hostTranslations([]));
-    this.doubt();
+    this.invalidate();
     this.#isRemoved = true;
   }
 
   /** Makes the next `apply` reconfigure everything, in case of external changes. */
-  doubt(): void {
+  invalidate(): void {
     this.#isLinked = false;
-    this.#hasWays = false;
+    this.#hasRoutes = false;
     this.#last = [];
-    this.#ports.doubt();
-    this.#flows.doubt();
+    this.#ports.invalidate();
+    this.#flows.invalidate();
   }
 }
 
 /** Removes the routing mesh from the host namespace. */
 export async function removeMesh(): Promise<void> {
   await changeRules("table ip swarmkit-mesh\ndelete table ip swarmkit-mesh\n");
-  await changeLinks([`link del ${meshLink.host.device}`], { isForced: true });
+  await changeLinks([`link del ${meshLink.host.iface}`], { isForced: true });
 }
 
 async function link(namespace: string): Promise<void> {
   const { host, inside, prefixBits } = meshLink;
-  if (!(await listDevices(namespace)).includes(inside.device)) {
-    await changeLinks([`link del ${host.device}`], { isForced: true });
-    const peer = `peer name ${inside.device} netns ${namespace}`;
-    await changeLinks([`link add ${host.device} type veth ${peer}`]);
+  if (!(await listInterfaces(namespace)).includes(inside.iface)) {
+    await changeLinks([`link del ${host.iface}`], { isForced: true });
+    const peer = `peer name ${inside.iface} netns ${namespace}`;
+    await changeLinks([`link add ${host.iface} type veth ${peer}`]);
   }
   await changeLinks([
-    `addr replace ${host.address}/${prefixBits} dev ${host.device}`,
-    `link set ${host.device} up`,
+    `addr replace ${host.address}/${prefixBits} dev ${host.iface}`,
+    `link set ${host.iface} up`,
   ]);
   await changeLinks(
     [
-      `addr replace ${inside.address}/${prefixBits} dev ${inside.device}`,
-      `link set ${inside.device} up`,
-      `route replace default via ${host.address} dev ${inside.device}`,
+      `addr replace ${inside.address}/${prefixBits} dev ${inside.iface}`,
+      `link set ${inside.iface} up`,
+      `route replace default via ${host.address} dev ${inside.iface}`,
     ],
     { namespace },
   );
   // `route_localnet` lets local clients connect to 127.0.0.1.
   await changeSettings([
     "net.ipv4.ip_forward=1",
-    `net.ipv4.conf.${host.device}.route_localnet=1`,
-    `net.ipv4.conf.${host.device}.rp_filter=2`,
+    `net.ipv4.conf.${host.iface}.route_localnet=1`,
+    `net.ipv4.conf.${host.iface}.rp_filter=2`,
   ]);
 }
 
 /** Installs the policy routes for marked packets. */
-async function layWays({ tunnel }: CallersPlan, namespace: string): Promise<void> {
+async function addRoutes({ tunnel }: SourceIpPlan, namespace: string): Promise<void> {
   const { host, inside } = meshLink;
   // Adding an existing rule fails, so errors are ignored.
-  const add = (way: string): string => `rule add ${way}`;
-  await changeLinks(insideWays.map(add), { namespace, isForced: true });
+  const add = (route: string): string => `rule add ${route}`;
+  await changeLinks(insideRules.map(add), { namespace, isForced: true });
   await changeLinks([
-    `route replace default via ${inside.address} dev ${host.device} table ${routeTables.mesh}`,
+    `route replace default via ${inside.address} dev ${host.iface} table ${routeTables.mesh}`,
   ]);
   await changeLinks(
     [
-      `addr replace ${strangerAddress}/32 dev lo`,
-      `neigh replace ${anyNode.address} lladdr ${anyNode.mac} dev ${bridgeDevice} nud permanent`,
-      `route replace default via ${anyNode.address} dev ${bridgeDevice} onlink table ${nodeTable}`,
-      `route replace default via ${host.address} dev ${inside.device} table ${taskTable}`,
+      `addr replace ${probeAddress}/32 dev lo`,
+      `neigh replace ${anyNode.address} lladdr ${anyNode.mac} dev ${bridgeInterface} nud permanent`,
+      `route replace default via ${anyNode.address} dev ${bridgeInterface} onlink table ${nodeTable}`,
+      `route replace default via ${host.address} dev ${inside.iface} table ${taskTable}`,
     ],
     { namespace },
   );
   await changeBridge([`fdb replace ${anyNode.mac} dev ${tunnel} master static`], { namespace });
   // Make reverse path filtering use the mark, so that it passes even in strict mode.
-  await changeSettings([`net.ipv4.conf.${host.device}.src_valid_mark=1`]);
+  await changeSettings([`net.ipv4.conf.${host.iface}.src_valid_mark=1`]);
   // The host ignores ARP requests from unknown addresses, such as the probe address, so send them from the link's
   // address.
-  await changeSettings([`net.ipv4.conf.${inside.device}.arp_announce=2`], { namespace });
+  await changeSettings([`net.ipv4.conf.${inside.iface}.arp_announce=2`], { namespace });
 }

@@ -6,11 +6,11 @@ import type { NetworkProblem } from "@swarmkit/spec/overlay";
 import { isEqual } from "../../../core/lib/equal.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { MeshPlan } from "../../../core/network/mesh.ts";
-import type { OwnTasks } from "../../../core/network/mesh-callers.ts";
-import { meshLink, meshMarks, strangerAddress } from "../../../core/network/mesh-rules.ts";
+import { meshLink, meshMarks, probeAddress } from "../../../core/network/mesh-rules.ts";
+import type { OwnTasks } from "../../../core/network/mesh-source-ip.ts";
 import { namespaceOf } from "../../../core/network/network-plan.ts";
 import type { Logger } from "../../base/log.ts";
-import { hasTable, namespacesFolder, readKernel } from "./kernel-tools.ts";
+import { hasTable, namespacesDirectory, readKernel } from "./kernel-tools.ts";
 import type { ProblemReports } from "./problem-reports.ts";
 import { restoreClientAddresses } from "./udp-flows.ts";
 
@@ -29,7 +29,7 @@ const droppedByEngine: NetworkProblem = {
 };
 const droppedByFirewall: NetworkProblem = {
   why: `${sourceIpLost}: a firewall on the host or in a container drops swarmd's probe`,
-  remedy: `allow forwarding from ${meshLink.host.device} to docker_gwbridge, and TCP from ${strangerAddress} to port 9 of the tasks named in swarmd's log`,
+  remedy: `allow forwarding from ${meshLink.host.iface} to docker_gwbridge, and TCP from ${probeAddress} to port 9 of the tasks named in swarmd's log`,
   affectsPaths: false,
 };
 
@@ -77,7 +77,7 @@ export class MeshTasks {
 
   /** Called when the container with this address has left. Its host address may be reused soon. */
   forget(address: string): void {
-    const here = this.#options.plan()?.callers?.here ?? [];
+    const here = this.#options.plan()?.sourceIp?.here ?? [];
     const gone = here.find((task) => task.address === address);
     if (gone === undefined) return;
     const hostAddresses = new Map(this.#own.hostAddresses);
@@ -110,7 +110,7 @@ export class MeshTasks {
 
   async #ask(): Promise<void> {
     const plan = this.#options.plan();
-    const here = plan?.callers?.here ?? [];
+    const here = plan?.sourceIp?.here ?? [];
     const namespace = namespaceOf(plan?.networkId ?? "");
     const answered = await askTasks(
       namespace,
@@ -127,7 +127,7 @@ export class MeshTasks {
       ({ address, isAnswering }) => !isAnswering && served.has(address),
     );
     const addresses = fresh.map(({ address }) => address);
-    await restoreClientAddresses(addresses, plan?.callers?.ambiguous ?? [], { namespace });
+    await restoreClientAddresses(addresses, plan?.sourceIp?.ambiguous ?? [], { namespace });
   }
 
   /** A task that stops during a probe also fails it, so only tasks that fail twice are reported. */
@@ -191,9 +191,15 @@ async function askTasks(
   addresses: readonly string[],
 ): Promise<ReadonlySet<string>> {
   if (addresses.length === 0) return new Set();
-  const inside = [`--net=${namespacesFolder}/${namespace}`, "--", process.execPath, "-e", program];
+  const inside = [
+    `--net=${namespacesDirectory}/${namespace}`,
+    "--",
+    process.execPath,
+    "-e",
+    program,
+  ];
   const output = await new Promise<string>((resolve, reject) => {
-    execFile("nsenter", [...inside, strangerAddress, ...addresses], (error, answered) => {
+    execFile("nsenter", [...inside, probeAddress, ...addresses], (error, answered) => {
       if (error === null) resolve(answered);
       else reject(error);
     });

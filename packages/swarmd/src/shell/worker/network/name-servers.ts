@@ -8,7 +8,7 @@ import type { Clock } from "../../base/clock.ts";
 import { bindInside, type InsideSockets } from "./dns/bind-inside.ts";
 import { isResponse, withLength } from "./dns/dns-message.ts";
 import type { DnsClient } from "./dns/responder.ts";
-import { PathQuestions } from "./path-questions.ts";
+import { PathQueries } from "./path-queries.ts";
 
 const connectionsMax = 100;
 const idleConnectionMs: Millis = 15_000;
@@ -34,11 +34,11 @@ interface NameServer {
 export class NameServers {
   readonly #options: NameServersOptions;
   readonly #servers = new Map<string, NameServer>();
-  readonly paths: PathQuestions;
+  readonly paths: PathQueries;
 
   constructor(options: NameServersOptions) {
     this.#options = options;
-    this.paths = new PathQuestions(options.clock);
+    this.paths = new PathQueries(options.clock);
   }
 
   get networks(): readonly ServedNetwork[] {

@@ -1,13 +1,13 @@
 // Lists and removes this host's overlay network namespaces and container interfaces.
 import { readdir } from "node:fs/promises";
-import { changeLinks, namespacesFolder, readKernel } from "./kernel-tools.ts";
+import { changeLinks, namespacesDirectory, readKernel } from "./kernel-tools.ts";
 
 /** Matches the names that `namespaceOf` generates: `sk-` followed by a network ID. */
 const ours = /^sk-[a-z0-9]{12}$/;
 /** Matches the bridge side of a container's veth pair. */
 const port = /^v[0-9a-f]{8}$/;
 /** Matches the container side while it is in the host namespace. */
-const underWay = /^sk[0-9a-f]{8}$/;
+const detached = /^sk[0-9a-f]{8}$/;
 
 /** Matches the temporary namespaces in which a process tests kernel features. */
 const trial = /^sk-probe-(?:[a-z]+-)?(?<pid>[0-9]+)$/;
@@ -27,7 +27,7 @@ export async function listLinks(namespace?: string): Promise<readonly ShownLink[
 }
 
 /** Lists the names of a namespace's interfaces. */
-export async function listDevices(namespace: string): Promise<readonly string[]> {
+export async function listInterfaces(namespace: string): Promise<readonly string[]> {
   return (await listLinks(namespace)).map(({ ifname }) => ifname);
 }
 
@@ -36,8 +36,8 @@ export function isPort({ ifname }: ShownLink): boolean {
 }
 
 /** Lists container interfaces that are in the host namespace. Normally they are there only briefly. */
-export async function listUnderWay(): Promise<readonly string[]> {
-  return (await listLinks()).map(({ ifname }) => ifname).filter((name) => underWay.test(name));
+export async function listDetached(): Promise<readonly string[]> {
+  return (await listLinks()).map(({ ifname }) => ifname).filter((name) => detached.test(name));
 }
 
 /** Whether this host has any overlay network namespaces. */
@@ -61,7 +61,7 @@ export async function listOurs(): Promise<readonly string[]> {
 }
 
 async function listAll(): Promise<readonly string[]> {
-  return await readdir(namespacesFolder).catch((): string[] => []);
+  return await readdir(namespacesDirectory).catch((): string[] => []);
 }
 
 /** Runs a test in a temporary namespace. Also removes temporary namespaces left by killed processes. */

@@ -18,11 +18,11 @@ test("a host is told all that it lacks at once, and which packages have it", asy
 });
 
 function makeFolder(programs: readonly string[]): string {
-  const folder = mkdtempSync(join(tmpdir(), "programs-"));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const directory = mkdtempSync(join(tmpdir(), "programs-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
   for (const program of programs) {
-    writeFileSync(join(folder, program), "");
-    chmodSync(join(folder, program), 0o755);
+    writeFileSync(join(directory, program), "");
+    chmodSync(join(directory, program), 0o755);
   }
-  return folder;
+  return directory;
 }

@@ -7,10 +7,10 @@ export async function findMissingPrograms(
   wanted: readonly NetworkProgram[],
   path: string = process.env["PATH"] ?? "",
 ): Promise<string | undefined> {
-  const folders = path.split(delimiter).filter((folder) => folder !== "");
+  const directories = path.split(delimiter).filter((directory) => directory !== "");
   const missing: NetworkProgram[] = [];
   for (const program of wanted) {
-    const found = folders.map((folder) => access(join(folder, program), constants.X_OK));
+    const found = directories.map((directory) => access(join(directory, program), constants.X_OK));
     await Promise.any(found).catch(() => missing.push(program));
   }
   if (missing.length === 0) return undefined;

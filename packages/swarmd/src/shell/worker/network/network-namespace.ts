@@ -16,14 +16,14 @@ import { networkTranslations } from "../../../core/network/udp-flows.ts";
 import { HeldNamespace } from "./held-namespace.ts";
 import { changeBridge, changeLinks, changeRules, forgetConnections } from "./kernel-tools.ts";
 import { isPort, listLinks, type ShownLink } from "./namespaces.ts";
-import { attachPorts, setUpDevices } from "./network-devices.ts";
+import { attachPorts, setUpInterfaces } from "./network-interfaces.ts";
 import { readBack } from "./read-back.ts";
 import { UdpFlows } from "./udp-flows.ts";
 
 /** The veth pair of a task's endpoint. */
 export interface Port {
   /** The name of the interface that the engine moves into the container. */
-  readonly device: string;
+  readonly iface: string;
   /** The name of its peer in the network's namespace. */
   readonly peer: string;
   readonly mac: string;
@@ -37,7 +37,7 @@ export class NetworkNamespace {
   /** The part of the applied state that depends on endpoints. */
   #last: KernelNetwork | undefined;
   /** Whether the kernel may differ from the last applied plan. */
-  #isInDoubt = true;
+  #isInvalidated = true;
   #absentAddresses: readonly string[] = [];
 
   /** `name` is the namespace name from the plan. */
@@ -52,17 +52,18 @@ export class NetworkNamespace {
   }
 
   /** Makes the next `apply` read the kernel's actual state. */
-  doubt(): void {
-    this.#isInDoubt = true;
-    this.#flows.doubt();
+  invalidate(): void {
+    this.#isInvalidated = true;
+    this.#flows.invalidate();
   }
 
   /** Reconciles the kernel with the plan. */
   async apply(plan: NetworkPlan): Promise<void> {
-    if (plan === this.#plan && !this.#isInDoubt) return;
-    const known = this.#isInDoubt || !hasSameDevices(this.#plan, plan) ? undefined : this.#plan;
+    if (plan === this.#plan && !this.#isInvalidated) return;
+    const known =
+      this.#isInvalidated || !hasSameInterfaces(this.#plan, plan) ? undefined : this.#plan;
     // Reset this first, so that an invalidation during the update applies to the next call.
-    this.#isInDoubt = false;
+    this.#isInvalidated = false;
     try {
       if (known === undefined) await this.#setUp(plan);
       const last = known === undefined ? undefined : this.#last;
@@ -70,7 +71,7 @@ export class NetworkNamespace {
       await this.#change(before, known, plan);
       this.#plan = plan;
     } catch (error) {
-      this.#isInDoubt = true;
+      this.#isInvalidated = true;
       throw error;
     }
   }
@@ -99,19 +100,19 @@ export class NetworkNamespace {
     await this.#held.close();
   }
 
-  async addPort({ device, peer, mac }: Port): Promise<void> {
+  async addPort({ iface, peer, mac }: Port): Promise<void> {
     const plan = this.#plan;
     if (plan === undefined) throw new Error("the network is not set up yet");
     const { mtu, namespace } = plan;
     await changeLinks([
-      `link add ${device} mtu ${mtu} type veth peer name ${peer} netns ${namespace}`,
+      `link add ${iface} mtu ${mtu} type veth peer name ${peer} netns ${namespace}`,
     ]);
-    await attachPorts([{ device: peer, mac }], { mtu, namespace });
+    await attachPorts([{ iface: peer, mac }], { mtu, namespace });
   }
 
   async #setUp(plan: NetworkPlan): Promise<void> {
     const links = await this.#held.open();
-    await setUpDevices(plan, links);
+    await setUpInterfaces(plan, links);
     this.#absentAddresses = absentOf(plan, links);
   }
 
@@ -137,7 +138,7 @@ function absentOf({ localAddresses }: NetworkPlan, links: readonly ShownLink[]):
   return localAddresses.filter((address) => !isVersion6(address) && !macs.has(macOf(address)));
 }
 
-function hasSameDevices(last: NetworkPlan | undefined, next: NetworkPlan): boolean {
+function hasSameInterfaces(last: NetworkPlan | undefined, next: NetworkPlan): boolean {
   const { address, mtu, tunnels } = next;
   return last?.address === address && last.mtu === mtu && isEqual(last.tunnels, tunnels);
 }

@@ -10,7 +10,7 @@ import { driverName } from "./engine-plugin.ts";
 const retryDelayMs: Millis = 1000;
 
 /** Endpoints whose container has lost its network interface, or had none at the last check. */
-export interface LostPlaces {
+export interface LostEndpoints {
   readonly driver: string;
   readonly addresses: readonly string[];
   /** Checks again, because reconnecting interrupts a container's network for seconds. */
@@ -24,7 +24,7 @@ export interface NetworkedEngine {
   /** Removes the networks of this driver that two calls in a row have found without a container. */
   removeUnused(driver: string): Promise<void>;
   /** Reconnects running containers to networks in which they have lost their interfaces, and returns their addresses. */
-  giveAgain(places: LostPlaces): Promise<readonly string[]>;
+  reconnect(endpoints: LostEndpoints): Promise<readonly string[]>;
   /** The addresses at which the host reaches the containers of tasks, by task id. */
   readHostAddresses(): Promise<ReadonlyMap<string, string>>;
   /** The paths of the running containers' network namespaces. */
@@ -52,13 +52,13 @@ export async function registerDriver(
 /** Removes unused networks and restores lost interfaces. After a failure the next periodic check tries again. */
 export async function repairEngine(
   engine: NetworkedEngine,
-  lost: Omit<LostPlaces, "driver">,
+  lost: Omit<LostEndpoints, "driver">,
   log: Logger,
 ): Promise<void> {
   try {
     await engine.removeUnused(driverName);
     if (lost.addresses.length === 0) return;
-    const addresses = await engine.giveAgain({ ...lost, driver: driverName });
+    const addresses = await engine.reconnect({ ...lost, driver: driverName });
     if (addresses.length === 0) return;
     log.warn("restored the missing network interfaces of containers", { addresses });
   } catch (error) {

@@ -7,7 +7,7 @@ import { bare } from "../../../core/network/addresses.ts";
 import { planEncryption } from "../../../core/network/encryption.ts";
 import { planIpsec } from "../../../core/network/ipsec.ts";
 import { type MeshPlan, planMesh } from "../../../core/network/mesh.ts";
-import { calledTasks } from "../../../core/network/mesh-callers.ts";
+import { meshBackendIds } from "../../../core/network/mesh-source-ip.ts";
 import { chooseEngineRange, withoutForeign } from "../../../core/network/network-plan.ts";
 import { choosePaths } from "../../../core/network/paths.ts";
 import type { Clock } from "../../base/clock.ts";
@@ -67,7 +67,7 @@ export class OverlayNetworks implements HostNetworks {
   #isWanted: boolean | undefined;
   readonly #opened = Promise.withResolvers<void>();
   /** Whether the routing mesh currently preserves source IPs. */
-  #takesCallers = false;
+  #preservesSourceIps = false;
   #describe: () => void = () => undefined;
 
   constructor(options: OverlayNetworksOptions) {
@@ -136,18 +136,20 @@ export class OverlayNetworks implements HostNetworks {
   }
 
   /** The reason why overlay networks are unavailable, or undefined if they are available or still starting. */
-  get hindrance(): string | undefined {
+  get unavailableReason(): string | undefined {
     return this.#host.unavailableReason ?? this.#whyNoEngines;
   }
 
   /** Whether other nodes may forward routing mesh traffic to this node with the client's source IP. */
-  get takesCallers(): boolean {
-    return this.#isOffered && this.#takesCallers;
+  get preservesSourceIps(): boolean {
+    return this.#isOffered && this.#preservesSourceIps;
   }
 
   /** The reason why this node cannot share encrypted networks with the swarm's Docker Engine nodes. */
   get #whyNoEngines(): string | undefined {
-    return this.#endpoints.hasEngines && this.#isAble ? this.#encryption.hindrance : undefined;
+    return this.#endpoints.hasEngines && this.#isAble
+      ? this.#encryption.unavailableReason
+      : undefined;
   }
 
   /** This node's WireGuard public key, or undefined if WireGuard is unavailable. */
@@ -298,7 +300,7 @@ export class OverlayNetworks implements HostNetworks {
         drainingTaskIds: map.drainingTaskIds(),
       }),
       done: ({ drainingTaskIds }) => this.#endpoints.reportDrained(drainingTaskIds),
-      meshDone: ({ callers }) => this.#set({ takesCallers: callers !== undefined }),
+      meshDone: ({ sourceIp }) => this.#set({ preservesSourceIps: sourceIp !== undefined }),
       checked: (absentAddresses) => {
         const isLost = (address: string): Promise<boolean> => this.#kernel.isAbsent(address);
         void repairEngine(engine, { addresses: absentAddresses, isLost }, log);
@@ -326,8 +328,8 @@ export class OverlayNetworks implements HostNetworks {
     });
     const previous = await this.#host.open(ports);
     if (previous === undefined || this.#closing.signal.aborted) return;
-    this.#takesCallers = previous.takesCallers;
-    if (this.#host.canKeepCallers) await this.#meshTasks.readHost().catch(() => undefined);
+    this.#preservesSourceIps = previous.preservesSourceIps;
+    if (this.#host.canPreserveSourceIps) await this.#meshTasks.readHost().catch(() => undefined);
     this.#set({ isAble: true, isWanted: this.#isWanted ?? previous.hadNetworks });
     this.#endpoints.refresh();
     void this.#paths.start();
@@ -339,7 +341,7 @@ export class OverlayNetworks implements HostNetworks {
   }
 
   #planMesh(): MeshPlan | undefined {
-    const ownTasks = this.#host.canKeepCallers ? this.#meshTasks.own : undefined;
+    const ownTasks = this.#host.canPreserveSourceIps ? this.#meshTasks.own : undefined;
     return planMesh(this.#endpoints.map, { id: this.#endpoints.nodeId, ownTasks });
   }
 
@@ -349,18 +351,18 @@ export class OverlayNetworks implements HostNetworks {
       this.#dns.changed(nodeId, () => this.#endpoints.plans());
     if (!this.#isAble) return;
     this.#kernel.changed();
-    if (this.#host.canKeepCallers) this.#meshTasks.note(calledTasks(map, nodeId));
+    if (this.#host.canPreserveSourceIps) this.#meshTasks.note(meshBackendIds(map, nodeId));
   }
 
   #set({
     isAble = this.#isAble,
     isWanted = this.#isWanted,
-    takesCallers = this.#takesCallers,
+    preservesSourceIps = this.#preservesSourceIps,
   }): void {
-    const before = [this.#isOffered, this.takesCallers];
+    const before = [this.#isOffered, this.preservesSourceIps];
     this.#isAble = isAble;
     this.#isWanted = isWanted;
-    this.#takesCallers = takesCallers;
-    if (before.join() !== [this.#isOffered, this.takesCallers].join()) this.#describe();
+    this.#preservesSourceIps = preservesSourceIps;
+    if (before.join() !== [this.#isOffered, this.preservesSourceIps].join()) this.#describe();
   }
 }

@@ -2,7 +2,7 @@
 // do.
 import type { PathFault } from "@swarmkit/spec/overlay";
 import type { Millis } from "../../../core/lib/time.ts";
-import { type Path, PathBook } from "../../../core/network/paths.ts";
+import { type Path, PathTracker } from "../../../core/network/paths.ts";
 import type { Clock } from "../../base/clock.ts";
 import { pause } from "../../base/pause.ts";
 import type { NameServers } from "./name-servers.ts";
@@ -22,7 +22,7 @@ export interface PathProbesOptions {
 
 export class PathProbes {
   readonly #options: PathProbesOptions;
-  readonly #book = new PathBook();
+  readonly #tracker = new PathTracker();
   readonly #closing = new AbortController();
 
   constructor(options: PathProbesOptions) {
@@ -31,7 +31,7 @@ export class PathProbes {
 
   /** The faults by ID of the unreachable node. */
   get faults(): ReadonlyMap<string, PathFault> {
-    return this.#book.faults;
+    return this.#tracker.faults;
   }
 
   async start(): Promise<void> {
@@ -41,7 +41,7 @@ export class PathProbes {
       const tried = this.#options.paths().map((path) => this.#try(path));
       // If a node has several faults, the first is reported.
       const found = new Map((await Promise.all(tried)).flat().reverse());
-      if (!signal.aborted && this.#book.note(found)) this.#options.changed();
+      if (!signal.aborted && this.#tracker.note(found)) this.#options.changed();
     }
   }
 

@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { neededPrograms } from "@swarmkit/spec/overlay";
 import { balancerScript } from "../../../core/network/balancer-rules.ts";
-import { bridgeDevice } from "../../../core/network/kernel-network.ts";
-import type { CallersPlan } from "../../../core/network/mesh-callers.ts";
+import { bridgeInterface } from "../../../core/network/kernel-network.ts";
 import { hostMeshScript, insideMeshScript } from "../../../core/network/mesh-rules.ts";
+import type { SourceIpPlan } from "../../../core/network/mesh-source-ip.ts";
 import { changeLinks, changeRules, KernelError, loadBridgeNetfilter } from "./kernel-tools.ts";
 import { tryInNamespace } from "./namespaces.ts";
 import { findMissingPrograms } from "./needed-programs.ts";
@@ -11,7 +11,7 @@ import { findMissingPrograms } from "./needed-programs.ts";
 /** Optional kernel features. */
 export interface KernelAbilities {
   /** The reason why the kernel cannot preserve source IPs in the routing mesh, or undefined if it can. */
-  readonly whyNoCallers: string | undefined;
+  readonly whyNoSourceIps: string | undefined;
 }
 
 /** Exists only while br_netfilter is loaded. Without it the kernel accepts a bridge's `nf_call_iptables` and ignores it. */
@@ -20,7 +20,7 @@ const noBridgeNetfilter =
   "the kernel module br_netfilter is not loaded and swarmd cannot load it, so connections to a service's virtual IP " +
   "would hang: run `modprobe br_netfilter` on the host, then restart swarmd";
 
-const someCallers: CallersPlan = {
+const samplePlan: SourceIpPlan = {
   subnet: "10.0.0.0/24",
   tunnel: "probe",
   nodes: [{ mac: "02:42:0a:00:00:03", mark: 0x8003 }],
@@ -52,20 +52,20 @@ async function tryOverlay(namespace: string): Promise<KernelAbilities> {
   await changeLinks([
     `link add probe netns ${namespace} type vxlan id ${process.pid} dstport 1 nolearning proxy`,
   ]);
-  const devices = [
-    `link add ${bridgeDevice} type bridge nf_call_iptables 1`,
-    `link set probe master ${bridgeDevice}`,
+  const interfaces = [
+    `link add ${bridgeInterface} type bridge nf_call_iptables 1`,
+    `link set probe master ${bridgeInterface}`,
   ];
-  await changeLinks(devices, { namespace });
+  await changeLinks(interfaces, { namespace });
   const nothing = { balancers: [], localAddresses: [], version6Address: undefined };
   await changeRules(balancerScript(undefined, nothing), { namespace });
-  return { whyNoCallers: await findWhyNoCallers(namespace) };
+  return { whyNoSourceIps: await findWhyNoSourceIps(namespace) };
 }
 
-async function findWhyNoCallers(namespace: string): Promise<string | undefined> {
+async function findWhyNoSourceIps(namespace: string): Promise<string | undefined> {
   try {
     for (const toScript of [insideMeshScript, hostMeshScript]) {
-      await changeRules(toScript({ ports: [], callers: someCallers }), { namespace });
+      await changeRules(toScript({ ports: [], sourceIp: samplePlan }), { namespace });
     }
     return undefined;
   } catch (error) {

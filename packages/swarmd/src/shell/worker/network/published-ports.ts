@@ -39,7 +39,7 @@ export class PublishedPorts {
   #unreserved: ReadonlySet<string> = new Set();
   #limitProblem: NetworkProblem | undefined;
   #taken: TakenPorts = new Map();
-  #isDoubted = false;
+  #isInvalidated = false;
   #isClosed = false;
 
   constructor(options: PublishedPortsOptions) {
@@ -75,8 +75,8 @@ export class PublishedPorts {
   }
 
   /** Makes the next `claim` look up again which programs use the ports. */
-  doubt(): void {
-    this.#isDoubted = true;
+  invalidate(): void {
+    this.#isInvalidated = true;
   }
 
   /** Releases all other ports. Established connections stay open. */
@@ -145,10 +145,10 @@ export class PublishedPorts {
   /** Caches the result, because the lookup is slow and delays routing mesh updates. */
   async #findUsers(refused: ReadonlySet<string>): Promise<TakenPorts> {
     const isNew = [...refused].some((port) => !this.#taken.has(port));
-    if (!isNew && !this.#isDoubted) {
+    if (!isNew && !this.#isInvalidated) {
       return new Map([...this.#taken].filter(([port]) => refused.has(port)));
     }
-    this.#isDoubted = false;
+    this.#isInvalidated = false;
     return await findPortUsers(refused);
   }
 

@@ -1,10 +1,10 @@
 // Reads a namespace's actual state, which may come from a previous swarmd process or have been changed externally.
 import {
-  bridgeDevice,
+  bridgeInterface,
   type KernelNetwork,
   type ShownForward,
-  type ShownNeighbour,
-  toKnownNeighbours,
+  type ShownNeighbor,
+  toKnownNeighbors,
 } from "../../../core/network/kernel-network.ts";
 import type { NetworkPlan } from "../../../core/network/network-plan.ts";
 import { readKernel } from "./kernel-tools.ts";
@@ -15,11 +15,11 @@ interface ShownAddresses {
 }
 
 /** Lists global addresses only, because Linux gives every interface an IPv6 link-local address. */
-const addressesOf = (device: string): readonly string[] => [
+const addressesOf = (iface: string): readonly string[] => [
   "addr",
   "show",
   "dev",
-  device,
+  iface,
   "scope",
   "global",
 ];
@@ -29,16 +29,16 @@ export async function readBack({
   namespace,
   version6Address,
 }: Pick<NetworkPlan, "address" | "namespace" | "version6Address">): Promise<KernelNetwork> {
-  const [neighbours, forwards, [link]] = await Promise.all([
-    readKernel<ShownNeighbour>("ip", ["neigh", "show", "nud", "permanent"], { namespace }),
+  const [neighbors, forwards, [link]] = await Promise.all([
+    readKernel<ShownNeighbor>("ip", ["neigh", "show", "nud", "permanent"], { namespace }),
     readKernel<ShownForward>("bridge", ["fdb", "show"], { namespace }),
-    readKernel<ShownAddresses>("ip", addressesOf(bridgeDevice), { namespace }),
+    readKernel<ShownAddresses>("ip", addressesOf(bridgeInterface), { namespace }),
   ]);
   const addresses = (link?.addr_info ?? []).flatMap(({ local, prefixlen }) =>
     local === undefined ? [] : [`${local}/${prefixlen}`],
   );
   return {
-    neighbours: toKnownNeighbours(neighbours, forwards),
+    neighbors: toKnownNeighbors(neighbors, forwards),
     serviceAddresses: new Set(
       addresses.filter((other) => other !== address && other !== version6Address),
     ),

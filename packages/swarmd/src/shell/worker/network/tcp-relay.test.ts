@@ -13,9 +13,9 @@ async function startTask(answer: (socket: Socket) => void): Promise<number> {
 }
 
 /** A caller by IPv6 whose connection the relay takes. */
-async function call(port: number): Promise<Socket> {
+async function datagram(port: number): Promise<Socket> {
   const relay = new TcpRelay(silentLogger);
-  const server = createServer({ allowHalfOpen: true }, (caller) => relay.take(caller, port));
+  const server = createServer({ allowHalfOpen: true }, (client) => relay.take(client, port));
   server.listen(0, "::1");
   await once(server, "listening");
   const socket = connect({ port: portOf(server), host: "::1", allowHalfOpen: true });
@@ -40,9 +40,9 @@ test("a caller by IPv6 gets an answer to all that it has said, also behind its o
     void buffer(socket).then((heard) => socket.end(heard));
   });
   const said = Buffer.alloc(4 * 1024 * 1024, "all sorts of words ");
-  const caller = await call(port);
-  caller.end(said);
-  expect((await buffer(caller)).equals(said)).toBe(true);
+  const client = await datagram(port);
+  client.end(said);
+  expect((await buffer(client)).equals(said)).toBe(true);
 });
 
 test("a refused connection is reset", async () => {
@@ -51,16 +51,16 @@ test("a refused connection is reset", async () => {
   const port = portOf(server);
   server.close();
   await once(server, "close");
-  const [error] = await once(await call(port), "error");
+  const [error] = await once(await datagram(port), "error");
   expect(error).toMatchObject(broken);
 });
 
 test("who breaks off does so for the other side, too", async () => {
   const { promise: accepted, resolve } = Promise.withResolvers<Socket>();
   const port = await startTask(resolve);
-  const [caller, task] = [await call(port), await accepted];
+  const [client, task] = [await datagram(port), await accepted];
   const ended = once(task, "error");
-  caller.resetAndDestroy();
+  client.resetAndDestroy();
   expect((await ended)[0]).toMatchObject(broken);
 });
 

@@ -18,7 +18,7 @@ const behaviour = {
 
 export class TcpRelay {
   readonly #log: Logger;
-  readonly #callers = new Set<Socket>();
+  readonly #clients = new Set<Socket>();
   #isFull = false;
 
   constructor(log: Logger) {
@@ -28,7 +28,7 @@ export class TcpRelay {
   /** Listens on all addresses. Rejects if the port is in use on any of them. */
   listen(port: number): Promise<Server> {
     return new Promise((resolve, reject) => {
-      const server = createServer(behaviour, (caller) => this.take(caller, port));
+      const server = createServer(behaviour, (client) => this.take(client, port));
       server.once("error", reject);
       // Without an address, Node listens on both IPv6 and IPv4, or only on IPv4 if IPv6 is unavailable.
       server.listen(port, () => {
@@ -41,26 +41,26 @@ export class TcpRelay {
   }
 
   /** Connects a client to the same port over IPv4. */
-  take(caller: Socket, port: number): void {
+  take(client: Socket, port: number): void {
     // IPv4 clients arrive here only while the kernel is not forwarding the port. Relaying them would loop.
-    if (!isByIpv6(caller) || !this.#hasRoom()) {
-      caller.resetAndDestroy();
+    if (!isByIpv6(client) || !this.#hasRoom()) {
+      client.resetAndDestroy();
       return;
     }
-    this.#callers.add(caller);
-    caller.once("close", () => this.#callers.delete(caller));
+    this.#clients.add(client);
+    client.once("close", () => this.#clients.delete(client));
     const task = connect({ ...behaviour, host: "127.0.0.1", port });
-    handOn(caller, task);
-    handOn(task, caller);
+    handOn(client, task);
+    handOn(task, client);
   }
 
   /** Resets all connections. */
   close(): void {
-    for (const caller of this.#callers) caller.resetAndDestroy();
+    for (const client of this.#clients) client.resetAndDestroy();
   }
 
   #hasRoom(): boolean {
-    const isFull = this.#callers.size >= connectionsMax;
+    const isFull = this.#clients.size >= connectionsMax;
     if (isFull && !this.#isFull) {
       this.#log.warn("too many connections from IPv6 clients; refusing new ones", {
         connectionsMax,

@@ -11,7 +11,7 @@ import {
 import {
   forgetMasqueradedUdpFlows,
   forgetUdpFlows,
-  type Place,
+  type NamespaceOption,
   readUdpFlows,
 } from "./kernel-tools.ts";
 
@@ -23,36 +23,36 @@ export const noConntrack: NetworkProblem = {
 };
 
 export class UdpFlows {
-  readonly #place: Place;
+  readonly #target: NamespaceOption;
   /** Undefined until the first call: flows may be left from an earlier swarmd. */
   #last: Translations | undefined;
-  #isInDoubt = false;
+  #isInvalidated = false;
 
-  constructor(place: Place) {
-    this.#place = place;
+  constructor(target: NamespaceOption) {
+    this.#target = target;
   }
 
   /**
    * Makes the next update check all flows. The rules may have been missing, and flows that started then are not
    * translated.
    */
-  doubt(): void {
-    this.#isInDoubt = true;
+  invalidate(): void {
+    this.#isInvalidated = true;
   }
 
   /** Call it after the rules are in place, or the next datagram recreates the stale entry. */
   async follow(translations: Translations): Promise<void> {
     const last = this.#last;
-    const isDoubted = this.#isInDoubt && translations.frontends.length > 0;
-    this.#isInDoubt = false;
+    const isInvalidated = this.#isInvalidated && translations.frontends.length > 0;
+    this.#isInvalidated = false;
     this.#last = undefined;
-    if (last === undefined || isDoubted || canStrandFlows(last, translations)) {
+    if (last === undefined || isInvalidated || canStrandFlows(last, translations)) {
       const frontends = [...(last?.frontends ?? []), ...translations.frontends];
-      const hasVersion6 = frontends.some(({ address }) => isVersion6(address));
-      const listing = await readUdpFlows({ hasVersion6 }, this.#place);
-      const local = this.#place.namespace === undefined ? readHostAddresses() : [];
+      const hasIpv6 = frontends.some(({ address }) => isVersion6(address));
+      const listing = await readUdpFlows({ hasIpv6 }, this.#target);
+      const local = this.#target.namespace === undefined ? readHostAddresses() : [];
       for (const flows of findStaleFlows(listing, translations, new Set(local))) {
-        await forgetUdpFlows(flows, this.#place);
+        await forgetUdpFlows(flows, this.#target);
       }
     }
     this.#last = translations;
@@ -63,11 +63,11 @@ export class UdpFlows {
 export async function restoreClientAddresses(
   tasks: readonly string[],
   ambiguous: readonly string[],
-  place: Place,
+  target: NamespaceOption,
 ): Promise<void> {
   if (tasks.length === 0) return;
-  const masked = findMaskedBackends(await readUdpFlows({ hasVersion6: false }, place), ambiguous);
-  for (const task of tasks) if (masked.has(task)) await forgetMasqueradedUdpFlows(task, place);
+  const masked = findMaskedBackends(await readUdpFlows({ hasIpv6: false }, target), ambiguous);
+  for (const task of tasks) if (masked.has(task)) await forgetMasqueradedUdpFlows(task, target);
 }
 
 function readHostAddresses(): readonly string[] {

@@ -70,7 +70,7 @@ export class UdpPort {
     const port = this.#port;
     socket.on("message", (message, from) => {
       this.#relay.take({
-        caller: `${from.address} ${from.port} ${address} ${port}`,
+        client: `${from.address} ${from.port} ${address} ${port}`,
         message,
         port,
         answer: (text) => {

@@ -18,10 +18,10 @@ test("answers find the way back, and silent callers are forgotten", async () => 
   const clock = new ManualClock();
   const relay = new UdpRelay(clock);
   onTestFinished(() => relay.close());
-  const ask = (caller: string): Promise<string> =>
+  const ask = (client: string): Promise<string> =>
     new Promise((resolve) => {
       const answer = (text: Buffer): void => resolve(text.toString());
-      relay.take({ caller, port, message: Buffer.from(caller), answer });
+      relay.take({ client, port, message: Buffer.from(client), answer });
     });
   const [first, second] = await Promise.all([ask("one"), ask("two")]);
   expect(first).toMatch(/^one by \d+$/);

@@ -12,15 +12,15 @@ const sessionsMax = 1000;
 const waitingBytesMax = 256 * 1024;
 
 /** A datagram and the means to reply to it. */
-export interface Call {
+export interface Datagram {
   /** Identifies the flow: the client and the destination address. */
-  readonly caller: string;
+  readonly client: string;
   readonly port: number;
   readonly message: Buffer;
   readonly answer: (message: Buffer) => void;
 }
 
-interface Session extends Pick<Call, "answer"> {
+interface Session extends Pick<Datagram, "answer"> {
   readonly socket: Socket;
   readonly lastMs: Millis;
 }
@@ -35,42 +35,42 @@ export class UdpRelay {
     this.#clock = clock;
   }
 
-  take(call: Call): void {
-    const { answer, caller, message, port } = call;
-    const socket = this.#sessions.get(caller)?.socket ?? this.#open(call);
-    this.#note(caller, { answer, socket });
+  take(datagram: Datagram): void {
+    const { answer, client, message, port } = datagram;
+    const socket = this.#sessions.get(client)?.socket ?? this.#open(datagram);
+    this.#note(client, { answer, socket });
     if (socket.getSendQueueSize() > waitingBytesMax) return;
     socket.send(message, port, "127.0.0.1", () => undefined);
   }
 
   close(): void {
-    for (const caller of [...this.#sessions.keys()]) this.#end(caller);
+    for (const client of [...this.#sessions.keys()]) this.#end(client);
     this.#cancel?.();
   }
 
-  #open({ caller, port }: Call): Socket {
+  #open({ client, port }: Datagram): Socket {
     const [longestSilent] = this.#sessions.keys();
     if (this.#sessions.size >= sessionsMax && longestSilent !== undefined) this.#end(longestSilent);
     const socket = createSocket("udp4");
     socket.on("message", (message, from) => {
-      const session = this.#sessions.get(caller);
+      const session = this.#sessions.get(client);
       if (session === undefined || from.port !== port || from.address !== "127.0.0.1") return;
-      this.#note(caller, session);
+      this.#note(client, session);
       session.answer(message);
     });
-    socket.on("error", () => this.#end(caller));
+    socket.on("error", () => this.#end(client));
     return socket;
   }
 
-  #note(caller: string, { answer, socket }: Omit<Session, "lastMs">): void {
-    this.#sessions.delete(caller);
-    this.#sessions.set(caller, { answer, socket, lastMs: this.#clock.now() });
+  #note(client: string, { answer, socket }: Omit<Session, "lastMs">): void {
+    this.#sessions.delete(client);
+    this.#sessions.set(client, { answer, socket, lastMs: this.#clock.now() });
     if (this.#cancel === undefined) this.#waitForSilence();
   }
 
-  #end(caller: string): void {
-    this.#sessions.get(caller)?.socket.close();
-    this.#sessions.delete(caller);
+  #end(client: string): void {
+    this.#sessions.get(client)?.socket.close();
+    this.#sessions.delete(client);
   }
 
   #waitForSilence(): void {
@@ -80,9 +80,9 @@ export class UdpRelay {
 
   #endSilent(): void {
     const now = this.#clock.now();
-    for (const [caller, { lastMs }] of [...this.#sessions]) {
+    for (const [client, { lastMs }] of [...this.#sessions]) {
       if (lastMs + idleMsMax > now) break;
-      this.#end(caller);
+      this.#end(client);
     }
     this.#waitForSilence();
   }

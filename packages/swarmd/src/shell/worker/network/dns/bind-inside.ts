@@ -5,7 +5,7 @@ import type { Socket } from "node:dgram";
 import { readdir, readFile, stat } from "node:fs/promises";
 import type { Server } from "node:net";
 import type { Millis } from "../../../../core/lib/time.ts";
-import { KernelError, namespacesFolder } from "../kernel-tools.ts";
+import { KernelError, namespacesDirectory } from "../kernel-tools.ts";
 
 const port = 53;
 const childTimeoutMs: Millis = 20_000;
@@ -51,7 +51,7 @@ export async function bindInside(namespace: string, address: string): Promise<In
 }
 
 function bindByChild(namespace: string, address: string): Promise<InsideSockets> {
-  const words = [`--net=${namespacesFolder}/${namespace}`, "--"];
+  const words = [`--net=${namespacesDirectory}/${namespace}`, "--"];
   const child = spawn("nsenter", [...words, process.execPath, "-e", program, address], {
     stdio: ["ignore", "ignore", "pipe", "ipc"],
   });
@@ -82,7 +82,7 @@ function bindByChild(namespace: string, address: string): Promise<InsideSockets>
 
 /** The children of earlier releases could outlive a killed swarmd, and hold the port until the next reboot. */
 async function killOrphans(namespace: string): Promise<void> {
-  const wanted = await stat(`${namespacesFolder}/${namespace}`);
+  const wanted = await stat(`${namespacesDirectory}/${namespace}`);
   for (const pid of (await readdir("/proc")).filter((name) => /^\d+$/.test(name))) {
     try {
       const { dev, ino } = await stat(`/proc/${pid}/ns/net`);

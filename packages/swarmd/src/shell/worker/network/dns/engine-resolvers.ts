@@ -6,7 +6,7 @@ import type { RemoteInfo, Socket } from "node:dgram";
 import type { Millis } from "../../../../core/lib/time.ts";
 import { engineResolverPort } from "../../../../core/network/dns-redirect-rules.ts";
 import type { Clock } from "../../../base/clock.ts";
-import { namespacesFolder } from "../kernel-tools.ts";
+import { namespacesDirectory } from "../kernel-tools.ts";
 import { isFailure, isTruncated, type Transport, withId, withLength } from "./dns-message.ts";
 import type { RedirectedContainer } from "./redirected-container.ts";
 
@@ -148,7 +148,7 @@ export class EngineResolvers {
 }
 
 function exchangeByTcp(query: Buffer, route: EngineRoute): Promise<Buffer | undefined> {
-  const enter = [`--net=${namespacesFolder}/${route.namespace}`, "--"];
+  const enter = [`--net=${namespacesDirectory}/${route.namespace}`, "--"];
   const words = [...enter, process.execPath, "-e", tcpProgram, route.address];
   return new Promise((resolve) => {
     const child = execFile("nsenter", words, { encoding: "buffer" }, (error, response) =>

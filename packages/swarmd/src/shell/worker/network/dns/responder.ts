@@ -4,7 +4,7 @@ import type { Packet } from "dns-packet";
 import { answerQuestion, readReversed } from "../../../../core/network/answer-question.ts";
 import { chooseUpstream, type DnsProfile } from "../../../../core/network/dns-upstream.ts";
 import type { Names } from "../../../../core/network/names.ts";
-import { pathName } from "../path-questions.ts";
+import { pathName } from "../path-queries.ts";
 import type { ContainerRedirects } from "./container-redirects.ts";
 import {
   readQuery,

@@ -1,17 +1,17 @@
 // Configures an overlay network's namespace to handle DNS queries while swarmd is not running.
 import {
-  addHoldDevices,
-  holdDevice,
-  holdDeviceLines,
+  addHoldInterfaces,
+  holdInterface,
+  holdInterfaceLines,
   keepCopiesScript,
   releaseLines,
   standbyScript,
 } from "../../../../core/network/dns-standby-rules.ts";
-import { bridgeDevice } from "../../../../core/network/kernel-network.ts";
+import { bridgeInterface } from "../../../../core/network/kernel-network.ts";
 import {
   changeLinks,
   changeRules,
-  namespacesFolder,
+  namespacesDirectory,
   readKernel,
   runInside,
 } from "../kernel-tools.ts";
@@ -21,15 +21,15 @@ import { listOurs } from "../namespaces.ts";
  * Queries return to their containers with the node's own source address, which Linux forwards only with `accept_local`.
  */
 const setUpProgram = `
-ip link show ${holdDevice} > /dev/null 2>&1 || ip ${addHoldDevices}
-echo 1 > /proc/sys/net/ipv4/conf/${bridgeDevice}/accept_local
+ip link show ${holdInterface} > /dev/null 2>&1 || ip ${addHoldInterfaces}
+echo 1 > /proc/sys/net/ipv4/conf/${bridgeInterface}/accept_local
 ip -batch -
 `;
 
 /** Idempotent. `address` is the node's own address in the network. */
 export async function setUpStandby(namespace: string, address: string): Promise<void> {
-  const lines = holdDeviceLines.map((line) => `${line}\n`);
-  await runInside(`${namespacesFolder}/${namespace}`, setUpProgram, lines.join(""));
+  const lines = holdInterfaceLines.map((line) => `${line}\n`);
+  await runInside(`${namespacesDirectory}/${namespace}`, setUpProgram, lines.join(""));
   await changeRules(standbyScript(address), { namespace });
 }
 
@@ -48,7 +48,7 @@ export async function setUpStandbyEverywhere(): Promise<number> {
   const namespaces = await listOurs();
   for (const namespace of namespaces) {
     const links = await readKernel<ShownAddresses>("ip", ["-4", "addr"], { namespace });
-    const bridge = links.filter(({ ifname }) => ifname === bridgeDevice);
+    const bridge = links.filter(({ ifname }) => ifname === bridgeInterface);
     // The /32 addresses are virtual IPs.
     const own = bridge
       .flatMap(({ addr_info }) => addr_info)

@@ -1,33 +1,33 @@
 // Configures the interfaces and settings of a network's namespace. Existing interfaces are kept, and deleted ones are
 // recreated with their configuration.
 import { networkInterfaces } from "node:os";
-import { addAddress, bridgeDevice } from "../../../core/network/kernel-network.ts";
+import { addAddress, bridgeInterface } from "../../../core/network/kernel-network.ts";
 import { anySource, type NetworkPlan } from "../../../core/network/network-plan.ts";
 import { changeBridge, changeKnownSettings, changeLinks, changeSettings } from "./kernel-tools.ts";
 import { isPort, type ShownLink } from "./namespaces.ts";
 
 export interface AttachedPort {
-  readonly device: string;
+  readonly iface: string;
   /** The container's MAC, which is installed statically instead of being learned. */
   readonly mac: string;
 }
 
-type WantedDevices = Pick<
+type WantedInterfaces = Pick<
   NetworkPlan,
   "address" | "isIngress" | "mac" | "mtu" | "namespace" | "tunnels" | "version6Address"
 >;
 
 /** `present` lists the namespace's existing interfaces. */
-export async function setUpDevices(
-  { address, isIngress, mac, mtu, namespace, tunnels, version6Address }: WantedDevices,
+export async function setUpInterfaces(
+  { address, isIngress, mac, mtu, namespace, tunnels, version6Address }: WantedInterfaces,
   present: readonly ShownLink[],
 ): Promise<void> {
   const names = new Set(present.map(({ ifname }) => ifname));
   await setUpTunnels({ namespace, tunnels }, present);
-  const bridge = names.has(bridgeDevice) ? [] : [`link add ${bridgeDevice} type bridge`];
+  const bridge = names.has(bridgeInterface) ? [] : [`link add ${bridgeInterface} type bridge`];
   // Setting the MAC flushes the interface's neighbor entries, even if the MAC is unchanged.
-  const hasMac = present.some((link) => link.ifname === bridgeDevice && link.address === mac);
-  if (!hasMac) bridge.push(`link set ${bridgeDevice} address ${mac}`);
+  const hasMac = present.some((link) => link.ifname === bridgeInterface && link.address === mac);
+  if (!hasMac) bridge.push(`link set ${bridgeInterface} address ${mac}`);
   // Bridged traffic between tasks must pass through netfilter, so that load balancing is applied and reversed for
   // replies. That costs 10% of throughput, and the ingress network does not need it because all of its traffic is
   // routed.
@@ -36,10 +36,10 @@ export async function setUpDevices(
     [
       "link set lo up",
       ...bridge,
-      `link set ${bridgeDevice} mtu ${mtu} up`,
-      `link set ${bridgeDevice} type bridge nf_call_iptables ${filtered}`,
+      `link set ${bridgeInterface} mtu ${mtu} up`,
+      `link set ${bridgeInterface} type bridge nf_call_iptables ${filtered}`,
       addAddress(address),
-      ...tunnels.map(({ device }) => `link set ${device} mtu ${mtu} master ${bridgeDevice} up`),
+      ...tunnels.map(({ iface }) => `link set ${iface} mtu ${mtu} master ${bridgeInterface} up`),
     ],
     { namespace },
   );
@@ -47,10 +47,10 @@ export async function setUpDevices(
   await changeKnownSettings(bridgesDecide, { namespace });
   if (version6Address !== undefined) {
     // The host may disable IPv6 on new interfaces by default.
-    await changeSettings(version6Settings, { namespace });
+    await changeSettings(ipv6Settings, { namespace });
     await changeLinks(
       [
-        `link set ${bridgeDevice} type bridge nf_call_ip6tables ${filtered}`,
+        `link set ${bridgeInterface} type bridge nf_call_ip6tables ${filtered}`,
         addAddress(version6Address),
       ],
       { namespace },
@@ -64,18 +64,18 @@ async function setUpTunnels(
   { namespace, tunnels }: Pick<NetworkPlan, "namespace" | "tunnels">,
   present: readonly ShownLink[],
 ): Promise<void> {
-  for (const { device, port, source: wanted, vxlanId } of tunnels) {
+  for (const { iface, port, source: wanted, vxlanId } of tunnels) {
     // Behind NAT, the address that other nodes send to is not on this host.
     const source = isOnHost(wanted) ? wanted : anySource(wanted);
-    const known = present.find(({ ifname }) => ifname === device);
+    const known = present.find(({ ifname }) => ifname === iface);
     // The kernel does not show the IP version of an interface without a source address, so the alias records it.
     if (known !== undefined && (known.ifalias ?? "0.0.0.0") === source) continue;
-    if (known !== undefined) await changeLinks([`link del ${device}`], { namespace });
+    if (known !== undefined) await changeLinks([`link del ${iface}`], { namespace });
     // Create the interface from the host namespace, so that its encapsulated packets use the host's network.
     await changeLinks([
-      `link add ${device} netns ${namespace} type vxlan id ${vxlanId} local ${source} dstport ${port} nolearning proxy`,
+      `link add ${iface} netns ${namespace} type vxlan id ${vxlanId} local ${source} dstport ${port} nolearning proxy`,
     ]);
-    await changeLinks([`link set ${device} alias ${source}`], { namespace });
+    await changeLinks([`link set ${iface} alias ${source}`], { namespace });
   }
 }
 
@@ -90,16 +90,16 @@ export async function attachPorts(
   ports: readonly AttachedPort[],
   { mtu, namespace }: Pick<NetworkPlan, "mtu" | "namespace">,
 ): Promise<void> {
-  const links = ports.flatMap(({ device, mac }) => [
+  const links = ports.flatMap(({ iface, mac }) => [
     // The alias stores the container's MAC for reattaching the interface later.
-    ...(mac === "" ? [] : [`link set ${device} alias ${mac}`]),
-    `link set ${device} mtu ${mtu} master ${bridgeDevice} up`,
+    ...(mac === "" ? [] : [`link set ${iface} alias ${mac}`]),
+    `link set ${iface} mtu ${mtu} master ${bridgeInterface} up`,
   ]);
   await changeLinks(links, { namespace });
-  const lines = ports.flatMap(({ device, mac }) => [
+  const lines = ports.flatMap(({ iface, mac }) => [
     // Enable hairpin mode, because a task that connects to its own service may be balanced to itself.
-    `link set dev ${device} hairpin on learning off`,
-    ...(mac === "" ? [] : [`fdb replace ${mac} dev ${device} master static`]),
+    `link set dev ${iface} hairpin on learning off`,
+    ...(mac === "" ? [] : [`fdb replace ${mac} dev ${iface} master static`]),
   ]);
   await changeBridge(lines, { namespace });
 }
@@ -108,9 +108,9 @@ const settings: readonly string[] = [
   "net.ipv4.ip_forward=1",
   // Keep the virtual IPs when the node's own address changes.
   "net.ipv4.conf.all.promote_secondaries=1",
-  ...["all", "default", bridgeDevice].flatMap((device) => [
-    `net.ipv4.conf.${device}.send_redirects=0`,
-    `net.ipv4.conf.${device}.rp_filter=0`,
+  ...["all", "default", bridgeInterface].flatMap((iface) => [
+    `net.ipv4.conf.${iface}.send_redirects=0`,
+    `net.ipv4.conf.${iface}.rp_filter=0`,
   ]),
 ];
 
@@ -120,17 +120,17 @@ const bridgesDecide: readonly string[] = [
   "net.bridge.bridge-nf-call-ip6tables=0",
 ];
 
-const version6Settings: readonly string[] = [
-  ...["all", "default", bridgeDevice].map((device) => `net.ipv6.conf.${device}.disable_ipv6=0`),
+const ipv6Settings: readonly string[] = [
+  ...["all", "default", bridgeInterface].map((iface) => `net.ipv6.conf.${iface}.disable_ipv6=0`),
   "net.ipv6.conf.all.forwarding=1",
-  `net.ipv6.conf.${bridgeDevice}.accept_ra=0`,
+  `net.ipv6.conf.${bridgeInterface}.accept_ra=0`,
 ];
 
 /** Whether a port is detached or down, as happens when its bridge is deleted. */
 function isLoose(link: ShownLink): boolean {
-  return isPort(link) && !(link.master === bridgeDevice && link.flags.includes("UP"));
+  return isPort(link) && !(link.master === bridgeInterface && link.flags.includes("UP"));
 }
 
 function toAttachedPort({ ifalias = "", ifname }: ShownLink): AttachedPort {
-  return { device: ifname, mac: ifalias };
+  return { iface: ifname, mac: ifalias };
 }

@@ -3,7 +3,7 @@ import type { Task } from "@swarmkit/proto/types";
 import { expect, test } from "vitest";
 import { aNode, aTask } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
-import { DrainBook } from "./drain-book.ts";
+import { DrainTracker } from "./drain-tracker.ts";
 
 const on = (...ids: readonly string[]) =>
   ids.map((id) => ({
@@ -33,39 +33,39 @@ function aSwarm(task: Partial<Task> = {}): ComponentHarness {
 
 test("a task has drained when every node of its networks that is up has said so", () => {
   const { view } = aSwarm();
-  const book = new DrainBook();
-  expect(book.isDrained("web", view)).toBe(false);
-  expect(book.report("one", ["web"], view)).toEqual([]);
-  expect(book.report("other", ["web"], view)).toEqual([]);
-  expect(book.report("two", ["web", "unknown"], view)).toEqual(["web"]);
-  expect(book.isDrained("web", view)).toBe(true);
+  const tracker = new DrainTracker();
+  expect(tracker.isDrained("web", view)).toBe(false);
+  expect(tracker.report("one", ["web"], view)).toEqual([]);
+  expect(tracker.report("other", ["web"], view)).toEqual([]);
+  expect(tracker.report("two", ["web", "unknown"], view)).toEqual(["web"]);
+  expect(tracker.isDrained("web", view)).toBe(true);
 });
 
 test("nodes may say so before anybody asks", () => {
   const { view } = aSwarm();
-  const book = new DrainBook();
-  book.report("two", ["web"], view);
-  book.report("one", ["web"], view);
-  expect(book.isDrained("web", view)).toBe(true);
+  const tracker = new DrainTracker();
+  tracker.report("two", ["web"], view);
+  tracker.report("one", ["web"], view);
+  expect(tracker.isDrained("web", view)).toBe(true);
 });
 
 test("a task that is wanted does not drain", () => {
   const { view } = aSwarm({ desiredState: "RUNNING" });
-  const book = new DrainBook();
-  expect(book.report("one", ["web"], view)).toEqual([]);
-  expect(book.isDrained("web", view)).toBeUndefined();
+  const tracker = new DrainTracker();
+  expect(tracker.report("one", ["web"], view)).toEqual([]);
+  expect(tracker.isDrained("web", view)).toBeUndefined();
 });
 
 test("a task that has stopped is told once, and forgotten", () => {
   const harness = aSwarm();
-  const book = new DrainBook();
-  book.isDrained("web", harness.view);
+  const tracker = new DrainTracker();
+  tracker.isDrained("web", harness.view);
   harness.change((transaction) => {
     const task = transaction.get("task", "web") as Task;
     transaction.update("task", aTask({ ...task, status: { state: "SHUTDOWN" } }));
   });
   const last = harness.commits.slice(-1);
-  expect(last.flatMap((commit) => book.handle(commit))).toEqual(["web"]);
-  expect(last.flatMap((commit) => book.handle(commit))).toEqual([]);
-  expect(book.isDrained("web", harness.view)).toBeUndefined();
+  expect(last.flatMap((commit) => tracker.handle(commit))).toEqual(["web"]);
+  expect(last.flatMap((commit) => tracker.handle(commit))).toEqual([]);
+  expect(tracker.isDrained("web", harness.view)).toBeUndefined();
 });

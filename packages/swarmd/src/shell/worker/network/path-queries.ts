@@ -14,7 +14,7 @@ const triesMax = 3;
 /** The size of the IP and UDP headers. */
 const headerBytes = 28;
 
-export class PathQuestions {
+export class PathQueries {
   readonly #clock: Clock;
   readonly #open = new Map<number, () => void>();
   #lastId = 0;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { aCarriedNetwork, aMapOf, aNodePlace, aTaskPlace } from "../../testing/endpoint-world.ts";
-import { calledTasks, type OwnTasks, planCallers } from "./mesh-callers.ts";
+import { meshBackendIds, type OwnTasks, planSourceIp } from "./mesh-source-ip.ts";
 
 const ingress = aCarriedNetwork({ ingress: true });
 const here = aTaskPlace({ taskId: "t1", nodeId: "n1", address: "10.0.1.5/24" });
@@ -20,7 +20,7 @@ const ownTasks: OwnTasks = {
 };
 
 function plan(network = ingress, own = ownTasks) {
-  return planCallers(aMapOf({ networks: [network], endpoints }), network, "n1", own);
+  return planSourceIp(aMapOf({ networks: [network], endpoints }), network, "n1", own);
 }
 
 test("callers stay who they are on nodes that can hand them over", () => {
@@ -54,8 +54,8 @@ test("in a network with more nodes than marks, or with several tunnels, no calle
 
 test("called are a node's own running tasks on the mesh's network", () => {
   const map = aMapOf({ networks: [ingress], endpoints });
-  expect(calledTasks(map, "n1")).toEqual(["t1"]);
-  expect(calledTasks(aMapOf({ networks: [aCarriedNetwork()], endpoints }), "n1")).toEqual([]);
+  expect(meshBackendIds(map, "n1")).toEqual(["t1"]);
+  expect(meshBackendIds(aMapOf({ networks: [aCarriedNetwork()], endpoints }), "n1")).toEqual([]);
   const starting = { ...here, state: "REACHABLE" } as const;
-  expect(calledTasks(aMapOf({ networks: [ingress], endpoints: [starting] }), "n1")).toEqual([]);
+  expect(meshBackendIds(aMapOf({ networks: [ingress], endpoints: [starting] }), "n1")).toEqual([]);
 });

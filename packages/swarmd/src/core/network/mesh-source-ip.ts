@@ -5,7 +5,7 @@ import type { CarriedEndpoint, CarriedNetwork } from "@swarmkit/proto/types";
 import { parseIpv4, parseSubnet } from "@swarmkit/spec";
 import { bare, macOf } from "./addresses.ts";
 import type { EndpointMap } from "./endpoint-map.ts";
-import { deviceOf } from "./network-plan.ts";
+import { interfaceOf } from "./network-plan.ts";
 
 /** Facts that the node discovers locally. */
 export interface OwnTasks {
@@ -17,7 +17,7 @@ export interface OwnTasks {
   readonly hostSubnets: readonly string[];
 }
 
-export interface CallersPlan {
+export interface SourceIpPlan {
   /** The subnet of the ingress network. */
   readonly subnet: string;
   /** The VXLAN interface to the other nodes. */
@@ -27,12 +27,12 @@ export interface CallersPlan {
   /** Tasks on other nodes that support source IP preservation. */
   readonly elsewhere: readonly { readonly address: string; readonly mac: string }[];
   /** Tasks on this node. Their traffic is masqueraded until they have answered a probe. */
-  readonly here: readonly HereTask[];
+  readonly here: readonly LocalTask[];
   /** Subnets to which replies cannot be routed reliably. Clients in them are masqueraded. */
   readonly ambiguous: readonly string[];
 }
 
-export interface HereTask {
+export interface LocalTask {
   readonly taskId: string;
   readonly address: string;
   readonly hostAddress: string;
@@ -44,12 +44,12 @@ const nodeMark = 0x8000;
 const hostBitsMax = 15;
 
 /** Returns undefined if the network is too large for unique node marks, or has several subnets. */
-export function planCallers(
+export function planSourceIp(
   map: EndpointMap,
   { id: networkId, subnets }: CarriedNetwork,
   nodeId: string,
   { answering, hostAddresses, hostSubnets }: OwnTasks,
-): CallersPlan | undefined {
+): SourceIpPlan | undefined {
   const [home, ...others] = subnets;
   const range = home && parseSubnet(home.subnet);
   if (range === undefined || others.length > 0 || 32 - range.prefixBits > hostBitsMax) {
@@ -65,7 +65,7 @@ export function planCallers(
   const tasks = endpoints.filter(({ taskId }) => taskId !== "");
   return {
     subnet: home?.subnet ?? "",
-    tunnel: deviceOf(home?.vxlanId ?? 0),
+    tunnel: interfaceOf(home?.vxlanId ?? 0),
     nodes: nodes.filter((node) => node.nodeId !== nodeId).map(toMarked),
     elsewhere: tasks.flatMap((task) => {
       const taker = task.nodeId === nodeId ? undefined : takers.get(task.nodeId);
@@ -86,7 +86,7 @@ export function planCallers(
 }
 
 /** Returns the IDs of a node's tasks that receive traffic from the routing mesh. */
-export function calledTasks(map: EndpointMap, nodeId: string): readonly string[] {
+export function meshBackendIds(map: EndpointMap, nodeId: string): readonly string[] {
   return [...map.networks.values()]
     .filter(({ ingress }) => ingress)
     .flatMap(({ id }) => map.endpointsOf(id))
@@ -94,7 +94,7 @@ export function calledTasks(map: EndpointMap, nodeId: string): readonly string[]
     .map(({ taskId }) => taskId);
 }
 
-function toMarked({ address }: CarriedEndpoint): CallersPlan["nodes"][number] {
+function toMarked({ address }: CarriedEndpoint): SourceIpPlan["nodes"][number] {
   const number = (parseIpv4(address) ?? 0) % 2 ** hostBitsMax;
   return { mac: macOf(address), mark: nodeMark + number };
 }

@@ -5,7 +5,7 @@ import { carriesByGossip } from "@swarmkit/spec/swarmd-version";
 import { carriedNetworkIds } from "../model/carried-networks.ts";
 import type { Commit, ReadView } from "../store/types.ts";
 
-export class DrainBook {
+export class DrainTracker {
   /** By task ID: the nodes that have not yet confirmed that they stopped routing to the task. */
   readonly #awaited = new Map<string, Set<string>>();
 

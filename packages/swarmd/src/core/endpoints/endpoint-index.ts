@@ -14,7 +14,7 @@ import {
 import type { Commit, ReadView, StoreEvent } from "../store/types.ts";
 
 /** A change that may have to be sent to a follower. */
-export interface BookChange {
+export interface IndexChange {
   readonly kind: "network" | "endpoint" | "service";
   readonly id: string;
   readonly networkId: string;
@@ -35,21 +35,21 @@ const unknownNode: NodeFacts = {
   description: { hostname: "" },
 };
 
-export class EndpointBook {
+export class EndpointIndex {
   readonly #networks = new Map<string, CarriedNetwork>();
   readonly #members = new Map<string, Members>();
   readonly #services = new Map<string, CarriedService>();
   /** Endpoints by task ID or node ID. */
-  readonly #places = new Map<string, readonly CarriedEndpoint[]>();
+  readonly #byOwner = new Map<string, readonly CarriedEndpoint[]>();
   readonly #nodes = new Map<string, NodeFacts>();
   /** Docker Engine nodes, which learn about networks only through gossip. */
   readonly #engines = new Set<string>();
-  #changes: BookChange[] = [];
+  #changes: IndexChange[] = [];
 
   /** Rebuilds the index from the current state of the store. */
   start(view: ReadView): void {
     for (const known of [this.#networks, this.#members, this.#services]) known.clear();
-    this.#places.clear();
+    this.#byOwner.clear();
     this.#nodes.clear();
     this.#engines.clear();
     for (const object of view.find("network", { by: "all" })) {
@@ -68,7 +68,7 @@ export class EndpointBook {
   }
 
   /** Applies a commit. `view` is the state after that commit, or a later state. */
-  handle(commit: Commit, view: ReadView): readonly BookChange[] {
+  handle(commit: Commit, view: ReadView): readonly IndexChange[] {
     this.#changes = [];
     for (const event of commit.events) this.#take(event, view);
     return this.#changes;
@@ -80,7 +80,7 @@ export class EndpointBook {
 
   /** Returns the networks in which a node has an endpoint of its own. */
   networksOf(nodeId: string): readonly string[] {
-    return (this.#places.get(nodeId) ?? []).map(({ networkId }) => networkId);
+    return (this.#byOwner.get(nodeId) ?? []).map(({ networkId }) => networkId);
   }
 
   network(id: string): CarriedNetwork | undefined {
@@ -119,14 +119,14 @@ export class EndpointBook {
       case "task": {
         const { id, nodeId } = event.object;
         const node = this.#nodes.get(nodeId) ?? unknownNode;
-        this.#setPlaces(id, isGone ? [] : placesOfTask(event.object, node));
+        this.#setEndpoints(id, isGone ? [] : placesOfTask(event.object, node));
         return;
       }
       case "node": {
         const { id } = event.object;
         if (!isGone && carriesByGossip(event.object)) this.#engines.add(id);
         else this.#engines.delete(id);
-        this.#setPlaces(id, isGone ? [] : placesOfNode(event.object));
+        this.#setEndpoints(id, isGone ? [] : placesOfNode(event.object));
         this.#setFacts(id, isGone ? undefined : factsOf(event.object), view);
       }
     }
@@ -150,7 +150,7 @@ export class EndpointBook {
     else this.#services.set(id, record);
     for (const { networkId } of record?.places ?? []) this.#membersOf(networkId).serviceIds.add(id);
     const networkIds = [...(before?.places ?? []), ...(record?.places ?? [])].map(
-      (place) => place.networkId,
+      (attachment) => attachment.networkId,
     );
     for (const networkId of new Set(networkIds)) {
       this.#changes.push({ kind: "service", id, networkId, ownerId: "" });
@@ -158,24 +158,24 @@ export class EndpointBook {
   }
 
   /** Replaces the endpoints of a task or node. */
-  #setPlaces(ownerId: string, places: readonly CarriedEndpoint[]): void {
-    const before = this.#places.get(ownerId) ?? [];
-    if (isEqual(before, places)) return;
+  #setEndpoints(ownerId: string, records: readonly CarriedEndpoint[]): void {
+    const before = this.#byOwner.get(ownerId) ?? [];
+    if (isEqual(before, records)) return;
     for (const { id, networkId } of before) {
-      if (places.some((place) => place.id === id)) continue;
+      if (records.some((record) => record.id === id)) continue;
       this.#members.get(networkId)?.endpoints.delete(id);
       this.#dropIfEmpty(networkId);
       this.#changes.push({ kind: "endpoint", id, networkId, ownerId });
     }
-    for (const place of places) {
-      const { id, networkId } = place;
+    for (const record of records) {
+      const { id, networkId } = record;
       const { endpoints } = this.#membersOf(networkId);
-      if (isEqual(endpoints.get(id), place)) continue;
-      endpoints.set(id, place);
+      if (isEqual(endpoints.get(id), record)) continue;
+      endpoints.set(id, record);
       this.#changes.push({ kind: "endpoint", id, networkId, ownerId });
     }
-    if (places.length === 0) this.#places.delete(ownerId);
-    else this.#places.set(ownerId, places);
+    if (records.length === 0) this.#byOwner.delete(ownerId);
+    else this.#byOwner.set(ownerId, records);
   }
 
   #setFacts(id: string, facts: NodeFacts | undefined, view: ReadView): void {
@@ -183,7 +183,7 @@ export class EndpointBook {
     if (facts === undefined) this.#nodes.delete(id);
     else this.#nodes.set(id, facts);
     for (const task of view.find("task", { by: "node", nodeId: id })) {
-      this.#setPlaces(task.id, placesOfTask(task, facts ?? unknownNode));
+      this.#setEndpoints(task.id, placesOfTask(task, facts ?? unknownNode));
     }
   }
 

@@ -1,6 +1,6 @@
 import type { ContainerInfo, ContainerInspectInfo, NetworkInspectInfo } from "dockerode";
 import { expect, test } from "vitest";
-import { giveAgain } from "./lost-places.ts";
+import { reconnect } from "./lost-endpoints.ts";
 
 const driver = "swarmkit";
 const addresses = ["10.0.1.7"];
@@ -28,7 +28,7 @@ function open({ started = () => undefined }: { readonly started?: () => void } =
 test("a running container whose device was removed joins again with its address", async () => {
   const { calls, engine } = open();
   const isLost = async (address: string): Promise<boolean> => address === "10.0.1.7";
-  expect(await giveAgain(engine, { driver, addresses, isLost })).toEqual(addresses);
+  expect(await reconnect(engine, { driver, addresses, isLost })).toEqual(addresses);
   const config = { Aliases: ["web"], IPAMConfig: { IPv4Address: "10.0.1.7" } };
   const options = JSON.stringify({ Container: "c1", EndpointConfig: config });
   expect(calls).toEqual(["disconnect c1 from n1", `connect n1 ${options}`]);
@@ -42,6 +42,6 @@ test("a container that was about to start when its device was missed is left alo
     },
   });
   const isLost = async (): Promise<boolean> => !hasDevice;
-  expect(await giveAgain(engine, { driver, addresses, isLost })).toEqual([]);
+  expect(await reconnect(engine, { driver, addresses, isLost })).toEqual([]);
   expect(calls).toEqual([]);
 });
