@@ -1,6 +1,6 @@
-// Types what Docker's manual shows at Docker's client and at swarmctl, and prints every difference in what they answer,
-// in the services and in the containers, with the reason for it. Fails when one has none. Needs root and Docker's engine;
-// the lines are in test/lib/compare/docker-manual.ts, and words of a page's name choose the page.
+// Runs the examples from Docker's manual with both docker and swarmctl, and prints every difference in output, services
+// and containers along with its reason. Fails on an unexplained difference. Requires root and Docker Engine. The
+// commands are in test/lib/compare/docker-manual.ts. Pass part of a page name to run only matching pages.
 import { formatTable } from "../../packages/swarmctl/src/format/table.ts";
 import { buildPrograms } from "../../scripts/build.ts";
 import { describeError, say } from "../../scripts/lib/base/run.ts";
@@ -9,7 +9,7 @@ import { findCommandReason } from "../lib/compare/command-reasons.ts";
 import { files, linesOf, pages } from "../lib/compare/docker-manual.ts";
 import { TwinSwarms } from "../lib/docker/twin-swarms.ts";
 
-/** Longer texts are cut: the whole of an output says no more than its beginning. */
+/** Longer output is truncated. */
 const textCharactersMax = 60;
 
 async function compare(wanted: string): Promise<boolean> {

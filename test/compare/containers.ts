@@ -1,5 +1,6 @@
-// Gives the same tasks to Docker's own agent and to ours, and prints every difference between the containers with the
-// reason for it. Fails when one has none. Needs root and Docker's engine; the tasks are in test/lib/specs/compared-tasks.ts.
+// Runs the same tasks on Docker's agent and ours, and prints every difference between the containers along with its
+// reason. Fails on an unexplained difference. Requires root and Docker Engine. The tasks are in
+// test/lib/specs/compared-tasks.ts.
 import { formatTable } from "../../packages/swarmctl/src/format/table.ts";
 import { buildPrograms } from "../../scripts/build.ts";
 import { describeError, say } from "../../scripts/lib/base/run.ts";
@@ -9,7 +10,7 @@ import type { Difference } from "../lib/compare/container-differences.ts";
 import { findReason, reasons } from "../lib/compare/container-reasons.ts";
 import { DockerWorld } from "../lib/docker/docker-world.ts";
 
-/** Longer values are cut: the whole of a mount says no more than its beginning. */
+/** Longer values are truncated. */
 const valueCharactersMax = 44;
 
 async function compare(): Promise<boolean> {

@@ -1,6 +1,7 @@
-// Types Docker's commands for swarms at its own client, for a stock dockerd and for our Docker API, and prints every
-// difference in status, output and JSON with the reason for it. Fails when one has none. Needs root and Docker's engine;
-// the lines are in test/lib/compare/docker-api-commands.ts, and words of a page's name choose the page.
+// Runs the Docker CLI's swarm commands against a stock dockerd and against our Docker API, and prints every difference
+// in exit status, output and JSON along with its reason. Fails on an unexplained difference. Requires root and Docker
+// Engine. The commands are in test/lib/compare/docker-api-commands.ts. Pass part of a page name to run only matching
+// pages.
 
 import { buildPrograms } from "../../scripts/build.ts";
 import { describeError, say } from "../../scripts/lib/base/run.ts";
@@ -11,7 +12,7 @@ import { findApiReason } from "../lib/compare/docker-api-reasons.ts";
 import { linesOf } from "../lib/compare/docker-manual.ts";
 import { DockerApiTwins } from "../lib/docker/docker-api-twins.ts";
 
-/** Longer texts are cut: the whole of an output says no more than its beginning. */
+/** Longer output is truncated. */
 const textCharactersMax = 400;
 
 async function compare(wanted: string): Promise<boolean> {

@@ -1,10 +1,10 @@
-// Small helpers of the scripts: child processes, waiting, and one way of printing.
+// Shared script helpers for running child processes, polling and printing.
 import { spawn } from "node:child_process";
 import { watch } from "node:fs";
 
-/** How a child process ended, and what it wrote. */
+/** The exit status and output of a child process. */
 export interface RunResult {
-  /** Undefined when a signal ended the process. */
+  /** Undefined if the process was killed by a signal. */
   readonly status: number | undefined;
   readonly signal: NodeJS.Signals | undefined;
   readonly stdout: string;
@@ -21,27 +21,29 @@ export interface RunOptions {
 }
 
 export interface WaitOptions {
-  /** Ends the sentence "timed out after N s waiting for …". */
+  /** Completes the message "timed out after N s waiting for …". */
   readonly what: string;
   readonly timeoutMs: number;
-  /** A folder; a change in it makes the condition be asked again at once. */
+  /** A change in this directory triggers an immediate check. */
   readonly watchDirectory?: string;
-  /** The wait is part of a measurement: poll at the shortest interval, however long a check takes. */
+  /** Set for measurements: poll at the shortest interval, however long a check takes. */
   readonly isTimed?: boolean;
-  /** Gives up waiting; its reason is what is thrown. */
+  /** Cancels the wait, which then throws the abort reason. */
   readonly signal?: AbortSignal;
 }
 
 const defaultTimeoutMs = 60_000;
-/** Of each stream the last part is kept: errors come last. A list of thousands of nodes has to fit. */
+/** Only the tail of each stream is kept, because errors come last. Must fit a list of thousands of nodes. */
 const capturedBytesMax = 64 * 1024 * 1024;
-/** Conditions that produce no event are polled at least this far apart. */
+/** The minimum polling interval. */
 const pollMsMin = 100;
 const pollMsMax = 1000;
-/** Many checks start a process. Pausing for a multiple of the check's duration leaves the CPU to what is awaited. */
+/**
+ * Many checks spawn a process. Sleeping for a multiple of the check's duration leaves CPU time for the awaited work.
+ */
 const pauseFactor = 3;
 
-/** Runs a program to its end. Rejects only when it cannot be started or takes too long. */
+/** Runs a program until it exits. Rejects only if it cannot be started or times out. */
 export function run(
   program: string,
   programArguments: readonly string[],
@@ -60,7 +62,7 @@ export function run(
     const timer = setTimeout(() => {
       isLate = true;
       child.kill("SIGKILL");
-      // A grandchild may hold the pipes open for ever; the child's end must be enough.
+      // A grandchild may hold the pipes open forever, so do not wait for them to close.
       child.stdout.destroy();
       child.stderr.destroy();
     }, timeoutMs);
@@ -76,13 +78,13 @@ export function run(
         resolve({ ...ended, stdout: stdout(), stderr: stderr() });
       }
     });
-    // A child that ends without reading its input is no failure of ours.
+    // Ignore EPIPE from a child that exits without reading its input.
     child.stdin.on("error", () => {});
     child.stdin.end(options.input ?? "");
   });
 }
 
-/** As `run`, but any end other than status 0 is an error that shows the last lines written. */
+/** Like `run`, but throws with the last lines of output unless the exit status is 0. */
 export async function runOrThrow(
   program: string,
   programArguments: readonly string[],
@@ -96,8 +98,8 @@ export async function runOrThrow(
 }
 
 /**
- * Resolves with the first value of `check` that is not undefined. It is asked at once, after every
- * change in `watchDirectory`, and now and then; never twice at the same time.
+ * Resolves with the first result of `check` that is not undefined. Calls it immediately, after every change in
+ * `watchDirectory`, and periodically, but never concurrently.
  */
 export async function waitUntil<Value>(
   check: () => Value | undefined | Promise<Value | undefined>,
@@ -150,7 +152,7 @@ export function lastLines(text: string, count: number): string {
   return text.trimEnd().split("\n").slice(-count).join("\n");
 }
 
-/** The text of whatever was thrown. */
+/** Returns the message of any thrown value. */
 export function describeError(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }

@@ -1,5 +1,5 @@
-// Several machines with an engine and a node of ours each, as people have them: dockerd at its usual places, a firewall
-// that forwards nothing by itself, and one network between them.
+// Test hosts that each run Docker Engine and swarmd in a typical setup: dockerd at its default paths, a firewall that
+// drops forwarded packets by default, and one shared network.
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { run, runOrThrow, waitUntil } from "../base/run.ts";
@@ -11,12 +11,12 @@ import { GoEngine, type HostFiles } from "./go-engine.ts";
 import { NetworkLab } from "./network-lab.ts";
 
 const waitTimeoutMs = 60_000;
-/** The same on each host, where it is another engine's. */
+/** The path is the same on every host, but each host has its own engine. */
 const engineSocket = "/run/docker/engine.sock";
 
 /**
- * A program that sees a machine's processes has to be among them, and so is not the one that was started: this one hands
- * its signals on, and takes it along when it is killed.
+ * Entering a PID namespace requires a fork, so the program is not the process that we spawn. This wrapper forwards
+ * signals to the program and kills it when the wrapper is killed.
  */
 const enterAndWait = `
 setpriv --pdeathsig KILL nsenter --target "$(cat "$0")" --mount --net --pid -- \
@@ -27,20 +27,20 @@ while ! wait $entered && kill -0 $entered 2> /dev/null; do :; done
 `;
 
 export interface HostsOptions {
-  /** How many of the first hosts are managers; one by default. The others are workers. */
+  /** The number of managers, one by default. The remaining hosts are workers. */
   readonly managers?: number;
-  /** For every swarmd. */
+  /** Flags for every swarmd. */
   readonly flags?: readonly string[];
-  /** The swarmd of another release, which each node runs until its `upgrade`. */
+  /** The swarmd of another release, which each node runs until `upgrade` is called. */
   readonly swarmd?: string | undefined;
-  /** By the name of the host. */
+  /** Configuration files by host name. */
   readonly files?: Readonly<Record<string, HostFiles>>;
 }
 
 export class ContainerHosts {
   readonly local: LocalSwarm;
   readonly engines = new Map<string, GoEngine>();
-  /** Nodes of ours in a swarm of Docker's. */
+  /** The swarmd nodes that joined a Docker swarm. */
   readonly #joined: LocalNode[] = [];
   readonly #lab: NetworkLab;
   readonly #folder: TestFolder;
@@ -77,7 +77,7 @@ export class ContainerHosts {
     }
   }
 
-  /** A swarm that `docker swarm init` has made on the first of these hosts, with the others as managers. */
+  /** Runs `docker swarm init` on the first host and joins the others as managers. */
   static async startDocker(
     tag: string,
     names: readonly string[],
@@ -99,7 +99,7 @@ export class ContainerHosts {
     }
   }
 
-  /** One more host with a node of ours, in such a swarm. */
+  /** Adds a host that runs swarmd and joins it to the swarm created by `startDocker`. */
   async joinDocker(name: string, role: "worker" | "manager" = "worker"): Promise<LocalNode> {
     const { address, token } = await this.#findEntrance(role);
     const place = await this.#place(name);
@@ -112,7 +112,7 @@ export class ContainerHosts {
     return node;
   }
 
-  /** One more host, whose engine is a worker by itself, without a node of ours. */
+  /** Adds a host whose engine joins as a worker in Docker's swarm mode, without swarmd. */
   async addDocker(name: string): Promise<GoEngine> {
     const engine = await this.#startEngine(name);
     await engine.joinSwarm(this.local.managerAddress, await this.local.joinToken("worker"));
@@ -133,13 +133,13 @@ export class ContainerHosts {
     return engine;
   }
 
-  /** Runs a program in the container of a task, on whichever host it is. */
+  /** Runs a program in a task's container, on whichever host runs the task. */
   async exec(task: string, ...command: readonly string[]): Promise<string> {
     const { container, engine } = await this.#find(task);
     return await engine.docker("exec", container, ...command);
   }
 
-  /** Words that start a program of the host's in the network of a task. */
+  /** Returns the command prefix that runs a host program in a task's network namespace. */
   async launcherOf(task: string): Promise<readonly string[]> {
     const { container, engine } = await this.#find(task);
     const pid = await engine.docker("inspect", "--format", "{{.State.Pid}}", container);
@@ -147,7 +147,7 @@ export class ContainerHosts {
     return [...onHost, "nsenter", "--target", pid.trim(), "--net", "--"];
   }
 
-  /** The address of a task in a network, which has to be said if the task is in several. */
+  /** Returns a task's IP address. `network` is required if the task is attached to several networks. */
   async addressOf(task: string, network?: string): Promise<string> {
     const { container, engine } = await this.#find(task);
     const networks = ".NetworkSettings.Networks";
@@ -158,7 +158,7 @@ export class ContainerHosts {
     return (await engine.docker("inspect", "--format", format, container)).trim();
   }
 
-  /** How many containers of a service run on all hosts together, as a text. */
+  /** Counts a service's running containers across all hosts. Returns the count as a string. */
   async countContainers(service: string): Promise<string> {
     const running = [...this.engines.values()].filter(({ pid }) => pid > 0);
     const words = ["ps", "--quiet", "--filter", `name=^${service}\\.`];
@@ -166,30 +166,30 @@ export class ContainerHosts {
     return String(found.join("").split("\n").length - 1);
   }
 
-  /** Runs a program on a host itself. */
+  /** Runs a program directly on a host. */
   async runOn(name: string, ...command: readonly string[]): Promise<string> {
     const where = ["--target", String(this.engine(name).pid), "--mount", "--net", "--"];
     return (await runOrThrow("nsenter", [...where, ...command])).stdout;
   }
 
-  /** Runs a program on one more machine, which is none of the hosts. */
+  /** Runs a program on an extra machine outside the swarm. */
   async runOutside(...command: readonly string[]): Promise<string> {
     const [program = "", ...words] = [...(await this.launcherOutside()), ...command];
     return (await runOrThrow(program, words)).stdout.trim();
   }
 
-  /** Words that start a program on that machine. */
+  /** Returns the command prefix that runs a program on the machine outside the swarm. */
   async launcherOutside(): Promise<readonly string[]> {
     this.#outside ??= await this.#lab.add("outside");
     return this.#outside.launcher;
   }
 
-  /** The names of the network namespaces that a host has. */
+  /** Lists a host's named network namespaces. */
   async listNamespaces(name: string): Promise<string> {
     return (await this.runOn(name, "ls", "/run/netns")).trim();
   }
 
-  /** Waits until a command says what it has to say. */
+  /** Waits until the result of `ask` matches `wanted`. */
   async until(what: string, ask: () => Promise<string>, wanted: RegExp): Promise<string> {
     let last = "";
     const check = async (): Promise<string | undefined> => {
@@ -201,14 +201,14 @@ export class ContainerHosts {
     });
   }
 
-  /** Ends all that runs on a host at once and starts it again, as a power cut does. */
+  /** Simulates a power cycle: kills everything on a host and boots it again. */
   async restart(name: string): Promise<void> {
     const { node, engine } = await this.#end(name);
     await this.#boot(name, engine);
     node?.start();
   }
 
-  /** Ends all that runs on a host at once, and has nothing there answer any more. */
+  /** Simulates losing a host: disconnects it and kills everything on it. */
   async lose(name: string): Promise<void> {
     await this.runOn(name, "ip", "link", "set", "eth0", "down");
     await this.#end(name);
@@ -230,7 +230,7 @@ export class ContainerHosts {
     throw new Error(`there is no container of ${task}`);
   }
 
-  /** Some of Docker's may be managers no more. */
+  /** Finds an engine that is still a manager, since some may have been demoted. */
   async #findEntrance(
     role: "worker" | "manager",
   ): Promise<{ readonly address: string; readonly token: string }> {
@@ -261,18 +261,18 @@ export class ContainerHosts {
     symlinkSync(engine.socketPath, join(engine.path, "run", "engine.sock"));
     await ensureTestImage(engine.socketPath);
     await this.runOn(name, "iptables", "-P", "FORWARD", "DROP");
-    // Networks by name are each machine's own, and so are tunnels.
+    // Each host needs its own directories for named network namespaces and WireGuard sockets.
     const within = ["--target", String(engine.pid), "--mount", "--"];
     for (const folder of ["/run/netns", "/run/wireguard"]) {
       mkdirSync(folder, { recursive: true });
-      // What this machine has there would show through, and an engine looks at the first that it finds.
+      // Unmount the entries inherited from the real machine, because the engine uses the first mount that it finds.
       await run("nsenter", ["--pid", ...within, "umount", "--recursive", folder]);
       await runOrThrow("nsenter", [...within, "mount", "-t", "tmpfs", "tmpfs", folder]);
     }
   }
 }
 
-/** Has the id of the host's first process, which is another after each start. */
+/** The file that holds the PID of the host's init process, which changes on every boot. */
 function hostFileOf({ path }: GoEngine): string {
   return join(path, "host.pid");
 }

@@ -1,4 +1,5 @@
-// Mock upstream DNS servers on port 53, UDP and TCP: `upstream-program.ts ADDRESS[=refuse] ...`. Prints a line once they listen.
+// Mock upstream DNS servers on UDP and TCP port 53. Prints a line once they are listening.
+// Usage: dns-upstream-program.ts ADDRESS[=refuse] ...
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer } from "node:net";
@@ -14,7 +15,7 @@ const truncated = 0x0200;
 /** Undefined for a name that does not exist. */
 function findAddresses(name: string, server: string): readonly string[] | undefined {
   switch (name) {
-    // Tells the client which server has answered.
+    // Lets the client see which server responded.
     case "server.example.test":
       return [server];
     case "large.example.test":
@@ -22,7 +23,7 @@ function findAddresses(name: string, server: string): readonly string[] | undefi
     case "intranet":
     case "wiki.corp.test":
       return ["203.0.113.1"];
-    // Also the name of a service, which has to win.
+    // Also a service name. The service must take precedence.
     case "web":
       return ["203.0.113.2"];
     default:
@@ -40,7 +41,7 @@ function respond(query: Buffer, server: string, isRefusing: boolean, isTcp: bool
   const questionEnd = offset + 5;
   const addresses = isRefusing ? undefined : findAddresses(labels.join(".").toLowerCase(), server);
   const records = query.readUInt16BE(offset + 1) === typeA ? (addresses ?? []).map(toRecord) : [];
-  // The only additional record that clients send is that of EDNS, whose class is their buffer size.
+  // The only additional record that clients send is the EDNS record, whose class field holds the buffer size.
   const udpBytes = query.readUInt16BE(10) > 0 ? query.readUInt16BE(questionEnd + 3) : udpBytesMax;
   const fitting = isTcp ? records : records.slice(0, Math.floor((udpBytes - questionEnd) / 16));
   const status = isRefusing ? refused : addresses === undefined ? nameError : noError;

@@ -1,4 +1,4 @@
-// Starts the mock upstream DNS servers of upstream-program.ts.
+// Starts the mock upstream DNS servers in dns-upstream-program.ts.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";

@@ -1,7 +1,6 @@
-// Go's implementation for a test: a stock dockerd, whose swarm mode is SwarmKit. It has namespaces of its own for
-// mounts, processes, host name and network, so that any number run side by side, and killing one ends its
-// containers too, as the loss of a machine does. On a machine of a NetworkLab it reaches the others there.
-// Needs root, and a dockerd that an environment variable names.
+// Runs a stock dockerd, whose swarm mode is Go SwarmKit. Each engine has its own mount, PID, UTS and network
+// namespaces, so any number can run side by side, and killing one also kills its containers, like a host failure.
+// Engines on NetworkLab machines can reach each other. Requires root and SWARMKIT_TEST_ENGINE_BINARY.
 
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -27,23 +26,23 @@ export function hasGoEngine(fileName: string): boolean {
 }
 
 export interface GoEngineOptions {
-  /** Its host name, under which `node ls` shows it. */
+  /** The host name, as shown by `node ls`. */
   readonly name?: string;
-  /** A machine of a NetworkLab; by default a network that has a loopback interface only. */
+  /** A NetworkLab machine. The default is a network namespace with only a loopback interface. */
   readonly place?: NodePlace;
-  /** Where the folder of all it has is made, which decides the disk. */
+  /** The parent of the engine's directory, which determines the disk that it uses. */
   readonly parent?: string | undefined;
   readonly files?: HostFiles | undefined;
 }
 
-/** Configuration files of an engine's host. Without `resolv.conf` the host has this machine's. */
+/** Configuration files for an engine's host. `resolv.conf` defaults to this machine's file. */
 export type HostFiles = Readonly<Partial<Record<"daemon.json" | "resolv.conf", string>>>;
 
 let engineCount = 0;
 
 export class GoEngine {
   readonly name: string;
-  /** Of its machine, without a port; that of its swarm mode is 2377. */
+  /** The host's IP address, without a port. Swarm mode listens on port 2377. */
   readonly address: string;
   readonly #launcher: readonly string[];
   readonly #cgroup: string;
@@ -63,7 +62,7 @@ export class GoEngine {
     }
   }
 
-  /** Of everything that the engine has. */
+  /** The directory that holds all of the engine's files. */
   get path(): string {
     return this.#directory.path;
   }
@@ -76,30 +75,30 @@ export class GoEngine {
     return join(this.path, "dockerd.log");
   }
 
-  /** Where its swarm mode serves the Control API. */
+  /** The socket on which swarm mode serves the Control API. */
   get controlSocketPath(): string {
     return join(this.path, "exec", "swarm", "control.sock");
   }
 
-  /** The state directory of its swarm mode. */
+  /** The state directory of swarm mode. */
   get swarmDirectory(): string {
     return join(this.path, "data", "swarm");
   }
 
-  /** Of the engine itself, without what it starts; 0 while it does not run. */
+  /** The PID of dockerd, or 0 if it is not running. */
   get pid(): number {
     return this.#enginePid(this.#process);
   }
 
-  /** Words that start a program in the engine's network. */
+  /** The command prefix that runs a program in the engine's network namespace. */
   get launcher(): readonly string[] {
     return ["nsenter", `--net=/proc/${this.pid}/ns/net`, "--"];
   }
 
-  /** Starts it, and waits until it answers; a manager answers once there is a leader. */
+  /** Starts the engine and waits until it responds. On a manager, also waits for a leader. */
   async start(): Promise<void> {
     const root = this.path;
-    // What a killed engine left there misleads the next; a machine's /run is empty after its start, too.
+    // Stale runtime files from a killed engine confuse the next one. A real host's /run is also empty after boot.
     for (const name of ["exec", "run", "shims"]) {
       rmSync(join(root, name), { recursive: true, force: true });
     }
@@ -107,7 +106,7 @@ export class GoEngine {
       mkdirSync(join(root, name), { recursive: true });
     }
     const log = openSync(this.logFile, "a");
-    // A test or script that is killed takes its engines along.
+    // Kill the engine if the test or script is killed.
     const words = ["--pdeathsig", "KILL", ...this.#launcher, ...this.#command()];
     this.#process = spawn("setpriv", words, { env: environment, stdio: ["ignore", log, log] });
     closeSync(log);
@@ -116,27 +115,27 @@ export class GoEngine {
     if (isManager || state === "pending") await this.untilAnswered("node", "ls");
   }
 
-  /** Stops it in order, with its containers. */
+  /** Gracefully stops the engine and its containers. */
   async stop(): Promise<void> {
     await this.#end("SIGTERM");
   }
 
-  /** Ends it and its containers at once, as a power cut does. */
+  /** Kills the engine and its containers, like a power failure. */
   async kill(): Promise<void> {
     await this.#end("SIGKILL");
   }
 
-  /** Stops the engine where it is: it takes connections and answers nothing. Its containers run on. */
+  /** Suspends the engine: it accepts connections but does not respond. Its containers keep running. */
   pause(): void {
     process.kill(this.pid, "SIGSTOP");
   }
 
-  /** Lets a paused engine go on. */
+  /** Resumes a paused engine. */
   resume(): void {
     process.kill(this.pid, "SIGCONT");
   }
 
-  /** Ends it and removes all it had. */
+  /** Kills the engine and removes its files and cgroups. */
   async destroy(): Promise<void> {
     await this.kill();
     const cgroups = cgroupsOf({ name: this.#cgroup });
@@ -168,17 +167,17 @@ export class GoEngine {
     return (await promisify(execFile)("docker", words)).stdout;
   }
 
-  /** What the engine says of its part in a swarm. */
+  /** Returns the Swarm section of `docker info`. */
   async swarmInfo(): Promise<SwarmInfo> {
     return JSON.parse(await this.docker("info", "--format", "{{json .Swarm}}"));
   }
 
-  /** Founds a swarm, of which it is the first manager. */
+  /** Initializes a swarm with this engine as the first manager. */
   async initSwarm(...flags: readonly string[]): Promise<void> {
     await this.docker("swarm", "init", "--advertise-addr", this.address, ...flags);
   }
 
-  /** Joins a swarm by the address of a manager, `host:port`; the token says as what. */
+  /** Joins a swarm through the manager at `host:port`. The token determines the role. */
   async joinSwarm(manager: string, token: string): Promise<void> {
     await this.docker(
       ...["swarm", "join", "--advertise-addr", this.address, "--token", token, manager],
@@ -189,7 +188,7 @@ export class GoEngine {
     return (await this.docker("swarm", "join-token", "--quiet", role)).trim();
   }
 
-  /** Gives a locked engine its key, on standard input as the command wants it. */
+  /** Unlocks the engine. The command reads the key from standard input. */
   async unlock(unlockKey: string): Promise<void> {
     const words = ["--host", `unix://${this.socketPath}`, "swarm", "unlock"];
     const unlocking = promisify(execFile)("docker", words);
@@ -204,20 +203,20 @@ export class GoEngine {
     }
   }
 
-  /** The configs' names, sorted. */
+  /** Returns the config names, sorted. */
   async listConfigs(): Promise<readonly string[]> {
     const names = await this.docker("config", "ls", "--format", "{{.Name}}");
     return names.trim().split("\n").sort();
   }
 
-  /** The end of the engine's log, for error messages. */
+  /** Returns the last lines of the engine's log, for error messages. */
   tail(): string {
     return lastLines(readFileSync(this.logFile, "utf8"), 10);
   }
 
   #command(): readonly string[] {
     const root = this.path;
-    // Places that dockerd and containerd do not let us choose get a folder of the engine's mounted over them.
+    // Bind-mount private directories over the paths that dockerd and containerd hard-code.
     const script =
       'hostname "$1"; shift; ip link set lo up; mkdir -p /run/docker /etc/docker /run/containerd; ' +
       `mount --bind ${root}/etc /etc/docker; mount --bind ${root}/run /run/docker; ` +
@@ -225,7 +224,7 @@ export class GoEngine {
       `mount --bind ${root}/shims /run/containerd; exec "$@"`;
     return [
       ...["unshare", "--mount", "--propagation", "slave", "--uts"],
-      // The engine is the first process of its own: when it ends, the kernel ends its containers.
+      // The engine is PID 1 in its namespace, so the kernel kills its containers when it exits.
       ...["--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c", script, "sh", this.name],
       ...[engineBinary ?? "dockerd", "--host", `unix://${this.socketPath}`, "--pidfile", ""],
       ...["--data-root", `${root}/data`, "--exec-root", `${root}/exec`, "--bip", "172.31.9.1/24"],
@@ -245,7 +244,7 @@ export class GoEngine {
     await exited;
   }
 
-  /** Paused containers take no signal, not even the one that ends them with their engine. */
+  /** Thaws paused containers, because frozen processes do not respond even to SIGKILL. */
   #thaw(): void {
     for (const cgroup of cgroupsOf({ name: this.#cgroup })) {
       const file = join(cgroup, "freezer.state");
@@ -253,13 +252,13 @@ export class GoEngine {
     }
   }
 
-  /** The process that was started only waits for the engine, and passes no signal on. 0 when there is none yet. */
+  /** Returns the PID of dockerd, or 0 if it has not started. The spawned parent process does not forward signals. */
   #enginePid(started: ChildProcess | undefined): number {
     return Number(readIfThere(`/proc/${started?.pid}/task/${started?.pid}/children`));
   }
 }
 
-/** The part of the engine's answer that tests read. */
+/** The fields of `docker info` that tests read. */
 export interface SwarmInfo {
   readonly NodeID: string;
   readonly LocalNodeState: "inactive" | "pending" | "active" | "error" | "locked";

@@ -1,6 +1,5 @@
-// Machines of a test: a network namespace each, joined by a bridge in a namespace of its own, so that
-// nothing of this machine's own network is touched. Cuts are nftables rules where packets arrive; a cut
-// of one direction is a rule at one end.
+// Simulates machines as network namespaces, connected by a bridge in a separate namespace so that the real network is
+// untouched. Partitions are nftables rules on the receiving side, so a one-way partition is a rule on one machine.
 
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync } from "node:fs";
@@ -9,12 +8,12 @@ import { skip } from "../base/skip.ts";
 import { findMissingPackages } from "../debian/test-programs.ts";
 import type { NodePlace } from "../swarm/local-node.ts";
 
-/** Port of every node's remote API: they have an address each. */
+/** The remote API port of every node. Each node has its own IP address. */
 const port = 4242;
 const namespacesFolder = "/run/netns";
-/** An address of documentation's: nobody's own. */
+/** TEST-NET-1, which is reserved for documentation. */
 const subnet = "192.0.2";
-/** What happens to packets between any two machines, in netem's words: `delay 20ms loss 1%`. Few kernels have it. */
+/** netem options for traffic between machines, such as `delay 20ms loss 1%`. Many kernels lack netem. */
 const { SWARMKIT_TEST_NETEM: netem = "" } = process.env;
 
 interface Machine {
@@ -24,13 +23,13 @@ interface Machine {
   readonly address: string;
 }
 
-/** Packets from one machine to another. */
+/** A one-way partition: packets from one machine to another are dropped. */
 export interface Cut {
   readonly from: string;
   readonly to: string;
 }
 
-/** Why there can be no such machines here; undefined when there can. */
+/** Returns the reason why a NetworkLab cannot be created here, or undefined if it can. */
 export function whyNoNetworkLab(): string | undefined {
   if (process.getuid?.() !== 0) return "network namespaces need root";
   const missing = findMissingPackages(["ip", "nft"]);
@@ -51,8 +50,8 @@ export function whyNoNetworkLab(): string | undefined {
 }
 
 /**
- * Whether there can be such machines; says aloud what is skipped without them. To root in CI they are a
- * must, as an engine is: then it throws, as nobody reads what a green run has skipped.
+ * Whether a NetworkLab can be created. Reports `what` as skipped if not. Throws instead when running as root in CI,
+ * where skipped tests would go unnoticed.
  */
 export function hasNetworkLabFor(what: string): boolean {
   const why = whyNoNetworkLab();
@@ -71,7 +70,7 @@ export class NetworkLab {
     this.#prefix = prefix;
   }
 
-  /** `tag` tells the labs of one process apart: at most three letters. */
+  /** `tag` distinguishes the labs of one process and has at most three letters. */
   static async create(tag: string): Promise<NetworkLab> {
     await removeLeftNamespaces();
     const lab = new NetworkLab(`sk${process.pid}${tag}`);
@@ -82,7 +81,7 @@ export class NetworkLab {
     return lab;
   }
 
-  /** Adds a machine; where a node lives that runs on it. */
+  /** Adds a machine and returns the address and launcher for a node on it. */
   async add(name: string): Promise<NodePlace> {
     const number = this.#machines.size + 1;
     const namespace = `${this.#prefix}-${number}`;
@@ -93,21 +92,21 @@ export class NetworkLab {
     return { address: `${machine.address}:${port}`, launcher };
   }
 
-  /** Nothing of a machine answers any more, as after a power cut. */
+  /** Disconnects a machine from the network. */
   async unplug(name: string): Promise<void> {
     await ip(`-n ${this.#wire} link set p${this.#find(name).number} down`);
   }
 
-  /** The network of a machine that starts again: nothing that was set up there is left. */
+  /** Recreates a machine's network namespace, discarding its configuration as a reboot would. */
   async renew(name: string): Promise<void> {
     const machine = this.#find(name);
-    // By itself it would go some time after its namespace.
+    // Delete the veth pair explicitly, because the kernel removes it asynchronously after the namespace.
     await ip(`-n ${this.#wire} link delete p${machine.number}`);
     await ip(`netns delete ${machine.namespace}`);
     await this.#connect(machine);
   }
 
-  /** From now on these packets are dropped, and all others go through. */
+  /** Replaces the current partitions with `cuts`. */
   async cut(cuts: readonly Cut[]): Promise<void> {
     const machines = [...this.#machines.values()];
     await Promise.all(
@@ -124,7 +123,7 @@ export class NetworkLab {
     await this.cut([]);
   }
 
-  /** Removes all machines; what runs in them must have ended. */
+  /** Removes all machines. Their processes must have exited. */
   async destroy(): Promise<void> {
     const namespaces = [...this.#machines.values()].map(({ namespace }) => namespace);
     for (const namespace of [...namespaces, this.#wire]) await ip(`netns delete ${namespace}`);
@@ -133,7 +132,7 @@ export class NetworkLab {
 
   async #connect({ number, namespace, address }: Machine): Promise<void> {
     const wire = this.#wire;
-    // The same each time: others remember it, as they do a card's.
+    // Use a stable MAC address, because other machines keep it in their ARP caches.
     const card = `02:00:00:00:00:${number.toString(16).padStart(2, "0")}`;
     const peer = `peer name eth0 address ${card} netns ${namespace}`;
     await ip(`netns add ${namespace}`);
@@ -157,7 +156,7 @@ export class NetworkLab {
   }
 }
 
-/** Of tests that were killed. Another test that starts now may remove the same ones. */
+/** Removes namespaces left by killed tests. A concurrent test may be removing the same ones. */
 async function removeLeftNamespaces(): Promise<void> {
   if (!existsSync(namespacesFolder)) return;
   for (const name of readdirSync(namespacesFolder)) {
@@ -167,7 +166,7 @@ async function removeLeftNamespaces(): Promise<void> {
   }
 }
 
-/** Both directions between each of `some` and each of `others`. */
+/** Returns the cuts that separate `some` from `others` in both directions. */
 export function between(some: readonly string[], others: readonly string[]): readonly Cut[] {
   return some.flatMap((left) =>
     others.flatMap((right) => [
@@ -177,7 +176,7 @@ export function between(some: readonly string[], others: readonly string[]): rea
   );
 }
 
-/** One transaction that replaces all rules there were. */
+/** Returns an nftables transaction that replaces the previous rules. */
 function rulesOf(dropped: readonly string[]): string {
   const rule = dropped.length === 0 ? "" : `    ip saddr { ${dropped.join(", ")} } drop\n`;
   return `table inet cut

@@ -1,5 +1,5 @@
-// Calls of the Control API from the test's own process, over a control socket. A call has one of three
-// ends: an answer, a refusal, or nobody knows, since a manager that dies may have done it before.
+// Calls the Control API from the test process over a control socket. A call succeeds, is rejected, or has an unknown
+// outcome, because a manager may apply a request and crash before it responds.
 import type { DeepPartial, MessageName, MessageTypes } from "../../../packages/proto/gen/types.ts";
 import {
   getCodec,
@@ -20,22 +20,22 @@ type ControlResponse<Name extends ControlMethod> = MessageTypes[Control[Name]["r
 
 export type CallEnd<T> =
   | { readonly kind: "ok"; readonly value: T }
-  /** The manager said no: nothing was changed. */
+  /** The manager rejected the request and changed nothing. */
   | { readonly kind: "refused"; readonly status: GrpcStatus; readonly message: string }
-  /** It never left this process. */
+  /** The request was never sent. */
   | { readonly kind: "not-sent"; readonly message: string }
-  /** It was sent, and no word came that tells what became of it. */
+  /** The request was sent, but it is unknown whether it took effect. */
   | { readonly kind: "unknown"; readonly message: string };
 
 export interface ControlCallerOptions {
   readonly socketPath: string;
-  /** For the connection and for each call, in milliseconds. */
+  /** The timeout for connecting and for each call. */
   readonly timeoutMs: number;
 }
 
 const replyBytesMax = 256 * 1024 * 1024;
 
-/** Statuses that leave open whether the call was carried out. */
+/** Status codes that do not reveal whether the request took effect. */
 const undecided: readonly GrpcStatus[] = [
   "UNAVAILABLE",
   "DEADLINE_EXCEEDED",
@@ -44,7 +44,7 @@ const undecided: readonly GrpcStatus[] = [
   "DATA_LOSS",
 ];
 
-/** One connection to a control socket, made anew after it was lost. No call is made twice. */
+/** A control socket client that reconnects after losing its connection. It never retries a call. */
 export class ControlCaller {
   readonly socketPath: string;
   readonly #timeoutMs: number;
@@ -57,7 +57,7 @@ export class ControlCaller {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Makes a call; never rejects for what a manager or the connection does. */
+  /** Makes a call. Server and connection errors are returned, not thrown. */
   async call<Name extends ControlMethod>(
     name: Name,
     request: DeepPartial<ControlRequest<Name>>,
@@ -67,12 +67,12 @@ export class ControlCaller {
     return end as CallEnd<ControlResponse<Name>>;
   }
 
-  /** Whether the last call had no answer. */
+  /** Whether the last call got no response. */
   get isLost(): boolean {
     return this.#isLost;
   }
 
-  /** As `call`, of any service; of a stream, the one answer that it may have. */
+  /** Like `call`, for any gRPC service. A streaming method may return only one message. */
   async ask(method: Method, request: object): Promise<CallEnd<unknown>> {
     const codec = getCodec<MessageName>(method.request);
     const message = codec.encode(codec.create(request));
@@ -97,13 +97,13 @@ export class ControlCaller {
       if (error instanceof RpcError && !undecided.includes(error.status)) {
         return { kind: "refused", status: error.status, message: error.message };
       }
-      // A connection that answers nothing is of no use to the next call either.
+      // Do not reuse an unresponsive connection.
       if (!(error instanceof RpcError)) this.#drop(connection);
       return { kind: "unknown", message: describeError(error) };
     }
   }
 
-  /** As `call`; any end but an answer is an error. */
+  /** Like `call`, but throws unless the call succeeds. */
   async must<Name extends ControlMethod>(
     name: Name,
     request: DeepPartial<ControlRequest<Name>>,

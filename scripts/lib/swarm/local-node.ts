@@ -1,4 +1,4 @@
-// One swarmd process of this machine, which may be killed, paused and started again on the same state.
+// A local swarmd process that can be killed, paused and restarted with the same state directory.
 import { type ChildProcess, spawn } from "node:child_process";
 import {
   closeSync,
@@ -13,19 +13,19 @@ import { join, resolve } from "node:path";
 import { swarmdOptions } from "../base/node-options.ts";
 import { describeError, lastLines, runOrThrow, waitUntil } from "../base/run.ts";
 
-/** The built program of the tree that the script or test runs in. */
+/** The swarmd bundle built from the current working tree. */
 const currentSwarmd: string = resolve("packages/swarmd/dist/swarmd.cjs");
-/** Its first lines would have it keep there what was compiled for the next start, if they started it. */
+/** The compile cache directory. The bundle's shell preamble normally sets one, but we bypass the preamble. */
 const compiledFolder: string = resolve("node_modules/.cache/swarmd");
-/** A swarmd that does not end by itself after SIGTERM is killed, in milliseconds. */
+/** How long swarmd has to exit after SIGTERM before it is killed. */
 const stopTimeoutMs = 15_000;
 const readyTimeoutMs = 30_000;
 
-/** Where a node lives. */
+/** Where a node runs. */
 export interface NodePlace {
-  /** Its remote API, `host:port`. */
+  /** The remote API address, as `host:port`. */
   readonly address: string;
-  /** Words that start a program there, for example in a network namespace; none for right here. */
+  /** The command prefix that runs a program there, for example in a network namespace. Empty to run it directly. */
   readonly launcher: readonly string[];
 }
 
@@ -33,13 +33,13 @@ export interface LocalNodeOptions {
   readonly name: string;
   /** Holds the state directory, the socket and the log. */
   readonly directory: string;
-  /** Flags beside those of the state directory, the control socket and the name. */
+  /** Flags in addition to those for the state directory, control socket and host name. */
   readonly flags: readonly string[];
-  /** Undefined for a node whose flags say where it listens. */
+  /** Undefined if `flags` sets the listen address. */
   readonly place?: NodePlace | undefined;
-  /** Options of Node itself, for example a profiler's. */
+  /** Node.js options, for example for profiling. */
   readonly nodeFlags?: readonly string[] | undefined;
-  /** The swarmd of another release, which runs until `upgrade`. */
+  /** The swarmd of another release, which runs until `upgrade` is called. */
   readonly swarmd?: string | undefined;
 }
 
@@ -49,14 +49,14 @@ export class LocalNode {
   readonly controlSocket: string;
   readonly logFile: string;
   readonly flags: readonly string[];
-  /** Its remote API; undefined when its own flags say where it listens. */
+  /** The remote API address. Undefined if the node's flags set the listen address. */
   readonly address: string | undefined;
   process: ChildProcess | undefined;
-  /** Starts Node where the node lives. */
+  /** The command that starts Node.js on the node's machine. */
   readonly #launcher: readonly string[];
   #swarmd: string;
   readonly #directory: string;
-  /** Where the log of the process that was started last begins. */
+  /** The offset in the log file at which the latest run starts. */
   #logStartBytes = 0;
 
   constructor({ name, directory, flags, place, nodeFlags = [], swarmd }: LocalNodeOptions) {
@@ -75,18 +75,18 @@ export class LocalNode {
     mkdirSync(this.stateDirectory, { recursive: true, mode: 0o700 });
   }
 
-  /** Starts the process, again if it has run before; `more` flags count for this once. */
+  /** Starts or restarts the process. The flags in `more` apply to this run only. */
   start(more: readonly string[] = []): void {
     const log = openSync(this.logFile, "a");
     this.#logStartBytes = fstatSync(log).size;
     const [program = "", ...words] = [...this.#launcher, this.#swarmd, ...this.flags, ...more];
     this.process = spawn(program, words, {
-      // A Ctrl-C in the terminal is for the script: it removes the services first.
+      // Ctrl-C must reach only the script, which removes the services first.
       detached: true,
       stdio: ["ignore", log, log],
       env: swarmdEnvironment(),
     });
-    // That it could not be started shows as its end, and what waits for it says so.
+    // A spawn failure looks like an exit, which `waitFor` reports.
     this.process.on("error", () => {});
     closeSync(log);
   }
@@ -96,7 +96,7 @@ export class LocalNode {
     return child?.pid !== undefined && child.exitCode === null && child.signalCode === null;
   }
 
-  /** Sends a signal and waits for the end; after a while it kills. */
+  /** Sends a signal and waits for the process to exit. Kills it after a timeout. */
   async stop(signal: NodeJS.Signals = "SIGTERM"): Promise<void> {
     const child = this.process;
     const isRunning = this.isRunning;
@@ -104,7 +104,7 @@ export class LocalNode {
     if (child === undefined || !isRunning) return;
     const ended = new Promise<void>((done) => child.once("exit", () => done()));
     child.kill(signal);
-    // A paused process takes no other signal.
+    // A stopped process handles only SIGKILL until it is resumed.
     if (signal !== "SIGKILL") child.kill("SIGCONT");
     const timer = setTimeout(() => child.kill("SIGKILL"), stopTimeoutMs);
     await ended;
@@ -120,43 +120,43 @@ export class LocalNode {
     this.start();
   }
 
-  /** Stops the process where it is, as a machine does that swaps or a virtual one that is moved. */
+  /** Suspends the process, to simulate heavy swapping or a VM migration. */
   pause(): void {
     this.process?.kill("SIGSTOP");
   }
 
-  /** Lets a paused process go on. */
+  /** Resumes a paused process. */
   resume(): void {
     this.process?.kill("SIGCONT");
   }
 
-  /** Waits until the process that was just started is in its swarm and runs its tasks. */
+  /** Waits until the newly started process has joined its swarm and is ready to run tasks. */
   async waitUntilReady(): Promise<void> {
     await this.waitFor("be ready", () => (this.hasLogged("node is ready") ? true : undefined));
   }
 
-  /** Waits until the process ends by itself. */
+  /** Waits until the process exits on its own. */
   async waitUntilEnded(): Promise<void> {
     const options = { what: `${this.name} to end`, timeoutMs: readyTimeoutMs };
     await waitUntil(() => (this.isRunning ? undefined : true), options);
   }
 
-  /** Whether the process that was started last has logged a message. */
+  /** Whether the latest run has logged `message`. */
   hasLogged(message: string): boolean {
     return this.logOfThisRun().includes(`"msg":${JSON.stringify(message)}`);
   }
 
-  /** What the process that was started last has written. */
+  /** Returns the log of the latest run. */
   logOfThisRun(): string {
     return existsSync(this.logFile) ? readFrom(this.logFile, this.#logStartBytes) : "";
   }
 
-  /** The end of the log, for error messages. */
+  /** Returns the last lines of the log, for error messages. */
   tail(): string {
     return existsSync(this.logFile) ? lastLines(readFileSync(this.logFile, "utf8"), 10) : "";
   }
 
-  /** Waits for a condition; fails at once when the process has ended, and shows its log's end. */
+  /** Waits for a condition. Fails immediately if the process exits. Errors include the last lines of the log. */
   async waitFor(
     what: string,
     check: () => true | undefined | Promise<true | undefined>,

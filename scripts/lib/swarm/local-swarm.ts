@@ -1,5 +1,5 @@
-// A swarm of real processes on this machine: managers and workers, each a swarmd with a state directory
-// of its own, driven by the built swarmctl. The quickstart, tests and benchmarks use it.
+// A swarm of local swarmd processes, each with its own state directory, controlled through the built swarmctl. Used by
+// the quickstart, tests and benchmarks.
 import { existsSync } from "node:fs";
 import { createServer } from "node:net";
 import { resolve } from "node:path";
@@ -10,7 +10,7 @@ import { LocalNode, type NodePlace } from "./local-node.ts";
 export { LocalNode, type NodePlace } from "./local-node.ts";
 
 const swarmctlPath = resolve("packages/swarmctl/dist/swarmctl.cjs");
-/** Its first lines would have it keep there what was compiled for the next command, if they started it. */
+/** The compile cache directory. The bundle's shell preamble normally sets one, but we bypass the preamble. */
 const compiledFolder = resolve("node_modules/.cache/swarmctl");
 const managersTimeoutMs = 30_000;
 /** Some commands wait until a service has been rolled out. */
@@ -19,15 +19,15 @@ const commandTimeoutMs = 180_000;
 const unavailable = 6;
 
 export interface LocalSwarmOptions {
-  /** For state directories, sockets and logs; must be there. */
+  /** An existing directory for state directories, sockets and logs. */
   readonly directory: string;
   /** Flags for every swarmd, for example `--executor process`. */
   readonly flags: readonly string[];
-  /** Options of Node itself for every swarmd, for example a profiler's. */
+  /** Node.js options for every swarmd, for example for profiling. */
   readonly nodeFlags?: readonly string[];
-  /** The swarmd of another release, which each node runs until its `upgrade`. */
+  /** The swarmd of another release, which each node runs until `upgrade` is called. */
   readonly swarmd?: string | undefined;
-  /** Gives each node a place to live; by default a free port of the loopback interface. */
+  /** Chooses where each node runs. The default is a free port on the loopback interface. */
   readonly place?: (name: string) => NodePlace | Promise<NodePlace>;
 }
 
@@ -45,7 +45,7 @@ interface ListedNode {
   readonly managerStatus?: { readonly leader: boolean; readonly reachability: string };
 }
 
-/** What Node is told to run swarmctl against one manager's socket. */
+/** Returns the Node.js arguments and environment that run swarmctl against a manager's socket. */
 export function toNodeCommand(
   node: LocalNode,
   commandArguments: readonly string[],
@@ -58,7 +58,7 @@ export function toNodeCommand(
 }
 
 export class LocalSwarm {
-  /** All nodes there ever were, in the order of their first start. */
+  /** Every node ever added, in the order of creation. */
   readonly nodes: LocalNode[] = [];
   readonly #options: LocalSwarmOptions;
   readonly #managers = new Set<LocalNode>();
@@ -67,7 +67,7 @@ export class LocalSwarm {
     this.#options = options;
   }
 
-  /** Of state directories, sockets and logs. */
+  /** The directory that holds state directories, sockets and logs. */
   get directory(): string {
     return this.#options.directory;
   }
@@ -77,7 +77,7 @@ export class LocalSwarm {
     return this.manager.address ?? "";
   }
 
-  /** The first node, which has founded the swarm. */
+  /** The first node, which initialized the swarm. */
   get manager(): LocalNode {
     const [manager] = this.nodes;
     if (manager === undefined) throw new Error("the swarm has no manager yet");
@@ -89,7 +89,7 @@ export class LocalSwarm {
     return [...this.#managers];
   }
 
-  /** The first starts a swarm, others join it; waits until the control socket answers. */
+  /** Starts a manager and waits until its control socket responds. The first initializes the swarm; others join it. */
   async startManager(name?: string): Promise<LocalNode> {
     const node = await this.addManager(name);
     node.start();
@@ -97,7 +97,7 @@ export class LocalSwarm {
     return node;
   }
 
-  /** As startManager, but the node is not started yet. */
+  /** Like `startManager`, but does not start the node. */
   async addManager(name = `manager-${this.#managers.size + 1}`): Promise<LocalNode> {
     const join = this.#managers.size === 0 ? [] : await this.joinFlags("manager");
     const node = this.addNode(name, join, await this.#placeFor(name));
@@ -105,7 +105,7 @@ export class LocalSwarm {
     return node;
   }
 
-  /** Adds a worker; it is a member once `node ls` says so. */
+  /** Starts a worker without waiting for it to join. */
   async startWorker(name: string): Promise<LocalNode> {
     const place = this.#options.place;
     const listen = place === undefined ? ["--listen-remote-api", "127.0.0.1:0"] : [];
@@ -115,25 +115,25 @@ export class LocalSwarm {
     return node;
   }
 
-  /** Makes a node of its own flags, which is not started yet. */
+  /** Adds a node with custom flags without starting it. */
   addNode(name: string, flags: readonly string[], place?: NodePlace): LocalNode {
     const { directory, flags: common, nodeFlags, swarmd } = this.#options;
-    // Of two of a kind the last counts.
+    // If a flag is repeated, the last value wins.
     const all = [...common, ...flags];
     const node = new LocalNode({ name, directory, flags: all, place, nodeFlags, swarmd });
     this.nodes.push(node);
     return node;
   }
 
-  /** Ends every process, workers first. Tasks keep running. */
+  /** Stops every process, workers first. Tasks keep running. */
   async stopAll(): Promise<void> {
-    // One manager's orderly end may need the others; all at once, nobody waits for a hand-over long.
+    // Stop the managers concurrently, so that none waits long for a leadership transfer.
     const workers = this.nodes.filter((node) => !this.#managers.has(node));
     for (const node of [...workers].reverse()) await node.stop();
     await Promise.all([...this.#managers].map((node) => node.stop()));
   }
 
-  /** Waits until a manager's socket, the first's by default, answers calls. */
+  /** Waits until a manager's control socket responds. Defaults to the first manager. */
   async waitUntilServing(node: LocalNode = this.manager): Promise<void> {
     await node.waitFor("serve its control socket", async () => {
       if (!existsSync(node.controlSocket)) return undefined;
@@ -142,7 +142,7 @@ export class LocalSwarm {
     });
   }
 
-  /** Waits until `count` managers, one of them the leader, are all reachable; asks `node`. */
+  /** Waits until `node` reports `count` managers, all reachable and one of them the leader. */
   async waitUntilReachable(
     count: number = this.#managers.size,
     node: LocalNode = this.manager,
@@ -165,14 +165,14 @@ export class LocalSwarm {
     }
   }
 
-  /** The managers as a node's socket shows them. */
+  /** Lists the managers as reported by `node`. */
   async listManagers(node: LocalNode = this.manager): Promise<readonly ListedManager[]> {
     const { status, stdout, stderr } = await this.ctlOn(node, ...listNodes);
     if (status !== 0) throw new Error(`swarmctl node ls failed: ${stderr.trim()}`);
     return toManagers(stdout);
   }
 
-  /** Waits until a node's socket says who leads, and answers that manager. */
+  /** Waits until `node` reports a leader, and returns the leader. */
   async waitForLeader(node: LocalNode = this.manager): Promise<LocalNode> {
     const check = async (): Promise<LocalNode | undefined> => {
       const { status, stdout } = await this.ctlOn(node, ...listNodes);
@@ -186,10 +186,7 @@ export class LocalSwarm {
     });
   }
 
-  /**
-   * Runs swarmctl against the first manager whose socket can be reached; its output whatever the exit
-   * status.
-   */
+  /** Runs swarmctl against the first reachable manager. Returns the result regardless of the exit status. */
   async ctl(...commandArguments: readonly string[]): Promise<RunResult> {
     const [first = this.manager, ...others] = this.managers.filter(({ isRunning }) => isRunning);
     let result = await this.ctlOn(first, ...commandArguments);
@@ -206,22 +203,22 @@ export class LocalSwarm {
     return run(process.execPath, words, { timeoutMs: commandTimeoutMs, environment });
   }
 
-  /** Runs swarmctl and answers its output; a failure is an error with its message. */
+  /** Runs swarmctl and returns its output. Throws with its error message if it fails. */
   async mustCtl(...commandArguments: readonly string[]): Promise<string> {
     return outputOf(await this.ctl(...commandArguments), commandArguments);
   }
 
-  /** As mustCtl, against one manager's socket. */
+  /** Like `mustCtl`, against a specific manager. */
   async mustCtlOn(node: LocalNode, ...commandArguments: readonly string[]): Promise<string> {
     return outputOf(await this.ctlOn(node, ...commandArguments), commandArguments);
   }
 
-  /** Objects of a list command, from its JSON lines. */
+  /** Runs a list command and parses its JSON lines. */
   async list<Row>(...commandArguments: readonly string[]): Promise<readonly Row[]> {
     return parseLines<Row>(await this.mustCtl(...commandArguments, "--format", "json"));
   }
 
-  /** The secret with which nodes of a role join. */
+  /** Returns the join token for a role. */
   async joinToken(role: "worker" | "manager"): Promise<string> {
     const output = await this.mustCtl("cluster", "inspect", "default", "--format", "json");
     const cluster = JSON.parse(output) as {
@@ -230,7 +227,7 @@ export class LocalSwarm {
     return cluster.rootCa.joinTokens[role] ?? "";
   }
 
-  /** Flags that make a new node join by the first manager. */
+  /** Returns the flags that join a new node through the first manager. */
   async joinFlags(role: "worker" | "manager"): Promise<readonly string[]> {
     return ["--join-addr", this.managerAddress, "--join-token", await this.joinToken(role)];
   }
@@ -241,7 +238,7 @@ export class LocalSwarm {
   }
 }
 
-/** A TCP port of the loopback interface that nobody listens on just now. */
+/** Returns a currently unused TCP port on the loopback interface. */
 export async function freePort(): Promise<number> {
   const server = createServer();
   await new Promise<void>((done) => server.listen(0, "127.0.0.1", done));
@@ -277,7 +274,7 @@ function parseLines<Row>(output: string): readonly Row[] {
     .map((line) => JSON.parse(line) as Row);
 }
 
-/** Images are made on the spot, so managers need not ask registries elsewhere, except for one on this machine. */
+/** Test images are built locally, so skip digest resolution unless the image is in a local registry. */
 function withoutRegistry(words: readonly string[]): readonly string[] {
   const image = words[words.indexOf("--image") + 1];
   const isLocal = !words.includes("--image") || image?.startsWith("127.0.0.1:") === true;

@@ -1,12 +1,15 @@
 import type { GoEngine } from "../../../scripts/lib/hosts/go-engine.ts";
 
-/** Calls a service by its name until there is a file, and writes a line for each call. Then they can be read. */
+/**
+ * Requests a service by name until /tmp/end exists, recording one line per request. Then sleeps so that the results can
+ * be read.
+ */
 const program = `until [ -e /tmp/end ]; do
   wget -q -O /dev/null "http://$0/" && echo >> /tmp/done || date >> /tmp/missed
 done
 exec sleep 3600`;
 
-/** A container that calls a service one time after the other. */
+/** A container that sends sequential requests to a service. */
 export class ContainerCaller {
   readonly #engine: GoEngine;
   readonly #name: string;
@@ -16,7 +19,7 @@ export class ContainerCaller {
     this.#name = name;
   }
 
-  /** On a network that lets containers join. */
+  /** The network must be attachable. */
   static async start(
     engine: GoEngine,
     { image, network, service }: Readonly<Record<"image" | "network" | "service", string>>,
@@ -31,12 +34,12 @@ export class ContainerCaller {
     return Number(await this.#run("cat /tmp/done 2> /dev/null | wc -l"));
   }
 
-  /** What was missed before its service could be reached does not count. */
+  /** Discards the failures so far, such as those from before the service was reachable. */
   async forget(): Promise<void> {
     await this.#run("rm -f /tmp/missed");
   }
 
-  /** When calls were missed. */
+  /** Stops sending requests and returns the times at which requests failed. */
   async stop(): Promise<readonly string[]> {
     const told = await this.#run("touch /tmp/end; cat /tmp/missed 2> /dev/null || true");
     return told.split("\n").filter((line) => line !== "");

@@ -1,5 +1,5 @@
-// An application as people run it, from Debian's packages: nginx in front on a published port, servers of ours behind it,
-// and Redis behind those, on a network that leads nowhere else and with a secret for its password.
+// A realistic application built from Debian packages: nginx on a published port, application servers behind it, and
+// Redis on an internal network with its password in a secret.
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { ContainerHosts } from "../../../scripts/lib/hosts/container-hosts.ts";
@@ -7,7 +7,7 @@ import { importPrograms } from "../../../scripts/lib/images/program-image.ts";
 
 export const counterPort = 8080;
 
-/** A task gets its first request after so long at least. */
+/** A task receives no requests until at least this interval has passed. */
 const healthInterval = ["--health-interval", "2s"];
 
 const images = [
@@ -44,7 +44,7 @@ http {
 }
 `;
 
-/** A template: the swarm puts the secret in. */
+/** A config template into which the swarm inserts the secret. */
 const storeSettings = `protected-mode no
 save ""
 requirepass {{ secret "store-password" }}
@@ -57,10 +57,10 @@ const files = {
   "counter-program": readFileSync("test/lib/apps/counter-server.ts", "utf8"),
 };
 
-/** Starts it; `storeHost` has the store, whose data is in memory. */
+/** Deploys the application. The in-memory store runs on `storeHost`. */
 export async function startCounterApp(hosts: ContainerHosts, storeHost: string): Promise<void> {
   const ctl = (...words: readonly string[]) => hosts.local.mustCtl(...words);
-  // The images are on the hosts, and no registry is to be asked for them.
+  // The images are already on the hosts, so do not contact a registry.
   const create = (...words: readonly string[]) =>
     ctl("service", "create", "--no-resolve-image", "--name", ...words);
   for (const engine of hosts.engines.values()) {
@@ -111,7 +111,7 @@ export async function startCounterApp(hosts: ContainerHosts, storeHost: string):
     ...["web", "--mode", "global", "--network", "front", "--publish", `${counterPort}:80`],
     ...["--config", "source=web-settings,target=/etc/nginx/nginx.conf"],
     ...["--health-cmd", "test -s /run/nginx.pid", ...healthInterval],
-    // nginx ends the requests that it has begun after this signal, and not after the usual one.
+    // nginx shuts down gracefully on SIGQUIT, but not on SIGTERM.
     ...["--stop-signal", "SIGQUIT", "counter-web:1", "nginx"],
   );
 }

@@ -1,5 +1,5 @@
-// The application server of the test application: counts its visitors in the store behind it. It runs in a container by
-// itself, so it imports nothing of ours.
+// The test application's server, which counts visitors in Redis. It runs standalone in a container, so it imports
+// nothing from this repository.
 import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { connect, type Socket } from "node:net";
@@ -7,11 +7,11 @@ import { hostname } from "node:os";
 
 const port = 8080;
 const storePort = 6379;
-/** The task's health check looks for it. */
+/** The task's health check tests for this file. */
 const readyFile = "/run/ready";
 const password = readFileSync("/run/secrets/store-password", "utf8");
 
-/** Answers of the store that are waited for, the oldest first. */
+/** Callbacks for pending replies from the store, oldest first. */
 const waiting: ((line: string) => void)[] = [];
 const store: Socket = connect(storePort, "store");
 let received = "";
@@ -21,7 +21,7 @@ store.on("data", (text: string) => {
   received = lines.pop() ?? "";
   for (const line of lines) waiting.shift()?.(line);
 });
-// Without its store the server is of no use: the swarm starts another one.
+// Exit if the store connection closes, so that the swarm restarts the task.
 store.on("close", () => process.exit(1));
 store.on("error", (error) => process.stderr.write(`store: ${error.message}\n`));
 
