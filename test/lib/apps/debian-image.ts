@@ -1,5 +1,5 @@
-// Images of Debian's packages with their dependencies, for software that needs more than one binary and its libraries.
-// Nothing is installed on this machine, and the packages' scripts do not run.
+// Builds images from Debian packages and their dependencies, for software that needs more than one binary and its
+// libraries. Nothing is installed on this machine, and maintainer scripts do not run.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { runOrThrow, say } from "../../../scripts/lib/base/run.ts";
@@ -9,14 +9,14 @@ import { searchPath, withFolders } from "../../../scripts/lib/images/program-ima
 import type { ImportOptions } from "../../../scripts/lib/images/test-image.ts";
 
 export interface DebianImage {
-  /** With its tag, as `name:tag`. */
+  /** The image reference, as `name:tag`. */
   readonly name: string;
   readonly packages: readonly string[];
-  /** Shell commands that run once in the unpacked packages, in place of the packages' scripts. */
+  /** Shell commands that run once in the unpacked root, in place of the maintainer scripts. */
   readonly setup?: string;
-  /** More files, by their absolute paths in the image. */
+  /** Additional files, keyed by their absolute path in the image. */
   readonly files?: Readonly<Record<string, string>>;
-  /** Dockerfile instructions, as far as `docker import --change` takes them. */
+  /** Dockerfile instructions, limited to those that `docker import --change` accepts. */
   readonly changes: readonly string[];
 }
 
@@ -29,7 +29,7 @@ printf 'root:x:0:\\nnogroup:x:65534:\\n' > /etc/group
 rm -rf /usr/share/doc /usr/share/man /usr/share/locale
 `;
 
-/** What `importImage` takes. The packages are downloaded once and cached. */
+/** Returns the options for `importImage`. The packages are downloaded once and cached. */
 export async function buildDebianImage(image: DebianImage): Promise<ImportOptions> {
   const { name, files = {}, setup = "" } = image;
   const packages = [...basePackages, ...image.packages];

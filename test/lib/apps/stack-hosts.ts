@@ -1,4 +1,4 @@
-// Three hosts with a swarm on them, and a folder with Compose files to deploy there.
+// A three-host swarm and a directory of Compose files to deploy to it.
 import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { type RunResult, run } from "../../../scripts/lib/base/run.ts";
@@ -6,7 +6,7 @@ import { ContainerHosts } from "../../../scripts/lib/hosts/container-hosts.ts";
 import { importStackImages } from "./stack-images.ts";
 
 export const hostNames = ["one", "two", "three"] as const;
-/** Of one command. */
+/** The timeout for one command. */
 export const deployTimeoutMs = 180_000;
 
 const swarmctl = resolve("packages/swarmctl/dist/swarmctl.cjs");
@@ -22,7 +22,7 @@ export class StackHosts {
     this.#folder = join(hosts.local.directory, "stacks");
   }
 
-  /** `stacks` are folders of `test/stacks`. */
+  /** `stacks` names directories in `test/stacks`. */
   static async start(stacks: readonly string[]): Promise<StackHosts> {
     const hosts = await ContainerHosts.start("s", hostNames);
     const world = new StackHosts(hosts);
@@ -42,7 +42,7 @@ export class StackHosts {
     writeFileSync(join(this.#folder, path), text);
   }
 
-  /** Types `swarmctl stack` in the folder of a stack; a failure is an error with its message. */
+  /** Runs `swarmctl stack` in a stack's directory. Throws with the command's output if it fails. */
   async type(stack: string, words: readonly string[], variables: Variables = {}): Promise<string> {
     const socket = ["--socket", this.hosts.local.manager.controlSocket];
     const { status, stdout, stderr }: RunResult = await run(
@@ -58,12 +58,12 @@ export class StackHosts {
     throw new Error(`swarmctl stack ${words.join(" ")} failed:\n${stdout}${stderr}`);
   }
 
-  /** The images are on the hosts, and in no registry. */
+  /** Deploys without resolving images, which exist only on the hosts. */
   async deploy(stack: string, variables: Variables = {}): Promise<string> {
     return await this.type(stack, ["deploy", "--resolve-image", "never", stack], variables);
   }
 
-  /** What a host answers to somebody outside. */
+  /** Sends an HTTP request to a host from outside the swarm and returns the response. */
   async visit(
     host: string,
     port: number,

@@ -1,4 +1,4 @@
-// Images for the stacks of tests, made of programs and files that this machine has from Debian's packages.
+// Images for the test stacks, built from Debian packages installed on this machine.
 import { existsSync, globSync, mkdirSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
@@ -6,7 +6,7 @@ import type { TarEntry } from "../../../scripts/lib/base/tar.ts";
 import { unpackPackages } from "../../../scripts/lib/debian/debian-packages.ts";
 import { importPrograms, type ProgramImage } from "../../../scripts/lib/images/program-image.ts";
 
-/** Brings the images to engines, as no registry can be reached. */
+/** Imports the images directly into the engines, because tests cannot reach a registry. */
 export async function importStackImages(
   socketPaths: readonly string[],
   folder: string,
@@ -31,7 +31,7 @@ function programImages(): readonly ProgramImage[] {
 
 const packages = ["wordpress", "libphp-phpmailer", "php-getid3"];
 
-/** WordPress with PHP, and its database. */
+/** Builds the WordPress and database images. */
 async function pressImages(folder: string): Promise<readonly ProgramImage[]> {
   const root = join(folder, "wordpress");
   mkdirSync(root, { recursive: true });
@@ -42,12 +42,12 @@ async function pressImages(folder: string): Promise<readonly ProgramImage[]> {
     await askPhp("PHP_EXTENSION_DIR"),
     await askPhp("php_ini_loaded_file()"),
   ];
-  // In the order in which they need each other.
+  // Listed in dependency order.
   const needed = ["ctype", "tokenizer", "mysqlnd", "mysqli"];
   const modules = needed.map((name) => join(extensions, `${name}.so`)).filter(existsSync);
   const share = join(root, "usr/share");
   const settings = modules.map((path) => `extension=${basename(path)}`);
-  // Debian's PHP has no times without them.
+  // Debian's PHP needs the system time zone files to handle dates.
   const zones = globSync("/usr/share/zoneinfo/{UTC,zone.tab,Etc/UTC}");
   const tables = globSync(
     "/usr/share/mysql/{mysql_system_tables*.sql,errmsg*,english/*,charsets/*}",
@@ -78,7 +78,7 @@ async function pressImages(folder: string): Promise<readonly ProgramImage[]> {
   ];
 }
 
-/** All files of a folder; links are what they lead to. */
+/** Reads all files in a directory recursively, following symbolic links. */
 function readFolder(folder: string, path: string): readonly TarEntry[] {
   return globSync("**/*", { cwd: folder })
     .map((name) => join(folder, name))

@@ -1,5 +1,6 @@
-// Sends requests at a constant rate, whatever becomes of the others, until its standard input ends; then it prints what
-// came of them. `steady-caller-program.ts --every-ms=N [--keep] URL...`: each has a new connection, or one that is kept.
+// Sends requests at a constant rate, without waiting for earlier responses, until standard input closes. Then prints
+// the results. Each request opens a new connection unless --keep is given.
+// Usage: steady-caller-program.ts --every-ms=N [--keep] URL...
 import { Agent, get } from "node:http";
 import { parseArgs } from "node:util";
 import type { CallCounts } from "./steady-caller.ts";
@@ -17,7 +18,7 @@ let done = 0;
 let ended = 0;
 let begun = 0;
 
-/** False when the server had closed the connection that was kept for the request. */
+/** Resolves to false if the server had already closed the reused connection. */
 function isAnswered(url: string): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const request = get(url, { agent, timeout: patienceMs }, (response) => {
@@ -39,7 +40,7 @@ function isAnswered(url: string): Promise<boolean> {
 async function call(url: string): Promise<void> {
   const beganAt = new Date().toISOString();
   try {
-    // A server may close a kept connection while a request is on its way: the one of HTTP's rules for that is to ask again.
+    // A server may close a keep-alive connection while a request is in flight. HTTP allows the client to retry.
     while (!(await isAnswered(url))) ended += 1;
     done += 1;
   } catch (error) {

@@ -4,28 +4,28 @@ import { text } from "node:stream/consumers";
 
 const program = resolve("test/lib/apps/steady-caller-program.ts");
 
-/** What came of the calls of a steady caller. */
+/** The results of a `SteadyCaller` run. */
 export interface CallCounts {
   readonly done: number;
-  /** Kept connections that the server had closed when the next request was sent. */
+  /** The number of requests sent on a keep-alive connection that the server had closed. */
   readonly ended: number;
-  /** When each began, where it went and what went wrong. */
+  /** The start time, URL and error of each failed request. */
   readonly failures: readonly string[];
 }
 
 export interface SteadyCallerOptions {
-  /** Whether connections are kept for the next call, as browsers do; by default each call has a new one. */
+  /** Whether to use keep-alive connections, as browsers do. By default each request opens a new connection. */
   readonly keeps?: boolean;
   /** The time between requests; 25 ms by default. */
   readonly everyMs?: number;
 }
 
-/** Calls URLs one after the other, at a constant rate. */
+/** Requests URLs in round-robin order at a constant rate. */
 export class SteadyCaller {
   readonly #child: ChildProcess;
   readonly #output: Promise<string>;
 
-  /** `launcher`: words that start a program where the calls are to come from. */
+  /** `launcher` is the command prefix that runs a program on the client's machine. */
   constructor(
     launcher: readonly string[],
     urls: readonly string[],
@@ -38,7 +38,7 @@ export class SteadyCaller {
     this.#output = this.#child.stdout === null ? Promise.resolve("") : text(this.#child.stdout);
   }
 
-  /** Waits for the calls that are out. */
+  /** Stops sending, waits for in-flight requests and returns the results. */
   async stop(): Promise<CallCounts> {
     this.#child.stdin?.end();
     return JSON.parse(await this.#output);

@@ -1,11 +1,11 @@
-// Looks for values that must not be found: on disk, and in the memory of a process.
+// Searches for leaked secrets on disk and in process memory.
 import { closeSync, openSync, readFileSync, readSync } from "node:fs";
 import { run } from "../../../scripts/lib/base/run.ts";
 
-/** Memory that is searched at a time. */
+/** How much memory is searched at a time. */
 const chunkBytes = 16 * 1024 * 1024;
 
-/** Those of the values that stand in clear in a file below some folders. */
+/** Returns the values that appear in plaintext in any file under the directories. */
 export async function findOnDisk(
   values: readonly string[],
   folders: readonly string[],
@@ -16,7 +16,7 @@ export async function findOnDisk(
   return new Set(stdout.split("\n").filter((line) => line !== ""));
 }
 
-/** Whether a running process has the value anywhere in its own memory; root only. */
+/** Whether the value appears in the writable memory of a running process. Requires root. */
 export function isInMemory(value: string, pid: number): boolean {
   const memory = openSync(`/proc/${pid}/mem`, "r");
   try {
@@ -38,14 +38,14 @@ function isInRange(
   [start, end]: readonly [number, number],
 ): boolean {
   const chunk = Buffer.alloc(Math.min(chunkBytes, end - start));
-  // Chunks overlap, so that none cuts the value in two.
+  // Chunks overlap, so that a value on a chunk boundary is still found.
   for (let at = start; at < end; at += chunkBytes - value.length) {
     const length = Math.min(chunk.length, end - at);
     try {
       const bytes = readSync(memory, chunk, 0, length, at);
       if (chunk.subarray(0, bytes).includes(value)) return true;
     } catch {
-      // Given back to the system meanwhile.
+      // The range has been unmapped in the meantime.
     }
   }
   return false;

@@ -1,20 +1,20 @@
-// Looks for secrets in whatever a swarm leaves behind, in the forms that they get written in.
+// Searches a swarm's files and output for secrets, in plaintext and in common encodings.
 import { lstatSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** Something that nobody may find except where it belongs. */
+/** A value that must not appear outside its intended location. */
 export interface Secret {
   readonly name: string;
   readonly value: Uint8Array;
 }
 
-/** Something that may hold one: a file, or what a command has printed. */
+/** Content to search, such as a file or a command's output. */
 export interface Place {
   readonly name: string;
   readonly content: Uint8Array;
 }
 
-/** `SECRET in PLACE` for everything that was found, in order. */
+/** Returns `SECRET in PLACE` for each match, sorted. */
 export function findSecrets(
   secrets: readonly Secret[],
   places: readonly Place[],
@@ -31,24 +31,24 @@ export function findSecrets(
   return [...new Set(found)].sort();
 }
 
-/** PEM breaks its lines anywhere, and so does JSON with PEM in it. */
+/** Removes line breaks, which PEM inserts at arbitrary points, including PEM embedded in JSON. */
 function joinLines(bytes: Buffer): Buffer {
   return Buffer.from(bytes.toString("latin1").replace(/\r?\n|\\n/g, ""), "latin1");
 }
 
-/** Every file below a directory, by its path from there. */
+/** Reads every file under a directory, named by its relative path. */
 export function readPlaces(directory: string): readonly Place[] {
   return readdirSync(directory, { recursive: true, encoding: "utf8" })
     .filter((path) => lstatSync(join(directory, path)).isFile())
     .map((path) => ({ name: path, content: readFileSync(join(directory, path)) }));
 }
 
-/** As it is, in hexadecimal, and in base64 at each of the three offsets that it may begin at. */
+/** Returns the value as raw bytes, in hexadecimal, and in base64 at each of the three possible alignments. */
 function formsOf(value: Uint8Array): readonly Buffer[] {
   const bytes = Buffer.from(value);
   const encoded = [0, 1, 2].map((offset) => {
     const text = Buffer.concat([Buffer.alloc(offset), bytes]).toString("base64");
-    // The first and the last characters depend on what stands beside.
+    // Drop the first and last characters, which depend on the adjacent bytes.
     return text.slice(Math.ceil((offset * 8) / 6), Math.floor(((offset + bytes.length) * 8) / 6));
   });
   const hex = bytes.toString("hex");

@@ -1,6 +1,5 @@
-// Managers are killed, paused, stopped in order and cut off at random while clients write and read through
-// all sockets. What the clients were told must be what one store could have said, nothing acknowledged may
-// be lost, and the managers' stores must be the same in the end.
+// Randomly kills, pauses, stops and partitions managers while clients read and write through every control socket. The
+// history must be linearizable, no acknowledged write may be lost, and all managers must end with identical stores.
 import { setTimeout as pause } from "node:timers/promises";
 import { expect } from "vitest";
 import { seededRandom } from "../../../scripts/lib/base/random.ts";
@@ -14,7 +13,7 @@ import { ServiceLoad } from "./service-load.ts";
 
 export interface ChaosPlan {
   readonly seed: number;
-  /** How long faults are made, in milliseconds. */
+  /** How long to inject faults. */
   readonly durationMs: number;
 }
 
@@ -22,25 +21,25 @@ type Fault = "kill" | "pause" | "stop" | "partition" | "one-way";
 
 const faults: readonly Fault[] = [
   ...(["kill", "stop", "one-way"] as const),
-  // In these an old leader may live beside a new one.
+  // These faults can leave an old leader running alongside a new one.
   ...(["pause", "pause", "partition", "partition"] as const),
 ];
-/** How long a process is away. */
+/** How long a killed or stopped process stays down. */
 const awayMs = { min: 200, max: 1500 };
-/** How long others are: another leader is to be there before they are back. */
+/** How long a pause or partition lasts. It should be long enough to elect a new leader. */
 const cutMs = { min: 1000, max: 3000 };
-/** How long the swarm is left alone after a fault. */
+/** The quiet period after each fault. */
 const calmMs = { min: 300, max: 2000 };
-/** Now and then the quorum goes too. */
+/** The fraction of faults that affect a majority, which loses the quorum. */
 const majorityShare = 0.1;
-/** The leader is among them as often as this, at least. */
+/** The minimum fraction of faults that affect the leader. */
 const leaderShare = 0.7;
-/** A client that waits longer is of no use; a failover takes about as long. */
+/** Roughly the duration of a failover. A client that waits longer generates no useful load. */
 const callTimeoutMs = 1500;
-/** Changes that must be acknowledged at each socket once all is well again. */
+/** The number of writes that each socket must acknowledge after recovery. */
 const changesAfterwards = 10;
 const afterwardsTimeoutMs = 20_000;
-/** Below this the clients did nothing worth checking. */
+/** With fewer acknowledged writes, the run proves too little. */
 const acknowledgedMin = 100;
 
 export class ChaosRun {
@@ -56,7 +55,7 @@ export class ChaosRun {
     this.#random = seededRandom(plan.seed);
   }
 
-  /** Throws with the seed in the message. What happened goes to stderr in one line. */
+  /** Prints a one-line summary to stderr. Errors include the seed. */
   async run(): Promise<void> {
     try {
       await this.#run();
@@ -79,7 +78,7 @@ export class ChaosRun {
     try {
       const { durationMs } = this.#plan;
       const start = performance.now();
-      // On a busy machine the clients take longer to do enough.
+      // On a busy machine the clients need more time to complete enough writes.
       const isEnough = (spentMs: number): boolean =>
         spentMs > 2 * durationMs || (spentMs > durationMs && load.acknowledged > acknowledgedMin);
       while (!isEnough(performance.now() - start)) {
@@ -102,7 +101,7 @@ export class ChaosRun {
     await this.#check();
   }
 
-  /** Every socket takes changes again. */
+  /** Checks that every socket accepts writes again. */
   async #expectProgress(): Promise<void> {
     const deadline = performance.now() + afterwardsTimeoutMs;
     for (const [position, node] of this.#world.managers.entries()) {
@@ -155,7 +154,7 @@ export class ChaosRun {
     }
   }
 
-  /** Less than half of the managers, most often. */
+  /** Usually chooses a minority of the managers. */
   async #chooseVictims(): Promise<readonly LocalNode[]> {
     const { managers } = this.#world;
     const minority = Math.floor((managers.length - 1) / 2);
@@ -170,7 +169,7 @@ export class ChaosRun {
       .slice(0, count);
   }
 
-  /** Cuts the victims off from the rest, the worker's part chosen by chance. */
+  /** Partitions the victims from the other nodes. The worker is placed on a random side. */
   #chooseCuts(fault: Fault, victims: readonly LocalNode[]): readonly Cut[] {
     const names = this.#world.local.nodes.map(({ name }) => name);
     const inside = victims.map(({ name }) => name);

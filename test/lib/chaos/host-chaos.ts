@@ -1,5 +1,6 @@
-// One host with swarmd and a Docker engine. Services change at random, while somebody meddles with their containers, the
-// engine restarts or hangs, and swarmd is killed. Left alone, the engine must come to run exactly what the store says.
+// A chaos test for one host with swarmd and Docker Engine. Services change at random while their containers are
+// tampered with, the engine restarts or hangs, and swarmd is killed. Once the faults stop, the engine must converge to
+// exactly the tasks in the store.
 import { existsSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import type { DeepPartial, Service, ServiceSpec, Task } from "../../../packages/proto/gen/types.ts";
@@ -18,13 +19,13 @@ const servicesMax = 5;
 const replicasMax = 4;
 const pauseMsMax = 700;
 const hangMsMax = 5000;
-/** A swarmd that finds its engine away asks again every few seconds; a busy machine adds to it. */
+/** swarmd retries an unreachable engine every few seconds, and a busy machine adds further delay. */
 const settleTimeoutMs = 90_000;
 const callTimeoutMs = 10_000;
 
 export interface HostChaosPlan {
   readonly seed: number;
-  /** After everything has happened once. */
+  /** How long to continue after every event has occurred once. */
   readonly durationMs: number;
 }
 
@@ -38,10 +39,10 @@ interface Named {
   readonly Name: string;
 }
 
-/** An engine has them from its start. */
+/** The engine's predefined networks. */
 const engineNetworks: readonly string[] = ["bridge", "host", "none"];
 
-/** What happens, and how often next to the others. */
+/** A random event and its relative frequency. */
 type Event = readonly [name: string, weight: number, act: () => Promise<unknown>];
 
 export class HostChaos {
@@ -67,7 +68,7 @@ export class HostChaos {
     this.#caller = new ControlCaller({ socketPath, timeoutMs: callTimeoutMs });
   }
 
-  /** Answers how often each thing happened; a failure shows that, the seed and swarmd's log. */
+  /** Returns the count of each event. Errors include the counts, the seed and swarmd's log. */
   static async run(plan: HostChaosPlan): Promise<Readonly<Record<string, number>>> {
     const chaos = new HostChaos(plan, await freePort());
     try {
@@ -173,7 +174,7 @@ export class HostChaos {
     if (service === undefined) return;
     const { id, meta, spec } = service;
     const serviceVersion = meta.version;
-    // Refused when a manager has written it meanwhile, as its update's status: another time, then.
+    // The update is rejected if a manager changed the service in the meantime, such as its update status. Ignore that.
     await this.#caller.call("UpdateService", { serviceId: id, serviceVersion, spec: change(spec) });
   }
 
@@ -182,7 +183,7 @@ export class HostChaos {
     if (service) await this.#caller.call("RemoveService", { serviceId: service.id });
   }
 
-  /** Whatever the engine says to it: the container may be gone, or in another state. */
+  /** Acts on a random container. Ignores engine errors, because the container may be gone or in another state. */
   async #meddle(method: "POST" | "DELETE", action: string): Promise<void> {
     const container = this.#pick(await this.#containers());
     if (container === undefined) return;
@@ -202,7 +203,7 @@ export class HostChaos {
     this.#engine.resume();
   }
 
-  /** Waits until `find` finds nothing; a failure says what it found last. */
+  /** Waits until `find` returns nothing. A timeout error includes its last result. */
   async #settle(what: string, find: () => Promise<readonly string[]>): Promise<void> {
     let found: readonly string[] = [];
     const check = async (): Promise<true | undefined> => {

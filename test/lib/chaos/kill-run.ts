@@ -1,5 +1,5 @@
-// Nodes are killed at random moments while services are created, scaled and removed. Whatever was
-// acknowledged must be there afterwards, and what ran untouched must never have stopped.
+// Kills nodes at random times while services are created, scaled and removed. Every acknowledged change must survive,
+// and unaffected tasks must never stop.
 import { setTimeout as delay } from "node:timers/promises";
 import { expect } from "vitest";
 import { seededRandom } from "../../../scripts/lib/base/random.ts";
@@ -9,18 +9,18 @@ import type { TestSwarm } from "../swarm/test-swarm.ts";
 
 export interface KillPlan {
   readonly rounds: number;
-  /** After so many rounds the swarm is left alone until it has settled, and looked at. */
+  /** After this many rounds, the test lets the swarm converge and checks it. */
   readonly roundsPerCheck: number;
 }
 
-/** One change of one service. A service that is not there has no replicas: undefined. */
+/** A change to one service's replica count. Undefined means that the service does not exist. */
 interface Change {
   readonly name: string;
   readonly before: number | undefined;
   readonly after: number | undefined;
 }
 
-/** What ran for each service when the swarm was looked at last. */
+/** The running instances of each service at the last check. */
 type Sightings = ReadonlyMap<
   string,
   { readonly replicas: number; readonly ran: readonly string[] }
@@ -28,13 +28,13 @@ type Sightings = ReadonlyMap<
 
 const servicesMax = 4;
 const replicasMax = 3;
-/** Time between the start of swarmctl and the kill: the call falls in between, most often. */
+/** The delay between starting swarmctl and the kill, chosen so that the request usually falls within it. */
 const killDelayMinMs = 80;
 const killDelayMaxMs = 300;
-/** Longest time from a start to a second kill, which hits the start. */
+/** The maximum delay between a restart and a second kill, which interrupts startup. */
 const secondKillDelayMaxMs = 400;
 const secondKillShare = 0.3;
-/** swarmctl's exit statuses when swarmd goes away before or amid a call. */
+/** swarmctl's exit status when swarmd exits before or during a request. */
 const unavailable = 6;
 
 export class KillRun {
@@ -42,9 +42,9 @@ export class KillRun {
   readonly #seed: number;
   readonly #plan: KillPlan;
   readonly #random: () => number;
-  /** Replicas of every service, as far as they were acknowledged. */
+  /** The acknowledged replica count of each service. */
   readonly #services = new Map<string, number>();
-  /** Lowest replica count of a service since the last look. */
+  /** The lowest replica count of each service since the last check. */
   readonly #lowest = new Map<string, number>();
   #sightings: Sightings = new Map();
   #created = 0;
@@ -56,7 +56,7 @@ export class KillRun {
     this.#random = seededRandom(seed);
   }
 
-  /** Throws with the seed in the message. */
+  /** Errors include the seed. */
   async run(): Promise<void> {
     const { rounds, roundsPerCheck } = this.#plan;
     try {
@@ -121,7 +121,7 @@ export class KillRun {
     return ["service", "update", "--detach", name, "--replicas", String(after)];
   }
 
-  /** A change that was acknowledged counts; one that was cut off has happened, or it has not. */
+  /** An acknowledged change must have been applied. An interrupted change may or may not have been. */
   async #accept({ name, before, after }: Change, result: RunResult): Promise<void> {
     const found = await this.#replicas();
     const isCutOff = result.status === unavailable;
@@ -137,7 +137,7 @@ export class KillRun {
     this.#lowest.set(name, lowest);
   }
 
-  /** The swarm has settled: just what was asked for runs, and what could stay has stayed. */
+  /** Checks that the swarm converges to exactly the requested tasks and keeps existing tasks where possible. */
   async #check(): Promise<void> {
     const sightings = new Map<string, { replicas: number; ran: readonly string[] }>();
     for (const { id, spec } of await this.#swarm.services()) {
@@ -166,7 +166,7 @@ export class KillRun {
     });
   }
 
-  /** As many as were wanted all the time are the same processes or containers as before. */
+  /** Checks that the replicas that were wanted throughout still run in the same processes or containers. */
   #expectAdopted(name: string, before: { readonly ran: readonly string[] }, now: Sightings): void {
     const ran = now.get(name)?.ran ?? [];
     const kept = before.ran.filter((instance) => ran.includes(instance));

@@ -1,6 +1,6 @@
-// Two hosts with overlay networks, on real kernels. Services, ports and numbers of tasks change at random, while swarmd and
-// whole hosts are killed. Left alone, each kernel must come to have exactly what core/network computes from what managers
-// tell, and no address may have two owners at any time.
+// A chaos test for overlay networks on two hosts with real kernel networking. Services, ports and replica counts change
+// at random while swarmd and entire hosts are killed. Once the faults stop, each host's kernel state must converge to
+// what core/network computes from the managers' endpoints. No address may ever have two owners.
 import { getCodec, services } from "../../../packages/proto/src/index.ts";
 import { bare } from "../../../packages/swarmd/src/core/network/addresses.ts";
 import { EndpointMap } from "../../../packages/swarmd/src/core/network/endpoint-map.ts";
@@ -19,12 +19,12 @@ const hostNames = ["one", "two"] as const;
 const networkNames = ["red", "blue"] as const;
 const servicesMax = 4;
 const replicasMax = 4;
-/** The regular check has come twice by then, and a busy machine adds to it. */
+/** Allows for two periodic reconciliations, plus delays on a busy machine. */
 const settleTimeoutMs = 120_000;
 
 export interface NetworkChaosPlan {
   readonly seed: number;
-  /** After everything has happened once. */
+  /** How long to continue after every event has occurred once. */
   readonly durationMs: number;
 }
 
@@ -42,7 +42,7 @@ export class NetworkChaos {
     this.#random = seededRandom(seed);
   }
 
-  /** Answers how often each thing happened; a failure shows that and the seed. */
+  /** Returns the count of each event. Errors include the counts and the seed. */
   static async run({ durationMs, seed }: NetworkChaosPlan): Promise<Record<string, number>> {
     const hosts = await ContainerHosts.start("c", hostNames);
     const chaos = new NetworkChaos(hosts, seed);
@@ -59,7 +59,7 @@ export class NetworkChaos {
 
   async #run(durationMs: number): Promise<void> {
     for (const name of networkNames) await this.#ctl("network", "create", name);
-    // Thereby each host is on each network, and hears of all that is there.
+    // A global service attaches every host to every network, so each host learns about all endpoints.
     const all = networkNames.flatMap((name) => ["--network", name]);
     const flags = ["--name", "everywhere", "--mode", "global", "--publish", "8000:80", ...all];
     await this.#ctl("service", "create", ...flags, image);
@@ -122,7 +122,7 @@ export class NetworkChaos {
   async #killContainer(): Promise<void> {
     const engine = this.#hosts.engine(this.#pick(hostNames));
     const ids = (await engine.docker("ps", "--quiet")).trim().split("\n");
-    // It may end by itself meanwhile.
+    // The container may already have exited.
     await engine.docker("kill", this.#pick(ids)).catch(() => undefined);
   }
 
@@ -133,7 +133,7 @@ export class NetworkChaos {
     await this.#hosts.local.waitUntilServing();
   }
 
-  /** What a manager tells the first host. */
+  /** Reads the endpoint map that a manager sends to the first host. */
   async #readMap(): Promise<EndpointMap> {
     const client = new RpcClient(`unix:${this.#hosts.local.manager.controlSocket}`, {
       kind: "local",
@@ -200,7 +200,7 @@ export class NetworkChaos {
     });
   }
 
-  /** Devices of containers that are in none. */
+  /** Finds container interfaces that were left in the host's namespace. */
   async #findDevices(host: string): Promise<readonly string[]> {
     const links = await this.#hosts.runOn(host, "ip", "-brief", "link");
     return links.match(/^sk[0-9a-f]{8}/gm) ?? [];
@@ -257,13 +257,13 @@ function toText({ address, iface, host, mac }: NetworkPlan["neighbors"][number])
   return `${address}/${mac}/${iface}/${host}`;
 }
 
-/** As the engine gets it for a container. */
+/** Returns the MAC address that the engine is given for a container with this IP address. */
 function toMac(address: string): string {
   const octets = address.split(".").map((octet) => Number(octet).toString(16).padStart(2, "0"));
   return ["02", "42", ...octets].join(":");
 }
 
-/** Where nftables lead the addresses of services. */
+/** Parses the backends of each service VIP from the nftables rules. */
 function readTargets(rules: string): readonly string[] {
   const chains = [...rules.matchAll(/chain to-([\d.]+) \{(.*?)\n\t\}/gs)].map(
     ([, address, rule = ""]) =>

@@ -1,12 +1,12 @@
-// A swarmd that is killed and started again goes on where it was: the same tests on any executor.
+// Tests that swarmd resumes its work after being killed and restarted. The same suite runs with every executor.
 import { expect, test } from "vitest";
 import type { TestSwarm } from "../swarm/test-swarm.ts";
 import { type KillPlan, KillRun } from "./kill-run.ts";
 
-/** Another seed gives other kills at other moments; a failure tells which seed it was. */
+/** The seed determines which nodes are killed and when. Failures report it. */
 const seed = Number(process.env["SWARMKIT_TEST_SEED"] ?? 20_260_101);
 
-/** Tests on a swarm of one manager and two workers, which `swarm` gives once it runs. */
+/** Defines the tests. `swarm` returns a running swarm of one manager and two workers. */
 export function testRestarts(swarm: () => TestSwarm, plan: KillPlan): void {
   for (const victim of ["manager-1", "worker-1"]) {
     test(`${victim} comes back from a kill as it was, and its tasks have gone on`, async () => {
@@ -56,7 +56,7 @@ async function snapshot(swarm: TestSwarm): Promise<Snapshot> {
   return { nodes, services, tasks, running: await running(swarm) };
 }
 
-/** Each task's process or container, in an order that does not change. */
+/** Lists each task's process or container, sorted. */
 async function running(swarm: TestSwarm): Promise<readonly string[]> {
   return (await swarm.observe()).map(({ taskId, instance }) => `${taskId}: ${instance}`).sort();
 }

@@ -1,5 +1,5 @@
-// Clients that write and read a few services all the time, some over each manager's socket, and get in
-// each other's way on purpose. Names are changed often, so that the history of each stays short.
+// Clients that continuously read and write a few services through every manager's socket and deliberately conflict with
+// each other. Service names rotate often to keep each history short.
 import { setTimeout as pause } from "node:timers/promises";
 import { seededRandom } from "../../../scripts/lib/base/random.ts";
 import type { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
@@ -8,11 +8,11 @@ import type { Client, ServiceHistory } from "../linearizability/service-history.
 
 const clientsPerManager = 3;
 const namesAtOnce = 4;
-/** Calls about one name before another takes its place. */
+/** The number of calls that use a name before it is replaced. */
 const callsPerName = 80;
-/** Between two calls of a client: the two cores are for the swarm. */
+/** The delay between a client's calls, which leaves CPU time for the swarm. */
 const pauseMs = 4;
-/** After a call without an answer: there may be no leader for a while. */
+/** The delay after an unanswered call, since there may be no leader for a while. */
 const lostPauseMs = 60;
 
 type Known = NonNullable<Awaited<ReturnType<ServiceHistory["read"]>>>;
@@ -20,7 +20,7 @@ type Known = NonNullable<Awaited<ReturnType<ServiceHistory["read"]>>>;
 export interface ServiceLoadOptions {
   readonly history: ServiceHistory;
   readonly managers: readonly LocalNode[];
-  /** Makes a connection for one client: its calls never wait for another's. */
+  /** Opens a separate connection for each client, so that clients never block each other. */
   readonly connect: (manager: LocalNode) => ControlCaller;
   readonly seed: number;
 }
@@ -32,7 +32,7 @@ export class ServiceLoad {
   readonly #stop = new AbortController();
   readonly #running: Promise<void>[] = [];
   #namesMade = 0;
-  /** Changes that were acknowledged so far. */
+  /** The number of changes acknowledged so far. */
   acknowledged = 0;
 
   constructor(options: ServiceLoadOptions) {
@@ -46,14 +46,14 @@ export class ServiceLoad {
       for (let count = 0; count < clientsPerManager; count += 1) {
         const number = this.#running.length + 1;
         const caller = this.#options.connect(manager);
-        // A write that waits for a quorum holds its client up; a read that is stale comes at once.
+        // Writers block while waiting for a quorum, so a dedicated reader is needed to catch stale reads.
         const isReader = count === 0;
         this.#running.push(this.#run({ number, caller }, isReader));
       }
     }
   }
 
-  /** Ends the clients, each after the call it is in. */
+  /** Stops each client after its current call. */
   async stop(): Promise<void> {
     this.#stop.abort();
     await Promise.all(this.#running);
@@ -69,7 +69,7 @@ export class ServiceLoad {
     }
   }
 
-  /** One call; what the client knows of the name afterwards. */
+  /** Makes one call and returns the client's resulting view of the service. */
   async #act(client: Client, name: string, known: Known | undefined): Promise<Known | undefined> {
     const { history } = this.#options;
     const dice = this.#random();
@@ -81,7 +81,7 @@ export class ServiceLoad {
     if (dice < 0.35) return this.#count(await history.create(client, name));
     if (dice >= 0.45) return this.#count(await history.update(client, name, known));
     await history.remove(client, name, known);
-    // Who still takes it for there finds out.
+    // Sometimes keep the stale state, so that a later call targets the removed service.
     return this.#random() < 0.5 ? known : undefined;
   }
 

@@ -1,4 +1,4 @@
-// The same lines typed at Docker's client and at swarmctl: what they answer, and which services and containers come of it.
+// Runs the same commands with docker and swarmctl, and compares their output and the resulting services and containers.
 import type { Task } from "../../../packages/proto/gen/types.ts";
 import { waitUntil } from "../../../scripts/lib/base/run.ts";
 import { callEngine } from "../../../scripts/lib/engine/engine-api.ts";
@@ -10,14 +10,14 @@ import { isSettled, isWanted } from "./settled-swarm.ts";
 
 const settleTimeoutMs = 90_000;
 
-/** What differs after a line, or in a service that the lines of a page have made; Docker's is on the left. */
+/** A difference in a command's output or in a resulting service or container. `left` is Docker's value. */
 export interface CommandDifference extends Difference {
-  /** The line, or the service's name. */
+  /** The command line or the service name. */
   readonly subject: string;
   readonly kind: "answer" | "service" | "container";
 }
 
-/** Types a page's lines, compares, and removes what they have made. */
+/** Runs a page's commands, compares the results and cleans up. */
 export async function comparePage(
   world: TwinSwarms,
   page: Page,
@@ -36,7 +36,7 @@ export async function comparePage(
   return differences;
 }
 
-/** Lists show the tasks as they are, so these have to be where they are going. */
+/** Whether the command shows task state, so that both swarms must converge first. */
 function reads(line: string): boolean {
   return /^docker \w+ (ls|list|ps|logs)\b/.test(line);
 }
@@ -53,7 +53,7 @@ async function settle(world: TwinSwarms): Promise<void> {
 
 interface Answer {
   readonly status: "done" | "refused";
-  /** Of a refused command only the status counts. */
+  /** Omitted for a failed command, where only the status is compared. */
   readonly output?: string;
 }
 
@@ -62,7 +62,7 @@ async function answer(twin: Twin, line: string): Promise<Answer> {
   return status === 0 ? { status: "done", output: makeAlike(stdout) } : { status: "refused" };
 }
 
-/** The text without what no two swarms have in common, and without the width of columns. */
+/** Normalizes IDs, times and column widths, which always differ between swarms. */
 export function makeAlike(text: string): string {
   return text
     .replace(/\b(?=\d*[a-z])(?:[0-9a-z]{25}|[0-9a-z]{12})\b/g, "<id>")
@@ -77,7 +77,7 @@ interface DockerSpec {
   readonly Name: string;
 }
 
-/** The specs in Docker's words, as each client tells them. */
+/** Compares the service specs in Docker's format, as each client prints them. */
 async function compareServices({ both }: TwinSwarms): Promise<readonly CommandDifference[]> {
   const [theirs, ours] = await Promise.all(
     both.map(async (twin) => {
@@ -93,7 +93,7 @@ async function compareServices({ both }: TwinSwarms): Promise<readonly CommandDi
   return compareAll("service", theirs, ours, (left, right) => compareSettings("", left, right));
 }
 
-/** Docker's client gives a service its secrets and configs in any order. */
+/** The Docker CLI adds secrets and configs to a service in arbitrary order. */
 function sortReferences(key: string, value: unknown): unknown {
   if (key !== "Secrets" && key !== "Configs") return value;
   return (value as readonly object[]).toSorted((left, right) =>
@@ -106,10 +106,10 @@ async function compareContainers({ both }: TwinSwarms): Promise<readonly Command
   return compareAll("container", theirs, ours, findDifferences);
 }
 
-/** Containers of all tasks that are as wanted, by service and slot. */
+/** Returns the containers of all current tasks, keyed by service and slot. */
 async function findContainers({ caller, engine }: Twin): Promise<Map<string, ContainerInfo>> {
   const { services } = await caller.must("ListServices", {});
-  // Docker's manager may keep tasks of jobs that were removed.
+  // Docker's manager may keep the tasks of removed jobs.
   const serviceIds = services.map(({ id }) => id);
   const { tasks } = await caller.must("ListTasks", { filters: { serviceIds } });
   const found = new Map<string, ContainerInfo>();

@@ -6,13 +6,13 @@ import { findReason } from "./container-reasons.ts";
 export interface CommandReason {
   readonly what: string;
   readonly why: string;
-  /** Of any kind where it is left out. */
+  /** Matches any kind if omitted. */
   readonly kind?: CommandDifference["kind"];
-  /** Which differences it explains: by the line or the service's name, */
+  /** Matches the command line or the service name. */
   readonly subject?: RegExp;
-  /** by the setting, */
+  /** Matches the name of the setting. */
   readonly setting?: RegExp;
-  /** and by what we have there, as JSON. */
+  /** Matches our value, as JSON. */
   readonly ours?: RegExp;
 }
 
@@ -117,7 +117,7 @@ export const commandReasons: readonly CommandReason[] = [
   },
 ];
 
-/** The first reason that explains a difference; of containers also those that hold for agents. */
+/** Returns the first reason that explains a difference. For containers, also tries container-reasons.ts. */
 export function findCommandReason(
   difference: CommandDifference,
 ): Pick<CommandReason, "what" | "why"> | undefined {

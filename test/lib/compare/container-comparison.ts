@@ -1,4 +1,4 @@
-// Docker's own agent and ours, given the same tasks: every difference between the containers that they make of them.
+// Runs the same tasks on Docker's agent and ours, and compares the resulting containers.
 import type { DeepPartial, ServiceSpec } from "../../../packages/proto/gen/types.ts";
 import { ensureTestImage } from "../../../scripts/lib/images/test-image.ts";
 import { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
@@ -17,13 +17,13 @@ const callTimeoutMs = 10_000;
 export interface ContainerComparison {
   /** How many pairs of containers were compared. */
   readonly tasks: number;
-  /** Docker's container is on the left. */
+  /** `left` is the value in Docker's container. */
   readonly differences: readonly (Difference & { readonly task: string })[];
-  /** Settings that Docker's manager did not keep, so that neither agent has heard of them. */
+  /** Settings that Docker's manager dropped, so neither agent received them. */
   readonly unknown: readonly string[];
 }
 
-/** Runs every task once on either node, side by side, and removes them. */
+/** Runs every task once on each node, compares the containers and removes them. */
 export async function compareContainers(world: DockerWorld): Promise<ContainerComparison> {
   await prepareEngines(world);
   const socketPath = world.manager.controlSocketPath;

@@ -1,15 +1,15 @@
-// What differs between two containers as their engines describe them, setting by setting.
+// Compares the inspect output of two containers, setting by setting.
 import type { ContainerInfo } from "../docker/docker-world.ts";
 
-/** A setting with two values; undefined is one that is empty or not there. */
+/** A setting with two different values. Undefined means empty or missing. */
 export interface Difference {
-  /** As `HostConfig.Mounts[/data].Source`. */
+  /** For example, `HostConfig.Mounts[/data].Source`. */
   readonly setting: string;
   readonly left: unknown;
   readonly right: unknown;
 }
 
-/** Of two containers of one engine, too, each has its own. */
+/** Settings that differ even between two containers on the same engine. */
 const own: ReadonlySet<string> = new Set([
   ...["Created", "State", "GraphDriver", "Image", "LogPath", "ExecIDs"],
   ...["HostnamePath", "HostsPath", "ResolvConfPath"],
@@ -17,14 +17,14 @@ const own: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Settings of two containers that differ. The containers are tasks of one service on two nodes, so their own, their
- * nodes' and their tasks' ids do not count; neither does whether an empty value was given or left out.
+ * Returns the settings that differ between two tasks of one service on different nodes. Ignores container, node and
+ * task IDs, and treats empty and missing values as equal.
  */
 export function findDifferences(left: ContainerInfo, right: ContainerInfo): readonly Difference[] {
   return compareSettings("", withoutIds(left), withoutIds(right), own);
 }
 
-/** The description with the same word in place of what only one container, node or engine can have. */
+/** Replaces container-, node- and engine-specific values with placeholders. */
 function withoutIds(info: ContainerInfo): unknown {
   const { Id, Config, HostsPath } = info;
   const words = {
@@ -40,7 +40,7 @@ function withoutIds(info: ContainerInfo): unknown {
   return JSON.parse(text);
 }
 
-/** What differs between two values, whose own name is `setting`; settings called as in `leftOut` do not count. */
+/** Compares two values recursively. `setting` is their path. Fields named in `leftOut` are ignored. */
 export function compareSettings(
   setting: string,
   left: unknown,
@@ -61,7 +61,10 @@ export function compareSettings(
   });
 }
 
-/** An object's fields, or a list's objects; mounts are known by their places, in any order. No list is an empty one. */
+/**
+ * Splits an object into fields, or a list of objects into items. Mounts are keyed by target, so their order is ignored.
+ * A missing list counts as empty.
+ */
 function toParts(value: unknown, other: unknown): Readonly<Record<string, unknown>> | undefined {
   if (isEmpty(value) && Array.isArray(other)) return {};
   if (!Array.isArray(value)) return isObject(value) ? value : undefined;
@@ -75,7 +78,7 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** Also the word by which the engine's API says that nothing was chosen. */
+/** Also treats "default" as empty, because the Engine API uses it for unset values. */
 function isEmpty(value: unknown): boolean {
   const text = JSON.stringify(value);
   return [undefined, "null", '""', "0", "false", "[]", "{}", '"default"'].includes(text);

@@ -5,9 +5,9 @@ import type { Difference } from "./container-differences.ts";
 export interface Reason {
   readonly what: string;
   readonly why: string;
-  /** Which differences it explains: by the setting's name, */
+  /** Matches the name of the setting. */
   readonly setting: RegExp;
-  /** and by what our container has there, as JSON. */
+  /** Matches the value in our container, as JSON. */
   readonly ours?: RegExp;
 }
 
@@ -63,7 +63,7 @@ export const reasons: readonly Reason[] = [
   },
 ];
 
-/** The first reason that explains a difference, with Docker's container on the left. */
+/** Returns the first reason that explains a difference. `left` must be Docker's value. */
 export function findReason({ setting, right }: Difference): Reason | undefined {
   const text = JSON.stringify(right) ?? "";
   return reasons.find(

@@ -1,9 +1,9 @@
-// Calls that two managers are asked in turn, each with a swarm of its own in which nobody runs tasks. Between them they
-// break the rules that SwarmKit has for requests of the Control API, use its filters, and knock at the other services.
+// Requests that are sent to two managers, each in its own swarm with no running tasks. Together they cover SwarmKit's
+// Control API validation rules, the list filters and basic calls to the other gRPC services.
 import { type Method, services as wire } from "../../../packages/proto/src/index.ts";
 import type { ControlMethod } from "../../../scripts/lib/swarm/control-caller.ts";
 
-/** What one manager has answered so far: its ids and versions are its own. */
+/** The IDs and versions that one manager has returned so far. They differ between managers. */
 export interface Known {
   id(name: string): string;
   version(name: string): { readonly index: number };
@@ -12,7 +12,7 @@ export interface Known {
 export interface ControlCase {
   readonly method: Method;
   readonly request: (known: Known) => object;
-  /** The object of the answer is known by this name from then on, or newly. */
+  /** Stores the returned object under this name, replacing any earlier one. */
   readonly keep?: string;
 }
 
@@ -34,9 +34,9 @@ function ask(
 }
 
 interface ObjectCalls {
-  /** A request that names an object which nobody has. */
+  /** A request for an object that does not exist. */
   readonly nobody: object;
-  /** Methods that need no more than that. */
+  /** The methods that need only the ID. */
   readonly calls: readonly ControlMethod[];
   readonly update?: { readonly method: ControlMethod; readonly version: object };
 }
@@ -68,7 +68,7 @@ const objects: readonly ObjectCalls[] = [
 ];
 const anySpec = { annotations: { name: "default" } };
 
-/** Requests without an id, and for an object that nobody has. */
+/** Requests with a missing ID or for a nonexistent object. */
 const missing: readonly ControlCase[] = [
   ...objects.flatMap(({ nobody, calls, update }) => [
     ...calls.flatMap((method) => [ask(method, {}), ask(method, nobody)]),
@@ -87,12 +87,12 @@ const missing: readonly ControlCase[] = [
 ];
 
 interface FileCalls {
-  /** By which the object is known. */
+  /** The name under which the object is stored in `Known`. */
   readonly name: string;
   readonly create: ControlMethod;
   readonly update: ControlMethod;
   readonly list: ControlMethod;
-  /** What an update says of the object besides its spec. */
+  /** Returns the fields of an update request other than the spec. */
   readonly target: (id: string, version: { readonly index: number }) => object;
 }
 
@@ -177,7 +177,7 @@ const networks: readonly ControlCase[] = [
 const image = { image: "busybox" };
 const nowhere = { placement: { constraints: ["node.labels.is==nowhere"] } };
 
-/** A service that breaks one rule in its task, its container, or as a whole. */
+/** Each of these services violates one rule, in the task spec, the container spec or the service spec. */
 const badTask = (task: object): object => ({ task: { container: image, ...task } });
 const badContainer = (container: object): object => ({
   task: { container: { ...image, ...container } },
@@ -249,7 +249,7 @@ const changeWeb = (init: object, more: object = {}): ControlCase =>
     "web",
   );
 
-/** Services that live a little: their answers are compared whole, with defaults, versions aside. */
+/** Full service lifecycles. The responses are compared completely, including defaults but not versions. */
 const lives: readonly ControlCase[] = (
   [
     { replicated: { replicas: 1 } },
@@ -311,7 +311,7 @@ const services: readonly ControlCase[] = [
   ask("ListTasks", { filters: { runtimes: ["attachment"] } }),
 ];
 
-/** What another service, a secret or a network may not do while a service is there. */
+/** Requests that conflict with an existing service: reusing its port or removing objects that it uses. */
 const conflicts: readonly ControlCase[] = [
   ask(
     "CreateService",
@@ -410,7 +410,7 @@ const custom: readonly ControlCase[] = [
   ask("RemoveExtension", (known) => ({ extensionId: known.id("extension") })),
 ];
 
-/** What agents, joiners and others ask; on the control socket the caller is the manager's own node. */
+/** Requests of agents, joining nodes and other clients. On the control socket, the client is the manager's own node. */
 const others: readonly ControlCase[] = [
   ...[{}, { sessionId: "nobody" }].flatMap((session) =>
     [

@@ -1,4 +1,4 @@
-// The Control API of SwarmKit's manager beside ours: the same calls, and how the answers differ.
+// Sends the same Control API requests to Go SwarmKit's manager and ours, and compares the responses.
 import type { Method } from "../../../packages/proto/src/index.ts";
 import { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
 import { compareSettings, type Difference } from "./container-differences.ts";
@@ -7,7 +7,7 @@ import { type ControlCase, controlCases, type Known } from "./control-cases.ts";
 const callTimeoutMs = 20_000;
 
 export interface AnswerDifference extends Difference {
-  /** The method, with its request. */
+  /** The method name and its request. */
   readonly call: string;
 }
 
@@ -16,13 +16,13 @@ interface Kept {
   readonly meta: { readonly version: { readonly index: number } };
 }
 
-/** Of each store its own: when and by which entry something was written. */
+/** Timestamps and versions, which differ between stores. */
 const own: ReadonlySet<string> = new Set([
   ...["meta", "specVersion", "previousSpecVersion"],
   ...["startedAt", "lastExecution", "timestamp"],
 ]);
 
-/** One manager, which has a swarm of its own. */
+/** One of the two managers, each in its own swarm. */
 class Side implements Known {
   readonly #caller: ControlCaller;
   readonly #kept = new Map<string, Kept>();
@@ -51,7 +51,7 @@ class Side implements Known {
     return { index: this.#kept.get(name)?.meta.version.index ?? 0 };
   }
 
-  /** The answer in words that another manager could use, too. */
+  /** Sends a request and normalizes the response for comparison. */
   async ask({ method, request, keep }: ControlCase): Promise<unknown> {
     const end = await this.#caller.ask(method, request(this));
     if (end.kind === "unknown" || end.kind === "not-sent") throw new Error(end.message);
@@ -87,7 +87,7 @@ class Side implements Known {
   }
 }
 
-/** Asks both managers everything in turn; on the left are SwarmKit's answers. */
+/** Sends every request to both managers. `left` is Go SwarmKit's value. */
 export async function compareAnswers(sockets: {
   readonly theirs: string;
   readonly ours: string;
@@ -114,7 +114,7 @@ function nameOf({ path }: Method): string {
   return path.replace(/^.*\//, "");
 }
 
-/** Lists are in order of id, which is each store's own. */
+/** Orders list items by content, because managers sort by ID and IDs differ between stores. */
 function compareTexts(left: unknown, right: unknown): number {
   const [one = "", other = ""] = [left, right].map((value) => JSON.stringify(value));
   return one < other ? -1 : Number(one > other);

@@ -1,13 +1,13 @@
-// Why our Control API answers otherwise than SwarmKit's where it does.
+// The intended differences between our Control API responses and Go SwarmKit's.
 import type { AnswerDifference } from "./control-comparison.ts";
 
 interface Reason {
   readonly why: string;
-  /** Which differences it explains: by the setting's name, */
+  /** Matches the name of the setting. */
   readonly setting: RegExp;
-  /** by the call, */
+  /** Matches the method name and request. */
   readonly call: RegExp;
-  /** and by what SwarmKit has there, as JSON. */
+  /** Matches Go SwarmKit's value, as JSON. */
   readonly theirs: RegExp;
 }
 
@@ -68,7 +68,7 @@ export const controlReasons: readonly Reason[] = [
   },
 ];
 
-/** Why this difference is meant, if it is. */
+/** Returns the reason for a difference, or undefined if it is unintended. */
 export function findControlReason({ call, setting, left }: AnswerDifference): Reason | undefined {
   return controlReasons.find(
     (reason) =>

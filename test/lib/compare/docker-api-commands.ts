@@ -1,5 +1,5 @@
-// What is typed at Docker's client to compare our Docker API with a stock dockerd: every command that has to do with a
-// swarm. Those of services, nodes, secrets and configs are Docker's manual's.
+// Every swarm-related Docker CLI command, for comparing our Docker API with a stock dockerd. The service, node, secret
+// and config commands come from docker-manual.ts.
 import { pages as manual, files as manualFiles, type Page } from "./docker-manual.ts";
 
 const stack = `version: "3.8"
@@ -33,7 +33,7 @@ secrets: { password: { file: ./api.json } }
 
 const changed = stack.replace('B: "2"', 'B: "3"').replace("command: top", "command: web");
 
-/** In the folder in which the lines are typed. */
+/** Files in the working directory of the commands. */
 export const files: Readonly<Record<string, string>> = {
   ...manualFiles,
   "stack.yml": stack,
@@ -42,7 +42,7 @@ export const files: Readonly<Record<string, string>> = {
 };
 
 const own: readonly Page[] = [
-  // First: engines are slow to free the subnets of networks that were removed.
+  // This page runs first, because engines are slow to release the subnets of removed networks.
   {
     name: "stack",
     text: `

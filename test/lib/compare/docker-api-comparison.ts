@@ -1,5 +1,5 @@
-// The same lines typed at Docker's client for a stock dockerd and for our Docker API: what is different in the exit
-// status, in what is printed and in every field of JSON.
+// Runs the same Docker CLI commands against a stock dockerd and our Docker API, and compares the exit status, the
+// output and every JSON field.
 import { ask } from "../../../packages/swarmd/src/shell/docker-api/testing/docker-api-world.ts";
 import { waitUntil } from "../../../scripts/lib/base/run.ts";
 import type { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
@@ -12,14 +12,14 @@ const settleTimeoutMs = 90_000;
 
 export interface AnswerDifference {
   readonly line: string;
-  /** `status`, `errors`, `output`, or a field of JSON as `[0].Spec.Name`. */
+  /** `status`, `errors`, `output`, or a JSON path such as `[0].Spec.Name`. */
   readonly setting: string;
-  /** Docker's; undefined where it has no such thing. */
+  /** Docker's value, or undefined if it has none. */
   readonly left: string | undefined;
   readonly right: string | undefined;
 }
 
-/** Types a page's lines, compares what comes of each, and removes what they have made. */
+/** Runs a page's commands, compares each result and cleans up. */
 export async function compareAnswers(
   world: DockerApiTwins,
   page: Page,
@@ -27,7 +27,7 @@ export async function compareAnswers(
   const differences: AnswerDifference[] = [];
   for (const line of linesOf(page)) {
     if (page.runs !== false && showsTasks.test(line)) await settle(world, isQuiet);
-    // A service changes for the last time when its update ends, and one who had read it before is refused.
+    // Finishing an update changes the service's version, which would make a concurrent deployment fail.
     if (line.startsWith("docker stack deploy")) await settle(world, isUpdated);
     const [left = {}, right = {}] = await Promise.all(
       world.both.map(async (client) => {
@@ -38,7 +38,7 @@ export async function compareAnswers(
       }),
     );
     const found = compareFields(line, left, right);
-    // All else follows from this one.
+    // If the client rejected the command, all other differences are a consequence of that.
     const isRefused = needsNewerEngine.test(left["errors"] ?? "");
     differences.push(...found.filter(({ setting }) => !isRefused || setting === "errors"));
   }
@@ -46,7 +46,7 @@ export async function compareAnswers(
   return differences;
 }
 
-/** Lists show the tasks as they are, so these have to be where they are going. */
+/** Commands that show task state, so that both swarms must converge first. */
 const showsTasks = /^docker (\w+ (ls|list|ps|logs|services)\b|info|events|inspect)/;
 
 async function settle(
@@ -65,7 +65,7 @@ async function settle(
   });
 }
 
-/** Whether all tasks have ended that are to end, and gone that are to go: lists still have them until then. */
+/** Whether all tasks marked for shutdown have stopped and all tasks marked for removal are gone. */
 async function isQuiet(caller: ControlCaller): Promise<boolean> {
   const { tasks } = await caller.must("ListTasks", {});
   return tasks.every(
@@ -80,7 +80,7 @@ async function isUpdated(caller: ControlCaller): Promise<boolean> {
 
 type Fields = Readonly<Record<string, string>>;
 
-/** Docker's client goes through labels, and through the parts of a stack, in any order. */
+/** The Docker CLI processes labels and the parts of a stack in arbitrary order. */
 const unordered = /^docker stack |\.Labels\b/;
 
 function compareFields(line: string, left: Fields, right: Fields): readonly AnswerDifference[] {
@@ -114,7 +114,7 @@ function describe({ status, stderr, stdout }: Ended): Fields {
 /** Headers that clients read. */
 const headers = ["content-type", "docker-experimental", "ostype", "pragma", "swarm"];
 
-/** Of a request that Docker's client does not make, or not in this way: `POST /path BODY`. */
+/** Sends a raw request, written as `POST /path BODY`, that the Docker CLI would not send in this form. */
 async function describeAnswer(
   socketPath: string,
   { body, method = "", path = "" }: Readonly<Record<string, string | undefined>>,
@@ -131,7 +131,7 @@ async function describeAnswer(
   return { status: String(answer.status), ...Object.fromEntries(found), ...output };
 }
 
-/** JSON as a whole or a document a line; undefined for another text. */
+/** Parses a JSON document or JSON lines. Returns undefined for other text. */
 function readDocuments(text: string): unknown {
   if (!/^[[{]/.test(text)) return undefined;
   try {
@@ -149,10 +149,10 @@ function parse(text: string): unknown {
   return JSON.parse(text);
 }
 
-/** What every object, process or swarm has for itself. */
+/** Fields that are unique to each object, process or swarm. */
 const own = /\.(Version\.Index|PID|CertIssuer\w+|time|timeNano|vxlanid_list)$/;
 
-/** Each value by its place; `null`, `{}` and `[]` are values, too, as clients tell them from nothing. */
+/** Flattens a value into paths. Keeps `null`, `{}` and `[]`, because clients distinguish them from missing fields. */
 function flatten(place: string, value: unknown): Fields {
   const isEmpty = typeof value !== "object" || value === null || Object.keys(value).length === 0;
   if (isEmpty) return { [place]: own.test(place) ? "<own>" : makeAlike(JSON.stringify(value)) };
@@ -170,20 +170,20 @@ const alike: readonly (readonly [RegExp, string])[] = [
   [/\b\d{4}-\d\d-\d\d[T ][\d:.]+(?:Z| \+0000 (?:UTC|utc))/g, "<time>"],
   [/\b(?:[Ll]ess than a second|About a minute|\d+ (?:second|minute)s?) ago\b/g, "<ago>"],
   [/:(?:2377|4242)\b/g, ":<port>"],
-  // Networks without a subnet of their own.
+  // Addresses in automatically assigned subnets.
   [/\b10\.0\.\d+\.\d+\b/g, "<address>"],
-  // How far a service is, which depends on the moment.
+  // Progress output, which depends on timing.
   [/^(overall progress: .*|verify: .*|\d+\/\d+: .*|\s*)\n/gm, ""],
   [/ +/g, " "],
   [/ $/gm, ""],
 ];
 
-/** The text without what no two swarms have in common, and without the width of columns. */
+/** Normalizes column widths and the values that always differ between swarms. */
 export function makeAlike(text: string): string {
   return alike.reduce((result, [found, word]) => result.replace(found, word), text).trim();
 }
 
-/** The swarm's own network for published ports stays. */
+/** Excludes the ingress network, which is never removed. */
 const listNetworks = `docker network ls --filter driver=overlay --format '{{.Name}}' | grep -v '^ingress$'`;
 const clearing = `
 for id in $(docker service ls -q); do docker service rm "$id"; done
@@ -191,7 +191,7 @@ for id in $(docker secret ls -q); do docker secret rm "$id"; done
 for id in $(docker config ls -q); do docker config rm "$id"; done
 for name in $(${listNetworks}); do docker network rm "$name"; done`;
 
-/** Engines have a network for as long as a container is in it, and take no other one with its name. */
+/** Waits for networks to disappear: an engine keeps a network, and reserves its name, while a container is attached. */
 async function clear({ type }: ClientOfSwarm): Promise<void> {
   await type(clearing);
   const areGone = async (): Promise<true | undefined> =>

@@ -5,14 +5,14 @@ import type { AnswerDifference } from "./docker-api-comparison.ts";
 export interface ApiReason {
   readonly what: string;
   readonly why: string;
-  /** Which differences it explains: by the line, the setting, what Docker has there, and what we have. */
+  /** The patterns match the command line, the setting, Docker's value and our value. */
   readonly line?: RegExp;
   readonly setting?: RegExp;
   readonly docker?: RegExp;
   readonly ours?: RegExp;
 }
 
-/** Docker's client does not ask an engine for what is newer than that. */
+/** The Docker CLI rejects flags that require a newer API version than the engine supports. */
 export const needsNewerEngine: RegExp = /"--[\w-]+" requires API version/;
 
 export const apiReasons: readonly ApiReason[] = [

@@ -1,7 +1,7 @@
-// What Docker's manual shows of its commands for swarms, page by page, with names of ours and the image of our tests.
-// Each command is typed at Docker's client and at swarmctl; those that only differ in a name are here once.
+// The swarm commands that Docker's manual demonstrates, page by page, with our own names and test image. Each command
+// is run with both docker and swarmctl. Examples that differ only in a name appear once.
 
-/** In the folder in which the lines are typed. */
+/** Files in the working directory of the commands. */
 export const files = {
   "api.json": '{"key": "hush"}\n',
   "shop.conf": "listen 80\n",
@@ -10,9 +10,9 @@ export const files = {
 
 export interface Page {
   readonly name: string;
-  /** A command each; one that ends with a backslash goes on in the next line. */
+  /** One command per line. A trailing backslash continues the command on the next line. */
   readonly text: string;
-  /** False where the services are compared and no containers: a swarm of ours cannot run them, or Docker's. */
+  /** False to compare only services and not containers, because one of the swarms cannot run the tasks. */
   readonly runs?: boolean;
 }
 
@@ -336,7 +336,7 @@ docker service update -d --max-concurrent 1 --force job`,
   },
 ];
 
-/** The commands of a page. */
+/** Splits a page into commands. */
 export function linesOf({ text }: Page): readonly string[] {
   return text.trim().split(/(?<!\\)\n/);
 }

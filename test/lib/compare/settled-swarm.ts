@@ -1,9 +1,9 @@
-// Whether a swarm has done all that it was told, as far as it can.
+// Checks whether a swarm has converged as far as it can.
 import type { Service, Task } from "../../../packages/proto/gen/types.ts";
 import type { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
 import { compareSettings } from "./container-differences.ts";
 
-/** For a swarm of one node: every service has its tasks, and each runs, is complete, or waits for what is not there. */
+/** Whether every service in a single-node swarm has all its tasks, each running, complete or unschedulable. */
 export async function isSettled(caller: ControlCaller): Promise<boolean> {
   const { services } = await caller.must("ListServices", {});
   const { tasks } = await caller.must("ListTasks", {});
@@ -13,7 +13,7 @@ export async function isSettled(caller: ControlCaller): Promise<boolean> {
   });
 }
 
-/** Not one that was replaced. */
+/** Whether a task is current, that is, not replaced or shut down. */
 export function isWanted({ desiredState }: Task): boolean {
   return desiredState === "RUNNING" || desiredState === "COMPLETE";
 }
@@ -25,7 +25,7 @@ function countWanted({ spec }: Service): number {
 function isDone({ status, spec }: Task, service: Service): boolean {
   const isWaiting = status.state === "PENDING" && status.err !== "";
   if (!isWaiting && status.state !== "RUNNING" && status.state !== "COMPLETE") return false;
-  // Where a task may run does not change the task.
+  // A placement change does not cause a task to be replaced.
   const { placement: _, ...wanted } = service.spec.task;
   const { placement: __, ...actual } = spec;
   return compareSettings("", wanted, actual).length === 0;
