@@ -1,15 +1,15 @@
 import type { Entry } from "./entry.ts";
 import type { HardState } from "./state.ts";
 
-/** What a founding member saves before its first start, in place of a history. */
+/** The initial state that a member of a new group persists before it first starts. */
 export interface Bootstrap {
   readonly hardState: HardState;
   readonly entries: readonly Entry[];
 }
 
 /**
- * The first entries of a new group: one committed change of term 1 for each founding member, so that the
- * membership is part of the log and whoever replays it learns it. Every founder saves the same.
+ * Returns the initial log of a new group: one committed configuration change in term 1 per initial member, so that
+ * replaying the log yields the configuration. All initial members persist the same log.
  */
 export function bootstrapLog(encodedChanges: readonly Uint8Array[]): Bootstrap {
   const entries = encodedChanges.map(

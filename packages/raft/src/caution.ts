@@ -1,24 +1,24 @@
-// Members that are too busy to answer in time look like dead ones. Who gives up a leader that lives costs the group an
-// election, and the election costs time that was short already: left to itself, that goes on for ever. So each such
-// mistake doubles the time that leaders get, and calm takes it back (Chandra, Toueg: Unreliable failure detectors for
-// reliable distributed systems, §6.2.2).
+// Election backoff. An overloaded member is indistinguishable from a dead one. Replacing a live leader costs an
+// election, which adds load and can trigger further elections indefinitely. Each false suspicion therefore doubles the
+// timeout, and a stable period halves it (Chandra, Toueg: Unreliable failure detectors for reliable distributed
+// systems, §6.2.2).
 
-/** The most that a leader gets, as a multiple of the setting. */
+/** Maximum backoff, as a multiple of the configured timeout. */
 const factorMax = 4;
 
-/** Ticks without a mistake that halve the factor. */
+/** The backoff halves after this many ticks without a false suspicion. */
 const calmTicks = 600;
 
-/** What a member has learnt from giving up leaders. */
+/** Tracks a member's election backoff. */
 export class Caution {
-  /** What the host asks for in any case. */
+  /** Minimum factor, set by the host. */
   least = 1;
   private learnt = 1;
   private ticksSinceMistake = 0;
-  /** Term whose leader was given up, until it is heard of again. */
+  /** The term whose leader timed out. Cleared if that leader turns out to be alive. */
   private givenUpTerm: number | undefined;
 
-  /** Multiple of the usual time that a leader, and its followers, may be silent. */
+  /** Multiplier for the election timeout and the leader's quorum check interval. */
   get factor(): number {
     return Math.max(this.learnt, this.least);
   }
@@ -31,19 +31,19 @@ export class Caution {
     this.ticksSinceMistake = 0;
   }
 
-  /** The leader of this term is silent, and another is to be elected. */
+  /** Records that the leader of `term` timed out. */
   gaveUp(term: number): void {
     this.givenUpTerm = term;
   }
 
-  /** The leader of an older term still leads, for all it knows. */
+  /** Records a message from the leader of an older term, which shows that it is still alive. */
   heardOldLeader(term: number): void {
     if (term !== this.givenUpTerm) return;
     this.givenUpTerm = undefined;
     this.mistook();
   }
 
-  /** A leader that lived was given up, by this member or by others. */
+  /** Records that a live leader was falsely suspected, by this member or by others. */
   mistook(): void {
     this.learnt = Math.min(this.learnt * 2, factorMax);
     this.ticksSinceMistake = 0;

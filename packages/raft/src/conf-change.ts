@@ -1,42 +1,43 @@
-// Membership changes. A change takes effect when it is applied. One member at a time needs no more than that:
-// two majorities that differ by one member always share a member (the thesis, §4.1). Several at a time go
-// through a joint membership (§6), which is entered by one entry and left by another.
+// Configuration changes. A change takes effect when it is applied. That is safe for a single member, because majorities
+// of two configurations that differ by one member always overlap (Raft thesis, §4.1). Changing several members uses
+// joint consensus (§6): one entry enters the joint configuration and another leaves it.
 import { type CompleteConfState, compactConfState, completeConfState } from "./conf-state.ts";
 import { assert } from "./errors.ts";
 import { assertRaftId, type RaftId } from "./raft-id.ts";
 import type { ConfState } from "./state.ts";
 
 /**
- * What happens to a member. "add-node" makes it a voter, also when it is a learner; "add-learner-node" makes
- * it a learner, also when it is a voter. "update-node" matters to the host only.
+ * "add-node" adds a voter or promotes a learner. "add-learner-node" adds a learner or demotes a voter. "update-node" is
+ * only meaningful to the host.
  */
 export type ConfChangeType = "add-node" | "remove-node" | "update-node" | "add-learner-node";
 
-/** One change, as entries of type "conf-change" carry it. `context` matters to the host only. */
+/** A single change, carried by "conf-change" entries. `context` is opaque to Raft. */
 export interface ConfChange {
-  /** Chosen by the proposer to recognise its own change; a decimal uint64, opaque here. */
+  /** A decimal uint64 that lets the proposer recognize its own change. Opaque to Raft. */
   readonly id: string;
   readonly type: ConfChangeType;
   readonly nodeId: RaftId;
   readonly context: Uint8Array;
 }
 
-/** One of several changes that are made together. */
+/** One element of a ConfChangeV2. */
 export interface ConfChangeSingle {
   readonly type: ConfChangeType;
   readonly nodeId: RaftId;
 }
 
 /**
- * How several changes are made. "auto": a single change directly, more by way of a joint membership that the
- * leader ends by itself. "joint-implicit": always joint, and ended by the leader. "joint-explicit": always
- * joint, and ended by a proposal of the host.
+ * Controls the use of joint consensus.
+ * - "auto": apply a single change directly; handle several like "joint-implicit".
+ * - "joint-implicit": enter a joint configuration, which the leader leaves automatically.
+ * - "joint-explicit": enter a joint configuration and stay in it until the host proposes to leave.
  */
 export type ConfChangeTransition = "auto" | "joint-implicit" | "joint-explicit";
 
 /**
- * Several changes at once, as entries of type "conf-change-v2" carry them. "auto" without changes leaves the
- * joint membership; the leader appends this by itself, with empty data, which is what it encodes to.
+ * A batch of changes, carried by "conf-change-v2" entries. "auto" with no changes leaves the joint configuration. That
+ * value encodes to empty data, so the leader can append it without a codec.
  */
 export interface ConfChangeV2 {
   readonly transition: ConfChangeTransition;
@@ -45,21 +46,21 @@ export interface ConfChangeV2 {
 }
 
 /**
- * Why a change does not fit the membership.
- * - "last-voter": it would leave the group without a voter.
- * - "joint-membership": another change of several members is not over; only leaving it is possible.
- * - "not-joint": there is no joint membership to leave.
+ * Why a change is invalid for the current configuration.
+ * - "last-voter": the group would have no voters.
+ * - "joint-membership": the configuration is joint, so the only valid change is to leave it.
+ * - "not-joint": there is no joint configuration to leave.
  */
 export type ConfChangeRefusal = "last-voter" | "joint-membership" | "not-joint";
 
-/** The membership after a change, or why there is none. */
+/** The resulting configuration, or the reason the change was rejected. */
 export type ConfChangeResult =
   | { readonly ok: true; readonly confState: ConfState }
   | { readonly ok: false; readonly reason: ConfChangeRefusal };
 
 /**
- * Tries `change` on `confState`. Adding a voter twice or removing a stranger changes nothing. A group that
- * has no voters yet, whose membership is still to come with its log, may also be told of removals.
+ * Computes the result of applying `change` to `confState`. Adding an existing voter or removing a non-member is a
+ * no-op. Removals are also accepted while there are no voters, which is the case until the log supplies them.
  */
 export function tryConfChange(
   confState: ConfState,
@@ -81,17 +82,17 @@ export function tryConfChange(
   return done(after);
 }
 
-/** The membership after a committed change, which must fit: its leader would have refused it otherwise. */
+/** Returns the configuration after a committed change. The leader validated the change, so it must be valid. */
 export function changedConfState(
   confState: ConfState,
   change: ConfChange | ConfChangeV2,
 ): ConfState {
   const result = tryConfChange(confState, change);
-  assert(result.ok, `a committed membership change does not fit: ${result.ok || result.reason}`);
+  assert(result.ok, `committed configuration change is invalid: ${result.ok || result.reason}`);
   return result.confState;
 }
 
-/** Whether it is of the kind that entries of type "conf-change-v2" carry. */
+/** Reports whether the change belongs in a "conf-change-v2" entry. */
 export function isConfChangeV2(change: ConfChange | ConfChangeV2): change is ConfChangeV2 {
   return "changes" in change;
 }
@@ -110,7 +111,7 @@ function applySingle(confState: CompleteConfState, change: ConfChangeSingle): Co
     }
     case "add-learner-node": {
       const rest = without(confState, nodeId);
-      // Who still votes in the outgoing half becomes a learner when that half is gone, not before.
+      // An outgoing voter becomes a learner only when the group leaves the joint configuration.
       if (confState.votersOutgoing.includes(nodeId)) {
         return { ...rest, learnersNext: [...rest.learnersNext, nodeId] };
       }

@@ -1,11 +1,11 @@
-// A membership in two spellings: ConfState leaves out what is empty, as most groups only have voters.
+// Converts between the two forms of a configuration. ConfState omits empty fields, since most groups have only voters.
 import { type RaftId, sortRaftIds } from "./raft-id.ts";
 import type { ConfState } from "./state.ts";
 
-/** A membership with nothing left out; every list in numeric order. */
+/** A configuration with every field present and every list in numeric order. */
 export type CompleteConfState = Required<ConfState>;
 
-/** Fills in what was left out, and puts the lists in order. */
+/** Fills in omitted fields and sorts the lists. */
 export function completeConfState(confState: ConfState): CompleteConfState {
   return {
     voters: sortRaftIds(confState.voters),
@@ -16,7 +16,7 @@ export function completeConfState(confState: ConfState): CompleteConfState {
   };
 }
 
-/** Puts the lists in order, and leaves out what is empty. */
+/** Sorts the lists and omits empty fields. */
 export function compactConfState(confState: ConfState): ConfState {
   const { voters, learners, votersOutgoing, learnersNext, autoLeave } =
     completeConfState(confState);
@@ -29,12 +29,12 @@ export function compactConfState(confState: ConfState): ConfState {
   };
 }
 
-/** Whether the group is between two memberships. */
+/** Reports whether the configuration is joint. */
 export function isJoint(confState: ConfState): boolean {
   return (confState.votersOutgoing ?? []).length > 0;
 }
 
-/** Everybody who gets the log: voters of both halves and learners, in numeric order. */
+/** Returns all incoming voters, outgoing voters and learners, in numeric order. */
 export function confStateMembers(confState: ConfState): readonly RaftId[] {
   const { voters, learners, votersOutgoing } = completeConfState(confState);
   return sortRaftIds([...voters, ...votersOutgoing, ...learners]);

@@ -3,70 +3,70 @@ import { assert, assertCounter } from "./errors.ts";
 import { assertRaftId, type RaftId } from "./raft-id.ts";
 import type { Storage } from "./storage.ts";
 
-/** Everything a member is told once, at start. */
+/** The startup parameters of a member. */
 export interface RawNodeConfig {
   readonly id: RaftId;
   /**
-   * Ticks without a leader after which a follower may campaign: drawn anew each time from
-   * [electionTicks, 2 * electionTicks), so that rivals rarely collide (§5.2). Greater than heartbeatTicks.
-   * Up to four times as many count once leaders were given up that lived (see caution.ts).
-   * Under a leader that is heard to beat so slowly that this is less than ten beats, ten beats take its place.
+   * Minimum election timeout in ticks. Must be greater than heartbeatTicks. The actual timeout is randomized in
+   * [electionTicks, 2 * electionTicks) to make split votes rare (§5.2), and grows up to fourfold after a live leader
+   * was falsely suspected (see caution.ts). If ten of the leader's observed heartbeat intervals are longer than this
+   * value, they are used instead.
    */
   readonly electionTicks: number;
-  /** Ticks between a leader's heartbeats; at least 1. */
+  /** Heartbeat interval in ticks. Must be at least 1. */
   readonly heartbeatTicks: number;
   readonly storage: Storage;
-  /** The index up to which the host's state already holds the log: its snapshot's index, or 0. */
+  /** The last index applied to the host's state machine: the index of its snapshot, or 0. */
   readonly applied: number;
-  /** Limit of the entries in one append, in bytes; a larger single entry still travels, alone. */
+  /** Maximum bytes of entries per append message. A larger entry is sent on its own. */
   readonly entryBytesMax: number;
-  /** Appends sent to one follower and not answered yet; at least 1. */
+  /** Maximum number of in-flight append messages per follower. Must be at least 1. */
   readonly inflightMessagesMax: number;
   /**
-   * Limit of the bytes of entries in such appends; at least entryBytesMax. The append that reaches it still
-   * goes out. Default: no limit beyond inflightMessagesMax appends of entryBytesMax.
+   * Maximum in-flight bytes of entries per follower. Must be at least entryBytesMax. The append that crosses the limit
+   * is still sent. By default, only inflightMessagesMax and entryBytesMax apply.
    */
   readonly inflightBytesMax?: number;
-  /** Limit of the leader's entries that are not applied yet, in bytes; proposals beyond are refused. */
+  /** Maximum bytes of unapplied entries on the leader. Further proposals are rejected. */
   readonly uncommittedBytesMax: number;
   /**
-   * Whether to ask around before an election, without raising the term (the thesis, §9.6): a member that was
-   * cut off then comes back without deposing the leader. Useful together with checkQuorum. Default false.
+   * Enables Pre-Vote (Raft thesis, §9.6), so that a partitioned member can rejoin without deposing the leader. Best
+   * used together with checkQuorum. Defaults to false.
    */
   readonly preVote?: boolean;
   /**
-   * Whether a leader that has not heard from a majority for electionTicks steps down, and members that heard
-   * their leader within electionTicks ignore requests for votes (the thesis, §6.2 and §4.2.3). To be the
-   * same on all members. Default false; neither matters to a group of one.
+   * Makes the leader step down when it has not heard from a quorum for electionTicks, and makes members ignore vote
+   * requests within electionTicks of hearing from the leader (Raft thesis, §6.2 and §4.2.3). Must be the same on all
+   * members. Defaults to false. Neither this nor preVote affects a single-member group.
    */
   readonly checkQuorum?: boolean;
   /**
-   * Whether followers hear of a commit by the next append or heartbeat rather than by a message of its own,
-   * which halves the messages of a proposal that comes alone. Followers may then apply it a heartbeat later;
-   * membership changes, and a new leader's first entry, are told at once all the same. Default false.
+   * Piggybacks the commit index on the next append or heartbeat instead of sending it separately. This halves the
+   * messages for an isolated proposal, but followers may apply it one heartbeat later. Commits of configuration changes
+   * and of a new leader's first entry are still sent immediately. Defaults to false.
    */
   readonly lazyCommits?: boolean;
   /**
-   * Which member a membership change removes, if it does. With this, a removed member is told only when the others
-   * can go on without it after any crash, and a leader hands over instead of committing its own removal. The host
-   * has to see to it that an entry follows each removal once it is in force. Default: everybody, the removed member
-   * too, hears of the change as soon as it is committed.
+   * Returns the member that a configuration change removes, if any. When this is set, a removed member is notified only
+   * once the remaining members can recover from any crash without it, and a leader transfers leadership instead of
+   * committing its own removal. The host must propose another entry after each removal takes effect. By default, all
+   * members, including the removed one, are notified as soon as the change is committed.
    */
   readonly removedBy?: (entry: Entry) => RaftId | undefined;
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed number in [0, 1). */
   readonly prng: () => number;
 }
 
 /**
- * Limit of the committed entries in one Ready, in bytes: a long replay at a start, or a leader's own storm of writes,
- * goes in steps that leave time for heartbeats.
+ * Maximum bytes of committed entries per Ready. Splits a long replay at startup, or a burst of writes, into batches so
+ * that heartbeats are not delayed.
  */
 export const committedBytesPerReadyMax: number = 256 * 1024;
 
-/** Limit of the reads that wait for their index on one member; more are refused. */
+/** Maximum number of pending ReadIndex requests per member. Further requests are rejected. */
 export const pendingReadsMax = 4096;
 
-/** Asserts every range stated above: a wrong setting is the host's bug, found before it matters. */
+/** Asserts the constraints documented on RawNodeConfig. An invalid setting is a bug in the host. */
 export function assertConfig(config: RawNodeConfig): void {
   assertRaftId(config.id);
   assertCounter(config.applied, "applied");
@@ -74,14 +74,14 @@ export function assertConfig(config: RawNodeConfig): void {
   assertAtLeastOne(config.electionTicks, "electionTicks");
   assert(
     config.electionTicks > config.heartbeatTicks,
-    "electionTicks must exceed heartbeatTicks, or followers give up between two heartbeats",
+    "electionTicks must exceed heartbeatTicks, or followers time out between heartbeats",
   );
   assertAtLeastOne(config.entryBytesMax, "entryBytesMax");
   assertAtLeastOne(config.inflightMessagesMax, "inflightMessagesMax");
   assertAtLeastOne(config.uncommittedBytesMax, "uncommittedBytesMax");
   assert(
     config.inflightBytesMax === undefined || config.inflightBytesMax >= config.entryBytesMax,
-    "inflightBytesMax must not be below entryBytesMax, or one append could not be sent",
+    "inflightBytesMax must be at least entryBytesMax, or a full append cannot be sent",
   );
 }
 

@@ -1,24 +1,24 @@
-// Elections (§5.2), the restriction on whom to vote for (§5.4.1), asking before an election (the thesis,
-// §9.6), and the leader's lease against elections that nobody needs (the thesis, §4.2.3).
+// Leader election (§5.2), the election restriction (§5.4.1), Pre-Vote (Raft thesis, §9.6), and the leader lease that
+// prevents disruptive elections (Raft thesis, §4.2.3).
 import { isConfChange } from "./entry.ts";
 import type { Message, PreVoteMessage, VoteMessage } from "./message.ts";
 import type { Raft } from "./raft.ts";
 
-/** Starts an election, after asking around when so configured, unless this member must not lead. */
+/** Starts an election, preceded by a pre-vote if enabled. Does nothing if this member is not eligible. */
 export function campaign(raft: Raft): void {
   if (!mayCampaign(raft)) return;
   if (raft.config.preVote === true) askAround(raft);
   else runElection(raft, false);
 }
 
-/** Starts an election at the leader's own wish, whose lease is no obstacle then. */
+/** Starts an election for a leadership transfer, which bypasses the leader lease. */
 export function campaignForTransfer(raft: Raft): void {
   if (mayCampaign(raft)) runElection(raft, true);
 }
 
 /**
- * Counts a tick without word from a leader; the randomised timeout makes rivals rare, and grows with the
- * time between the beats of the leader that is known.
+ * Advances the election timer. The timeout is randomized to avoid split votes, and scales with the leader's observed
+ * heartbeat interval.
  */
 export function tickElection(raft: Raft): void {
   raft.elapsedTicks += 1;
@@ -29,8 +29,8 @@ export function tickElection(raft: Raft): void {
 }
 
 /**
- * After how long without word from a leader this member campaigns. All hear at the same time that the leader's process has
- * ended, so they take turns then.
+ * Returns the effective election timeout. All members learn at the same time that the leader's process has exited, so
+ * in that case their timeouts are staggered.
  */
 function campaignTicks(raft: Raft): number {
   const { config, electionTimeoutTicks, leader, leaderBeat } = raft;
@@ -40,18 +40,18 @@ function campaignTicks(raft: Raft): number {
   return (electionTimeoutTicks * patienceTicks(raft)) / config.electionTicks;
 }
 
-/** For an election that nobody disturbs. */
+/** Enough time for an uncontested election. */
 const ticksPerTurn = 2;
 
-/** How many members campaign before this one. */
+/** Returns the number of members that campaign before this one. */
 function findTurn({ id, leader, tracker }: Raft): number {
   const rivals = tracker.voterIds().filter((voter) => voter !== leader);
   return Math.max(0, rivals.toSorted().indexOf(id));
 }
 
 /**
- * How long a leader may be silent at least: the setting, unless it beats too slowly for that, was given up too soon
- * before, or is known to have ended.
+ * Returns the minimum election timeout: the configured value, adjusted for slow heartbeats, for election backoff, and
+ * for a leader that is known to have exited.
  */
 function patienceTicks({ leader, leaderBeat, caution, config }: Raft): number {
   const { electionTicks, heartbeatTicks } = config;
@@ -60,7 +60,7 @@ function patienceTicks({ leader, leaderBeat, caution, config }: Raft): number {
     : leaderBeat.patienceTicks(electionTicks * caution.factor, heartbeatTicks);
 }
 
-/** One vote per term, first come first served, and only for a log that is not behind the own. */
+/** Grants at most one vote per term, to the first candidate whose log is at least as up-to-date as this one. */
 export function answerVote(raft: Raft, message: VoteMessage): void {
   const granted = wouldVote(raft, message);
   if (granted) {
@@ -71,8 +71,8 @@ export function answerVote(raft: Raft, message: VoteMessage): void {
 }
 
 /**
- * Promises nothing; the question is about a term that may never come. Of two that ask each other at the same time only one
- * goes on: as candidates they would take each other's votes, and nobody would lead until the next election.
+ * Responds to a pre-vote, which is not binding. When two pre-candidates poll each other, only one continues. Otherwise
+ * they would split the vote and leave the group without a leader until the next election.
  */
 export function answerPreVote(raft: Raft, message: PreVoteMessage): void {
   const { from: to, lastIndex, lastTerm, term } = message;
@@ -81,14 +81,14 @@ export function answerPreVote(raft: Raft, message: PreVoteMessage): void {
     raft.send({ type: "pre-vote-response", to, granted: true }, { term });
     if (raft.role === "pre-candidate" && to < raft.id) raft.becomeFollower(raft.term, undefined);
   } else {
-    // In the own term, which the asker may be behind.
+    // Reject with the current term, which may be newer than the sender's.
     raft.send({ type: "pre-vote-response", to, granted: false });
   }
 }
 
 /**
- * Whether a request is to be ignored because the leader was heard not long ago: it is alive, and an
- * election would only take time. Its own successor is let through.
+ * Reports whether a vote request must be ignored because the leader lease is still valid. Requests that are part of a
+ * leadership transfer are exempt.
  */
 export function isAgainstLease(raft: Raft, message: Message): boolean {
   if (message.type !== "vote" && message.type !== "pre-vote") return false;
@@ -99,7 +99,7 @@ export function isAgainstLease(raft: Raft, message: Message): boolean {
   );
 }
 
-/** Records one answer, and acts when it decides the question or the election. */
+/** Records a vote or pre-vote, and changes state once the outcome is decided. */
 export function countVote(raft: Raft, from: string, granted: boolean): void {
   raft.tracker.recordVote(from, granted);
   const result = raft.tracker.voteResult();
@@ -117,7 +117,7 @@ function askAround(raft: Raft): void {
     if (to === raft.id) continue;
     raft.send({ type: "pre-vote", to, lastIndex, lastTerm }, { term: raft.term + 1 });
   }
-  // Nothing has to be saved for it: it counts at once.
+  // A pre-vote is not persisted, so the member's own counts immediately.
   countVote(raft, raft.id, true);
 }
 
@@ -140,8 +140,8 @@ function wouldVote(raft: Raft, message: VoteMessage | PreVoteMessage): boolean {
 }
 
 /**
- * Only a voter may lead, and only one that knows the membership in force: not while a snapshot is being
- * installed, nor while a committed membership change waits to be applied.
+ * Only a voter with an up-to-date configuration may campaign. That excludes a member that is installing a snapshot or
+ * has a committed but unapplied configuration change.
  */
 function mayCampaign(raft: Raft): boolean {
   return (
@@ -157,7 +157,7 @@ function hasUnappliedConfChange(raft: Raft): boolean {
   let index = raft.log.applied + 1;
   while (index < end) {
     const entries = raft.log.slice(index, end, raft.config.entryBytesMax);
-    // Compacted means applied: the host only compacts what its snapshot holds.
+    // The host only compacts entries that its snapshot covers, so these were applied.
     if (entries === "compacted") return false;
     if (entries.some(isConfChange)) return true;
     index += entries.length;

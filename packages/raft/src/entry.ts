@@ -1,7 +1,7 @@
-/** What an entry's data means to the host. Raft itself only tells configuration changes from the rest. */
+/** The type of an entry's data. Raft itself only distinguishes configuration changes from normal entries. */
 export type EntryType = "normal" | "conf-change" | "conf-change-v2";
 
-/** One slot of the replicated log. `data` is opaque; empty data is what a new leader appends (§5.4.2). */
+/** An entry of the replicated log. `data` is opaque, and empty in a new leader's no-op entry (§5.4.2). */
 export interface Entry {
   readonly term: number;
   readonly index: number;
@@ -10,17 +10,17 @@ export interface Entry {
 }
 
 /**
- * What an entry is charged beyond its data: an upper bound of its framing on the wire, so that empty
- * entries are not free and a byte limit also bounds their number.
+ * An upper bound on the wire overhead of an entry. Counting it ensures that byte limits also bound the number of empty
+ * entries.
  */
 const entryOverheadBytes = 32;
 
-/** An entry's charge against every limit in bytes. */
+/** Returns the size of an entry as counted against byte limits. */
 export function entryBytes(data: Uint8Array): number {
   return data.length + entryOverheadBytes;
 }
 
-/** The longest prefix within `bytesMax`, but never less than one entry, or a large one would stall all. */
+/** Returns the longest prefix within `bytesMax`. Always includes the first entry, so a large one cannot stall. */
 export function limitEntries(entries: readonly Entry[], bytesMax: number): readonly Entry[] {
   let bytes = 0;
   for (const [position, entry] of entries.entries()) {
@@ -30,7 +30,7 @@ export function limitEntries(entries: readonly Entry[], bytesMax: number): reado
   return entries;
 }
 
-/** Whether applying this entry changes the membership. */
+/** Reports whether the entry is a configuration change. */
 export function isConfChange(entry: Entry): boolean {
   return entry.type !== "normal";
 }

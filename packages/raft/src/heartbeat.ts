@@ -1,13 +1,13 @@
-// A leader's time: signs of life for the others, and doubts about itself.
+// The leader's timers: heartbeats and the quorum check.
 import type { Message } from "./message.ts";
 import type { Raft } from "./raft.ts";
 import { makeWay, toldCommit } from "./removal.ts";
 import { abortTransfer } from "./transfer.ts";
 
 /**
- * Counts a tick as leader. At every heartbeatTicks-th, all others hear from their leader. At every
- * electionTicks-th, or later after mistakes (see caution.ts), a leader that no quorum answered since steps down
- * (the thesis, §6.2), and a handing over that did not come about is given up (§3.10 there).
+ * Advances the leader's timers. Broadcasts a heartbeat every heartbeatTicks. Every electionTicks (longer with backoff,
+ * see caution.ts), steps down if no quorum has responded (Raft thesis, §6.2) and aborts any unfinished leadership
+ * transfer (Raft thesis, §3.10).
  */
 export function tickLeader(raft: Raft): void {
   if (!raft.tracker.isVoter(raft.id) && isTimeToGo(raft)) {
@@ -31,12 +31,12 @@ export function tickLeader(raft: Raft): void {
   writeHeartbeats(raft);
 }
 
-/** Writes the heartbeats that reads wait for, unless a tick just did. */
+/** Queues the heartbeats that pending reads need, unless a tick has already done so. */
 export function writeReadHeartbeats(raft: Raft): void {
   if (raft.role === "leader" && raft.readOnly.isRoundDue()) writeHeartbeats(raft);
 }
 
-/** Takes out of what is written the messages that promise nothing of the log or the vote. */
+/** Removes and returns queued heartbeats and heartbeat responses, which acknowledge no entries or votes. */
 export function takeBeats(raft: Raft): readonly Message[] {
   const isBeat = ({ type }: Message): boolean =>
     type === "heartbeat" || type === "heartbeat-response";
@@ -46,21 +46,21 @@ export function takeBeats(raft: Raft): readonly Message[] {
 }
 
 function writeHeartbeats(raft: Raft): void {
-  // While a slow disk holds up a Ready, at most one heartbeat waits for each follower.
+  // Keep at most one queued heartbeat per follower while a slow disk delays the Ready.
   raft.messages = raft.messages.filter(({ type }) => type !== "heartbeat");
   const context = raft.readOnly.nextContext();
   for (const { id, progress } of raft.tracker.followers(raft.id)) {
-    // A follower may hold other entries than the leader's beyond its match: it must not commit those.
+    // Beyond its match index, a follower's log may diverge from the leader's and must not be committed.
     const commit = Math.min(progress.match, toldCommit(raft, id));
     raft.send({ type: "heartbeat", to: id, commit, context });
   }
 }
 
 /**
- * A leader that has applied its own removal leads on for an election timeout, without taking proposals:
- * its job would be done (the thesis, §4.2.2), but the others still have to hear that the removal is
- * committed. In a group of two, the one that is left could otherwise never be elected; should the leader
- * crash for good just then, it still cannot. A host does better to have the other lead first.
+ * After applying its own removal, a leader stays in office for one election timeout and rejects proposals. It could
+ * step down at once (Raft thesis, §4.2.2), but the followers must first learn that the removal is committed. Otherwise,
+ * the remaining member of a two-member group could never be elected. That can still happen if the leader fails
+ * permanently in this window, so hosts should transfer leadership first.
  */
 function isTimeToGo(raft: Raft): boolean {
   raft.removedTicks += 1;

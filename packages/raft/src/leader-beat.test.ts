@@ -51,8 +51,14 @@ test("what was observed of one leader does not count for the next", () => {
   const member = aFollower();
   beat(member, [0, 9, 9]);
   member.node.step({
-    ...{ type: "append", from: "2", to: "1", term: 2, commit: 0 },
-    ...{ previousIndex: 0, previousTerm: 0, entries: [] },
+    type: "append",
+    from: "2",
+    to: "1",
+    term: 2,
+    commit: 0,
+    previousIndex: 0,
+    previousTerm: 0,
+    entries: [],
   } as Parameters<typeof member.node.step>[0]);
   expect(patienceOf(member)).toBe(electionTicks);
 });

@@ -1,23 +1,23 @@
-// How often the leader beats, as a follower hears it. A leader of another program may beat ten times as
-// slowly as this member's own settings say, and must not be taken for dead between two beats.
+// Measures the leader's heartbeat interval on a follower. A leader running another implementation may use an interval
+// ten times as long as this member's, and must not time out between heartbeats.
 
-/** Gaps between heartbeats that are remembered. */
+/** Number of recent heartbeat intervals to keep. */
 const gapsMax = 4;
 
-/** Beats that may fail to come before a leader is given up. */
+/** Number of missed heartbeats after which the leader times out. */
 const missedBeatsMax = 10;
 
-/** The same for one whose process is said to have ended: they confirm it. */
+/** Number of missed heartbeats that confirm a report that the leader's process has exited. */
 const missedBeatsOfDead = 2;
 
-/** The pace of one leader. */
+/** Tracks the heartbeat interval of the current leader. */
 export class LeaderBeat {
   private gaps: number[] = [];
   private ticksSinceBeat: number | undefined;
-  /** Whether its process has ended, as far as is known since its last beat. */
+  /** Whether the leader's process was reported to have exited since its last heartbeat. */
   isSaidDead = false;
 
-  /** Another leader, or none: what was observed does not count for it. */
+  /** Discards the measurements when the leader changes. */
   reset(): void {
     this.gaps = [];
     this.ticksSinceBeat = undefined;
@@ -37,8 +37,8 @@ export class LeaderBeat {
   }
 
   /**
-   * Ticks without the leader that are to be expected of one that lives. The shortest of the last gaps
-   * counts: a beat that was late says nothing about the pace.
+   * Returns the number of ticks that a live leader may be silent. Uses the shortest recent interval, because a delayed
+   * heartbeat does not reflect the leader's setting.
    */
   patienceTicks(electionTicks: number, heartbeatTicks: number): number {
     const pace = this.gaps.length === 0 ? 0 : Math.min(...this.gaps);

@@ -1,17 +1,20 @@
-// The tail of the log that the host has not confirmed as saved, and a received snapshot likewise.
+// The log entries and incoming snapshot that the host has not yet written to stable storage.
 import type { Entry } from "./entry.ts";
 import { assert } from "./errors.ts";
 import type { Snapshot } from "./state.ts";
 
 /**
- * Invariants: `entries[k].index === offset + k`; every entry below `offset` is saved and agrees with this
- * log; `offset <= offsetInProgress <= offset + entries.length`. What lies in storage at or above `offset`
- * may be older than the entries here, and is never read.
+ * Invariants:
+ * - `entries[k].index === offset + k`
+ * - `offset <= offsetInProgress <= offset + entries.length`
+ * - Every entry below `offset` is persisted and matches this log.
+ *
+ * Storage may hold stale entries at or above `offset`. They are never read.
  */
 export class UnstableLog {
   entries: Entry[] = [];
   offset: number;
-  /** Entries below this one were handed out in a Ready and are being saved. */
+  /** Entries below this index were returned in a Ready and are being persisted. */
   offsetInProgress: number;
   snapshot: Snapshot | undefined = undefined;
   private snapshotInProgress = false;
@@ -21,13 +24,13 @@ export class UnstableLog {
     this.offsetInProgress = offset;
   }
 
-  /** Undefined when nothing is unsaved: storage knows. */
+  /** Returns undefined if nothing is unstable, in which case the caller must consult storage. */
   lastIndex(): number | undefined {
     if (this.entries.length > 0) return this.offset + this.entries.length - 1;
     return this.snapshot?.metadata.index;
   }
 
-  /** Undefined for an index that storage must answer for. */
+  /** Returns undefined if the index is not in the unstable log. */
   term(index: number): number | undefined {
     if (index === this.snapshot?.metadata.index) return this.snapshot.metadata.term;
     return this.entries[index - this.offset]?.term;
@@ -41,7 +44,7 @@ export class UnstableLog {
     return this.nextSnapshot() !== undefined || this.offsetInProgress <= (this.lastIndex() ?? 0);
   }
 
-  /** What the next Ready hands out: everything not handed out before. */
+  /** Returns the entries that no Ready has included yet. */
   nextEntries(): readonly Entry[] {
     return this.entries.slice(this.offsetInProgress - this.offset);
   }
@@ -56,8 +59,8 @@ export class UnstableLog {
   }
 
   /**
-   * The host saved everything up to `index`, whose entry had `term`. A new leader may have replaced that
-   * entry while it was being saved; then the confirmation is about entries that no longer count.
+   * Marks entries up to `index` as persisted. Does nothing if the entry's term is no longer `term`, which happens when
+   * a new leader overwrites the entry while it is being persisted.
    */
   stableTo(index: number, term: number): void {
     if (index < this.offset || this.entries[index - this.offset]?.term !== term) return;
@@ -80,7 +83,7 @@ export class UnstableLog {
     this.offsetInProgress = this.offset;
   }
 
-  /** Appends, after dropping whatever conflicts: entries at or above the first new index. */
+  /** Truncates the log at the first new index, then appends the entries. */
   truncateAndAppend(entries: readonly Entry[]): void {
     const first = entries[0]?.index;
     if (first === undefined) return;

@@ -1,4 +1,4 @@
-// One log out of two halves: what storage holds, and what is not saved yet (log-unstable.ts).
+// The Raft log: a combined view of stable storage and the unstable tail (log-unstable.ts).
 import { type Entry, limitEntries } from "./entry.ts";
 import { assert, assertCounter, LostEntriesError } from "./errors.ts";
 import { UnstableLog } from "./log-unstable.ts";
@@ -6,7 +6,7 @@ import type { AppendMessage, AppendRejection } from "./message.ts";
 import type { Snapshot } from "./state.ts";
 import type { Storage } from "./storage.ts";
 
-/** Invariants: applied <= committed <= lastIndex(); none of the three ever goes back. */
+/** Invariants: applied <= committed <= lastIndex(), and neither applied nor committed ever decreases. */
 export class RaftLog {
   readonly unstable: UnstableLog;
   committed: number;
@@ -21,7 +21,7 @@ export class RaftLog {
       `the saved commit index ${commit} is beyond the saved log, which ends at ` +
         `${storage.lastIndex()}: entries were lost`,
     );
-    // A snapshot covers only committed entries, even when the commit index was not flushed with it.
+    // A snapshot covers only committed entries, even if the commit index was not flushed with it.
     const compacted = storage.firstIndex() - 1;
     this.committed = Math.max(commit, compacted);
     this.applied = Math.max(applied, compacted);
@@ -44,7 +44,7 @@ export class RaftLog {
     return this.knownTerm(this.lastIndex());
   }
 
-  /** The last index that is saved and belongs to this log. */
+  /** Returns the index of the last persisted entry of this log. */
   stableIndex(): number {
     return this.unstable.offset - 1;
   }
@@ -58,7 +58,7 @@ export class RaftLog {
     return this.storage.term(index);
   }
 
-  /** The term of an entry that must be there. */
+  /** Returns the term of an entry, asserting that it is available. */
   knownTerm(index: number): number {
     const term = this.term(index);
     assert(typeof term === "number", `the term of entry ${index} is ${term}`);
@@ -69,9 +69,9 @@ export class RaftLog {
     return this.term(index) === term;
   }
 
-  /** Entries from `low` up to but without `high`, cut at `bytesMax` but never to nothing. */
+  /** Returns the entries in [low, high), limited to `bytesMax` but including at least one. */
   slice(low: number, high: number, bytesMax: number): readonly Entry[] | "compacted" {
-    assert(high <= this.lastIndex() + 1, `entries up to ${high} were asked, beyond the log`);
+    assert(high <= this.lastIndex() + 1, `upper bound ${high} is beyond the log`);
     if (low < this.firstIndex()) return "compacted";
     if (low >= high) return [];
     const { offset } = this.unstable;
@@ -82,13 +82,13 @@ export class RaftLog {
     return limitEntries([...saved, ...this.unstable.slice(offset, high)], bytesMax);
   }
 
-  /** §5.4.1: the later last term wins; with equal terms, the longer log. */
+  /** The log with the later last term is more up-to-date. If the terms are equal, the longer log is (§5.4.1). */
   isUpToDate(lastIndex: number, lastTerm: number): boolean {
     const ownTerm = this.lastTerm();
     return lastTerm > ownTerm || (lastTerm === ownTerm && lastIndex >= this.lastIndex());
   }
 
-  /** Appends a leader's own entries; a leader never replaces any (§5.3, Leader Append-Only). */
+  /** Appends the leader's own entries. A leader never overwrites entries (§5.3, Leader Append-Only). */
   append(entries: readonly Entry[]): void {
     assert(
       entries[0]?.index === this.lastIndex() + 1,
@@ -98,8 +98,8 @@ export class RaftLog {
   }
 
   /**
-   * The receiver's steps 2 to 5 of AppendEntries (figure 2). Answers the last index that now agrees with
-   * the leader's log, or undefined when the logs do not meet at the message's previous entry.
+   * Implements receiver steps 2 to 5 of AppendEntries (figure 2). Returns the last index that matches the leader's log,
+   * or undefined if the consistency check on the previous entry fails.
    */
   maybeAppend(message: AppendMessage): number | undefined {
     if (!this.hasEntry(message.previousIndex, message.previousTerm)) return undefined;
@@ -121,9 +121,9 @@ export class RaftLog {
   }
 
   /**
-   * The newest entry at or before `index` whose term is at most `term`: beyond it the two logs cannot
-   * agree, since terms never decrease along a log (the optimisation at the end of §5.3). Both sides use
-   * it, so that one exchange skips a whole term.
+   * Finds the last entry at or before `index` whose term is at most `term`. Terms never decrease along a log, so the
+   * logs cannot match beyond it. Both leader and follower use this to skip a whole term per round trip (the
+   * optimization at the end of §5.3).
    */
   findMeetingPoint(index: number, term: number): AppendRejection {
     for (let hintIndex = index; hintIndex > 0; hintIndex -= 1) {
@@ -154,8 +154,8 @@ export class RaftLog {
   }
 
   /**
-   * Committed, saved, not applied. Unsaved ones wait for their own Ready to be done, which lets the host
-   * apply these while it saves others.
+   * Returns committed entries that are persisted but not applied. Excluding unstable entries lets the host apply these
+   * while it persists others.
    */
   nextCommitted(bytesMax: number): readonly Entry[] {
     if (!this.hasNextCommitted()) return [];
@@ -167,14 +167,14 @@ export class RaftLog {
     return entries;
   }
 
-  /** The newest snapshot there is to send. */
+  /** Returns the latest snapshot. */
   snapshot(): Snapshot {
     return this.unstable.snapshot ?? this.storage.snapshot();
   }
 
-  /** Replaces the whole log by a leader's snapshot (§7). */
+  /** Replaces the entire log with the leader's snapshot (§7). */
   restore(snapshot: Snapshot): void {
-    assert(snapshot.metadata.index > this.committed, "a snapshot must not take the log back");
+    assert(snapshot.metadata.index > this.committed, "snapshot is not past the commit index");
     this.committed = snapshot.metadata.index;
     this.unstable.restore(snapshot);
   }

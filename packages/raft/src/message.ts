@@ -1,6 +1,6 @@
-// What members say to each other. The codec to raftpb is the host's. Proposals of others are not here on
-// purpose: only the leader's own host proposes, and a forwarded proposal is dropped before it gets here. What
-// raftpb has besides never leaves a member, and is a method of RawNode or a tick.
+// Messages between members. The host converts them to and from raftpb. There is deliberately no proposal message: only
+// the leader's host proposes, and forwarded proposals are dropped before they reach this package. The local message
+// types of raftpb correspond to RawNode methods and ticks.
 import type { Entry } from "./entry.ts";
 import type { RaftId } from "./raft-id.ts";
 import type { Snapshot } from "./state.ts";
@@ -12,18 +12,18 @@ interface Envelope {
   readonly term: number;
 }
 
-/** RequestVote (§5.2); the two fields let the voter compare logs (§5.4.1). raftpb: MsgVote index, logTerm. */
+/** RequestVote (§5.2), with the candidate's last log entry (§5.4.1). raftpb: MsgVote, index and logTerm. */
 export interface VoteMessage extends Envelope {
   readonly type: "vote";
   readonly lastIndex: number;
   readonly lastTerm: number;
-  /** The leader asked for this election, so that its lease does not stand against it. raftpb: context. */
+  /** Set for a leadership transfer, which bypasses the leader lease. raftpb: context. */
   readonly isTransfer?: boolean;
 }
 
 /**
- * Asks whether a vote would be given (the thesis, §9.6); `term` is the one an election would start, which
- * nobody enters yet. raftpb: MsgPreVote.
+ * A Pre-Vote request (Raft thesis, §9.6). `term` is the term of the prospective election; no member advances to it yet.
+ * raftpb: MsgPreVote.
  */
 export interface PreVoteMessage extends Envelope {
   readonly type: "pre-vote";
@@ -31,13 +31,13 @@ export interface PreVoteMessage extends Envelope {
   readonly lastTerm: number;
 }
 
-/** The answer: granted in the term that was asked about, refused in the answering member's own. */
+/** A granted pre-vote carries the term of the request. A rejection carries the responder's current term. */
 export interface PreVoteResponseMessage extends Envelope {
   readonly type: "pre-vote-response";
   readonly granted: boolean;
 }
 
-/** The answer to a vote. raftpb: MsgVoteResp, `reject` is the opposite of `granted`. */
+/** The response to RequestVote. raftpb: MsgVoteResp, where `reject` is the inverse of `granted`. */
 export interface VoteResponseMessage extends Envelope {
   readonly type: "vote-response";
   readonly granted: boolean;
@@ -48,21 +48,21 @@ export interface AppendMessage extends Envelope {
   readonly type: "append";
   readonly previousIndex: number;
   readonly previousTerm: number;
-  /** Consecutive, the first at previousIndex + 1; may be empty. */
+  /** Consecutive entries starting at previousIndex + 1. May be empty. */
   readonly entries: readonly Entry[];
   readonly commit: number;
 }
 
-/** Where the logs may still agree. raftpb: rejectHint and logTerm of a rejecting MsgAppResp. */
+/** The last position at which the logs may match. raftpb: rejectHint and logTerm of a rejecting MsgAppResp. */
 export interface AppendRejection {
   readonly hintIndex: number;
-  /** The follower's term at `hintIndex`, or 0 when it does not know (also from peers without this field). */
+  /** The follower's term at `hintIndex`. 0 if it is unknown or the peer does not send this field. */
   readonly hintTerm: number;
 }
 
 /**
- * The answer to an append or a snapshot. Accepted: `index` is the last entry known to agree. Rejected:
- * `index` repeats the append's previousIndex, so that a late answer is told from a current one.
+ * The response to an append or a snapshot. On success, `index` is the last matching entry. On rejection, `index` echoes
+ * the request's previousIndex, so that the leader can detect stale responses.
  */
 export interface AppendResponseMessage extends Envelope {
   readonly type: "append-response";
@@ -70,56 +70,56 @@ export interface AppendResponseMessage extends Envelope {
   readonly rejection: AppendRejection | undefined;
 }
 
-/** A leader's sign of life; `commit` never exceeds what the receiver is known to have. */
+/** A heartbeat from the leader. `commit` never exceeds the receiver's match index. */
 export interface HeartbeatMessage extends Envelope {
   readonly type: "heartbeat";
   readonly commit: number;
-  /** Echoed in the answer; empty unless the sender matches answers to questions. */
+  /** Echoed in the response. Empty unless the leader needs to correlate responses. */
   readonly context: Uint8Array;
 }
 
-/** The answer to a heartbeat. */
+/** The response to a heartbeat. */
 export interface HeartbeatResponseMessage extends Envelope {
   readonly type: "heartbeat-response";
   readonly context: Uint8Array;
 }
 
-/** InstallSnapshot (§7), in one piece; the transport may cut it. */
+/** InstallSnapshot (§7) with the complete snapshot. The transport may split it into chunks. */
 export interface SnapshotMessage extends Envelope {
   readonly type: "snapshot";
   readonly snapshot: Snapshot;
 }
 
 /**
- * Asks the leader to hand over to `from`, which need not be the sender: any member may pass the wish of its
- * host on. raftpb: MsgTransferLeader.
+ * Asks the leader to transfer leadership to `from`. Any member can send or forward this request, so `from` is not
+ * necessarily the sender. raftpb: MsgTransferLeader.
  */
 export interface TransferLeaderMessage extends Envelope {
   readonly type: "transfer-leader";
 }
 
-/** The leader's word to its successor, which has all entries: start an election at once (the thesis, §3.10). */
+/** Tells an up-to-date transferee to start an election immediately (Raft thesis, §3.10). */
 export interface TimeoutNowMessage extends Envelope {
   readonly type: "timeout-now";
 }
 
 /**
- * Asks the leader for an index to read at. `term` is 0: the question is not bound to one. raftpb: MsgReadIndex,
- * `context` being the data of its only entry, as in the answer.
+ * Requests a read index from the leader. `term` is 0 because the request is not tied to a term. raftpb: MsgReadIndex,
+ * with `context` as the data of the only entry, as in the response.
  */
 export interface ReadIndexMessage extends Envelope {
   readonly type: "read-index";
   readonly context: Uint8Array;
 }
 
-/** A follower that has applied `index` may serve the read. raftpb: MsgReadIndexResp. */
+/** The follower may serve the read once it has applied `index`. raftpb: MsgReadIndexResp. */
 export interface ReadIndexResponseMessage extends Envelope {
   readonly type: "read-index-response";
   readonly index: number;
   readonly context: Uint8Array;
 }
 
-/** Everything one member may send to another. */
+/** Any message between members. */
 export type Message =
   | VoteMessage
   | VoteResponseMessage
@@ -135,24 +135,24 @@ export type Message =
   | ReadIndexMessage
   | ReadIndexResponseMessage;
 
-/** A message before the sender's id and term are filled in. */
+/** A message without the sender's ID and term. */
 export type Draft = Message extends infer Kind
   ? Kind extends Message
     ? Omit<Kind, "from" | "term">
     : never
   : never;
 
-/** Only a leader sends these, so the sender is the leader of the message's term. */
+/** Reports whether only a leader sends this message type. */
 export function isFromLeader(message: Message): boolean {
   return message.type === "append" || message.type === "heartbeat" || message.type === "snapshot";
 }
 
-/** Answers make sense only from members: a stranger's would be about a membership that is no longer. */
+/** Responses are accepted only from members. A response from a non-member belongs to an old configuration. */
 export function isResponse(message: Message): boolean {
   return message.type.endsWith("-response");
 }
 
-/** These carry a term that nobody has entered yet, and nobody enters it for them. */
+/** Reports whether the message carries a prospective term, which must not advance the receiver's term. */
 export function isAboutNextTerm(message: Message): boolean {
   return message.type === "pre-vote" || (message.type === "pre-vote-response" && message.granted);
 }

@@ -9,13 +9,13 @@ import { type EntryType, entryBytes } from "./entry.ts";
 import type { Raft } from "./raft.ts";
 
 /**
- * Why a proposal was refused; nothing was appended.
- * - "no-leader": no leader is known in this term, or this one was removed; retry when one is.
- * - "not-leader": another member leads (see Status.leader); ask there.
- * - "queue-full": uncommittedBytesMax is reached; retry once entries were applied.
- * - "conf-change-pending": an earlier membership change, or the leader's first entry, is not applied yet.
- * - "transfer-pending": leadership is being handed over; ask the next leader, or again after electionTicks.
- * - the others: the change does not fit the membership (see ConfChangeRefusal).
+ * Why a proposal was rejected. Nothing was appended.
+ * - "no-leader": no leader is known in this term, or this leader was removed. Retry once there is a leader.
+ * - "not-leader": another member is the leader. Send the request to Status.leader.
+ * - "queue-full": uncommittedBytesMax was reached. Retry after entries have been applied.
+ * - "conf-change-pending": an earlier configuration change or the leader's no-op entry is not yet applied.
+ * - "transfer-pending": a leadership transfer is in progress. Retry on the new leader or after electionTicks.
+ * - Any other value: the configuration change is invalid (see ConfChangeRefusal).
  */
 export type RefusalReason =
   | "no-leader"
@@ -26,23 +26,23 @@ export type RefusalReason =
   | ConfChangeRefusal;
 
 /**
- * Where the entry went. That is not yet a commitment: it holds once an entry with this index *and* this
- * term is among the committed ones, and is lost when the index is committed with another term.
+ * The position of the appended entry, which is not yet committed. The proposal succeeds if an entry with this index
+ * *and* term is committed. It is lost if the index is committed with a different term.
  */
 export type ProposeResult =
   | { readonly ok: true; readonly index: number; readonly term: number }
   | { readonly ok: false; readonly reason: RefusalReason };
 
-/** Appends an entry to the leader's log, or says why not. */
+/** Appends an entry to the leader's log, or returns the reason for rejecting it. */
 export function propose(raft: Raft, type: EntryType, data: Uint8Array): ProposeResult {
   if (raft.role !== "leader") {
     return refuse(raft.leader === undefined ? "no-leader" : "not-leader");
   }
-  // Removed, and about to make way: what it appended now might wait for a majority in vain.
+  // A removed leader is about to step down, so a new entry might never reach a quorum.
   if (!raft.tracker.isVoter(raft.id)) return refuse("no-leader");
   if (raft.transferee !== undefined) return refuse("transfer-pending");
   const bytes = entryBytes(data);
-  // A single entry above the limit passes while nothing else waits; otherwise it never could.
+  // Accept an oversized entry when nothing else is pending. Otherwise it could never be proposed.
   if (
     raft.uncommittedBytes > 0 &&
     raft.uncommittedBytes + bytes > raft.config.uncommittedBytesMax
@@ -53,8 +53,8 @@ export function propose(raft: Raft, type: EntryType, data: Uint8Array): ProposeR
 }
 
 /**
- * Appends a membership change unless one is under way: neighbouring memberships share a member in any two
- * quorums only if each change is applied before the next is appended (the thesis, §4.1).
+ * Appends a configuration change unless one is pending. Quorums of consecutive configurations are guaranteed to overlap
+ * only if each change is applied before the next is appended (Raft thesis, §4.1).
  */
 export function proposeConfChange(
   raft: Raft,
@@ -72,8 +72,8 @@ export function proposeConfChange(
 }
 
 /**
- * Ends a joint membership that is to end by itself, once it is in force here. Whoever leads by then sees to
- * it; a new leader first waits for its own first entry. Not refused by any limit: the group waits for it.
+ * Leaves an applied joint configuration that has autoLeave set. A new leader first waits for its no-op entry to be
+ * applied. The entry bypasses size limits, because the group cannot finish the change without it.
  */
 export function maybeLeaveJoint(raft: Raft): void {
   if (raft.role !== "leader" || !raft.tracker.isLeaveDue()) return;

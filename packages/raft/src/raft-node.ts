@@ -1,4 +1,5 @@
-// The synchronous face of raft: inputs in, one Ready at a time out. The host owns disk, network and clock.
+// The synchronous Raft API. It accepts inputs and returns one Ready at a time. The host (the application that embeds
+// this package) provides the disk, network and clock.
 import type { ConfChange, ConfChangeV2 } from "./conf-change.ts";
 import type { RawNodeConfig } from "./config.ts";
 import { campaign, tickElection } from "./election.ts";
@@ -15,16 +16,16 @@ import { type Status, toStatus } from "./status.ts";
 import { type TransferResult, transferLeadership } from "./transfer.ts";
 
 /**
- * One member of one group.
+ * A member of a Raft group.
  *
- * Between ready() and advance() every other method may be called: what it causes waits for the next
- * Ready, so that a host which saves asynchronously gets all that gathered meanwhile in one batch.
+ * Any other method may be called between ready() and advance(). Its effects appear in the next Ready, so a host that
+ * persists asynchronously receives the accumulated work as one batch.
  */
 export class RawNode {
   private readonly raft: Raft;
   private handed: Handed;
   private outstanding: Ready | undefined = undefined;
-  /** Since the outstanding Ready was taken. */
+  /** Ticks since the outstanding Ready was returned. */
   private outstandingTicks = 0;
   private savedTerm: number;
 
@@ -35,7 +36,7 @@ export class RawNode {
     this.savedTerm = hardState.term;
   }
 
-  /** Moves raft's time; the host calls it at a steady pace. */
+  /** Advances the logical clock. The host calls this at a fixed interval. */
   tick(): void {
     this.outstandingTicks += 1;
     this.raft.caution.tick();
@@ -43,14 +44,17 @@ export class RawNode {
     else tickElection(this.raft);
   }
 
-  /** Starts an election now, after asking around when preVote is set. Does nothing on a leader, a non-voter, or with an unapplied change ahead. */
+  /**
+   * Starts an election, preceded by a pre-vote if enabled. Does nothing on a leader or a non-voter, or while a
+   * committed configuration change is unapplied.
+   */
   campaign(): void {
     campaign(this.raft);
   }
 
   /**
-   * Takes a message of another member. One that is addressed to somebody else, or claims to come from
-   * this member, is dropped: it would count as this member's own word.
+   * Processes a message from a peer. Drops messages that are addressed to another member, or that claim to come from
+   * this member and would be mistaken for its own vote or acknowledgment.
    */
   step(message: Message): void {
     assertCounter(message.term, "term");
@@ -58,47 +62,47 @@ export class RawNode {
     this.raft.step(message);
   }
 
-  /** Appends an entry when this member leads. See ProposeResult for what the answer promises. */
+  /** Appends an entry if this member is the leader. See ProposeResult for the guarantees. */
   propose(data: Uint8Array): ProposeResult {
     return propose(this.raft, "normal", data);
   }
 
-  /** Appends a membership change; `encoded` is what the entry carries, `change` what it means. */
+  /** Proposes a configuration change. `encoded` is the serialized `change` and becomes the entry's data. */
   proposeConfChange(change: ConfChange | ConfChangeV2, encoded: Uint8Array): ProposeResult {
     return proposeConfChange(this.raft, change, encoded);
   }
 
   /**
-   * Hands leadership over to `transferee`, or asks the leader to; the soft state tells whether it came about.
-   * Until then, but no longer than electionTicks, proposals are refused.
+   * Transfers leadership to `transferee`, forwarding the request to the leader if necessary. Watch the soft state for
+   * the outcome. Proposals are rejected during the transfer, for at most electionTicks.
    */
   transferLeadership(transferee: RaftId): TransferResult {
     return transferLeadership(this.raft, transferee);
   }
 
   /**
-   * Asks for an index at which a read that starts now is linearizable. The answer comes as a ReadState with
-   * the same `context`, by which only the host has to recognise it; or not at all, when the leadership or a
-   * message is lost: a host asks again after an election timeout, with a new context.
+   * Requests an index at which a read that starts now is linearizable. The result arrives as a ReadState with the same
+   * `context`, which is opaque to Raft. A leader change or a lost message can drop the request, so the host should
+   * retry with a new context after an election timeout.
    */
   readIndex(context: Uint8Array): ReadIndexResult {
     return readIndex(this.raft, context);
   }
 
   /**
-   * Takes a committed change into force; to be called while the entry is being applied, before advance().
-   * A host that finds the change invalid skips the call. Answers the membership to keep with snapshots.
+   * Applies a committed configuration change. Call this while applying the entry, before advance(), or skip the call to
+   * reject an invalid change. Returns the configuration to store in snapshots.
    */
   applyConfChange(change: ConfChange | ConfChangeV2): ConfState {
     return this.raft.applyConfChange(change);
   }
 
-  /** Whether ready() has work to give; false while a Ready is outstanding. */
+  /** Reports whether ready() has work to return. False while a Ready is outstanding. */
   hasReady(): boolean {
     return this.outstanding === undefined && hasWork(this.raft, this.handed);
   }
 
-  /** Takes all work there is. The next call needs an advance() in between. */
+  /** Returns all pending work. The host must call advance() before calling this again. */
   ready(): Ready {
     assert(this.outstanding === undefined, "ready() was called again before advance()");
     const ready = takeReady(this.raft, this.handed);
@@ -112,19 +116,19 @@ export class RawNode {
   }
 
   /**
-   * Takes the heartbeats, and the answers to them, that wait behind the outstanding Ready. They may be sent at once, so that a
-   * long save costs no leader. None once the save has taken as long as a leader may be silent: a member whose disk hangs is
-   * of no use, and must look like one that is gone.
+   * Returns the heartbeats and heartbeat responses queued behind the outstanding Ready. The host may send them
+   * immediately, so that a slow write does not trigger an election. Returns nothing once the write has exceeded the
+   * election timeout: a member with a hung disk cannot make progress and must appear to be down.
    */
   takeBeats(): readonly Message[] {
     const { raft, outstanding, outstandingTicks, savedTerm } = this;
     const isHung = outstandingTicks > raft.config.electionTicks * raft.caution.factor;
-    // A crash could make this member deny a term that is not saved.
+    // Do not send a term that is not yet persisted, because a crash could roll it back.
     if (outstanding === undefined || isHung || savedTerm !== raft.term) return [];
     return takeBeats(raft);
   }
 
-  /** The host has saved, sent and applied all of the outstanding Ready, which it may pass as a check. */
+  /** Signals that the host has fully processed the outstanding Ready. Pass `ready` to have it verified. */
   advance(ready?: Ready): void {
     const { outstanding } = this;
     assert(outstanding !== undefined, "advance() was called without a Ready");
@@ -139,17 +143,17 @@ export class RawNode {
   }
 
   /**
-   * From now on a leader, and its followers, may be silent for `factor` times as long as electionTicks says, at least:
-   * those of a busy group are late more often. 1 or more.
+   * Sets a minimum multiplier for the election timeout and the quorum check interval, for busy groups whose members
+   * respond late. `factor` must be at least 1.
    */
   setPatience(factor: number): void {
-    assert(factor >= 1, `a patience of ${factor} would be less than electionTicks`);
+    assert(factor >= 1, `timeout factor must be at least 1, got ${factor}`);
     this.raft.caution.least = factor;
   }
 
   /**
-   * The process of `id` has ended, as far as the host knows. Should it lead, the others do not wait out electionTicks: two
-   * heartbeats that fail to come will do.
+   * Reports that the process of `id` appears to have exited. If it is the leader, this member times out after two
+   * missed heartbeats instead of electionTicks.
    */
   reportEnded(id: RaftId): void {
     if (this.raft.leader === id && this.raft.role === "follower") {
@@ -157,15 +161,15 @@ export class RawNode {
     }
   }
 
-  /** The last message to `id` did not arrive: appends are sent one at a time until it answers. */
+  /** Reports that the last message to `id` was not delivered. The leader falls back to probing it. */
   reportUnreachable(id: RaftId): void {
     const progress = this.raft.tracker.progress(id);
     if (this.raft.role === "leader" && progress?.state === "replicate") progress.becomeProbe();
   }
 
   /**
-   * How sending a snapshot to `id` ended. Must be called for every snapshot message: until then nothing
-   * else is sent there. After a failure the next attempt waits for a heartbeat's answer.
+   * Reports the outcome of sending a snapshot to `id`. Must be called for every snapshot message, because replication
+   * to that member is paused until then. After a failure, the retry waits for a heartbeat response.
    */
   reportSnapshot(id: RaftId, ok: boolean): void {
     const progress = this.raft.tracker.progress(id);

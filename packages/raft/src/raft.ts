@@ -1,6 +1,6 @@
-// The state of one member and its transitions. How a role answers messages is in step-<role>.ts, how an
-// election is run in election.ts, how the log spreads in replication.ts. Section numbers are those of the
-// extended Raft paper (Ongaro, Ousterhout: In Search of an Understandable Consensus Algorithm).
+// A member's state and its transitions. Message handling is in step-<role>.ts, elections in election.ts, and log
+// replication in replication.ts. Section numbers refer to the extended Raft paper (Ongaro, Ousterhout: In Search of an
+// Understandable Consensus Algorithm).
 import { Caution } from "./caution.ts";
 import { type ConfChange, type ConfChangeV2, changedConfState } from "./conf-change.ts";
 import { compactConfState } from "./conf-state.ts";
@@ -37,7 +37,7 @@ const stepByRole: Readonly<Record<Role, (raft: Raft, message: Message) => void>>
   leader: stepLeader,
 };
 
-/** Only the become… methods change term, role and leader, and they change all that goes with them. */
+/** The become… methods perform all role and term transitions, and reset the state that depends on them. */
 export class Raft {
   readonly id: RaftId;
   readonly config: RawNodeConfig;
@@ -47,34 +47,34 @@ export class Raft {
   vote: RaftId | undefined;
   role: Role = "follower";
   leader: RaftId | undefined = undefined;
-  /** Written since the last Ready took them. */
+  /** Outgoing messages for the next Ready. */
   messages: Message[] = [];
-  /** Reads that were answered since the last Ready took them. */
+  /** Confirmed reads for the next Ready. */
   readStates: ReadState[] = [];
-  /** As leader: reads that are not confirmed yet. */
+  /** Leader only: reads awaiting confirmation. */
   readOnly: ReadOnly = new ReadOnly();
-  /** As leader: who is to lead next. */
+  /** Leader only: the target of the current leadership transfer. */
   transferee: RaftId | undefined = undefined;
-  /** Ticks since the leader was heard, an election began, or (as leader) since it last checked itself. */
+  /** Ticks since the last message from the leader, the start of the election, or the last quorum check. */
   elapsedTicks = 0;
-  /** As leader: ticks since the last heartbeat. */
+  /** Leader only: ticks since the last heartbeat. */
   heartbeatElapsedTicks = 0;
   electionTimeoutTicks = 0;
-  /** As follower: the pace of its leader. */
+  /** Follower only: the leader's observed heartbeat interval. */
   readonly leaderBeat: LeaderBeat = new LeaderBeat();
-  /** From leaders that were given up too soon. */
+  /** Election backoff. */
   readonly caution: Caution = new Caution();
-  /** The membership at the host's state: that in force, unless a snapshot is being installed. */
+  /** The configuration at the applied index. It is the active one except while a snapshot is being installed. */
   appliedConfState: ConfState;
-  /** As leader: no membership change may be appended before this index is applied. */
+  /** Leader only: configuration changes are rejected until this index is applied. */
   pendingConfChangeIndex = 0;
-  /** As leader that was removed: ticks since then (see heartbeat.ts). */
+  /** Leader only: ticks since this leader was removed (see heartbeat.ts). */
   removedTicks = 0;
-  /** As leader: the removal that is in the log and not in force yet (see removal.ts). */
+  /** Leader only: a removal that is in the log but not yet applied (see removal.ts). */
   pendingRemoval: PendingRemoval | undefined = undefined;
-  /** As leader: who was removed and must not hear of it yet. */
+  /** Leader only: removed members that must not be notified yet. */
   leavers: readonly Leaver[] = [];
-  /** As leader: charge of the entries of this term that are not applied yet. */
+  /** Leader only: total size of this term's unapplied entries. */
   uncommittedBytes = 0;
 
   constructor(config: RawNodeConfig) {
@@ -91,8 +91,8 @@ export class Raft {
     });
     this.tracker.setConfState(confState, this.log.lastIndex() + 1);
     this.appliedConfState = this.tracker.confState();
-    // A save that was cut short may have left entries of a newer term than the hard state. Nothing was
-    // answered in that term, least of all a vote, so it can be entered with a free vote.
+    // An interrupted write can leave entries with a newer term than the hard state. This member sent no response or
+    // vote in that term, so it can safely adopt the term with no vote cast.
     const lastTerm = this.log.lastTerm();
     this.term = Math.max(hardState.term, lastTerm);
     this.vote = hardState.term < lastTerm ? undefined : hardState.vote;
@@ -105,8 +105,8 @@ export class Raft {
   }
 
   /**
-   * §5.1: a newer term always wins and makes everybody a follower; an older one is ignored. What is left
-   * is of the current term, and its meaning depends on the role.
+   * Applies the term rules of §5.1: a newer term converts this member to a follower, and a message with an older term
+   * is rejected. All other messages are dispatched by role.
    */
   step(message: Message): void {
     if (isResponse(message) && !this.tracker.isMember(message.from)) return;
@@ -128,19 +128,19 @@ export class Raft {
   }
 
   /**
-   * Does not touch the election timer: only hearing the leader and giving a vote do (§5.2). A candidate
-   * that cannot win, but makes the term grow, would otherwise keep one that can from trying.
+   * Leaves the election timer running: only a message from the leader or a granted vote resets it (§5.2). Otherwise, a
+   * candidate that cannot win could keep raising the term and block one that can.
    */
   becomeFollower(term: number, leader: RaftId | undefined): void {
     assert(term >= this.term, `the term went back from ${this.term} to ${term}`);
-    // The time of a leader is not that of a follower: it starts to wait anew.
+    // A leader uses the timer for its quorum check, so restart it when stepping down.
     if (this.role === "leader") this.resetElectionTimer();
     this.reset(term);
     this.role = "follower";
     this.leader = leader;
   }
 
-  /** The thesis, §9.6: neither the term nor the vote change before the others say that it is worthwhile. */
+  /** The term and vote stay unchanged until a quorum grants the pre-vote (Raft thesis, §9.6). */
   becomePreCandidate(): void {
     assert(this.role !== "leader", "a leader must not campaign");
     this.reset(this.term);
@@ -148,7 +148,7 @@ export class Raft {
     this.role = "pre-candidate";
   }
 
-  /** §5.2: a new term, and the own vote, which counts once it is saved (see saved()). */
+  /** Increments the term and votes for this member (§5.2). The vote counts once it is persisted (see saved()). */
   becomeCandidate(): void {
     assert(this.role !== "leader", "a leader must not campaign");
     this.reset(this.term + 1);
@@ -157,7 +157,7 @@ export class Raft {
     this.vote = this.id;
   }
 
-  /** §5.2, and §8's empty entry, through which everything before it becomes committed (§5.4.2). */
+  /** Takes office (§5.2) and appends a no-op entry (§8), which indirectly commits all earlier entries (§5.4.2). */
   becomeLeader(): void {
     assert(this.role === "candidate", `a ${this.role} must not become the leader`);
     this.reset(this.term);
@@ -167,7 +167,7 @@ export class Raft {
     this.updateOwnMatch();
     this.tracker.progress(this.id)?.becomeReplicate();
     this.pendingRemoval = findPendingRemoval(this);
-    // Also waits for the own first entry: only then is the previous leader's last change surely known.
+    // Block configuration changes until the no-op entry is applied, in case the previous leader left one pending.
     this.pendingConfChangeIndex = this.appendAsLeader("normal", new Uint8Array());
   }
 
@@ -180,8 +180,8 @@ export class Raft {
   }
 
   /**
-   * The host saved what a Ready carried, `hardState` being the newest saved one. Only now do the own log
-   * and the own vote count towards a majority: a crash could have taken them before.
+   * Called after the host persists a Ready. `hardState` is the latest persisted hard state. This member's log and vote
+   * count toward a quorum only from this point, because a crash could have lost them earlier.
    */
   saved(hardState: HardState): void {
     if (this.role === "leader" && this.updateOwnMatch()) maybeCommit(this);
@@ -189,14 +189,14 @@ export class Raft {
     if (this.role === "candidate" && isVoteSaved) countVote(this, this.id, true);
   }
 
-  /** The host's state is that of a snapshot now. */
+  /** Called after the host restores its state machine from a snapshot. */
   installed({ confState, index }: SnapshotMetadata): void {
     this.log.unstable.stableSnapshotTo(index);
     this.log.appliedTo(index);
     this.appliedConfState = compactConfState(confState);
   }
 
-  /** The host applied these; as leader, room for new proposals is made. */
+  /** Called after the host applies entries. On the leader, this frees quota for new proposals. */
   applied(entries: readonly Entry[]): void {
     const last = entries.at(-1);
     if (last === undefined) return;
@@ -209,17 +209,17 @@ export class Raft {
     maybeLeaveJoint(this);
   }
 
-  /** Takes a committed change into force. */
+  /** Applies a committed configuration change. */
   applyConfChange(change: ConfChange | ConfChangeV2): ConfState {
     const confState = changedConfState(this.appliedConfState, change);
     this.appliedConfState = confState;
-    // A snapshot came while the host was applying what is older: its membership is in force already.
+    // A newer snapshot arrived while the host was applying this entry, and its configuration is already active.
     if (this.log.unstable.snapshot !== undefined) return confState;
     const followers = this.tracker.followers(this.id);
     this.setConfState(confState);
     if (this.role !== "leader") return confState;
     noteLeavers(this, followers);
-    // With fewer voters, entries and reads that waited may already have their quorum.
+    // With fewer voters, pending entries and reads may now have a quorum.
     maybeCommit(this);
     answerConfirmed(this);
     if (this.transferee !== undefined && !this.tracker.isVoter(this.transferee)) {
@@ -233,7 +233,7 @@ export class Raft {
     if (this.role === "leader") this.updateOwnMatch();
   }
 
-  /** `envelope` is for what is passed on for another member, or is not about the current term. */
+  /** Queues a message. `envelope` overrides the sender or term, for forwarded messages and pre-votes. */
   send(draft: Draft, envelope: { readonly from?: RaftId; readonly term?: number } = {}): void {
     assert(draft.to !== this.id, "a member must not send to itself");
     this.messages.push({ ...draft, from: this.id, term: this.term, ...envelope });
@@ -251,9 +251,9 @@ export class Raft {
     assertCounter(term, "term");
     if (term !== this.term) {
       this.vote = undefined;
-      // A term has one leader at most.
+      // A term has at most one leader.
       this.leaderBeat.reset();
-      // What was written in a term that is over is of no use to anybody; a network may lose it as well.
+      // Messages from the previous term are obsolete, and Raft tolerates message loss.
       this.messages = [];
     }
     this.term = term;
@@ -269,7 +269,7 @@ export class Raft {
     this.tracker.reset(this.log.lastIndex() + 1);
   }
 
-  /** The time of the leader that is known is over: that of this member too early, unless it wished so. */
+  /** Updates the election backoff when a newer term deposes the known leader, except in a leadership transfer. */
   private learnFromSuccession(message: Message): void {
     const isWished =
       this.transferee !== undefined || (message.type === "vote" && message.isTransfer === true);
@@ -279,9 +279,9 @@ export class Raft {
   }
 
   /**
-   * A leader of an older term may not know that its time is over, and whoever could tell it might be cut
-   * off or ignored by the others. An answer in the newer term makes it step down. Somebody who only asks
-   * about votes learns the term from a refusal.
+   * Responds to a message from an older term. A stale leader may not otherwise learn of the new term, because the
+   * member that has it may be partitioned or ignored. A response with the newer term makes that leader step down. A
+   * pre-candidate learns the term from the rejection.
    */
   private answerStale(message: Message): void {
     const { checkQuorum, preVote } = this.config;
@@ -296,9 +296,9 @@ export class Raft {
   }
 
   /**
-   * A leader appends a membership change only after it has applied the one before: finding both in the log
-   * shows that the first is committed. A save that was cut short may have lost the commit index, without
-   * which this member would campaign among voters of two changes ago.
+   * A leader appends a configuration change only after applying the previous one, so every change in the log except the
+   * last is committed. An interrupted write may have lost the commit index, and this member would then campaign with a
+   * configuration that is two changes old.
    */
   private commitAllButLastConfChange(): void {
     const { committed } = this.log;

@@ -1,27 +1,26 @@
-// Linearizable reads without an entry in the log (the thesis, §6.4): a member asks the leader for an index,
-// and serves the read once it has applied that index.
+// ReadIndex: linearizable reads that bypass the log (Raft thesis, §6.4). A member requests an index from the leader and
+// serves the read once it has applied that index.
 import { pendingReadsMax } from "./config.ts";
 import type { Raft } from "./raft.ts";
 import type { RaftId } from "./raft-id.ts";
 import type { IndexedRead, ReadRequest } from "./read-only.ts";
 
-/** The answer to readIndex(): the read with this context may be served once `index` is applied. */
+/** The result of readIndex(). The read with this context may be served once `index` is applied. */
 export interface ReadState {
   readonly context: Uint8Array;
   readonly index: number;
 }
 
 /**
- * Whether the question is on its way. An answer is not promised: with the leadership, or with a message, it
- * can be lost, and the host asks again.
- * - "no-leader": no leader is known in this term; ask again when one is.
- * - "queue-full": pendingReadsMax reads wait already.
+ * Whether the request was accepted. A leader change or a lost message can still drop it, so the host must retry.
+ * - "no-leader": no leader is known in this term. Retry once there is one.
+ * - "queue-full": pendingReadsMax reads are already pending.
  */
 export type ReadIndexResult =
   | { readonly ok: true }
   | { readonly ok: false; readonly reason: "no-leader" | "queue-full" };
 
-/** Asks for an index on behalf of this member's host. */
+/** Requests a read index for the local host. */
 export function readIndex(raft: Raft, context: Uint8Array): ReadIndexResult {
   if (raft.role === "leader") {
     const isTaken = takeRead(raft, { from: raft.id, context });
@@ -33,12 +32,12 @@ export function readIndex(raft: Raft, context: Uint8Array): ReadIndexResult {
   return { ok: true };
 }
 
-/** Passes a question on; it keeps its asker, whom the leader answers directly. */
+/** Forwards a request with its original sender, so that the leader responds directly. */
 export function forwardRead(raft: Raft, to: RaftId, { from, context }: ReadRequest): void {
   raft.send({ type: "read-index", to, context }, { from, term: 0 });
 }
 
-/** As the leader, takes a question; false when too many wait. */
+/** Queues a request on the leader. Returns false if the queue is full. */
 export function takeRead(raft: Raft, request: ReadRequest): boolean {
   if (raft.readOnly.count + raft.readStates.length >= pendingReadsMax) return false;
   if (hasCommittedInTerm(raft)) raft.readOnly.add(request, raft.log.committed);
@@ -47,19 +46,22 @@ export function takeRead(raft: Raft, request: ReadRequest): boolean {
   return true;
 }
 
-/** Takes the leader's answer. The network may double it, but not without limit. */
+/** Records the leader's response. The queue is bounded because the network can duplicate messages. */
 export function takeReadState(raft: Raft, { context, index }: ReadState): void {
   if (raft.readStates.length < pendingReadsMax) raft.readStates.push({ context, index });
 }
 
-/** To be called when the commit index moved. */
+/** Starts the deferred reads. Call this when the commit index advances. */
 export function startEarlyReads(raft: Raft): void {
   if (!hasCommittedInTerm(raft)) return;
   raft.readOnly.startEarly(raft.log.committed);
   answerConfirmed(raft);
 }
 
-/** To be called when a heartbeat was answered, or the membership changed. The own word needs no asking. */
+/**
+ * Responds to confirmed reads. Call this after a heartbeat response or a configuration change. The leader's own
+ * acknowledgment is implicit.
+ */
 export function answerConfirmed(raft: Raft): void {
   const { id, readOnly, tracker } = raft;
   const round = tracker.quorumIndex((voter) =>
@@ -73,7 +75,7 @@ function answer(raft: Raft, { context, from, index }: IndexedRead): void {
   else raft.send({ type: "read-index-response", to: from, index, context });
 }
 
-/** Before, an earlier leader may have committed, and answered for, more than this one knows (§8). */
+/** Until it commits an entry in its term, a leader's commit index may lag behind its predecessor's (§8). */
 function hasCommittedInTerm(raft: Raft): boolean {
   return raft.log.hasEntry(raft.log.committed, raft.term);
 }

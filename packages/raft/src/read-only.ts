@@ -1,34 +1,34 @@
-// The reads that a leader has to confirm. A read is confirmed once a quorum has answered a heartbeat that was
-// written after the read was asked: nobody else can have led, and committed something, before that (the
-// thesis, §6.4). Heartbeats carry the leader's own count, so one round confirms every read before it, and
-// whatever contexts the hosts chose cannot be taken for one another.
+// The leader's queue of unconfirmed reads. A read is confirmed once a quorum acknowledges a heartbeat sent after the
+// request arrived, which proves that no newer leader had committed anything by then (Raft thesis, §6.4). Heartbeats
+// carry a round number instead of the hosts' contexts, so one round confirms all earlier reads and contexts cannot
+// collide.
 import type { RaftId } from "./raft-id.ts";
 
-/** Who asked, and by what it recognises the answer. */
+/** The requesting member, and the context that identifies its request. */
 export interface ReadRequest {
   readonly from: RaftId;
   readonly context: Uint8Array;
 }
 
-/** A read, and the index it is safe at once it is confirmed. */
+/** A read and the index at which it can be served once confirmed. */
 export interface IndexedRead extends ReadRequest {
   readonly index: number;
 }
 
 interface PendingRead extends IndexedRead {
-  /** The round of heartbeats that confirms it. */
+  /** The heartbeat round that confirms this read. */
   readonly round: number;
 }
 
 const contextBytes = 8;
 const wordValues = 0x1_0000_0000;
 
-/** Invariant: the rounds in `pending` never decrease, and the last is at most one after `writtenRound`. */
+/** Invariant: rounds in `pending` never decrease, and the last is at most `writtenRound + 1`. */
 export class ReadOnly {
-  /** Asked before the leader had committed an entry of its term. */
+  /** Requests received before the leader committed an entry in its term. */
   private early: ReadRequest[] = [];
   private pending: PendingRead[] = [];
-  /** The newest round that went into heartbeats. */
+  /** The latest round sent in a heartbeat. */
   private writtenRound = 0;
   private readonly answeredRounds: Map<RaftId, number> = new Map();
 
@@ -44,17 +44,17 @@ export class ReadOnly {
     this.pending.push({ ...request, index, round: this.writtenRound + 1 });
   }
 
-  /** The leader committed its first entry: now it knows what is committed (§8). */
+  /** Starts the deferred reads once the leader has committed an entry in its term (§8). */
   startEarly(index: number): void {
     for (const request of this.early.splice(0)) this.add(request, index);
   }
 
-  /** Whether reads wait for a round that was not written yet. */
+  /** Reports whether any read is waiting for a round that has not been sent. */
   isRoundDue(): boolean {
     return (this.pending.at(-1)?.round ?? 0) > this.writtenRound;
   }
 
-  /** What the heartbeats written now carry: the newest round that a read waits for, or nothing. */
+  /** Returns the context for the next heartbeats: the latest round needed, or empty if no reads are pending. */
   nextContext(): Uint8Array {
     const newest = this.pending.at(-1);
     if (newest === undefined) return new Uint8Array();
@@ -72,7 +72,7 @@ export class ReadOnly {
     return this.answeredRounds.get(id) ?? 0;
   }
 
-  /** Takes out the reads of all rounds up to `round`. */
+  /** Removes and returns the reads of all rounds up to and including `round`. */
   takeConfirmed(round: number): readonly IndexedRead[] {
     const kept = this.pending.findIndex((read) => read.round > round);
     return this.pending.splice(0, kept < 0 ? this.pending.length : kept);

@@ -1,4 +1,4 @@
-// The contract between raft and its host: raft returns work as a value, the host does it.
+// The contract between Raft and its host: Raft describes the work in a Ready, and the host performs it.
 import { committedBytesPerReadyMax } from "./config.ts";
 import type { Entry } from "./entry.ts";
 import { writeReadHeartbeats } from "./heartbeat.ts";
@@ -9,41 +9,41 @@ import { hasAppendsToWrite, writeAppends } from "./replication.ts";
 import { type HardState, isSameHardState, type Snapshot, type SoftState } from "./state.ts";
 
 /**
- * Work for the host, in this order: save `snapshot`, `entries` and `hardState`; fsync when `mustSync`;
- * send `messages`; apply `committedEntries`; then call advance(). Never changed after it was returned.
+ * Work that the host must perform in order: persist `snapshot`, `entries` and `hardState`; fsync if `mustSync` is set;
+ * send `messages`; apply `committedEntries`; call advance(). A Ready is immutable.
  */
 export interface Ready {
-  /** Present when it changed. Not to be saved. */
+  /** Present only if changed. Does not need to be persisted. */
   readonly softState?: SoftState;
-  /** Present when it changed. To be saved before messages are sent. */
+  /** Present only if changed. Must be persisted before messages are sent. */
   readonly hardState?: HardState;
   /**
-   * To be saved before messages are sent. Replace whatever storage holds from the first one's index on.
-   * When there is a snapshot as well, they follow it.
+   * Must be persisted before messages are sent, overwriting any stored entries at or after the first index. If there is
+   * also a snapshot, these entries follow it.
    */
   readonly entries: readonly Entry[];
-  /** To be saved, and to replace the host's state, before anything else of this Ready is applied. */
+  /** Must be persisted and restored into the state machine before anything else in this Ready is applied. */
   readonly snapshot?: Snapshot;
   /**
-   * To be applied in order. They were all saved by earlier Readys, so a host may also apply them while
-   * this Ready is being saved. Membership changes among them go to applyConfChange() before advance().
+   * Entries to apply in order. They are already persisted, so the host may apply them while it persists this Ready.
+   * Pass configuration changes to applyConfChange() before calling advance().
    */
   readonly committedEntries: readonly Entry[];
-  /** Reads that may be served once their index is applied; that may be in a later Ready, or was before. */
+  /** Reads that may be served once their index is applied, which can happen before or after this Ready. */
   readonly readStates: readonly ReadState[];
-  /** To be sent after the above is saved: an answer promises that what it answers is on disk (§5.1). */
+  /** Must be sent only after persisting, because a response guarantees that the state is on disk (§5.1). */
   readonly messages: readonly Message[];
-  /** Whether saving must reach the disk; false when only the commit index moved. */
+  /** Whether an fsync is required. False if only the commit index changed. */
   readonly mustSync: boolean;
 }
 
-/** What the host knows already, from the Readys before. */
+/** The state returned to the host in earlier Readys. */
 export interface Handed {
   readonly hardState: HardState;
   readonly softState: SoftState;
 }
 
-/** Whether a Ready would carry anything. */
+/** Reports whether the next Ready would be non-empty. */
 export function hasWork(raft: Raft, handed: Handed): boolean {
   return (
     raft.messages.length > 0 ||
@@ -57,7 +57,7 @@ export function hasWork(raft: Raft, handed: Handed): boolean {
   );
 }
 
-/** Takes everything there is to do, and marks it as under way. */
+/** Collects all pending work and marks it as in progress. */
 export function takeReady(raft: Raft, handed: Handed): Ready {
   writeAppends(raft);
   writeReadHeartbeats(raft);
@@ -85,7 +85,7 @@ export function takeReady(raft: Raft, handed: Handed): Ready {
   };
 }
 
-/** Takes note that the host has done all of `ready`; `hardState` is the newest that is saved. */
+/** Records that the host has processed `ready`. `hardState` is the latest persisted hard state. */
 export function finishReady(raft: Raft, ready: Ready, hardState: HardState): void {
   if (ready.snapshot !== undefined) raft.installed(ready.snapshot.metadata);
   const last = ready.entries.at(-1);

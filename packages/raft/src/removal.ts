@@ -1,37 +1,37 @@
-// How a member is let go. Whoever hears that it is no member any more stops, and forgets what it had. So it hears
-// of that only when those who stay can go on without it after any crash: when a majority of them has on disk both
-// the change and the fact that it is committed. Otherwise, of two members, the one that is left could start again
-// with both in its membership, and ask for a vote that nobody gives.
+// Safe member removal. A member that learns of its removal stops and discards its state. It is therefore notified only
+// once the remaining members can recover from any crash without it, that is, once a majority of them has persisted both
+// the change and a commit index that covers it. Otherwise, the survivor of a two-member group could restart with the
+// old configuration and never win an election.
 //
-// Nobody syncs a commit index for its own sake. But an entry that the leader appends once the change is in force
-// travels with a commit index that covers the change, and shares an fsync with it. So a majority that has such an
-// entry has all that is needed.
+// The commit index alone never triggers an fsync. However, any entry appended after the leader applies the change is
+// sent with a commit index that covers the change, and both are synced together. It is therefore enough for a majority
+// to have such an entry.
 //
-// All this needs a host that can tell whom a change removes (see RawNodeConfig.removedBy).
+// This requires the host to set RawNodeConfig.removedBy.
 import { type Entry, isConfChange } from "./entry.ts";
 import type { Raft } from "./raft.ts";
 import type { RaftId } from "./raft-id.ts";
 import type { TrackedMember } from "./tracker/tracker.ts";
 import { transferLeadership } from "./transfer.ts";
 
-/** A removal in the leader's log that is not in force yet. */
+/** A removal that is in the leader's log but not yet applied. */
 export interface PendingRemoval {
   readonly id: RaftId;
   readonly index: number;
 }
 
-/** A former member that has not heard yet that it is none. */
+/** A removed member that has not been notified yet. */
 export interface Leaver extends TrackedMember {
-  /** The end of the log when the removal came into force with the leader. */
+  /** The last log index at the time the leader applied the removal. */
   readonly lastIndex: number;
 }
 
-/** The removal that a member finds in its log as it begins to lead. */
+/** Finds an uncommitted removal in the log of a newly elected leader. */
 export function findPendingRemoval(raft: Raft): PendingRemoval | undefined {
   if (raft.config.removedBy === undefined) return undefined;
   const { committed } = raft.log;
   const tail = raft.log.slice(committed + 1, raft.log.lastIndex() + 1, Number.MAX_SAFE_INTEGER);
-  // Compacted means committed.
+  // Compacted entries are committed.
   if (tail === "compacted") return undefined;
   return tail.map((entry) => toPendingRemoval(raft, entry)).find((found) => found !== undefined);
 }
@@ -41,18 +41,18 @@ export function toPendingRemoval({ config }: Raft, entry: Entry): PendingRemoval
   return id === undefined ? undefined : { id, index: entry.index };
 }
 
-/** How far the log is committed, as the leader tells `to`: whoever is about to be removed does not hear of it. */
+/** Returns the commit index to send to `to`, which is held back if that member's removal is pending. */
 export function toldCommit({ log, pendingRemoval }: Raft, to: RaftId): number {
   if (pendingRemoval?.id !== to) return log.committed;
   return Math.min(log.committed, pendingRemoval.index - 1);
 }
 
-/** How far the leader may commit: its own removal is for a successor that stays, and can see it through. */
+/** Returns the highest index the leader may commit. It leaves committing its own removal to its successor. */
 export function commitLimit({ id, pendingRemoval }: Raft): number {
   return pendingRemoval?.id === id ? pendingRemoval.index - 1 : Number.POSITIVE_INFINITY;
 }
 
-/** Hands leadership over, to the member that has most of the log, if the leader itself is to be removed. */
+/** If the leader itself is being removed, transfers leadership to the most up-to-date active voter. */
 export function makeWay(raft: Raft): void {
   if (raft.pendingRemoval?.id !== raft.id || raft.transferee !== undefined) return;
   const [successor] = raft.tracker
@@ -62,7 +62,7 @@ export function makeWay(raft: Raft): void {
   if (successor !== undefined) transferLeadership(raft, successor.id);
 }
 
-/** A change is in force with the leader: those of its `followers` that are no members any more are leaving. */
+/** Records which of the previous `followers` were removed by the change that the leader just applied. */
 export function noteLeavers(raft: Raft, followers: readonly TrackedMember[]): void {
   if (raft.config.removedBy === undefined) return;
   const { log, tracker } = raft;
@@ -72,7 +72,7 @@ export function noteLeavers(raft: Raft, followers: readonly TrackedMember[]): vo
   raft.pendingRemoval = undefined;
 }
 
-/** The former members that may hear of their removal by now; each is answered once. */
+/** Dequeues the removed members that can now be notified safely. */
 export function takeFreeLeavers(raft: Raft): readonly Leaver[] {
   const isFree = ({ lastIndex }: Leaver): boolean => raft.log.committed > lastIndex;
   const free = raft.leavers.filter(isFree);

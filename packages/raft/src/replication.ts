@@ -1,7 +1,7 @@
-// How a leader spreads its log (§5.3) and decides what is committed (§5.3, §5.4.2).
+// Log replication (§5.3) and commitment (§5.3, §5.4.2).
 //
-// Appends are not written when something is proposed but when the host takes a Ready: everything that
-// gathered since the last one then travels in one message per follower, as one fsync saves it here.
+// Append messages are generated when the host takes a Ready, not on each proposal. This batches all entries since the
+// last Ready into one message per follower and one local fsync.
 import { confStateMembers } from "./conf-state.ts";
 import { entryBytes } from "./entry.ts";
 import { assert } from "./errors.ts";
@@ -13,13 +13,13 @@ import type { ConfState } from "./state.ts";
 import type { Progress } from "./tracker/progress.ts";
 import type { TrackedMember } from "./tracker/tracker.ts";
 
-/** Whether writeAppends() would write anything. */
+/** Reports whether writeAppends() would queue any messages. */
 export function hasAppendsToWrite(raft: Raft): boolean {
   if (raft.role !== "leader") return false;
   return raft.tracker.followers(raft.id).some((follower) => needsAppend(raft, follower));
 }
 
-/** Writes every append that followers may get now; bounded by their windows. */
+/** Queues as many appends as each follower's in-flight window allows. */
 export function writeAppends(raft: Raft): void {
   if (raft.role !== "leader") return;
   for (const follower of raft.tracker.followers(raft.id)) {
@@ -28,8 +28,8 @@ export function writeAppends(raft: Raft): void {
 }
 
 /**
- * Commits what a majority has saved, if it is an entry of the own term: an older one could still be
- * replaced although a majority has it (§5.4.2, figure 8). Entries before it are committed with it.
+ * Commits the highest index that a quorum has persisted, if that entry is from the current term. An entry from an
+ * earlier term can be overwritten even when a majority has it (§5.4.2, figure 8), so it is committed only indirectly.
  */
 export function maybeCommit(raft: Raft): boolean {
   const index = Math.min(raft.tracker.committableIndex(), commitLimit(raft));
@@ -41,8 +41,8 @@ export function maybeCommit(raft: Raft): boolean {
 }
 
 /**
- * Tells a former member that its removal is committed, together with what it lacks. That may get lost, and is not
- * repeated: a former member that hears nothing asks for votes, and the host answers it.
+ * Sends a removed member its missing entries and the commit index that covers its removal. The message is not retried:
+ * if it is lost, the member starts requesting votes and the host rejects it.
  */
 function writeFarewell(raft: Raft, leaver: Leaver): void {
   leaver.progress.becomeProbe();
@@ -64,7 +64,7 @@ function needsAppend(raft: Raft, { id, progress }: TrackedMember): boolean {
   }
 }
 
-/** Whether the follower is to be told how far it can apply, even if there is nothing else to tell. */
+/** Reports whether the follower needs an append just to update its commit index. */
 function isCommitNews(raft: Raft, to: RaftId, { next, sentCommit }: Progress): boolean {
   const commit = Math.min(toldCommit(raft, to), next - 1);
   if (sentCommit >= commit) return false;
@@ -88,7 +88,7 @@ function writeAppend(raft: Raft, { id: to, progress }: TrackedMember): void {
   progress.sent({ lastIndex: previousIndex + entries.length, bytes, commit });
 }
 
-/** §7: what the follower needs is no longer in the log. One that is not there would not take it either. */
+/** Sends a snapshot when the entries that a follower needs are compacted (§7). Skips inactive followers. */
 function writeSnapshot(raft: Raft, to: RaftId, progress: Progress): void {
   if (!progress.isActive) {
     progress.awaitSignOfLife();
@@ -105,9 +105,9 @@ function writeSnapshot(raft: Raft, to: RaftId, progress: Progress): void {
 }
 
 /**
- * A member that joined after the snapshot must find itself in it, or peers that check this ignore it. As a
- * learner it counts for nothing, until the log that follows says what it is; and what the log says fits,
- * because the rest is the membership of the snapshot's index.
+ * Adds the receiver to the snapshot's configuration if it joined later, because some implementations ignore a snapshot
+ * that does not list them. It is added as a learner, which affects no quorum until later entries assign its real role.
+ * Those entries remain valid because the rest of the configuration is unchanged.
  */
 function withReceiver(confState: ConfState, to: RaftId): ConfState {
   if (confStateMembers(confState).includes(to)) return confState;

@@ -1,59 +1,59 @@
-// What a member keeps across restarts besides its log (§5.1, figure 2: "persistent state").
+// The state that a member persists in addition to its log (§5.1, figure 2: "persistent state").
 import type { RaftId } from "./raft-id.ts";
 
-/** Saved before any message that depends on it is sent. */
+/** Must be persisted before sending any message that depends on it. */
 export interface HardState {
   readonly term: number;
-  /** Who got this member's vote in `term`. */
+  /** The candidate that this member voted for in `term`. */
   readonly vote: RaftId | undefined;
-  /** May lag behind after a crash: it is learnt again, so it alone never needs an fsync. */
+  /** May be stale after a crash. It can be recovered, so changing only this field needs no fsync. */
   readonly commit: number;
 }
 
 /**
- * Who belongs to the group. Kept with every snapshot, because the log before it is gone. What is left out is
- * empty or false (see completeConfState()). No id is in two of the lists, except that outgoing voters may
- * also be voters or next learners.
+ * The group's configuration. It is stored in every snapshot because the preceding log is discarded. Omitted fields are
+ * empty or false (see completeConfState()). The lists are disjoint, except that votersOutgoing may overlap with voters
+ * and learnersNext.
  */
 export interface ConfState {
-  /** Who counts for a majority; during a joint change, the voters to be. */
+  /** The voting members. In a joint configuration, the incoming voters. */
   readonly voters: readonly RaftId[];
-  /** Who gets the log, but neither votes nor counts. */
+  /** Members that replicate the log but do not vote or count toward a quorum. */
   readonly learners?: readonly RaftId[];
-  /** During a joint change: the voters before it, of whom a majority is needed as well. */
+  /** Joint configuration only: the previous voters, whose majority is also required. */
   readonly votersOutgoing?: readonly RaftId[];
-  /** During a joint change: outgoing voters that will be learners after it. */
+  /** Joint configuration only: outgoing voters that become learners afterward. */
   readonly learnersNext?: readonly RaftId[];
-  /** During a joint change: the leader ends it by itself. */
+  /** Joint configuration only: whether the leader leaves it automatically. */
   readonly autoLeave?: boolean;
 }
 
-/** The last entry a snapshot covers, and the membership at that entry. */
+/** The last entry included in a snapshot, and the configuration at that entry. */
 export interface SnapshotMetadata {
   readonly index: number;
   readonly term: number;
   readonly confState: ConfState;
 }
 
-/** The host's state at an index, in the host's own format. Index 0 means that there is none yet. */
+/** The state machine at a given index, in the host's format. Index 0 means there is no snapshot yet. */
 export interface Snapshot {
   readonly metadata: SnapshotMetadata;
   readonly data: Uint8Array;
 }
 
-/** What the host is told when it changes; never saved. */
+/** Volatile state that is reported to the host when it changes. Never persisted. */
 export interface SoftState {
   readonly leader: RaftId | undefined;
   readonly role: Role;
 }
 
 /**
- * A member's part in its current term (§5.1). A "pre-candidate" asks whether it could win an election, before
- * it starts one (the thesis, §9.6).
+ * A member's role in its current term (§5.1). A "pre-candidate" checks whether it could win an election before starting
+ * one (Raft thesis, §9.6).
  */
 export type Role = "follower" | "pre-candidate" | "candidate" | "leader";
 
-/** Whether two hard states say the same. */
+/** Reports whether two hard states are equal. */
 export function isSameHardState(left: HardState, right: HardState): boolean {
   return left.term === right.term && left.vote === right.vote && left.commit === right.commit;
 }

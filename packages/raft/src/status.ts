@@ -3,7 +3,7 @@ import type { RaftId } from "./raft-id.ts";
 import type { ConfState, Role } from "./state.ts";
 import type { ProgressState } from "./tracker/progress.ts";
 
-/** A member as it sees itself: for the host's decisions, metrics and diagnostics. */
+/** A member's current state, for use in the host's logic, metrics and diagnostics. */
 export interface Status {
   readonly id: RaftId;
   readonly role: Role;
@@ -14,17 +14,17 @@ export interface Status {
   readonly applied: number;
   readonly firstIndex: number;
   readonly lastIndex: number;
-  /** In numeric order; during a joint change, the voters to be. */
+  /** The voters in numeric order. In a joint configuration, the incoming voters. */
   readonly voters: readonly RaftId[];
-  /** The whole membership in force. */
+  /** The active configuration. */
   readonly confState: ConfState;
-  /** As leader: to whom leadership is being handed over. */
+  /** Leader only: the target of the current leadership transfer. */
   readonly transferee: RaftId | undefined;
-  /** In order of id; empty unless this member leads. */
+  /** Sorted by ID. Empty unless this member is the leader. */
   readonly progress: readonly MemberProgress[];
 }
 
-/** What a leader knows of one member, itself included. */
+/** The leader's view of one member, which may be the leader itself. */
 export interface MemberProgress {
   readonly id: RaftId;
   readonly state: ProgressState;
@@ -33,11 +33,11 @@ export interface MemberProgress {
   readonly inflightMessages: number;
   readonly inflightBytes: number;
   readonly isLearner: boolean;
-  /** Heard from within the last one to two electionTicks; always true for the leader itself. */
+  /** Whether the member responded within the last one to two election timeouts. Always true for the leader. */
   readonly isActive: boolean;
 }
 
-/** A copy that later steps do not change. */
+/** Returns a copy of the member's state. */
 export function toStatus(raft: Raft): Status {
   const { id, role, leader, term, vote, log, tracker, transferee } = raft;
   const confState = tracker.confState();

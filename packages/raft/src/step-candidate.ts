@@ -1,11 +1,11 @@
-// A candidate counts votes until it has a majority, or hears that another has won (§5.2). One that only asks
-// whether it could win does the same with the answers to that.
+// A candidate counts votes until it has a majority or hears from a new leader (§5.2). A pre-candidate does the same
+// with pre-votes.
 import { countVote } from "./election.ts";
 import type { Message } from "./message.ts";
 import type { Raft } from "./raft.ts";
 import { stepFollower } from "./step-follower.ts";
 
-/** Takes a message of the current term as a candidate, or an answer about the next as one to be. */
+/** Handles a message from the current term or, on a pre-candidate, a pre-vote response for the next term. */
 export function stepCandidate(raft: Raft, message: Message): void {
   switch (message.type) {
     case "vote-response":

@@ -1,10 +1,10 @@
-// A follower takes what the leader of its term sends, and remembers that it lives (§5.2, §5.3, §7).
+// A follower accepts entries, heartbeats and snapshots from the leader of its term (§5.2, §5.3, §7).
 import { campaignForTransfer } from "./election.ts";
 import type { AppendMessage, HeartbeatMessage, Message, SnapshotMessage } from "./message.ts";
 import type { Raft } from "./raft.ts";
 import { forwardRead, takeReadState } from "./read-index.ts";
 
-/** Takes a message of the current term as a follower. */
+/** Handles a message from the current term on a follower. */
 export function stepFollower(raft: Raft, message: Message): void {
   switch (message.type) {
     case "append":
@@ -40,7 +40,7 @@ export function stepFollower(raft: Raft, message: Message): void {
     case "pre-vote-response":
     case "append-response":
     case "heartbeat-response":
-      // Answers to what this member asked in a role it has left.
+      // Ignore responses to requests that this member sent in a previous role.
       return;
   }
 }
@@ -52,7 +52,7 @@ function hearLeader(raft: Raft, message: AppendMessage | HeartbeatMessage | Snap
 
 function takeAppend(raft: Raft, message: AppendMessage): void {
   const { from: to, previousIndex, previousTerm } = message;
-  // What is committed agrees with every leader (§5.4.3), so a late append needs no comparing.
+  // Committed entries match every leader's log (§5.4.3), so a delayed append needs no consistency check.
   const index =
     previousIndex < raft.log.committed ? raft.log.committed : raft.log.maybeAppend(message);
   if (index !== undefined) {
@@ -69,7 +69,7 @@ function takeSnapshot(raft: Raft, message: SnapshotMessage): void {
   const { index, term, confState } = snapshot.metadata;
   if (index > raft.log.committed) {
     if (raft.log.hasEntry(index, term)) {
-      // The log already has it all: keeping it saves the entries after the snapshot (§7).
+      // The log already covers the snapshot. Keep the log to retain the entries that follow (§7).
       raft.log.commitTo(index);
     } else {
       raft.log.restore(snapshot);

@@ -1,4 +1,4 @@
-// A leader learns from answers how far each follower's log agrees with its own (§5.3).
+// The leader uses responses to track how much of each follower's log matches its own (§5.3).
 import type { AppendRejection, AppendResponseMessage, Message } from "./message.ts";
 import type { Raft } from "./raft.ts";
 import { answerConfirmed, takeRead } from "./read-index.ts";
@@ -6,7 +6,7 @@ import { maybeCommit } from "./replication.ts";
 import type { Progress } from "./tracker/progress.ts";
 import { maybeSendTimeoutNow, transferLeadership } from "./transfer.ts";
 
-/** Takes a message of the current term as the leader. Strangers and removed members are not heard. */
+/** Handles a message from the current term on the leader. Messages from non-members are ignored. */
 export function stepLeader(raft: Raft, message: Message): void {
   const progress = raft.tracker.progress(message.from);
   if (progress === undefined) return;
@@ -31,8 +31,8 @@ export function stepLeader(raft: Raft, message: Message): void {
     case "append":
     case "heartbeat":
     case "snapshot":
-      // A second leader in one term cannot be (§5.2), short of a member that lost its disk or was
-      // started twice. A stray message must not stop a healthy leader; it is not obeyed either.
+      // A term cannot have two leaders (§5.2) unless a member lost its disk or was started twice. Ignore the message so
+      // that it cannot crash a healthy leader.
       return;
     case "vote":
     case "vote-response":
@@ -49,14 +49,14 @@ function takeAcceptance(raft: Raft, progress: Progress, message: AppendResponseM
   const isNews = progress.maybeUpdate(message.index);
   switch (progress.state) {
     case "probe":
-      // Also without news: the answer to a probe shows where the logs meet.
+      // A successful probe locates the match point even if the match index did not advance.
       if (isNews || message.index === progress.match) progress.becomeReplicate();
       break;
     case "replicate":
       progress.inflights.freeTo(message.index);
       break;
     case "snapshot":
-      // Whether by the snapshot or by a late append: the log reaches on from here again.
+      // Resume replication once the follower is within the log, whether through the snapshot or a delayed append.
       if (progress.match + 1 >= raft.log.firstIndex()) progress.becomeReplicate();
       break;
   }
@@ -71,7 +71,7 @@ function takeRejection(
   rejectedIndex: number,
   { hintIndex, hintTerm }: AppendRejection,
 ): void {
-  // Without a term there is nothing to compare: the hint itself is where to try next.
+  // Without a term to compare, probe at the hinted index.
   const nextProbe =
     hintTerm === 0 ? hintIndex : raft.log.findMeetingPoint(hintIndex, hintTerm).hintIndex;
   if (!progress.maybeDecrease(rejectedIndex, nextProbe)) return;
@@ -80,6 +80,6 @@ function takeRejection(
 
 function takeHeartbeatResponse(raft: Raft, progress: Progress): void {
   progress.isProbeSent = false;
-  // Something may have been lost on the way: one more append makes the follower say so.
+  // An append may have been lost. Send another so that the follower's response reveals any gap.
   if (progress.match < raft.log.lastIndex()) progress.isAppendDue = true;
 }

@@ -1,28 +1,28 @@
-// The saved part of the log as raft reads it. The host owns writing: it saves what a Ready carries and only
-// then calls advance(). Reading is synchronous, so a host with a file keeps the entries in memory as well.
+// Raft's read-only view of stable storage. The host persists each Ready before it calls advance(). Reads are
+// synchronous, so a file-backed host must also keep the entries in memory.
 import { compactConfState } from "./conf-state.ts";
 import { type Entry, limitEntries } from "./entry.ts";
 import { assert } from "./errors.ts";
 import type { ConfState, HardState, Snapshot } from "./state.ts";
 
-/** Answers must agree with what was saved; raft never asks about entries that it still holds unsaved. */
+/** Results must reflect what the host has persisted. Raft never requests unstable entries. */
 export interface Storage {
-  /** Read once at start. `confState` is the membership at the `applied` index given in the config. */
+  /** Called once at startup. `confState` is the configuration at RawNodeConfig.applied. */
   initialState(): { readonly hardState: HardState; readonly confState: ConfState };
-  /** The oldest entry that can still be read: one after the compaction point. 1 in an empty log. */
+  /** Returns the index after the compaction point, or 1 for a new log. */
   firstIndex(): number;
-  /** firstIndex() - 1 when there is no entry. */
+  /** Returns firstIndex() - 1 if there are no entries. */
   lastIndex(): number;
-  /** Also answers for firstIndex() - 1: its term is needed to append the entry after it. */
+  /** Must also work for firstIndex() - 1, whose term is needed for the consistency check. */
   term(index: number): number | "compacted" | "unavailable";
-  /** Entries from `low` up to but without `high`, cut at `bytesMax` but never to nothing. */
+  /** Returns the entries in [low, high), limited to `bytesMax` but including at least one. */
   entries(low: number, high: number, bytesMax: number): readonly Entry[] | "compacted";
-  /** The newest snapshot. Its index is never below firstIndex() - 1. */
+  /** Returns the latest snapshot. Its index is at least firstIndex() - 1. */
   snapshot(): Snapshot;
 }
 
 /**
- * A log in memory: the read side of a host that also writes to a file, and the whole storage in tests.
+ * An in-memory log. It serves reads for a file-backed host, and is the only storage in tests.
  * Invariant: `entries[k].index === compactedIndex + 1 + k`.
  */
 export class MemoryStorage implements Storage {
@@ -32,7 +32,7 @@ export class MemoryStorage implements Storage {
   private compactedTerm = 0;
   private log: Entry[] = [];
 
-  /** `confState` founds a group whose membership does not come from its log. */
+  /** `confState` sets the initial configuration of a group that does not bootstrap from its log. */
   constructor(confState: ConfState = { voters: [] }) {
     const metadata = { index: 0, term: 0, confState: compactConfState(confState) };
     this.newestSnapshot = { metadata, data: new Uint8Array() };
@@ -58,7 +58,7 @@ export class MemoryStorage implements Storage {
 
   entries(low: number, high: number, bytesMax: number): readonly Entry[] | "compacted" {
     if (low < this.firstIndex()) return "compacted";
-    assert(high <= this.lastIndex() + 1, `entries up to ${high} were asked, beyond the log`);
+    assert(high <= this.lastIndex() + 1, `upper bound ${high} is beyond the log`);
     const first = this.firstIndex();
     return limitEntries(this.log.slice(low - first, high - first), bytesMax);
   }
@@ -67,7 +67,7 @@ export class MemoryStorage implements Storage {
     return this.newestSnapshot;
   }
 
-  /** Replaces everything from the first given index on, as the log of a new leader does (§5.3). */
+  /** Appends entries, overwriting any existing entries at or after the first new index (§5.3). */
   append(entries: readonly Entry[]): void {
     const retained = entries.filter((entry) => entry.index > this.compactedIndex);
     const first = retained[0];
@@ -84,7 +84,7 @@ export class MemoryStorage implements Storage {
     this.hardState = hardState;
   }
 
-  /** Installs a snapshot of a leader. Entries up to its index go; none after it can be trusted. */
+  /** Installs a snapshot from the leader and discards the entire log, since later entries may conflict. */
   applySnapshot(snapshot: Snapshot): void {
     const { index, term } = snapshot.metadata;
     assert(index > this.newestSnapshot.metadata.index, `snapshot ${index} is not newer`);
@@ -94,7 +94,7 @@ export class MemoryStorage implements Storage {
     this.log = [];
   }
 
-  /** Records the host's own snapshot at an applied index. The log stays until compact(). */
+  /** Records a local snapshot at an applied index. The log is kept until compact() is called. */
   createSnapshot(index: number, confState: ConfState, data: Uint8Array): Snapshot {
     assert(index > this.newestSnapshot.metadata.index, `snapshot ${index} is not newer`);
     const term = this.term(index);
@@ -107,8 +107,8 @@ export class MemoryStorage implements Storage {
   }
 
   /**
-   * Forgets entries up to and including `index`. Never beyond the newest snapshot: a follower that needs
-   * a forgotten entry can only be helped by a snapshot that covers it.
+   * Discards entries up to and including `index`. The index must not exceed the latest snapshot, because a follower
+   * that needs a discarded entry can only catch up from a snapshot that covers it.
    */
   compact(index: number): void {
     assert(index <= this.newestSnapshot.metadata.index, `no snapshot covers entry ${index}`);

@@ -1,20 +1,20 @@
-// Handing leadership over (the thesis, §3.10): the leader brings its successor up to date, then tells it to
-// start an election at once. Meanwhile it takes no proposals, or the successor might never catch up.
+// Leadership transfer (Raft thesis, §3.10). The leader brings the transferee up to date, then tells it to start an
+// election immediately. It rejects proposals in the meantime so that the transferee can catch up.
 import { maybeLeaveJoint } from "./proposal.ts";
 import type { Raft } from "./raft.ts";
 import type { RaftId } from "./raft-id.ts";
 
 /**
- * Whether the handing over was started. It may still fail, and is given up after electionTicks.
+ * Whether the transfer started. It can still fail, and is aborted after electionTicks.
  * - "no-leader": no leader is known in this term.
- * - "already-leader": the chosen member leads.
- * - "not-a-voter": the chosen member may not lead.
+ * - "already-leader": the transferee is already the leader.
+ * - "not-a-voter": the transferee is not a voter.
  */
 export type TransferResult =
   | { readonly ok: true }
   | { readonly ok: false; readonly reason: "no-leader" | "already-leader" | "not-a-voter" };
 
-/** Starts handing over to `transferee`, or asks the leader to. */
+/** Starts a transfer to `transferee`, or forwards the request to the leader. */
 export function transferLeadership(raft: Raft, transferee: RaftId): TransferResult {
   if (raft.leader === undefined) return { ok: false, reason: "no-leader" };
   if (raft.leader === transferee) return { ok: false, reason: "already-leader" };
@@ -24,21 +24,21 @@ export function transferLeadership(raft: Raft, transferee: RaftId): TransferResu
   return { ok: true };
 }
 
-/** Sends the decisive word once the successor has everything; to be called when that may be. */
+/** Sends TimeoutNow if `id` is the transferee and has caught up. Call this when its match index advances. */
 export function maybeSendTimeoutNow(raft: Raft, id: RaftId): void {
   if (raft.transferee !== id) return;
   if (raft.tracker.progress(id)?.match !== raft.log.lastIndex()) return;
   raft.send({ type: "timeout-now", to: id });
 }
 
-/** Goes on leading. */
+/** Cancels the transfer and resumes normal operation. */
 export function abortTransfer(raft: Raft): void {
   if (raft.transferee === undefined) return;
   raft.transferee = undefined;
   maybeLeaveJoint(raft);
 }
 
-/** A second wish for the same member does not prolong the first; one for another member replaces it. */
+/** A repeated request does not extend the timeout. A request for another member replaces the current transfer. */
 function startTransfer(raft: Raft, transferee: RaftId): void {
   if (raft.transferee === transferee) return;
   raft.transferee = transferee;

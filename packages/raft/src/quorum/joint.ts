@@ -1,23 +1,23 @@
-// A joint membership decides only by agreement of two majorities (§6): nothing is elected or committed that
-// either membership alone could contradict. Without an outgoing half it is a plain majority.
+// Joint consensus (§6): elections and commits require separate majorities of the old and new configurations. With no
+// outgoing voters, this reduces to a simple majority.
 import type { RaftId } from "../raft-id.ts";
 import { majorityIndex, majorityVote, type VoteResult } from "./majority.ts";
 
-/** Two memberships, of which a member may be in both. */
+/** The two voter sets of a joint configuration, which may overlap. */
 export interface JointVoters {
   readonly incoming: readonly RaftId[];
-  /** The voters before the change; empty unless one is under way. */
+  /** The voters of the old configuration. Empty unless the configuration is joint. */
   readonly outgoing: readonly RaftId[];
 }
 
-/** The highest index that both halves hold; `matchOf` answers 0 for a voter nothing is known of. */
+/** Returns the highest index replicated on both majorities. `matchOf` returns 0 for an unknown match index. */
 export function jointIndex(voters: JointVoters, matchOf: (id: RaftId) => number): number {
   const index = majorityIndex(voters.incoming, matchOf);
   if (voters.outgoing.length === 0) return index;
   return Math.min(index, majorityIndex(voters.outgoing, matchOf));
 }
 
-/** Won when both halves are won, lost as soon as one is. */
+/** A vote is won when both majorities grant it, and lost as soon as either rejects it. */
 export function jointVote(voters: JointVoters, votes: ReadonlyMap<RaftId, boolean>): VoteResult {
   const incoming = majorityVote(voters.incoming, votes);
   if (voters.outgoing.length === 0) return incoming;

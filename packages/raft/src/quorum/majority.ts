@@ -1,17 +1,17 @@
-// The one place that knows what a majority is (§5.2, §5.3). Pure: voters and a lookup in, a verdict out.
+// Majority quorums (§5.2, §5.3), as pure functions.
 import type { RaftId } from "../raft-id.ts";
 
-/** "pending" while those who have not answered could still turn the vote either way. */
+/** The result is "pending" while outstanding votes can still change the outcome. */
 export type VoteResult = "pending" | "won" | "lost";
 
-/** How many voters are needed so that any two such sets share a member. */
+/** Returns the quorum size: the smallest size at which any two sets of voters overlap. */
 export function majoritySize(votersCount: number): number {
   return Math.floor(votersCount / 2) + 1;
 }
 
 /**
- * The highest index that a majority holds. Without voters nothing is held by a majority: 0.
- * `matchOf` answers 0 for a voter nothing is known of.
+ * Returns the highest index replicated on a majority, or 0 if there are no voters. `matchOf` returns 0 for an unknown
+ * match index.
  */
 export function majorityIndex(voters: readonly RaftId[], matchOf: (id: RaftId) => number): number {
   if (voters.length === 0) return 0;
@@ -19,7 +19,7 @@ export function majorityIndex(voters: readonly RaftId[], matchOf: (id: RaftId) =
   return descending[majoritySize(voters.length) - 1] ?? 0;
 }
 
-/** Answers of strangers do not count. Without voters nobody can win: the vote stays pending. */
+/** Tallies the votes, ignoring non-voters. With no voters, the result is always "pending". */
 export function majorityVote(
   voters: readonly RaftId[],
   votes: ReadonlyMap<RaftId, boolean>,

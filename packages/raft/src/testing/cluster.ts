@@ -3,12 +3,12 @@ import type { Message } from "../message.ts";
 import { compareRaftIds, type RaftId } from "../raft-id.ts";
 import type { Member } from "./member.ts";
 
-/** Members and the messages between them, which move only when told to. */
+/** A set of members connected by a simulated network that delivers messages only on request. */
 export class Cluster {
   readonly members: Map<RaftId, Member> = new Map();
-  /** Sent and not delivered, oldest first. */
+  /** Undelivered messages, oldest first. */
   queue: Message[] = [];
-  /** Nothing reaches these and nothing comes from them. */
+  /** Members that are partitioned from all others. */
   readonly isolated: Set<RaftId> = new Set();
 
   get(id: RaftId): Member {
@@ -30,7 +30,7 @@ export class Cluster {
     this.queue.push(...messages);
   }
 
-  /** Hands a message over, and tells the sender how a snapshot fared; whether it arrived. */
+  /** Delivers a message and returns whether it arrived. Reports the outcome of a snapshot to its sender. */
   deliver(message: Message): boolean {
     const target = this.members.get(message.to);
     const isReachable = !this.isolated.has(message.to) && !this.isolated.has(message.from);

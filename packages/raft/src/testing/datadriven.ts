@@ -1,5 +1,5 @@
-// Transcripts: a file of stanzas, each a directive line, `----`, and what came of it. Replaying renders the
-// file anew; a difference to the file is a changed behaviour, and the diff says which.
+// Data-driven tests. A transcript is a file of stanzas, each with a directive, `----`, and the expected output.
+// Replaying regenerates the file, so any change in behavior shows up as a diff.
 
 /** One line such as `propose 1 x`. */
 export interface Directive {
@@ -9,7 +9,7 @@ export interface Directive {
 
 const separator = "----";
 
-/** Renders `source` again with the output of every stanza replaced by what `handle` answers. */
+/** Returns `source` with the output of each stanza replaced by the result of `handle`. */
 export function replay(source: string, handle: (directive: Directive) => string): string {
   return `${source
     .trim()

@@ -1,4 +1,4 @@
-// How transcripts show entries, messages and Readys. An entry is `term/index "data"`.
+// Formats entries, messages and Readys for transcripts. An entry is printed as `term/index "data"`.
 import { completeConfState } from "../conf-state.ts";
 import type { Entry } from "../entry.ts";
 import type { Message } from "../message.ts";
@@ -50,7 +50,7 @@ export function formatMessage(message: Message): string {
   }
 }
 
-/** One line for each thing the host has to do. */
+/** Formats a Ready as one line per action. */
 export function formatReady(id: RaftId, ready: Ready): readonly string[] {
   const lines: string[] = [];
   if (ready.softState !== undefined) {
@@ -102,7 +102,7 @@ function formatConfState(confState: ConfState): string {
   return parts.join(" ");
 }
 
-/** The round of reads that a heartbeat confirms. */
+/** Formats the ReadIndex round of a heartbeat. */
 function formatContext(context: Uint8Array): string {
   return context.length === 0 ? "" : ` round=${context.at(-1)}`;
 }

@@ -1,4 +1,4 @@
-// The directives of testdata/interaction. Each drives a cluster one step and answers what happened.
+// The directives used in testdata/interaction. Each advances the cluster by one step and returns its output.
 import { bootstrapLog } from "../bootstrap.ts";
 import { assert } from "../errors.ts";
 import type { Message } from "../message.ts";
@@ -13,7 +13,7 @@ import { encodeText, parseConfChange } from "./text.ts";
 type Args = readonly string[];
 type Handler = (cluster: Cluster, args: Args) => string;
 
-/** More rounds than any transcript needs; reaching it means that members talk forever. */
+/** More rounds than any transcript needs. Reaching this limit indicates a message loop. */
 const stabilizeRoundsMax = 200;
 
 const handlers: Readonly<Record<string, Handler>> = {
@@ -50,7 +50,7 @@ const handlers: Readonly<Record<string, Handler>> = {
   values: (cluster, [id = ""]) => cluster.get(id).values.join(" "),
 };
 
-/** A fresh cluster and the function that plays one directive on it. */
+/** Creates a cluster and returns a function that runs directives on it. */
 export function interaction(): (directive: Directive) => string {
   const cluster = new Cluster();
   return ({ name, args }) => {
@@ -61,8 +61,8 @@ export function interaction(): (directive: Directive) => string {
 }
 
 /**
- * `add-nodes 3 spares=2 pre-vote`: voters 1 to 3, and 4 and 5, who know of them but are not members yet.
- * Member n's election timeout is 10 + n ticks.
+ * `add-nodes 3 spares=2 pre-vote` adds voters 1 to 3, and nodes 4 and 5, which know the voters but are not yet members.
+ * Member n has an election timeout of 10 + n ticks.
  */
 function addNodes(cluster: Cluster, [count = "", ...words]: Args): string {
   const voters = Array.from({ length: Number(count) }, (_, position) => `${position + 1}`);
@@ -74,8 +74,8 @@ function addNodes(cluster: Cluster, [count = "", ...words]: Args): string {
 }
 
 /**
- * `pre-vote`, `check-quorum`, `lazy-commits` and `known-removals` turn these on; `entry-bytes=1` makes each
- * entry travel alone; `inflight-messages=2` and `inflight-bytes=100` make the window small.
+ * `pre-vote`, `check-quorum`, `lazy-commits` and `known-removals` enable those features. `entry-bytes=1` sends one
+ * entry per message. `inflight-messages=2` and `inflight-bytes=100` shrink the in-flight window.
  */
 function parseOptions(words: Args): Partial<MemberOptions> {
   const numbers = parseNumbers(words);
@@ -93,7 +93,7 @@ function parseOptions(words: Args): Partial<MemberOptions> {
   };
 }
 
-/** `found 1`: member 1 starts a group of its own, its membership being the first entry of the log. */
+/** `found 1` bootstraps a single-member group, with the configuration as the first log entry. */
 function found(cluster: Cluster, [id = ""]: Args): string {
   return addMember(cluster, id, { bootstrap: bootstrapLog([encodeText(`add-node ${id}`)]) });
 }
@@ -103,14 +103,14 @@ function addMember(cluster: Cluster, id: RaftId, options: Partial<MemberOptions>
   return "";
 }
 
-/** `elect 1`: an election without its details. */
+/** `elect 1` elects member 1 without printing the messages. */
 function elect(cluster: Cluster, id: RaftId): void {
   cluster.get(id).node.campaign();
   stabilize(cluster, []);
   assert(cluster.get(id).node.status().role === "leader", `member ${id} was not elected`);
 }
 
-/** `tick 1 5`: five ticks on member 1. */
+/** `tick 1 5` ticks member 1 five times. */
 function tick(cluster: Cluster, [id = "", count = "1"]: Args): string {
   for (let done = 0; done < Number(count); done += 1) cluster.get(id).node.tick();
   return "";
@@ -137,7 +137,7 @@ function finishReady(cluster: Cluster, id: RaftId): readonly string[] {
   return [];
 }
 
-/** Delivers what was sent up to now to the given members, or to all. */
+/** Delivers the queued messages addressed to the given members, or to all members. */
 function deliver(cluster: Cluster, ids: Args, isShown: boolean): readonly string[] {
   const output: string[] = [];
   for (const message of takeMessages(cluster, (message) => isAddressed(ids, message))) {
@@ -149,7 +149,7 @@ function deliver(cluster: Cluster, ids: Args, isShown: boolean): readonly string
   return output;
 }
 
-/** `drop 2`: what is under way from or to member 2 is lost. */
+/** `drop 2` drops all queued messages from or to member 2. */
 function drop(cluster: Cluster, ids: Args): string {
   const concerns = (message: Message): boolean =>
     ids.length === 0 || ids.includes(message.to) || ids.includes(message.from);
@@ -158,7 +158,7 @@ function drop(cluster: Cluster, ids: Args): string {
   return lines(dropped.map((message) => `lost ${formatMessage(message)}`));
 }
 
-/** Lets the given members, or all, work and talk until nothing is left to do. */
+/** Processes Readys and messages for the given members, or for all, until they are idle. */
 function stabilize(cluster: Cluster, ids: Args): string {
   const output: string[] = [];
   for (let round = 0; round < stabilizeRoundsMax; round += 1) {

@@ -3,8 +3,8 @@ import type { ConfState, HardState, Snapshot } from "../state.ts";
 import { MemoryStorage } from "../storage.ts";
 
 /**
- * A disk with a write cache. Writes reach it in order; a power failure keeps everything up to the last
- * sync, and of what came after as much as the test decides.
+ * Simulates a disk with an ordered write cache. A power failure preserves all synced writes, plus as many unsynced
+ * writes as the test chooses.
  */
 export class JournaledStorage extends MemoryStorage {
   private readonly founders: ConfState;
@@ -16,7 +16,7 @@ export class JournaledStorage extends MemoryStorage {
     this.founders = founders;
   }
 
-  /** Everything written up to now survives from here on. */
+  /** Makes all previous writes durable. */
   sync(): void {
     this.syncedCount = this.journal.length;
   }
@@ -25,7 +25,7 @@ export class JournaledStorage extends MemoryStorage {
     return this.journal.length - this.syncedCount;
   }
 
-  /** What is found after a power failure that spared the first `keptCount` unsynced writes. */
+  /** Returns the storage after a power failure that preserves the first `keptCount` unsynced writes. */
   afterPowerFailure(keptCount: number): JournaledStorage {
     const found = new JournaledStorage(this.founders);
     for (const write of this.journal.slice(0, this.syncedCount + keptCount)) write(found);

@@ -1,4 +1,4 @@
-// The smallest honest host: a disk that survives crashes, and a state machine that lists what it applied.
+// A minimal correct host, with crash-safe storage and a state machine that records the applied values.
 import type { Bootstrap } from "../bootstrap.ts";
 import { isConfChangeV2 } from "../conf-change.ts";
 import { type Entry, isConfChange } from "../entry.ts";
@@ -11,12 +11,12 @@ import type { ConfState, Snapshot } from "../state.ts";
 import { JournaledStorage } from "./journaled-storage.ts";
 import { decodeText, encodeText, parseConfChange } from "./text.ts";
 
-/** Limits of a test member; small ones make the interesting cases frequent. */
+/** Options for a test member. Small limits make edge cases more frequent. */
 export interface MemberOptions {
   readonly id: RaftId;
-  /** The membership the disk starts with. */
+  /** The initial configuration. */
   readonly voters: readonly RaftId[];
-  /** The log the disk starts with. */
+  /** The initial log. */
   readonly bootstrap?: Bootstrap;
   readonly prng: () => number;
   readonly electionTicks?: number;
@@ -27,15 +27,15 @@ export interface MemberOptions {
   readonly preVote?: boolean;
   readonly checkQuorum?: boolean;
   readonly lazyCommits?: boolean;
-  /** Whether raft is told whom a membership change removes. */
+  /** Whether to set RawNodeConfig.removedBy. */
   readonly knowsRemovals?: boolean;
 }
 
-/** A crash loses everything here except what `storage` has synced. */
+/** A test member. A crash loses all state except what `storage` has synced. */
 export class Member {
   readonly id: RaftId;
   storage: JournaledStorage;
-  /** The state machine: every value that was applied, oldest first. */
+  /** The state machine: all applied values, oldest first. */
   values: readonly string[] = [];
   appliedIndex = 0;
   private readonly options: MemberOptions;
@@ -69,7 +69,7 @@ export class Member {
     return this.outstanding !== undefined;
   }
 
-  /** Starts from what the disk holds, as after a restart. */
+  /** Starts the member from its persisted state. */
   start(): void {
     assert(this.running === undefined, `member ${this.id} is up`);
     this.install(this.storage.snapshot());
@@ -91,7 +91,7 @@ export class Member {
     });
   }
 
-  /** The power fails; of the writes that no sync followed, the first `keptCount` survive. */
+  /** Simulates a power failure that preserves the first `keptCount` unsynced writes. */
   crash(keptCount = 0): void {
     this.running = undefined;
     this.outstanding = undefined;
@@ -107,7 +107,7 @@ export class Member {
     return this.outstanding;
   }
 
-  /** Saving twice is harmless: a Ready's entries replace themselves. */
+  /** Idempotent, because the entries of a Ready overwrite themselves. */
   saveLog(): void {
     const { snapshot, entries } = this.expectOutstanding();
     const isNew = snapshot !== undefined && snapshot !== this.storage.snapshot();
@@ -136,7 +136,7 @@ export class Member {
     this.outstanding = undefined;
   }
 
-  /** Everything a host does with a Ready; answers what is to be sent. */
+  /** Processes the outstanding Ready and returns the messages to send. */
   finish(): readonly Message[] {
     this.saveLog();
     this.saveHardState();
@@ -144,7 +144,7 @@ export class Member {
     return this.finishSaved();
   }
 
-  /** What a host must not do, for checking the checkers. */
+  /** Deliberately skips the sync, to test the safety checker. */
   finishWithoutSync(): readonly Message[] {
     this.saveLog();
     this.saveHardState();
@@ -183,7 +183,7 @@ export class Member {
   }
 
   private expectOutstanding(): Ready {
-    assert(this.outstanding !== undefined, `member ${this.id} has no Ready in hand`);
+    assert(this.outstanding !== undefined, `member ${this.id} has no outstanding Ready`);
     return this.outstanding;
   }
 }

@@ -1,8 +1,8 @@
-/** A small seeded generator, uniform in [0, 1): a failing test is repeated by its seed. */
+/** Returns a seeded generator, uniform in [0, 1), so that a failing test can be reproduced from its seed. */
 export function seededPrng(seed: number): () => number {
   let state = seed >>> 0;
   return () => {
-    // A Weyl sequence, whose bits two rounds of xor and multiply then spread over the whole word.
+    // A Weyl sequence, mixed by two rounds of xor and multiply.
     state = (state + 0x9e3779b9) >>> 0;
     let word = state;
     word = Math.imul(word ^ (word >>> 16), 0x21f0aaad);
@@ -11,7 +11,7 @@ export function seededPrng(seed: number): () => number {
   };
 }
 
-/** A whole number in [0, end). */
+/** Returns a random integer in [0, end). */
 export function drawBelow(prng: () => number, end: number): number {
   return Math.floor(prng() * end);
 }

@@ -7,9 +7,9 @@ const verbs = ["add-node", "add-node", "remove-node", "add-learner-node"] as con
 const transitions = ["auto", "auto", "joint-implicit", "joint-explicit"] as const;
 
 /**
- * A membership change for `member` to propose, as parseConfChange() reads it: single, or of several members,
- * or the end of a joint membership. Undefined for the one kind of change after which a crash can leave a
- * group without a possible leader (see heartbeat.ts): a leader that takes itself out of a group of two.
+ * Returns a random configuration change in the syntax of parseConfChange(): a single change, a batch, or leaving a
+ * joint configuration. Returns undefined if a leader would remove itself from a two-member group, because a crash could
+ * then leave no electable member (see heartbeat.ts).
  */
 export function randomChange(
   prng: () => number,

@@ -1,6 +1,6 @@
-// A cluster under random faults: messages are lost, doubled and reordered, members lose power in the middle
-// of a save and come back, logs are compacted, the membership changes, leadership is handed over. Reads are
-// asked everywhere all the time. Everything follows from the seed.
+// Runs a cluster under random faults: lost, duplicated and reordered messages, power failures during writes, log
+// compaction, configuration changes and leadership transfers. All members issue reads throughout. The seed determines
+// the entire run.
 import { confStateMembers } from "../conf-state.ts";
 import { assert } from "../errors.ts";
 import type { Message } from "../message.ts";
@@ -12,17 +12,17 @@ import { randomChange } from "./random-change.ts";
 import { SafetyChecker } from "./safety-checker.ts";
 import { decodeText, encodeText, parseConfChange } from "./text.ts";
 
-/** What a run may do, beyond its seed. */
+/** Options for a random run. */
 export interface RandomRunOptions {
   readonly seed: number;
   readonly stepsCount: number;
-  /** For checking the checker: Readys are never synced, so that a power failure takes votes and entries. */
+  /** Tests the checker by never syncing, so that a power failure loses votes and entries. */
   readonly isDiskDishonest?: boolean;
-  /** For checking the checker: whoever takes itself for the leader answers reads without asking the others. */
+  /** Tests the checker by letting a leader serve reads without confirming its leadership. */
   readonly isLeaderCredulous?: boolean;
 }
 
-/** What a run amounted to, so that a test can tell that it was not idle. */
+/** Statistics that let a test verify that the run made progress. */
 export interface RandomRunResult {
   readonly appliedCount: number;
   readonly leadersCount: number;
@@ -30,17 +30,17 @@ export interface RandomRunResult {
   readonly confChangesCount: number;
   readonly readsCount: number;
   readonly transfersCount: number;
-  /** The values of each member after all faults ended and everybody caught up. */
+  /** Each member's values after the faults have stopped and all members have caught up. */
   readonly values: readonly (readonly string[])[];
 }
 
 const founders: readonly RaftId[] = ["1", "2", "3"];
 const spares: readonly RaftId[] = ["4", "5"];
 const messagesMax = 200;
-/** A fourth of the seeds for each way to hold elections. */
+/** The seeds are divided evenly among the four combinations of preVote and checkQuorum. */
 const electionKinds = 4;
 
-/** Plays a run to its end; throws when a guarantee is broken. */
+/** Runs a simulation to completion. Throws if a guarantee is violated. */
 export function randomRun(options: RandomRunOptions): RandomRunResult {
   const run = new RandomRun(options);
   for (let step = 0; step < options.stepsCount; step += 1) run.step(step);
@@ -97,15 +97,15 @@ class RandomRun {
     while (this.cluster.queue.length > messagesMax) this.loseAny();
   }
 
-  /** No more faults: everybody is up, every message arrives, and time goes on. Then all works again. */
+  /** Stops injecting faults, restarts all members, and verifies that the cluster recovers. */
   settle(): RandomRunResult {
     const members = this.members();
     for (const member of members) if (!member.isUp()) member.start();
     this.calm(200);
     const leader = members.find((member) => member.node.status().role === "leader");
-    assert(leader !== undefined, "nobody leads although all is well");
+    assert(leader !== undefined, "no leader was elected after the faults stopped");
     const { confState } = leader.node.status();
-    assert(leader.node.propose(encodeText("last")).ok, "the leader takes no proposal");
+    assert(leader.node.propose(encodeText("last")).ok, "the leader rejected a proposal");
     const followers = confStateMembers(confState).map((id) => this.cluster.get(id));
     for (const member of followers) this.read(member, `last-${member.id}`);
     this.calm(20);
@@ -138,8 +138,8 @@ class RandomRun {
   }
 
   /**
-   * Hosts ignore requests for votes of those who are not in their group: a member that missed its own
-   * removal would go on campaigning and disturb the others (the thesis, §4.2.3).
+   * Hosts ignore vote requests from non-members. A member that missed its own removal would otherwise keep campaigning
+   * and disrupt the group (Raft thesis, §4.2.3).
    */
   private isHeard(message: Message): boolean {
     if (message.type !== "vote" && message.type !== "pre-vote") return true;
@@ -152,7 +152,7 @@ class RandomRun {
     this.cluster.post(node.takeBeats());
   }
 
-  /** Half of the time only the first half of the work, so that inputs and crashes come in between. */
+  /** Stops halfway through a Ready half of the time, so that inputs and crashes interleave with it. */
   private work(member: Member): void {
     if (member.isBusy()) this.finish(member);
     else if (member.node.hasReady()) {
@@ -199,7 +199,7 @@ class RandomRun {
     if (drawn < 2) this.crash(member);
     else if (drawn < 3) {
       member.node.reportUnreachable(other.id);
-      // It may be a mistake.
+      // The report may be false.
       member.node.reportEnded(other.id);
     } else if (member.node.transferLeadership(other.id).ok) this.transfersCount += 1;
   }
@@ -230,7 +230,7 @@ class RandomRun {
     if (message !== undefined) this.cluster.post([message, message]);
   }
 
-  /** Mostly the oldest, so that much arrives in order; sometimes any. */
+  /** Usually takes the oldest message, so that most arrive in order, and otherwise a random one. */
   private takeAny(): Message | undefined {
     const { queue } = this.cluster;
     const position = this.prng() < 0.7 ? 0 : drawBelow(this.prng, queue.length);

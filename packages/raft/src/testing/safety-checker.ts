@@ -1,4 +1,4 @@
-// Watches a cluster and ends the run as soon as one of the paper's guarantees (figure 3) is broken.
+// Observes a cluster and throws as soon as a safety property (Raft paper, figure 3) is violated.
 
 import type { Entry } from "../entry.ts";
 import { assert } from "../errors.ts";
@@ -6,14 +6,14 @@ import type { RaftId } from "../raft-id.ts";
 import { formatEntry } from "./format.ts";
 import type { Member } from "./member.ts";
 
-/** Feed it every entry that a member applies, and every member after each step. */
+/** Call sawApplied() for every applied entry, and saw() for a member after each step. */
 export class SafetyChecker {
-  /** What was applied at each index, by whoever was first. */
+  /** The first entry that any member applied at each index. */
   private readonly applied = new Map<number, string>();
   private readonly leaders = new Map<number, RaftId>();
   private appliedTermByIndex = new Map<number, number>();
   private highestCommit = 0;
-  /** For each read that was asked, what was committed anywhere by then. */
+  /** The highest commit index on any member at the time each read was requested. */
   private readonly readFloors = new Map<string, number>();
   private answered = new Set<string>();
 
@@ -28,7 +28,7 @@ export class SafetyChecker {
     }
   }
 
-  /** A read was asked: its answer must not be older than what anybody may have answered for by now. */
+  /** Records a read request. Its result must include everything that any member has committed so far. */
   sawReadAsked(context: string, members: readonly Member[]): void {
     for (const { node } of members) {
       this.highestCommit = Math.max(this.highestCommit, node.status().commit);
@@ -36,7 +36,7 @@ export class SafetyChecker {
     this.readFloors.set(context, this.highestCommit);
   }
 
-  /** Linearizable reads: whoever applied `index` has everything that was committed before the question. */
+  /** Linearizable reads: `index` must cover everything that was committed before the request. */
   sawReadAnswered(context: string, index: number): void {
     const floor = this.readFloors.get(context);
     assert(floor !== undefined, `read ${context} was answered, but never asked`);
@@ -44,7 +44,7 @@ export class SafetyChecker {
     this.answered.add(context);
   }
 
-  /** Election Safety, and Leader Completeness for what was applied anywhere before the leader's term. */
+  /** Checks Election Safety, and Leader Completeness for entries applied before the leader's term. */
   saw(member: Member): void {
     const { commit, role, term } = member.node.status();
     this.highestCommit = Math.max(this.highestCommit, commit);

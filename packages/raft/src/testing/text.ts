@@ -1,4 +1,4 @@
-// Entries of tests carry readable ASCII.
+// Test entries contain readable ASCII.
 import type {
   ConfChange,
   ConfChangeSingle,
@@ -7,7 +7,7 @@ import type {
 } from "../conf-change.ts";
 import { assert } from "../errors.ts";
 
-/** Pure raft has no TextEncoder; one byte per character does for ASCII. */
+/** This package has no access to TextEncoder, and one byte per character is enough for ASCII. */
 export function encodeText(text: string): Uint8Array {
   return Uint8Array.from(text, (character) => character.charCodeAt(0));
 }
@@ -19,8 +19,8 @@ export function decodeText(bytes: Uint8Array): string {
 const transitions: readonly ConfChangeTransition[] = ["auto", "joint-implicit", "joint-explicit"];
 
 /**
- * `add-node 4`, `add-learner-node 4`, `remove-node 4` or `update-node 4` for one change; `auto`,
- * `joint-implicit` or `joint-explicit` and any number of these for several; nothing for leaving.
+ * Parses a single change (`add-node 4`, `add-learner-node 4`, `remove-node 4` or `update-node 4`), or a batch: `auto`,
+ * `joint-implicit` or `joint-explicit` followed by changes. Empty text leaves the joint configuration.
  */
 export function parseConfChange(text: string): ConfChange | ConfChangeV2 {
   const context = new Uint8Array();

@@ -1,6 +1,6 @@
 import { assert } from "../errors.ts";
 
-/** What may be under way to one follower. */
+/** Limits on the in-flight appends to one follower. */
 export interface InflightLimits {
   readonly messagesMax: number;
   readonly bytesMax: number;
@@ -12,9 +12,9 @@ interface Inflight {
 }
 
 /**
- * The appends sent to one follower that it has not answered: a queue of each one's last index and size,
- * bounded so that a follower that stopped answering costs a bounded amount of memory and network.
- * Invariants: indexes increase; `bytes` is the sum over the queue.
+ * A queue of the unacknowledged appends to one follower, with the last index and size of each. The queue is bounded to
+ * limit the memory and bandwidth spent on an unresponsive follower.
+ * Invariants: indexes increase, and `bytes` is the sum over the queue.
  */
 export class Inflights {
   bytes = 0;
@@ -29,7 +29,7 @@ export class Inflights {
     return this.queue.length;
   }
 
-  /** The append that reaches the limit in bytes still goes out; the next one waits. */
+  /** The append that crosses the byte limit is still sent. The next one waits. */
   isFull(): boolean {
     return this.queue.length >= this.limits.messagesMax || this.bytes >= this.limits.bytesMax;
   }
@@ -41,7 +41,7 @@ export class Inflights {
     this.bytes += bytes;
   }
 
-  /** An answer for `index` also answers every append before it. */
+  /** Frees all appends up to and including `index`, since acknowledgments are cumulative. */
   freeTo(index: number): void {
     const kept = this.queue.findIndex(({ lastIndex }) => lastIndex > index);
     this.queue = kept < 0 ? [] : this.queue.slice(kept);

@@ -1,4 +1,4 @@
-// What a leader believes about one follower's log (§5.3: nextIndex and matchIndex).
+// The leader's view of one follower's log (§5.3: nextIndex and matchIndex).
 //
 //            accepted append                         append compacted away
 //   probe ───────────────────▶ replicate    probe, replicate ─────────▶ snapshot
@@ -8,34 +8,35 @@
 import type { Inflights } from "./inflights.ts";
 
 /**
- * "probe": one append at a time, the logs' meeting point is being looked for. "replicate": appends are
- * sent ahead of their answers. "snapshot": nothing is sent until the snapshot has arrived.
+ * - "probe": the leader sends one append at a time to find where the logs match.
+ * - "replicate": the leader pipelines appends without waiting for responses.
+ * - "snapshot": replication is paused until the snapshot is delivered.
  */
 export type ProgressState = "probe" | "replicate" | "snapshot";
 
-/** Its last entry, or the one before it when it has none; the charge of its entries; its commit index. */
+/** An append's last index (its previous index if it is empty), the size of its entries, and its commit index. */
 export interface SentAppend {
   readonly lastIndex: number;
   readonly bytes: number;
   readonly commit: number;
 }
 
-/** Invariant: match < next, and match never goes back within a term. */
+/** Invariants: match < next, and match never decreases within a term. */
 export class Progress {
   state: ProgressState = "probe";
-  /** The highest entry known to be in the follower's saved log. */
+  /** The highest index that the follower is known to have persisted. */
   match = 0;
-  /** The next entry to send. */
+  /** The index of the next entry to send. */
   next: number;
-  /** In "snapshot": the index of the snapshot under way. */
+  /** In "snapshot": the index of the pending snapshot. */
   snapshotIndex = 0;
-  /** In "probe": a probe is out, and nothing more is sent until an answer or a heartbeat's answer. */
+  /** In "probe": whether sending is paused until an append response or heartbeat response arrives. */
   isProbeSent = false;
-  /** In "replicate": send once more even without entries; the answer shows whether some were lost. */
+  /** In "replicate": whether to send an append even if it is empty, to detect lost entries. */
   isAppendDue = false;
-  /** The highest commit index that the follower was sent together with the entries it covers. */
+  /** The highest commit index sent to the follower, capped at the last entry sent. */
   sentCommit = 0;
-  /** Heard from since the leader last checked; a follower that is not gets no snapshot. */
+  /** Whether the follower has responded since the last quorum check. Inactive followers get no snapshot. */
   isActive = false;
   readonly inflights: Inflights;
 
@@ -45,7 +46,7 @@ export class Progress {
   }
 
   becomeProbe(): void {
-    // After a snapshot the follower is expected to hold everything that the snapshot covered.
+    // After a snapshot, assume that the follower has every entry that the snapshot covers.
     const next = this.state === "snapshot" ? this.snapshotIndex + 1 : 0;
     this.reset("probe");
     this.next = Math.max(this.match + 1, next);
@@ -63,7 +64,7 @@ export class Progress {
     this.next = index + 1;
   }
 
-  /** Takes an accepted answer; whether it told anything new. */
+  /** Handles a successful append response. Returns whether the match index advanced. */
   maybeUpdate(index: number): boolean {
     if (index <= this.match) return false;
     this.match = index;
@@ -73,8 +74,8 @@ export class Progress {
   }
 
   /**
-   * Takes a rejection of an append after `rejected`, with the follower's idea of where to try next.
-   * Whether it was current; a late one must not undo what was learnt since.
+   * Handles the rejection of an append whose previous index was `rejected`, using the follower's hint. Returns false
+   * for a stale rejection, which must not undo later progress.
    */
   maybeDecrease(rejected: number, hintIndex: number): boolean {
     if (this.state === "replicate") {
@@ -88,13 +89,13 @@ export class Progress {
     return true;
   }
 
-  /** Sends nothing until the follower answers a heartbeat. */
+  /** Pauses replication until the follower responds to a heartbeat. */
   awaitSignOfLife(): void {
     if (this.state === "replicate") this.becomeProbe();
     this.isProbeSent = true;
   }
 
-  /** Books an append that was just sent. */
+  /** Records an append that was just sent. */
   sent({ lastIndex, bytes, commit }: SentAppend): void {
     if (this.state === "replicate" && lastIndex >= this.next) {
       this.inflights.add(lastIndex, bytes);

@@ -11,13 +11,13 @@ import type { ConfState } from "../state.ts";
 import { type InflightLimits, Inflights } from "./inflights.ts";
 import { Progress } from "./progress.ts";
 
-/** A member that a leader sends to. */
+/** A member and its replication progress. */
 export interface TrackedMember {
   readonly id: RaftId;
   readonly progress: Progress;
 }
 
-/** The membership in force, each member's progress, and the votes of the current election. */
+/** Tracks the active configuration, each member's progress, and the votes in the current election. */
 export class Tracker {
   private readonly limits: InflightLimits;
   private membership: CompleteConfState = completeConfState({ voters: [] });
@@ -25,7 +25,7 @@ export class Tracker {
   private voters: JointVoters = { incoming: [], outgoing: [] };
   private allVoters: readonly RaftId[] = [];
   private progresses: Map<RaftId, Progress> = new Map();
-  /** The same as a list: it is asked for several times at each write. */
+  /** `progresses` as a list, cached because every write reads it several times. */
   private memberList: readonly TrackedMember[] = [];
   private votes: Map<RaftId, boolean> = new Map();
 
@@ -41,12 +41,12 @@ export class Tracker {
     return this.membership.votersOutgoing.length > 0;
   }
 
-  /** Whether the leader is to end the joint membership. */
+  /** Reports whether the leader should leave the joint configuration automatically. */
   isLeaveDue(): boolean {
     return this.isJoint() && this.membership.autoLeave;
   }
 
-  /** In either half of a joint membership. */
+  /** Reports whether `id` is an incoming or outgoing voter. */
   isVoter(id: RaftId): boolean {
     return this.allVoters.includes(id);
   }
@@ -59,17 +59,17 @@ export class Tracker {
     return this.progresses.has(id);
   }
 
-  /** The voters of both halves in numeric order, so that everything derived from them replays. */
+  /** Returns the incoming and outgoing voters, in numeric order for determinism. */
   voterIds(): readonly RaftId[] {
     return this.allVoters;
   }
 
-  /** Everybody with progress, in numeric order. */
+  /** Returns all members in numeric order. */
   members(): readonly TrackedMember[] {
     return this.memberList;
   }
 
-  /** Everybody that the leader `id` sends to, in numeric order. */
+  /** Returns all members except the leader `id`, in numeric order. */
   followers(id: RaftId): readonly TrackedMember[] {
     return this.members().filter((member) => member.id !== id);
   }
@@ -79,8 +79,8 @@ export class Tracker {
   }
 
   /**
-   * Keeps what is known of members that stay; `next` is where a new member is first tried. A new one counts
-   * as heard from: it had no chance to say anything yet.
+   * Switches to a new configuration, keeping the progress of existing members. A new member is probed at `next` and
+   * starts out active, because it has had no chance to respond yet.
    */
   setConfState(confState: ConfState, next: number): void {
     this.membership = completeConfState(confState);
@@ -97,7 +97,7 @@ export class Tracker {
     );
   }
 
-  /** Forgets everything but the membership, as each new term demands. */
+  /** Resets votes and progress for a new term, keeping the configuration. */
   reset(next: number): void {
     this.votes = new Map();
     this.setMembers(
@@ -105,7 +105,7 @@ export class Tracker {
     );
   }
 
-  /** The first answer of a member counts. */
+  /** Only a member's first vote counts. */
   recordVote(id: RaftId, granted: boolean): void {
     if (!this.votes.has(id)) this.votes.set(id, granted);
   }
@@ -114,17 +114,17 @@ export class Tracker {
     return jointVote(this.voters, this.votes);
   }
 
-  /** The highest index that a quorum has saved. */
+  /** Returns the highest index that a quorum has persisted. */
   committableIndex(): number {
     return this.quorumIndex((id) => this.progresses.get(id)?.match ?? 0);
   }
 
-  /** The highest number that a quorum has reached. */
+  /** Returns the highest value that a quorum has reached. */
   quorumIndex(reachedBy: (id: RaftId) => number): number {
     return jointIndex(this.voters, reachedBy);
   }
 
-  /** Whether the leader `id` heard from a quorum since forgetActivity(). */
+  /** Reports whether the leader `id` has heard from a quorum since forgetActivity(). */
   isQuorumActive(id: RaftId): boolean {
     const activity = this.members().map((member): readonly [RaftId, boolean] => [
       member.id,
