@@ -5,29 +5,29 @@ import type { Method } from "../src/method.ts";
 
 /** Every service by its name. */
 export interface Services {
-  /** For machines without a certificate that counts: open to anybody, and bounded therefore. */
+  /** For hosts without a valid certificate. The service is unauthenticated, so its resource use is limited. */
   readonly Admission: {
     /**
-     * Asks to become a node, as often as one likes: a certificate request is one node. It waits as PENDING
-     * until an operator accepts it, and NodeCA.NodeCertificateStatus answers when its certificate is there,
-     * or NOT_FOUND when it was rejected or gave way to others. To ask again tells which: PERMISSION_DENIED
-     * for a rejected one. RESOURCE_EXHAUSTED when too many wait already.
+     * Requests to join the swarm. Idempotent: each CSR corresponds to one node, which stays PENDING until an
+     * operator accepts it. NodeCA.NodeCertificateStatus returns the certificate once it is issued, or NOT_FOUND
+     * if the request was rejected or evicted. In that case, call Apply again: it returns PERMISSION_DENIED for a
+     * rejected request. Returns RESOURCE_EXHAUSTED if too many requests are pending.
      */
     readonly Apply: Method<"ApplyRequest", "ApplyResponse">;
     /**
-     * Asks for a new certificate in the place of one that has expired, for the same key: the request's
-     * signature proves that the caller has it. NodeCA.NodeCertificateStatus answers when it is there.
-     * NOT_FOUND when the node was removed, FAILED_PRECONDITION when the certificate ended too long ago,
-     * PERMISSION_DENIED when it is not the node's last, or another swarm's.
+     * Renews an expired certificate for the same key. The CSR's signature proves that the client holds the key.
+     * NodeCA.NodeCertificateStatus returns the new certificate once it is issued. Returns NOT_FOUND if the node
+     * was removed, FAILED_PRECONDITION if the certificate expired too long ago, and PERMISSION_DENIED if it is
+     * not the node's latest certificate or belongs to another swarm.
      */
     readonly RenewExpired: Method<"RenewExpiredRequest", "RenewExpiredResponse">;
   };
-  /** Gives the state of the swarm away, keys and secrets included: to managers and the control socket. */
+  /** Exports the swarm's state, including keys and secrets. Restricted to managers and the control socket. */
   readonly Backup: {
     /**
-     * The bytes of a backup file, linearizable: every write that was answered before the call is in it.
-     * The first chunk has `info`, those that follow have `data`, and the last one has `end`. A stream
-     * without `end` is not a backup.
+     * Streams a backup file. The backup is linearizable: it includes every write acknowledged before the call.
+     * The first chunk has `info`, the following chunks have `data`, and the last has `end`. A stream without
+     * `end` is incomplete.
      */
     readonly SaveSnapshot: Method<"SaveSnapshotRequest", "SnapshotChunk">;
   };
@@ -158,57 +158,61 @@ export interface Services {
     readonly Assignments: Method<"AssignmentsRequest", "AssignmentsMessage">;
   };
   /**
-   * Which tasks that are to stop get no new connections any more, so that they can be stopped. Passed on to the leader:
-   * nodes of one network may follow different managers.
+   * Tracks when a stopping task no longer receives new connections and can safely be stopped. Requests are
+   * forwarded to the leader, because nodes on the same network may be connected to different managers.
    */
   readonly Drains: {
-    /** The caller leads no new connections to these tasks. */
+    /** Reports that the calling node no longer routes new connections to these tasks. */
     readonly ReportDrained: Method<"ReportDrainedRequest", "ReportDrainedResponse">;
     /**
-     * Answers when no node leads new connections to a task of the caller's. NOT_FOUND for others, and for those that are not
-     * to stop.
+     * Returns once no node routes new connections to the task. Returns NOT_FOUND if the task belongs to another
+     * node or is not being stopped.
      */
     readonly AwaitDrained: Method<"AwaitDrainedRequest", "AwaitDrainedResponse">;
   };
-  /** For users; answered by the leader. */
+  /** A client API, served by the leader. */
   readonly DryRun: {
     /**
-     * Runs the changes in order, by the rules of the Control API, on a scratch copy of the store. Each change sees
-     * the accepted changes before it. Versions in the requests are ignored. INVALID_ARGUMENT for more than 20,000 changes.
+     * Applies the changes in order to a scratch copy of the store, with the Control API's validation. Each change
+     * sees the accepted changes before it. Versions in the requests are ignored. Returns INVALID_ARGUMENT for
+     * more than 20,000 changes.
      */
     readonly CheckChanges: Method<"CheckChangesRequest", "CheckChangesResponse">;
   };
-  /** Answered by every manager from its own copy of the store. */
+  /** Served by every manager from its local replica of the store. */
   readonly Endpoints: {
     /**
-     * All that the caller's node has to know of the networks that it takes part in: first the whole, then what changes.
-     * Waits until the manager's copy is as new as the caller's, and ends with UNAVAILABLE when that takes too long.
+     * Streams the state of the networks that the calling node is attached to: a full snapshot, then incremental
+     * updates. Waits for the manager's replica to reach the requested index, and returns UNAVAILABLE on timeout.
      */
     readonly FollowEndpoints: Method<"FollowEndpointsRequest", "EndpointsMessage">;
   };
-  /** For nodes: answered by the leader. */
+  /** Called by nodes and served by the leader. */
   readonly EngineExchanges: {
-    /** Tells a node of each exchange that it is wanted for. Those that it takes part in have streams of their own. */
+    /** Notifies a node of each exchange addressed to it. The node opens a separate stream for each one. */
     readonly ListenExchanges: Method<"ListenExchangesRequest", "ExchangeNotice">;
     /**
-     * Carries one exchange between the leader and its node. The node's first message has `exchange_id`, and the end of
-     * its messages is the answer's. NOT_FOUND for an exchange that is over, or another node's.
+     * Carries one exchange between the leader and the node. The node's first message has `exchange_id`, and
+     * closing its side of the stream ends the response. Returns NOT_FOUND if the exchange has finished or belongs
+     * to another node.
      */
     readonly AnswerExchange: Method<"EngineAnswer", "EngineRequest">;
   };
-  /** For the manager that was asked: answered by the leader, where requests and nodes meet. */
+  /** Forwards a client's request from a manager to the leader, which pairs it with the node's stream. */
   readonly EngineRelay: {
-    /** As Engines.CallEngine. */
+    /** Same as Engines.CallEngine. */
     readonly RequestExchange: Method<"EngineRequest", "EngineAnswer">;
   };
-  /** For users, at any manager. */
+  /** A client API, available on any manager. */
   readonly Engines: {
     /**
-     * Makes one exchange with a node's engine. The first request has `head`, those that follow have `data`, and the last
-     * has `end`; requests that end without it were given up. Answers are the same without `end`: the call's end is theirs.
-     * NOT_FOUND for an unknown node, FAILED_PRECONDITION for one without an engine that can be reached this way,
-     * UNAVAILABLE for one that is down or goes away, PERMISSION_DENIED for what nodes do not let through,
-     * RESOURCE_EXHAUSTED when too many are under way.
+     * Sends one HTTP request to a node's engine. The first message has `head`, the following messages have
+     * `data`, and the last has `end`. A stream that closes without `end` cancels the request. The response has
+     * the same form, but ends with the call instead of an `end` message.
+     * 
+     * Returns NOT_FOUND for an unknown node, FAILED_PRECONDITION if the node has no engine that can be proxied,
+     * UNAVAILABLE if the node is down or disconnects, PERMISSION_DENIED for a request that nodes do not allow,
+     * and RESOURCE_EXHAUSTED if too many exchanges are in progress.
      */
     readonly CallEngine: Method<"EngineRequest", "EngineAnswer">;
   };
@@ -217,37 +221,38 @@ export interface Services {
     /** Answers at once. An unknown name is NOT_FOUND. */
     readonly Check: Method<"HealthCheckRequest", "HealthCheckResponse">;
   };
-  /** Asks registries on behalf of a manager's users. Every manager answers by itself. */
+  /** Queries registries on behalf of clients. Every manager serves this locally. */
   readonly Images: {
     /**
-     * Says which image a name means now, so that all nodes run the same one, also after its tag has moved.
-     * INVALID_ARGUMENT for what is no name, NOT_FOUND when the registry has no such image, FAILED_PRECONDITION when
-     * it wants other credentials, UNAVAILABLE when it gives no answer of use.
+     * Resolves a reference to its current digest, so that all nodes run the same image even if the tag moves.
+     * Returns INVALID_ARGUMENT for an invalid reference, NOT_FOUND if the registry has no such image,
+     * FAILED_PRECONDITION if it requires different credentials, and UNAVAILABLE if it gives no usable response.
      */
     readonly ResolveImage: Method<"ResolveImageRequest", "ResolveImageResponse">;
   };
-  /** For nodes, about tasks that other nodes have started on the same host. */
+  /** Lets a node ask about tasks that other nodes started on the same host. */
   readonly Leftovers: {
     /**
-     * Says which of the tasks have to end, and which nodes this swarm does not know: they are another swarm's, or were
-     * removed long ago. All others are to be left alone. INVALID_ARGUMENT for more than 1,000 tasks.
+     * Returns the tasks that must be stopped, and the nodes that are unknown because they belong to another swarm
+     * or were removed long ago. Returns INVALID_ARGUMENT for more than 1,000 tasks.
      */
     readonly JudgeLeftovers: Method<"JudgeLeftoversRequest", "JudgeLeftoversResponse">;
   };
-  /** For users; answered by the leader. */
+  /** A client API, served by the leader. */
   readonly Lists: {
     /** Counts the tasks of every service. */
     readonly CountTasks: Method<"CountTasksRequest", "CountTasksResponse">;
-    /** Services by name. */
+    /** Lists services sorted by name. */
     readonly ListServicesInPages: Method<"ListServicesInPagesRequest", "ServicePage">;
-    /** Tasks in the order in which they are shown: by the name of their service and by slot, the newest of a slot first. */
+    /** Lists tasks in display order: by service name, then by slot, then newest first. */
     readonly ListTasksInPages: Method<"ListTasksInPagesRequest", "TaskPage">;
   };
-  /** Of every node, workers too. Served on a unix socket beside the control socket, and to nobody else. */
+  /** Served by every node, including workers, and only on a Unix socket next to the control socket. */
   readonly LocalNode: {
     /**
-     * Takes the node out of its swarm: its tasks end, and its state directory keeps nothing of the swarm. Answers then,
-     * and swarmd ends. FAILED_PRECONDITION for a manager without `force`, and for a node that leaves already.
+     * Leaves the swarm: stops the node's tasks and deletes the swarm's data from the state directory. swarmd then
+     * responds and exits. Returns FAILED_PRECONDITION for a manager without `force`, or if the node is already
+     * leaving.
      */
     readonly LeaveSwarm: Method<"LeaveSwarmRequest", "LeaveSwarmResponse">;
   };
@@ -291,13 +296,13 @@ export interface Services {
     /** A member's address, for who got a message from a member it does not know. */
     readonly ResolveAddress: Method<"ResolveAddressRequest", "ResolveAddressResponse">;
   };
-  /** Takes messages from another member. Never forwarded to another manager. */
+  /** Receives messages from another member. Never forwarded to another manager. */
   readonly RaftLink: {
     /**
-     * The messages of one member to another, in order. Answers once at the beginning, so that the
-     * caller knows that messages will be taken, and ends with NOT_FOUND and SwarmKit's text when the
-     * sender is no member any more, with ALREADY_EXISTS when another machine is the same member.
-     * Snapshots do not travel here: they would hold up what follows.
+     * Streams messages from one member to another, in order. The server responds once at the start to confirm
+     * that it accepts messages. Returns NOT_FOUND with SwarmKit's error text if the sender was removed, and
+     * ALREADY_EXISTS if another host is running as the same member. Snapshots are sent separately so that they do
+     * not block other messages.
      */
     readonly Link: Method<"RaftLinkRequest", "RaftLinkResponse">;
   };

@@ -42,24 +42,24 @@ export type ContainerSpecIsolation =
   | "ISOLATION_PROCESS"
   | "ISOLATION_HYPERV";
 
-/** Which calls; those that nothing here makes are left out. */
+/** The RPC group. Unused groups are omitted. */
 export type CsiControllerServiceCapabilityRPCType =
   | "UNKNOWN"
   | "CREATE_DELETE_VOLUME"
   | "PUBLISH_UNPUBLISH_VOLUME";
 
-/** Which calls; those that nothing here makes are left out. */
+/** The RPC group. Unused groups are omitted. */
 export type CsiNodeServiceCapabilityRPCType =
   | "UNKNOWN"
   | "STAGE_UNSTAGE_VOLUME";
 
-/** Which service. */
+/** The service type. */
 export type CsiPluginCapabilityServiceType =
   | "UNKNOWN"
   | "CONTROLLER_SERVICE"
   | "VOLUME_ACCESSIBILITY_CONSTRAINTS";
 
-/** Nodes and writers. */
+/** The allowed combinations of nodes and writers. */
 export type CsiVolumeCapabilityAccessModeMode =
   | "UNKNOWN"
   | "SINGLE_NODE_WRITER"
@@ -77,13 +77,13 @@ export type EndpointSpecResolutionMode =
   | "VIP"
   | "DNSRR";
 
-/** Whether connections may go there. */
+/** The load balancing state of an endpoint. */
 export type EndpointState =
   | "REACHABLE"
   | "ACTIVE"
   | "DRAINING";
 
-/** Why a node has no answer. */
+/** Why a node could not complete a request. */
 export type EngineRefusalReason =
   | "ENGINE_AWAY"
   | "NOT_LET_THROUGH"
@@ -204,29 +204,26 @@ export type RaftMemberStatusReachability =
   | "UNREACHABLE"
   | "REACHABLE";
 
-/** How a change of several members at once is carried out. */
+/** How a configuration change uses joint consensus. */
 export type RaftpbConfChangeTransition =
   | "ConfChangeTransitionAuto"
   | "ConfChangeTransitionJointImplicit"
   | "ConfChangeTransitionJointExplicit";
 
-/** What happens to a member. */
+/** The type of a configuration change. */
 export type RaftpbConfChangeType =
   | "ConfChangeAddNode"
   | "ConfChangeRemoveNode"
   | "ConfChangeUpdateNode"
   | "ConfChangeAddLearnerNode";
 
-/**
- * What an entry of the log is. Only EntryNormal and EntryConfChange occur between SwarmKit's
- * managers.
- */
+/** The type of a log entry. SwarmKit managers use only EntryNormal and EntryConfChange. */
 export type RaftpbEntryType =
   | "EntryNormal"
   | "EntryConfChange"
   | "EntryConfChangeV2";
 
-/** What a message is. Those that never leave a member are in the list as well. */
+/** The type of a message, including local messages that are never sent to peers. */
 export type RaftpbMessageType =
   | "MsgHup"
   | "MsgBeat"
@@ -261,7 +258,7 @@ export type RestartPolicyRestartCondition =
   | "ON_FAILURE"
   | "ANY";
 
-/** How much is wanted of each service. */
+/** The level of detail to return for each service. */
 export type ServiceDetail =
   | "SERVICE_OUTLINE"
   | "SERVICE_ID";
@@ -277,7 +274,7 @@ export type StoreActionKind =
   | "STORE_ACTION_UPDATE"
   | "STORE_ACTION_REMOVE";
 
-/** How much is wanted of each task. */
+/** The level of detail to return for each task. */
 export type TaskDetail =
   | "TASK_WHOLE"
   | "TASK_OUTLINE"
@@ -403,17 +400,17 @@ export interface Any extends Message {
   readonly value: Uint8Array;
 }
 
-/** A machine's wish to become a node. */
+/** A request to join the swarm. */
 export interface ApplyRequest extends Message {
-  /** PEM. Only the public key counts. */
+  /** PEM-encoded. Only the public key is used. */
   readonly csr: Uint8Array;
-  /** From the last answer, if there was one. */
+  /** The node ID from the previous response, if any. */
   readonly nodeId: string;
-  /** Is shown to the operator, who decides. */
+  /** Shown to the operator, who chooses the role. */
   readonly wantsManager: boolean;
 }
 
-/** The node that the machine is, or is to be. */
+/** Identifies the host's node, which may still be pending. */
 export interface ApplyResponse extends Message {
   readonly nodeId: string;
 }
@@ -461,12 +458,12 @@ export interface AttachNetworkResponse extends Message {
   readonly attachmentId: string;
 }
 
-/** Names a task that is to stop. */
+/** Identifies a task that is being stopped. */
 export interface AwaitDrainedRequest extends Message {
   readonly taskId: string;
 }
 
-/** Has nothing to say. */
+/** Empty. */
 export interface AwaitDrainedResponse extends Message {}
 
 /** A certificate of a removed node, refused until it expires. */
@@ -498,48 +495,48 @@ export interface CapacityRange extends Message {
   readonly limitBytes: number;
 }
 
-/** A place in a network: a task's, or that of a node itself, from which it balances load. */
+/** A network endpoint that belongs to a task, or to a node for load balancing. */
 export interface CarriedEndpoint extends Message {
-  /** The same for as long as it is there. */
+  /** Stable for the lifetime of the endpoint. */
   readonly id: string;
   readonly networkId: string;
-  /** As 10.0.1.7/24. */
+  /** For example, 10.0.1.7/24. */
   readonly address: string;
   readonly nodeId: string;
-  /** Where the node is reached by others. */
+  /** The address at which other nodes reach this node. */
   readonly nodeAddress: string;
-  /** The rest is empty for a node's own place. */
+  /** The task and service fields are empty for a node endpoint. */
   readonly taskId: string;
   readonly serviceId: string;
-  /** As web.2; a task of a global service has its node's id behind the dot. */
+  /** For example, web.2. For a global service, the node ID replaces the slot number. */
   readonly taskName: string;
   readonly state: EndpointState;
-  /** Of a node's own place: what comes through the mesh for its tasks may come with the callers' own addresses. */
+  /** Node endpoints only: whether the node accepts routing mesh traffic that preserves the client's source IP. */
   readonly takesCallers: boolean;
-  /** Of a node's own place: WireGuard's public key of the node; empty for one that cannot encrypt. */
+  /** Node endpoints only: the node's WireGuard public key. Empty if the node does not support encryption. */
   readonly tunnelKey: string;
-  /** Empty when it follows from the address, as with all that managers tell of. */
+  /** Empty if it is derived from the IP address, as it is for all endpoints that managers send. */
   readonly mac: string;
-  /** Further DNS names of the container: its hostname, its short id, and a standalone container's aliases. */
+  /** Additional DNS names of the container: its hostname, its short ID, and a standalone container's aliases. */
   readonly aliases: readonly string[];
-  /** It is on a host of Docker's engine, which tells by gossip how it is reached. */
+  /** Whether the endpoint is on a Docker Engine node, which advertises how to reach it by gossip. */
   readonly byGossip: boolean;
 }
 
-/** A network that the node takes part in. */
+/** A network that the node is attached to. */
 export interface CarriedNetwork extends Message {
   readonly id: string;
   readonly name: string;
   readonly subnets: readonly CarriedSubnet[];
-  /** The driver's, of whoever made the network. */
+  /** The driver options that the network was created with. */
   readonly options: Readonly<Record<string, string>>;
-  /** Without a way out of the swarm. */
+  /** Whether external connectivity is disabled. */
   readonly internal: boolean;
-  /** The network of the routing mesh. */
+  /** Whether this is the routing mesh network. */
   readonly ingress: boolean;
-  /** As fd00:1::/64; empty without IPv6. Its last 32 bits are somebody's IPv4 address. */
+  /** For example, fd00:1::/64. Empty if IPv6 is disabled. An endpoint's IPv6 address ends in its IPv4 address. */
   readonly version6Subnet: string;
-  /** Containers that somebody has started by hand may join it. */
+  /** Whether standalone containers can attach to the network. */
   readonly attachable: boolean;
 }
 
@@ -548,19 +545,19 @@ export interface CarriedService extends Message {
   readonly id: string;
   readonly name: string;
   readonly places: readonly ServicePlace[];
-  /** Of the routing mesh. */
+  /** Ports published on the routing mesh. */
   readonly ports: readonly PortConfig[];
-  /** Of the nodes that have its tasks. */
+  /** Ports published in host mode on the nodes that run the tasks. */
   readonly hostPorts: readonly PortConfig[];
-  /** One caller gets one task. */
+  /** Whether all connections from a client go to the same task. */
   readonly sticky: boolean;
-  /** The name of its stack; empty without one. */
+  /** The name of the service's stack, if any. */
   readonly stack: string;
 }
 
-/** A part of a network's addresses. */
+/** A subnet of a network. */
 export interface CarriedSubnet extends Message {
-  /** As 10.0.1.0/24. */
+  /** For example, 10.0.1.0/24. */
   readonly subnet: string;
   readonly gateway: string;
   readonly vxlanId: number;
@@ -583,7 +580,7 @@ export interface CheckChangesRequest extends Message {
   readonly changes: readonly PlannedChange[];
 }
 
-/** The changes that the manager would refuse; empty when it accepts all of them. */
+/** The changes that the manager would reject. Empty if all are valid. */
 export interface CheckChangesResponse extends Message {
   readonly refusals: readonly RefusedChange[];
 }
@@ -737,10 +734,10 @@ export interface ContainerStatus extends Message {
   readonly exitCode: number;
 }
 
-/** Has no content: all services are counted. */
+/** Empty, because all services are counted. */
 export interface CountTasksRequest extends Message {}
 
-/** By service. */
+/** Task counts by service. */
 export interface CountTasksResponse extends Message {
   readonly counts: readonly ServiceTaskCounts[];
 }
@@ -818,16 +815,16 @@ export interface CreateVolumeResponse extends Message {
   readonly volume?: Volume | undefined;
 }
 
-/** Bytes; 0 is no bound. */
+/** A size range in bytes. 0 means unbounded. */
 export interface CsiCapacityRange extends Message {
   readonly requiredBytes: number;
   readonly limitBytes: number;
 }
 
-/** What the controller can do. Has no content. */
+/** Requests the controller service's capabilities. */
 export interface CsiControllerGetCapabilitiesRequest extends Message {}
 
-/** One entry for each. */
+/** The controller service's capabilities. */
 export interface CsiControllerGetCapabilitiesResponse extends Message {
   readonly capabilities: readonly CsiControllerServiceCapability[];
 }
@@ -842,34 +839,34 @@ export interface CsiControllerPublishVolumeRequest extends Message {
   readonly volumeContext: Readonly<Record<string, string>>;
 }
 
-/** What the node needs to know. */
+/** The context to pass to the node service. */
 export interface CsiControllerPublishVolumeResponse extends Message {
   readonly publishContext: Readonly<Record<string, string>>;
 }
 
-/** One thing that the controller can do. */
+/** A capability of the controller service. */
 export interface CsiControllerServiceCapability extends Message {
   /** At most one of `type` is set. */
   readonly rpc?: CsiControllerServiceCapabilityRPC | undefined;
 }
 
-/** A group of calls that it answers. */
+/** A group of supported RPCs. */
 export interface CsiControllerServiceCapabilityRPC extends Message {
   readonly type: CsiControllerServiceCapabilityRPCType;
 }
 
-/** Takes a volume from a node. */
+/** Detaches a volume from a node. */
 export interface CsiControllerUnpublishVolumeRequest extends Message {
   readonly volumeId: string;
-  /** Empty: from all nodes. */
+  /** If empty, detaches the volume from all nodes. */
   readonly nodeId: string;
   readonly secrets: Readonly<Record<string, string>>;
 }
 
-/** Has no content. */
+/** Empty. */
 export interface CsiControllerUnpublishVolumeResponse extends Message {}
 
-/** Makes a volume. One with this name that fits is taken for it. */
+/** Creates a volume. Returns the existing volume if a compatible one has this name. */
 export interface CsiCreateVolumeRequest extends Message {
   readonly name: string;
   readonly capacityRange?: CsiCapacityRange | undefined;
@@ -879,55 +876,55 @@ export interface CsiCreateVolumeRequest extends Message {
   readonly accessibilityRequirements?: CsiTopologyRequirement | undefined;
 }
 
-/** The volume as it was made. */
+/** The created volume. */
 export interface CsiCreateVolumeResponse extends Message {
   readonly volume?: CsiVolume | undefined;
 }
 
-/** Deletes a volume. One that is gone is success. */
+/** Deletes a volume. Succeeds if the volume does not exist. */
 export interface CsiDeleteVolumeRequest extends Message {
   readonly volumeId: string;
   readonly secrets: Readonly<Record<string, string>>;
 }
 
-/** Has no content. */
+/** Empty. */
 export interface CsiDeleteVolumeResponse extends Message {}
 
-/** What kinds of service the plug-in has. Has no content. */
+/** Requests the services that the plugin provides. */
 export interface CsiGetPluginCapabilitiesRequest extends Message {}
 
-/** One entry for each. */
+/** The plugin's capabilities. */
 export interface CsiGetPluginCapabilitiesResponse extends Message {
   readonly capabilities: readonly CsiPluginCapability[];
 }
 
-/** What the plug-in can do on its node. Has no content. */
+/** Requests the node service's capabilities. */
 export interface CsiNodeGetCapabilitiesRequest extends Message {}
 
-/** One entry for each. */
+/** The node service's capabilities. */
 export interface CsiNodeGetCapabilitiesResponse extends Message {
   readonly capabilities: readonly CsiNodeServiceCapability[];
 }
 
-/** Which node this is. Has no content. */
+/** Requests information about the node. */
 export interface CsiNodeGetInfoRequest extends Message {}
 
-/** The node as the plug-in knows it. */
+/** The plugin's description of the node. */
 export interface CsiNodeGetInfoResponse extends Message {
-  /** The plug-in's own name for the node. */
+  /** The plugin's ID for the node. */
   readonly nodeId: string;
-  /** 0 is no limit. */
+  /** 0 means unlimited. */
   readonly maxVolumesPerNode: number;
   readonly accessibleTopology?: CsiTopology | undefined;
 }
 
-/** Puts a volume where tasks can have it. */
+/** Mounts a volume at a path that tasks can use. */
 export interface CsiNodePublishVolumeRequest extends Message {
   readonly volumeId: string;
   readonly publishContext: Readonly<Record<string, string>>;
-  /** Empty when the plug-in does not stage. */
+  /** Empty if the plugin does not support staging. */
   readonly stagingTargetPath: string;
-  /** Made by the plug-in; the folder around it is there. */
+  /** Created by the plugin. The parent directory must exist. */
   readonly targetPath: string;
   readonly volumeCapability?: CsiVolumeCapability | undefined;
   readonly readonly: boolean;
@@ -935,16 +932,16 @@ export interface CsiNodePublishVolumeRequest extends Message {
   readonly volumeContext: Readonly<Record<string, string>>;
 }
 
-/** Has no content. */
+/** Empty. */
 export interface CsiNodePublishVolumeResponse extends Message {}
 
-/** One thing that the plug-in can do on its node. */
+/** A capability of the node service. */
 export interface CsiNodeServiceCapability extends Message {
   /** At most one of `type` is set. */
   readonly rpc?: CsiNodeServiceCapabilityRPC | undefined;
 }
 
-/** A group of calls that it answers. */
+/** A group of supported RPCs. */
 export interface CsiNodeServiceCapabilityRPC extends Message {
   readonly type: CsiNodeServiceCapabilityRPCType;
 }
@@ -953,69 +950,69 @@ export interface CsiNodeServiceCapabilityRPC extends Message {
 export interface CsiNodeStageVolumeRequest extends Message {
   readonly volumeId: string;
   readonly publishContext: Readonly<Record<string, string>>;
-  /** A folder that is there. */
+  /** An existing directory. */
   readonly stagingTargetPath: string;
   readonly volumeCapability?: CsiVolumeCapability | undefined;
   readonly secrets: Readonly<Record<string, string>>;
   readonly volumeContext: Readonly<Record<string, string>>;
 }
 
-/** Has no content. */
+/** Empty. */
 export interface CsiNodeStageVolumeResponse extends Message {}
 
-/** Undoes what publishing to the node did, and removes the target path. */
+/** Reverses NodePublishVolume and removes the target path. */
 export interface CsiNodeUnpublishVolumeRequest extends Message {
   readonly volumeId: string;
   readonly targetPath: string;
 }
 
-/** Has no content. */
+/** Empty. */
 export interface CsiNodeUnpublishVolumeResponse extends Message {}
 
-/** Undoes what staging did. */
+/** Reverses NodeStageVolume. */
 export interface CsiNodeUnstageVolumeRequest extends Message {
   readonly volumeId: string;
   readonly stagingTargetPath: string;
 }
 
-/** Has no content. */
+/** Empty. */
 export interface CsiNodeUnstageVolumeResponse extends Message {}
 
-/** One thing that the plug-in as a whole can do. Others than services do not matter here. */
+/** A plugin capability. Only service capabilities are used. */
 export interface CsiPluginCapability extends Message {
   /** At most one of `type` is set. */
   readonly service?: CsiPluginCapabilityService | undefined;
 }
 
-/** A service that it has. */
+/** A service that the plugin provides. */
 export interface CsiPluginCapabilityService extends Message {
   readonly type: CsiPluginCapabilityServiceType;
 }
 
-/** Whether the plug-in is ready. Has no content. */
+/** Checks whether the plugin is ready. */
 export interface CsiProbeRequest extends Message {}
 
-/** Absent means ready. */
+/** An absent `ready` field means that the plugin is ready. */
 export interface CsiProbeResponse extends Message {
   readonly ready?: BoolValue | undefined;
 }
 
-/** A place: one value for each kind of place, as a zone. */
+/** A location, with one value per topology domain, such as a zone. */
 export interface CsiTopology extends Message {
   readonly segments: Readonly<Record<string, string>>;
 }
 
-/** From where a volume is to be reached. */
+/** The locations from which a volume must be accessible. */
 export interface CsiTopologyRequirement extends Message {
-  /** One of these at least. */
+  /** The volume must be accessible from at least one of these. */
   readonly requisite: readonly CsiTopology[];
-  /** Better the first than the last. */
+  /** In descending order of preference. */
   readonly preferred: readonly CsiTopology[];
 }
 
-/** A volume that exists. */
+/** A provisioned volume. */
 export interface CsiVolume extends Message {
-  /** 0 is unknown. */
+  /** 0 means unknown. */
   readonly capacityBytes: number;
   readonly volumeId: string;
   readonly volumeContext: Readonly<Record<string, string>>;
@@ -1031,7 +1028,7 @@ export interface CsiVolumeCapability extends Message {
   readonly accessMode?: CsiVolumeCapabilityAccessMode | undefined;
 }
 
-/** By whom at once. */
+/** The allowed concurrent access. */
 export interface CsiVolumeCapabilityAccessMode extends Message {
   readonly mode: CsiVolumeCapabilityAccessModeMode;
 }
@@ -1116,11 +1113,11 @@ export interface EndpointVirtualIP extends Message {
   readonly addr: string;
 }
 
-/** What is new or has changed, each time whole, and what is gone. */
+/** Lists new and changed objects in full, and the IDs of removed objects. */
 export interface EndpointsMessage extends Message {
-  /** Everything is in here: what it does not name is gone. */
+  /** Whether this is a full snapshot, which replaces all previous state. */
   readonly isComplete: boolean;
-  /** Raft's, of the store's copy that this comes from. */
+  /** The Raft index of the replica that produced this message. */
   readonly index: number;
   readonly networks: readonly CarriedNetwork[];
   readonly removedNetworkIds: readonly string[];
@@ -1128,16 +1125,16 @@ export interface EndpointsMessage extends Message {
   readonly removedEndpointIds: readonly string[];
   readonly services: readonly CarriedService[];
   readonly removedServiceIds: readonly string[];
-  /** The next message belongs to this one: none of both counts before the other is there. */
+  /** Whether the update continues in the next message. Apply it only after receiving all parts. */
   readonly hasMore: boolean;
-  /** Nodes of Docker's engine carry overlay networks in this swarm, too, and tell each other of them by gossip. */
+  /** Whether the swarm also has Docker Engine nodes, which exchange overlay network state by gossip. */
   readonly hasEngines: boolean;
 }
 
-/** A part of what comes from an engine. */
+/** One part of an engine's response. */
 export interface EngineAnswer extends Message {
   /**
-   * From the node to the leader only, and first.
+   * Sent only from the node to the leader, as the first message.
    * At most one of `part` is set.
    */
   readonly exchangeId?: string | undefined;
@@ -1149,17 +1146,18 @@ export interface EngineAnswer extends Message {
    */
   readonly data?: Uint8Array | undefined;
   /**
-   * From the node to the leader only, and last: the engine was not asked, or has broken off.
+   * Sent only from the node to the leader, as the last message, if the request was not sent to the engine or
+   * the engine aborted it.
    * At most one of `part` is set.
    */
   readonly refusal?: EngineRefusal | undefined;
 }
 
-/** How an answer begins. */
+/** The response status and headers. */
 export interface EngineAnswerHead extends Message {
-  /** HTTP's; 101 for a connection that is upgraded. */
+  /** The HTTP status code. 101 for an upgraded connection. */
   readonly status: number;
-  /** Names in lower case. */
+  /** Header names are lowercase. */
   readonly headers: Readonly<Record<string, string>>;
 }
 
@@ -1170,13 +1168,13 @@ export interface EngineDescription extends Message {
   readonly plugins: readonly PluginDescription[];
 }
 
-/** What a node says in the place of an answer, or of its end. */
+/** An error that a node sends instead of a response, or in place of the rest of one. */
 export interface EngineRefusal extends Message {
   readonly reason: EngineRefusalReason;
   readonly message: string;
 }
 
-/** A part of what goes to an engine. */
+/** One part of a request to an engine. */
 export interface EngineRequest extends Message {
   /** At most one of `part` is set. */
   readonly head?: EngineRequestHead | undefined;
@@ -1189,23 +1187,26 @@ export interface EngineRequest extends Message {
   readonly end?: EngineRequestEnd | undefined;
 }
 
-/** Has no content: all of the body was sent, and of an upgraded connection all that is to be read there. */
+/** Marks the end of the request body or, for an upgraded connection, the end of the input. */
 export interface EngineRequestEnd extends Message {}
 
-/** How a request begins. */
+/** The target node, request line and headers. */
 export interface EngineRequestHead extends Message {
   readonly nodeId: string;
   readonly method: string;
-  /** With the query, and with the engine's version of the API if it matters: /v1.41/containers/json?all=1. */
+  /** Includes the query and, if needed, the API version: /v1.41/containers/json?all=1. */
   readonly path: string;
-  /** Names in lower case. */
+  /** Header names are lowercase. */
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** An exchange that the node is to open a stream for, or to give up. */
+/** Tells a node to open a stream for an exchange, or to cancel the exchange. */
 export interface ExchangeNotice extends Message {
   readonly exchangeId: string;
-  /** Nobody wants the rest. The end of the exchange's own stream may wait behind what its engine does not read. */
+  /**
+   * Whether the exchange was canceled. This is sent out of band, because the exchange's own stream can be
+   * blocked by data that the engine does not read.
+   */
   readonly isOver: boolean;
 }
 
@@ -1235,9 +1236,9 @@ export interface FileTarget extends Message {
   readonly mode: number;
 }
 
-/** Asks for news of the caller's networks. */
+/** Subscribes to updates for the calling node's networks. */
 export interface FollowEndpointsRequest extends Message {
-  /** Of the newest message that the caller has had, from whichever manager; 0 for none. */
+  /** The index of the latest message received from any manager, or 0 if there was none. */
   readonly index: number;
 }
 
@@ -1384,7 +1385,7 @@ export interface GlobalJob extends Message {}
 /** One task on every node that will do. */
 export interface GlobalService extends Message {}
 
-/** That a member takes part in a network. */
+/** A member's attachment to a network. */
 export interface GossipAttachment extends Message {
   readonly network: string;
   readonly time: number;
@@ -1392,25 +1393,25 @@ export interface GossipAttachment extends Message {
   readonly isLeaving: boolean;
 }
 
-/** All that its sender knows of who is where. */
+/** All network attachments known to the sender. */
 export interface GossipAttachments extends Message {
   readonly time: number;
   readonly attachments: readonly GossipAttachment[];
   readonly node: string;
 }
 
-/** All that its sender knows of some networks. */
+/** The sender's full state for a set of networks. */
 export interface GossipBulk extends Message {
   readonly time: number;
-  /** The receiver is to send its own. */
+  /** Whether the receiver should reply with its own state. */
   readonly wantsAnswer: boolean;
   readonly node: string;
   readonly networks: readonly string[];
-  /** An envelope with parts. */
+  /** An encoded Envelope that contains Parts. */
   readonly content: Uint8Array;
 }
 
-/** In `endpoint_table`: names. */
+/** An entry in `endpoint_table`, used for service discovery. */
 export interface GossipEndpointRecord extends Message {
   readonly name: string;
   readonly serviceName: string;
@@ -1423,13 +1424,13 @@ export interface GossipEndpointRecord extends Message {
   readonly isDisabled: boolean;
 }
 
-/** Every message is in one of these. */
+/** Wraps every message. */
 export interface GossipEnvelope extends Message {
   readonly kind: number;
   readonly content: Uint8Array;
 }
 
-/** A member takes part in a network, or does no more. */
+/** A member joined or left a network. */
 export interface GossipNetworkEvent extends Message {
   readonly kind: number;
   readonly time: number;
@@ -1437,26 +1438,26 @@ export interface GossipNetworkEvent extends Message {
   readonly network: string;
 }
 
-/** A member has come, or leaves. */
+/** A member joined or left. */
 export interface GossipNodeEvent extends Message {
   readonly kind: number;
   readonly time: number;
   readonly node: string;
 }
 
-/** One of several messages. */
+/** One message of a compound message. */
 export interface GossipPart extends Message {
   readonly envelope: Uint8Array;
 }
 
-/** Several messages in one. */
+/** A compound message. */
 export interface GossipParts extends Message {
   readonly parts: readonly GossipPart[];
 }
 
-/** In `overlay_peer_table`: the way to an address. */
+/** An entry in `overlay_peer_table`, which describes how to reach an address. */
 export interface GossipPeerRecord extends Message {
-  /** With its prefix. */
+  /** Includes the prefix length. */
   readonly ip: string;
   readonly mac: string;
   readonly host: string;
@@ -1471,7 +1472,7 @@ export interface GossipPort extends Message {
   readonly publishedPort: number;
 }
 
-/** An entry of a network's table was made, changed or deleted. */
+/** An entry in a network's table was created, updated or deleted. */
 export interface GossipTableEvent extends Message {
   readonly kind: number;
   readonly time: number;
@@ -1480,7 +1481,7 @@ export interface GossipTableEvent extends Message {
   readonly table: string;
   readonly key: string;
   readonly value: Uint8Array;
-  /** For how long a deleted entry is still remembered. */
+  /** The remaining lifetime of a deleted entry's tombstone. */
   readonly secondsLeft: number;
 }
 
@@ -1625,14 +1626,14 @@ export interface JoinTokens extends Message {
   readonly manager: string;
 }
 
-/** What a node has found on its host. */
+/** The tasks that a node found on its host. */
 export interface JudgeLeftoversRequest extends Message {
   readonly tasks: readonly Leftover[];
 }
 
-/** Tasks and nodes that are named in neither list are to be left alone. */
+/** The caller must not touch tasks and nodes that appear in neither list. */
 export interface JudgeLeftoversResponse extends Message {
-  /** Their nodes were removed, or are down and others run in the place of these tasks. */
+  /** Tasks whose node was removed, or is down and has had these tasks replaced. */
   readonly endedTaskIds: readonly string[];
   readonly unknownNodeIds: readonly string[];
 }
@@ -1655,22 +1656,22 @@ export interface LeaveResponse extends Message {}
 
 /** Asks a node to leave. */
 export interface LeaveSwarmRequest extends Message {
-  /** Also if it is a manager, whatever becomes of the quorum. */
+  /** Leave even if the node is a manager, regardless of the effect on quorum. */
   readonly force: boolean;
 }
 
 /** The node has left. */
 export interface LeaveSwarmResponse extends Message {
-  /** As which the swarm still has it on its list. Empty when it was all of the swarm's managers. */
+  /** The ID under which the swarm still lists the node. Empty if it was the only manager. */
   readonly nodeId: string;
-  /** The other managers still count it as one of them. */
+  /** Whether the other managers still count the node as a manager. */
   readonly isManager: boolean;
 }
 
-/** A task of which something is on the caller's host. */
+/** A task that has resources on the calling node's host. */
 export interface Leftover extends Message {
   readonly taskId: string;
-  /** The node that has started it. */
+  /** The node that started the task. */
   readonly nodeId: string;
 }
 
@@ -1808,7 +1809,7 @@ export interface ListServiceStatusesResponseServiceStatus extends Message {
   readonly completedTasks: number;
 }
 
-/** All services are wanted. */
+/** Requests all services. */
 export interface ListServicesInPagesRequest extends Message {
   readonly detail: ServiceDetail;
 }
@@ -1833,10 +1834,10 @@ export interface ListServicesResponse extends Message {
   readonly services: readonly Service[];
 }
 
-/** Which tasks are wanted. */
+/** Selects the tasks to list. */
 export interface ListTasksInPagesRequest extends Message {
   readonly detail: TaskDetail;
-  /** Also those that have ended or are to end. */
+  /** Whether to include stopped and stopping tasks. */
   readonly all: boolean;
 }
 
@@ -1886,7 +1887,7 @@ export interface ListVolumesResponse extends Message {
   readonly volumes: readonly Volume[];
 }
 
-/** Has no content: the caller's certificate says which node listens. */
+/** Empty, because the client certificate identifies the node. */
 export interface ListenExchangesRequest extends Message {}
 
 /** Has no content: the caller's certificate says which node. */
@@ -2183,9 +2184,9 @@ export interface Object extends Message {
   readonly volume?: Volume | undefined;
 }
 
-/** How many objects of one kind there are. */
+/** The number of objects of one kind. */
 export interface ObjectCount extends Message {
-  /** As in `swarmctl`: "node", "service". */
+  /** The name that `swarmctl` uses, such as "node" or "service". */
   readonly kind: string;
   readonly count: number;
 }
@@ -2219,7 +2220,7 @@ export interface PlacementPreference extends Message {
   readonly spread?: SpreadOver | undefined;
 }
 
-/** One request of the Control API. */
+/** A Control API request. */
 export interface PlannedChange extends Message {
   /** The ID of the object that the request creates, so that later changes can refer to it. */
   readonly createdId: string;
@@ -2346,20 +2347,20 @@ export interface RaftConfig extends Message {
   readonly electionTick: number;
 }
 
-/** Messages that were ready together. */
+/** A batch of messages. */
 export interface RaftLinkRequest extends Message {
-  /** Each an encoded raftpb.Message. */
+  /** Encoded raftpb.Message values. */
   readonly messages: readonly Uint8Array[];
   /**
-   * The sender's process, in the first request, which may have no messages. An id is drawn at each start
-   * of a manager, so that machines with copies of one state directory can be told apart.
+   * Identifies the sender's process. Set in the first request, which may have no messages. A manager generates
+   * a random ID at each start, to detect hosts that run from copies of the same state directory.
    */
   readonly processId: string;
 }
 
-/** Answers to messages travel as messages on a stream the other way. */
+/** The initial acknowledgment. Raft responses use a separate stream in the opposite direction. */
 export interface RaftLinkResponse extends Message {
-  /** Which node answers at this address, and its process. */
+  /** Identifies the node at this address and its process. */
   readonly nodeId: string;
   readonly processId: string;
 }
@@ -2384,72 +2385,72 @@ export interface RaftMemberStatus extends Message {
   readonly message: string;
 }
 
-/** A change of one member. */
+/** A configuration change for a single member. */
 export interface RaftpbConfChange extends Message {
   /**
-   * Lets the proposer recognise its own change.
+   * Lets the proposer recognize its own change.
    * A decimal number of 64 bits.
    */
   readonly id: string;
   readonly type: RaftpbConfChangeType;
   /** A decimal number of 64 bits. */
   readonly nodeId: string;
-  /** A docker.swarmkit.v1.RaftMember; may be empty when a member is removed. */
+  /** A docker.swarmkit.v1.RaftMember. May be empty when a member is removed. */
   readonly context: Uint8Array;
 }
 
-/** One of several changes. */
+/** One element of a ConfChangeV2. */
 export interface RaftpbConfChangeSingle extends Message {
   readonly type: RaftpbConfChangeType;
   /** A decimal number of 64 bits. */
   readonly nodeId: string;
 }
 
-/** Changes of several members at once. */
+/** A batch of configuration changes. */
 export interface RaftpbConfChangeV2 extends Message {
   readonly transition: RaftpbConfChangeTransition;
   readonly changes: readonly RaftpbConfChangeSingle[];
   readonly context: Uint8Array;
 }
 
-/** The members of the group. */
+/** The group's configuration. */
 export interface RaftpbConfState extends Message {
   /** A decimal number of 64 bits. */
   readonly voters: readonly string[];
   /** A decimal number of 64 bits. */
   readonly learners: readonly string[];
   /**
-   * The voters before a change of several members that is under way.
+   * The outgoing voters of a joint configuration.
    * A decimal number of 64 bits.
    */
   readonly votersOutgoing: readonly string[];
   /** A decimal number of 64 bits. */
   readonly learnersNext: readonly string[];
-  /** Such a change ends by itself. */
+  /** Whether the leader leaves the joint configuration automatically. */
   readonly autoLeave: boolean;
 }
 
-/** An entry of the log. */
+/** A log entry. */
 export interface RaftpbEntry extends Message {
   readonly Type: RaftpbEntryType;
   readonly Term: number;
   readonly Index: number;
-  /** An InternalRaftRequest or a ConfChange; empty for a new leader's first entry. */
+  /** An InternalRaftRequest or a ConfChange. Empty in a new leader's no-op entry. */
   readonly Data: Uint8Array;
 }
 
-/** What a member must not forget. */
+/** The state that a member must persist. */
 export interface RaftpbHardState extends Message {
   readonly term: number;
   /**
-   * Whom it voted for in this term; 0: nobody.
+   * The candidate that this member voted for in this term, or 0.
    * A decimal number of 64 bits.
    */
   readonly vote: string;
   readonly commit: number;
 }
 
-/** What one member sends to another. */
+/** A message between members. */
 export interface RaftpbMessage extends Message {
   readonly type: RaftpbMessageType;
   /** A decimal number of 64 bits. */
@@ -2459,40 +2460,40 @@ export interface RaftpbMessage extends Message {
   readonly term: number;
   /** The term of the entry at `index`. */
   readonly logTerm: number;
-  /** The entry before `entries`. */
+  /** The index of the entry that precedes `entries`. */
   readonly index: number;
   readonly entries: readonly RaftpbEntry[];
-  /** Everything up to here is committed. */
+  /** The commit index. */
   readonly commit: number;
   readonly snapshot: RaftpbSnapshot;
   readonly reject: boolean;
-  /** Where to try next, after a refusal. */
+  /** The index to retry from after a rejection. */
   readonly rejectHint: number;
-  /** Comes back in the answer; on a vote it can say that leadership was handed over. */
+  /** Echoed in the response. On a vote request, it can indicate a leadership transfer. */
   readonly context: Uint8Array;
 }
 
 /** A snapshot. */
 export interface RaftpbSnapshot extends Message {
-  /** A docker.swarmkit.v1.Snapshot. On the way to a peer it may be one piece of several. */
+  /** A docker.swarmkit.v1.Snapshot, or one chunk of it while in transit. */
   readonly data: Uint8Array;
   readonly metadata: RaftpbSnapshotMetadata;
 }
 
-/** Which part of the log a snapshot stands for, and the members at its end. */
+/** The last log entry included in a snapshot, and the configuration at that entry. */
 export interface RaftpbSnapshotMetadata extends Message {
   readonly confState: RaftpbConfState;
   readonly index: number;
   readonly term: number;
 }
 
-/** Why one change would be refused. */
+/** Why a change would be rejected. */
 export interface RefusedChange extends Message {
-  /** The position of the change in the request, from 0. */
+  /** The zero-based position of the change in the request. */
   readonly index: number;
   /** The message that the Control API would return. */
   readonly message: string;
-  /** The part of the spec that is at fault, such as "task.placement"; empty when it is unknown. */
+  /** The invalid part of the spec, such as "task.placement". Empty if unknown. */
   readonly field: string;
 }
 
@@ -2573,15 +2574,15 @@ export interface RemoveVolumeRequest extends Message {
 /** Has no content. */
 export interface RemoveVolumeResponse extends Message {}
 
-/** A node's wish to go on. */
+/** A request to renew an expired certificate. */
 export interface RenewExpiredRequest extends Message {
-  /** PEM, with the intermediate certificates that belong to it. */
+  /** PEM-encoded, including intermediate certificates. */
   readonly certificate: Uint8Array;
-  /** PEM. */
+  /** PEM-encoded. */
   readonly csr: Uint8Array;
 }
 
-/** Has no content: the node knows its id. */
+/** Empty, because the node already knows its ID. */
 export interface RenewExpiredResponse extends Message {}
 
 /** A number of tasks that run to their end. */
@@ -2597,12 +2598,12 @@ export interface ReplicatedService extends Message {
   readonly replicas: number;
 }
 
-/** Names tasks that drain. */
+/** Identifies draining tasks. */
 export interface ReportDrainedRequest extends Message {
   readonly taskIds: readonly string[];
 }
 
-/** Has nothing to say. */
+/** Empty. */
 export interface ReportDrainedResponse extends Message {}
 
 /** Asks for a member's address. */
@@ -2616,18 +2617,18 @@ export interface ResolveAddressResponse extends Message {
   readonly addr: string;
 }
 
-/** An image as its user names it. */
+/** An image reference as the user specified it. */
 export interface ResolveImageRequest extends Message {
   readonly image: string;
-  /** For the registry, as in PullOptions. May be empty. Secret. */
+  /** Optional registry credentials, as in PullOptions. Sensitive. */
   readonly registryAuth: string;
 }
 
-/** The image that is meant. */
+/** The resolved image. */
 export interface ResolveImageResponse extends Message {
-  /** The name with its digest, for ContainerSpec. As it was when no node of the swarm has an engine: then nobody pulls. */
+  /** The reference with its digest, for ContainerSpec. Unchanged if no node has an engine to pull it. */
   readonly image: string;
-  /** For Placement: where the image runs. Empty when that is unknown. */
+  /** The platforms that the image supports, for Placement. Empty if unknown. */
   readonly platforms: readonly Platform[];
 }
 
@@ -2706,7 +2707,7 @@ export interface RootRotation extends Message {
 /** Marks a config that the engine uses itself and the container does not see. */
 export interface RuntimeTarget extends Message {}
 
-/** Has no content: there is one thing to ask for. */
+/** Empty. */
 export interface SaveSnapshotRequest extends Message {}
 
 /** A secret. */
@@ -2812,12 +2813,12 @@ export interface ServicePage extends Message {
   readonly ids: readonly string[];
 }
 
-/** How a service is found in a network. */
+/** A service's address and DNS names on one network. */
 export interface ServicePlace extends Message {
   readonly networkId: string;
-  /** As 10.0.1.2/24; empty when its names stand for its tasks' addresses. */
+  /** The VIP, for example 10.0.1.2/24. Empty if the service's names resolve to its task addresses. */
   readonly virtualAddress: string;
-  /** Beside its name. */
+  /** DNS names in addition to the service name. */
   readonly aliases: readonly string[];
 }
 
@@ -2845,14 +2846,14 @@ export interface ServiceSpec extends Message {
   readonly globalJob?: GlobalJob | undefined;
 }
 
-/** How far a service is. One without tasks is left out, unless it wants some. */
+/** The task counts of a service. Omitted for a service with no existing or desired tasks. */
 export interface ServiceTaskCounts extends Message {
   readonly serviceId: string;
-  /** On nodes that are not down: what a node that is down has said is no longer true. */
+  /** Excludes tasks on nodes that are down, because their status is stale. */
   readonly running: number;
-  /** Replicas, or, of a global service, the nodes that are to have one. */
+  /** The number of replicas or, for a global service, of nodes that should run a task. */
   readonly wanted: number;
-  /** Of a job's present run: the places whose task has completed. */
+  /** For a job, the number of slots or nodes that have completed in the current iteration. */
   readonly completed: number;
 }
 
@@ -2883,7 +2884,7 @@ export interface Snapshot extends Message {
   readonly store: StoreSnapshot;
 }
 
-/** One step of a backup's stream. */
+/** One message of a backup stream. */
 export interface SnapshotChunk extends Message {
   /** At most one of `part` is set. */
   readonly info?: SnapshotInfo | undefined;
@@ -2896,20 +2897,20 @@ export interface SnapshotChunk extends Message {
   readonly end?: SnapshotEnd | undefined;
 }
 
-/** What the file must be. */
+/** The size and checksum for verifying the file. */
 export interface SnapshotEnd extends Message {
   readonly bytes: number;
-  /** Of all data. */
+  /** The digest of all `data` chunks. */
   readonly sha256: Uint8Array;
 }
 
-/** What the file holds. */
+/** Describes the contents of a backup. */
 export interface SnapshotInfo extends Message {
   readonly clusterId: string;
-  /** The last entry of the log that is in it. */
+  /** The index of the last Raft log entry included. */
   readonly index: number;
   readonly createdAt?: Timestamp | undefined;
-  /** Whether it can be restored with the unlock key only. */
+  /** Whether restoring the backup requires the unlock key. */
   readonly locked: boolean;
   readonly counts: readonly ObjectCount[];
 }

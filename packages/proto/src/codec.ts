@@ -8,37 +8,34 @@ import { rememberDecoded, rememberEncoded, sharedMessages } from "./shared-messa
 import { createReader, type Reader } from "./wire-read.ts";
 import { createWriter, type Writer } from "./wire-write.ts";
 
-/** Turns one kind of message into bytes and back. */
+/** Encodes and decodes one message type. */
 export interface Codec<T> {
   /** The message's name, for example `Task`. */
   readonly name: string;
-  /** A message of the given parts, with defaults for the rest. Parts are copied, not checked. */
+  /** Creates a message, using defaults for omitted fields. The given fields are copied but not validated. */
   create(init?: DeepPartial<T>): T;
-  /**
-   * Throws an EncodeError that names the field for a value that does not fit it. The bytes may be part of a larger
-   * buffer.
-   */
+  /** Throws an EncodeError that names the field if a value is invalid. The result may be a view of a larger buffer. */
   encode(value: T): Uint8Array;
   /**
-   * Throws a DecodeError for bytes that are not the message. The result is independent of `bytes`.
-   * Absent parts are shared, frozen defaults, and so is what many messages hold alike: treat the result as read-only.
+   * Throws a DecodeError if the input is malformed. The result does not alias `bytes`. Treat it as read-only: default
+   * values and common submessages are frozen and shared.
    */
   decode(bytes: Uint8Array): T;
 }
 
-/** The two directions of a message, each compiled when it is first used. */
+/** The encoder and decoder of a message, each compiled on first use. */
 interface Compiled {
   encode: Encode;
   decode: Decode;
 }
 
-/** A writer that grew beyond this is dropped after use rather than kept for the next message. */
+/** A writer that grows beyond this size is discarded instead of reused. */
 const WRITER_BYTES_KEPT_MAX = 1 << 20;
 
 /** Encoded messages up to this size share a buffer. */
 const SHARING_BYTES_MAX = 2048;
 const SHARED_BUFFER_BYTES = 16_384;
-/** What is left of the newest one. */
+/** The unused remainder of the current shared buffer. */
 let sharedBuffer = new Uint8Array(0);
 
 const compiledByName = new Map<string, Compiled>();
@@ -46,7 +43,7 @@ const codecs = new Map<string, Codec<unknown>>();
 
 let sharedWriter: Writer | undefined;
 
-/** The codec of a message. Throws a RangeError for a name that the protocol does not have. */
+/** Returns the codec for a message type. Throws a RangeError if the type is unknown. */
 export function getCodec<Name extends MessageName>(name: Name): Codec<MessageTypes[Name]> {
   let codec = codecs.get(name);
   if (codec === undefined) {
@@ -70,7 +67,7 @@ function getCompiled(name: string): Compiled {
   const known = compiledByName.get(name);
   if (known !== undefined) return known;
   const layout = getLayout(name);
-  // The first call puts the compiled function in its own place.
+  // Each stub replaces itself with the compiled function on its first call.
   const compiled: Compiled = {
     encode: (writer, message) => {
       const encode = compileEncoder(layout, getCompiled);
@@ -99,7 +96,7 @@ function encodeWith(compiled: Compiled, value: PlainMessage): Uint8Array {
   return bytes;
 }
 
-/** A copy that lives as long as it is needed: small ones share a buffer, as one for each costs ten times as much. */
+/** Copies bytes out of the writer. Small copies share a buffer, as separate allocations cost ten times as much. */
 function copyOut(bytes: Uint8Array): Uint8Array {
   const { length } = bytes;
   if (length > SHARING_BYTES_MAX) return new Uint8Array(bytes);

@@ -1,5 +1,5 @@
-// Writes the decoder of one message as JavaScript: one pass over the bytes, one local variable for
-// each field, one object of always the same shape. docs/inside/decisions/0001-protobuf-code.md has the why.
+// Generates the JavaScript decoder for a message. It makes one pass over the input, keeps each field in a local
+// variable, and always builds an object of the same shape. See docs/inside/decisions/0001-protobuf-code.md.
 import { EMPTY_ARRAY, EMPTY_BYTES, EMPTY_MAP, SafeMap } from "./empty-values.ts";
 import { getEnum } from "./enums.ts";
 import { DecodeError } from "./errors.ts";
@@ -14,12 +14,12 @@ import * as read from "./wire-read.ts";
 import { wireType } from "./wire-type.ts";
 
 /**
- * Reads a message up to the reader's end. `earlier` is what an earlier part of the same message
- * gave; it is used up.
+ * Decodes a message up to the end of the reader, merging into `earlier`, a previous occurrence of the same message.
+ * `earlier` may be modified and must not be reused.
  */
 export type Decode = (reader: read.Reader, earlier: PlainMessage | undefined) => PlainMessage;
 
-/** Where a compiled decoder finds those of the messages inside. */
+/** Looks up the decoder of a nested message. */
 export type DecoderOf = (name: string) => { readonly decode: Decode };
 
 /** Compiles the decoder of a message. */
@@ -40,7 +40,7 @@ function makeRefuse(layout: MessageLayout): (tag: number) => void {
   const fields = new Map(layout.fields.map((field) => [field.number, field.place]));
   return (tag) => {
     const place = fields.get(tag >>> 3);
-    if (place !== undefined) throw new DecodeError(place, `it came with wire type ${tag & 7}`);
+    if (place !== undefined) throw new DecodeError(place, `unexpected wire type ${tag & 7}`);
   };
 }
 
@@ -102,7 +102,7 @@ function zeroSource(field: FieldLayout): string {
   return field.type === "bytes" ? "EMPTY_BYTES" : "0";
 }
 
-/** The shared empty values must not be added to. */
+/** Avoids mutating the shared empty values when merging. */
 function fromEarlier(field: FieldLayout): string {
   const value = `earlier.${field.property}`;
   if (field.shape === "repeated") return `${value} === EMPTY_ARRAY ? undefined : ${value}`;
@@ -147,7 +147,7 @@ ${readInto(field, `${value} = `, "", value)}
 ${exactSource(field, layout)}${clears}break;`;
 }
 
-/** What is done about a number that cannot be held: Raft counts with its numbers, and must have them exactly. */
+/** Generates the handling of unsafe 64-bit integers. Raft messages reject them, as Raft needs exact arithmetic. */
 function exactSource(field: FieldLayout, { name }: MessageLayout): string {
   if (!isLongNumber(field)) return "";
   const keep = `exact = keepExact(exact, ${JSON.stringify(field.property)})`;
@@ -159,7 +159,7 @@ function tagOf(field: FieldLayout, type: number): number {
   return ((field.number << 3) | type) >>> 0;
 }
 
-/** A statement that reads one value and stores it; a message continues the `earlier` one. */
+/** Generates a statement that reads and stores one value. A message is merged into `earlier`. */
 function readInto(field: FieldLayout, before: string, after: string, earlier: string): string {
   if (field.kind !== "message") return `${before}${readSource(field)}${after};`;
   return `{
@@ -169,7 +169,7 @@ reader.len = end;
 }`;
 }
 
-/** An expression that reads one value of a scalar or enum. */
+/** Generates an expression that reads a scalar or enum value. */
 function readSource(field: FieldLayout): string {
   if (field.form === "decimal") return "readDecimal(reader)";
   if (field.form === "bits") return "reader.int32()";
@@ -188,7 +188,7 @@ function readSource(field: FieldLayout): string {
   }
 }
 
-/** One entry of a map: key 1, value 2, either of which may be absent. */
+/** Generates the code for a map entry. The key is field 1, the value is field 2, and either may be absent. */
 function mapSource(field: FieldLayout): string {
   const value = local(field);
   return `const end = enter(reader);

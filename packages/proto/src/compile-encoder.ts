@@ -1,5 +1,5 @@
-// Writes the encoder of one message as JavaScript. It checks every value's type, because a wrong one
-// would become other bytes without a word.
+// Generates the JavaScript encoder for a message. The encoder checks the type of every value, because a wrong type
+// would silently produce incorrect bytes.
 import { getEnum } from "./enums.ts";
 import { EncodeError } from "./errors.ts";
 import type { PlainMessage } from "./message-defaults.ts";
@@ -7,10 +7,10 @@ import { type FieldLayout, isOptional, type MessageLayout } from "./message-layo
 import { wireType } from "./wire-type.ts";
 import * as write from "./wire-write.ts";
 
-/** Writes a message's fields: known ones by number, then the unknown ones as they came. */
+/** Writes known fields in field number order, followed by unknown fields unchanged. */
 export type Encode = (writer: write.Writer, message: PlainMessage) => void;
 
-/** Where a compiled encoder finds those of the messages inside. */
+/** Looks up the encoder of a nested message. */
 export type EncoderOf = (name: string) => { readonly encode: Encode };
 
 /** Compiles the encoder of a message. */
@@ -67,7 +67,7 @@ function tagSource(field: FieldLayout): string {
   return `writer.uint32(${((field.number << 3) | wireType(field)) >>> 0});\n`;
 }
 
-/** Statements that refuse a wrong type; numbers, enums and decimals are checked when written. */
+/** Generates a type check. Integers, enums and decimals are checked when they are written. */
 function checkSource(field: FieldLayout, value: string): string {
   const place = JSON.stringify(field.place);
   const refuseUnless = (condition: string, wanted: string): string =>
@@ -89,7 +89,7 @@ function checkSource(field: FieldLayout, value: string): string {
   }
 }
 
-/** A statement that writes one value, without its tag. */
+/** Generates a statement that writes one value without its tag. */
 function writeSource(field: FieldLayout, value: string): string {
   const place = JSON.stringify(field.place);
   if (field.kind === "message") {
@@ -135,7 +135,7 @@ const item = value[index];
 ${checkSource(field, "item")}${tagSource(field)}${writeSource(field, "item")}}`;
 }
 
-/** Key and value are both written always, as Go's peers do. */
+/** Always writes both the key and the value, as the Go implementation does. */
 function mapSource(field: FieldLayout): string {
   const place = JSON.stringify(field.place);
   return `if (!isRecord(value)) refuse(${place}, "an object", value);

@@ -1,8 +1,8 @@
-// The values of fields that are absent, shared by all messages: most fields of most messages are.
+// Default values for absent fields. They are shared by all messages, because most fields are absent.
 
 /**
- * A map from names to values whose lookups find nothing that was not put in: not `constructor`, and
- * `__proto__` is a key as any other. Faster than an object without prototype, and as safe.
+ * A string-keyed map with no inherited properties such as `constructor`, in which `__proto__` is an ordinary key. It is
+ * as safe as a null-prototype object, and faster.
  */
 export const SafeMap = function SafeMap() {} as unknown as new () => Record<string, unknown>;
 SafeMap.prototype = Object.freeze(Object.create(null));

@@ -2,18 +2,18 @@ import { enums } from "../gen/descriptor.ts";
 import type { EnumName, EnumTypes, TaskState } from "../gen/types.ts";
 import { toEnumNumber } from "./wire-write.ts";
 
-/** What is looked up in an enum, in either direction. Its tables inherit nothing, so any string may be looked up. */
+/** Maps between an enum's names and numbers. The tables have no inherited keys, so any string is safe to look up. */
 interface EnumTable {
   readonly numbers: Readonly<Record<string, number>>;
-  /** With the number as index; most have gaps. */
+  /** Indexed by number. Usually sparse. */
   readonly names: readonly (string | undefined)[];
-  /** The name of its zero: what an absent field holds. */
+  /** The name of the zero value, which is the default for an absent field. */
   readonly zero: string;
 }
 
 const tables = new Map<string, EnumTable>();
 
-/** The table of an enum, made when it is first asked for: most programs need few. */
+/** Returns an enum's table. Tables are built on first use, because most programs need only a few. */
 export function getEnum(name: string): EnumTable {
   const known = tables.get(name);
   if (known !== undefined) return known;
@@ -25,7 +25,7 @@ export function getEnum(name: string): EnumTable {
   return table;
 }
 
-/** The numbers of every enum's names. */
+/** Maps each enum's names to their numbers. */
 export const enumNumbers: {
   readonly [Name in EnumName]: Readonly<Record<EnumTypes[Name], number>>;
 } = Object.defineProperties(
@@ -39,19 +39,19 @@ export const enumNumbers: {
 ) as never;
 
 /**
- * The wire's number of an enum's value, also of an unknown one (`#7`). Throws an EncodeError for
- * anything else.
+ * Returns the wire number of an enum value, including unknown values such as `#7`. Throws an EncodeError for any other
+ * input.
  */
 export function enumNumber<Name extends EnumName>(name: Name, value: EnumTypes[Name]): number {
   return toEnumNumber(value, getEnum(name).numbers, name);
 }
 
-/** The name of a number of an enum; `#` and the number when it has none. */
+/** Returns the name for an enum number, or `#` followed by the number if it is unknown. */
 export function enumName<Name extends EnumName>(name: Name, number: number): EnumTypes[Name] {
   return (getEnum(name).names[number] ?? `#${number}`) as EnumTypes[Name];
 }
 
-/** A task state's number. A task only ever moves to higher ones. */
+/** Returns the number of a task state. A task's state only ever increases. */
 export function taskStateNumber(state: TaskState): number {
   return enumNumber("TaskState", state);
 }

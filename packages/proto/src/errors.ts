@@ -1,7 +1,6 @@
 /**
- * Thrown by `encode` for a value that the wire cannot carry: a number out of its field's range, an
- * unknown name of an enum, a wrong type. Always a mistake of the caller, so it says which field.
- * The value itself is not in the text: it may be a secret.
+ * Thrown by `encode` for an out-of-range number, an unknown enum name or a wrong type. This is always a bug in the
+ * caller. The message names the field but omits strings and bytes, which may be secret.
  */
 export class EncodeError extends RangeError {
   override readonly name = "EncodeError";
@@ -10,19 +9,19 @@ export class EncodeError extends RangeError {
   readonly field: string;
 
   constructor(field: string, wanted: string, value: unknown) {
-    super(`cannot encode ${field}: it must be ${wanted}, and is ${describe(value)}`);
+    super(`cannot encode ${field}: expected ${wanted}, got ${describe(value)}`);
     this.field = field;
   }
 }
 
 /**
- * Thrown by `decode` for bytes that are not the message: truncated, malformed, or with a value that
- * we cannot hold. The bytes come from a peer or a file, so callers must expect it.
+ * Thrown by `decode` for input that is truncated, malformed or contains an unrepresentable value. Input comes from
+ * peers and files, so callers must handle this error.
  */
 export class DecodeError extends Error {
   override readonly name = "DecodeError";
   readonly code = "wire-decode-invalid";
-  /** The message, or `Message.field` where that is known. */
+  /** The message name, or `Message.field` if the field is known. */
   readonly place: string;
 
   constructor(place: string, problem: string, options?: ErrorOptions) {
@@ -31,18 +30,18 @@ export class DecodeError extends Error {
   }
 }
 
-/** A block of HTTP/2's headers is malformed: its connection cannot be understood any more. */
+/** Thrown for a malformed HTTP/2 header block, which makes the connection unusable. */
 export class HpackError extends Error {
   override readonly name = "HpackError";
 }
 
-/** A number may be shown; of anything else only its kind, because strings and bytes hold secrets. */
+/** Describes a value for an error message. Only numbers are shown, because strings and bytes may hold secrets. */
 function describe(value: unknown): string {
   if (value === null) return "null";
   if (typeof value === "number") return String(value);
   if (Array.isArray(value)) return "an array";
-  if (value === undefined) return "missing";
+  if (value === undefined) return "undefined";
   if (value instanceof Uint8Array) return "bytes";
-  if (typeof value === "string") return "a string of another form";
+  if (typeof value === "string") return "an invalid string";
   return `a ${typeof value}`;
 }

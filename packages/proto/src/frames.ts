@@ -1,11 +1,11 @@
-// gRPC's frames on an HTTP/2 stream: a flag, a length of four bytes, and a message.
+// gRPC message framing on an HTTP/2 stream: a compression flag, a four-byte length, and the message.
 
 const headerBytes = 5;
 
-/** Raised when the bytes are no frames, or frames that nobody asked for. */
+/** Thrown for a frame that is compressed or too large. */
 export class FrameError extends Error {
   override readonly name = "FrameError";
-  /** Size of a message that is too large; undefined when something else is wrong. */
+  /** The size of the oversized message. Undefined for other errors. */
   readonly messageBytes: number | undefined;
 
   constructor(message: string, messageBytes?: number) {
@@ -14,7 +14,7 @@ export class FrameError extends Error {
   }
 }
 
-/** A message with its header, ready to be written. */
+/** Prepends the frame header to a message. */
 export function encodeFrame(message: Uint8Array): Buffer {
   const frame = Buffer.allocUnsafe(headerBytes + message.byteLength);
   frame[0] = 0;
@@ -23,24 +23,24 @@ export function encodeFrame(message: Uint8Array): Buffer {
   return frame;
 }
 
-/** Cuts what arrives into messages. They may share their memory with what was pushed. */
+/** Splits a byte stream into messages. The messages may share memory with the input chunks. */
 export class FrameDecoder {
   readonly #messageBytesMax: number;
   #chunks: Buffer[] = [];
   #length = 0;
-  /** Bytes that are needed before there can be anything new. */
+  /** The number of buffered bytes needed before parsing can continue. */
   #needed = headerBytes;
 
   constructor(options: { readonly messageBytesMax: number }) {
     this.#messageBytesMax = options.messageBytesMax;
   }
 
-  /** True when the last message is whole. */
+  /** True if no partial message is buffered. */
   get isAtBoundary(): boolean {
     return this.#length === 0;
   }
 
-  /** The messages that are whole now; throws `FrameError`. */
+  /** Adds a chunk and returns the messages that it completes. Throws `FrameError`. */
   push(chunk: Buffer): Buffer[] {
     this.#chunks.push(chunk);
     this.#length += chunk.length;
@@ -64,10 +64,10 @@ export class FrameDecoder {
   }
 
   #readLength(bytes: Buffer, start: number): number {
-    if (bytes[start] !== 0) throw new FrameError("a message is compressed, which was not agreed");
+    if (bytes[start] !== 0) throw new FrameError("compressed messages are not supported");
     const length = bytes.readUInt32BE(start + 1);
     if (length > this.#messageBytesMax) {
-      const text = `a message has ${length} bytes; ${this.#messageBytesMax} are allowed`;
+      const text = `message of ${length} bytes exceeds the limit of ${this.#messageBytesMax}`;
       throw new FrameError(text, length);
     }
     return length;

@@ -1,4 +1,4 @@
-/** Freezes a message with all that it holds. Byte arrays cannot be frozen: nobody may write to them all the same. */
+/** Deep-freezes a message. Byte arrays cannot be frozen, but must not be modified either. */
 export function freezeMessage<T>(value: T): T {
   if (typeof value === "object" && value !== null && !(value instanceof Uint8Array)) {
     for (const part of Object.values(Object.freeze(value))) freezeMessage(part);
@@ -6,7 +6,7 @@ export function freezeMessage<T>(value: T): T {
   return value;
 }
 
-/** A copy of a message that may be added to, whatever was frozen of it. */
+/** Returns a mutable deep copy of a message. */
 export function toMutable<T>(value: T): T {
   if (typeof value !== "object" || value === null || value instanceof Uint8Array) return value;
   if (Array.isArray(value)) return value.map(toMutable) as T;

@@ -1,42 +1,42 @@
-// How HTTP/2 writes headers (RFC 7541): a block is a row of fields. What the fields stand for depends on what came
-// before on the same connection, and is not decided here.
+// Parses HPACK header blocks (RFC 7541) into fields. Resolving indexes requires per-connection state, which is left to
+// the caller.
 import { HpackError } from "./errors.ts";
 import { decodeHuffman } from "./huffman.ts";
 
-/** Text as it lies in a block. */
+/** A string literal as encoded in a header block. */
 interface HpackString {
   readonly bytes: Uint8Array;
   readonly isHuffman: boolean;
-  /** Where the next thing begins in the block. */
+  /** The offset of the first byte after the string. */
   readonly end: number;
 }
 
 export type HpackField =
   | {
-      /** A header that both ends know by its number. */
+      /** A header that refers to a table entry by index. */
       readonly kind: "indexed";
       readonly index: number;
       readonly end: number;
     }
   | {
-      /** A header with its value, and its name as an index, or as text where that is 0. */
+      /** A header with a literal value. The name is an index, or a literal if the index is 0. */
       readonly kind: "literal";
       readonly index: number;
       readonly name: HpackString | undefined;
       readonly valueBegin: number;
       readonly value: HpackString;
-      /** Whether it gets an index of its own. */
+      /** Whether the header is added to the dynamic table. */
       readonly isRemembered: boolean;
       readonly end: number;
     }
   | {
-      /** No header, but how much is remembered from now on. */
+      /** A dynamic table size update. */
       readonly kind: "table-size";
       readonly bytesMax: number;
       readonly end: number;
     };
 
-/** The field that begins at `begin`. Throws HpackError. */
+/** Reads the field at offset `begin`. Throws HpackError. */
 export function readHpackField(block: Uint8Array, begin: number): HpackField {
   const first = byteAt(block, begin);
   if ((first & 0x80) !== 0) {
@@ -55,12 +55,12 @@ export function readHpackField(block: Uint8Array, begin: number): HpackField {
   return { kind: "literal", index, name, valueBegin, value, isRemembered, end: value.end };
 }
 
-/** The text that was meant. Throws HpackError. */
+/** Decodes a string literal. Throws HpackError. */
 export function decodeHpackString({ bytes, isHuffman }: HpackString): Uint8Array {
   return isHuffman ? decodeHuffman(bytes) : bytes;
 }
 
-/** A text as it may stand in a block, without Huffman's code. */
+/** Encodes a string literal without Huffman coding. */
 export function encodeHpackString(text: Uint8Array): Uint8Array {
   return Buffer.concat([encodeInteger(text.length, 7), text]);
 }
@@ -97,12 +97,12 @@ function readString(block: Uint8Array, offset: number): HpackString {
   const isHuffman = (byteAt(block, offset) & 0x80) !== 0;
   const length = readInteger(block, offset, 7);
   const end = length.end + length.value;
-  if (end > block.length) throw new HpackError("a string reaches beyond its block");
+  if (end > block.length) throw new HpackError("string extends past the header block");
   return { bytes: block.subarray(length.end, end), isHuffman, end };
 }
 
 function byteAt(block: Uint8Array, offset: number): number {
   const byte = block[offset];
-  if (byte === undefined) throw new HpackError("a header block ends too early");
+  if (byte === undefined) throw new HpackError("header block is truncated");
   return byte;
 }

@@ -1,7 +1,7 @@
-// The Huffman code of HTTP/2's headers (RFC 7541 appendix B).
+// The HPACK Huffman code (RFC 7541, appendix B).
 import { HpackError } from "./errors.ts";
 
-/** Bits of each symbol's code, 0 to 255 and the end of string. */
+/** The code length in bits for symbols 0 to 255 and EOS. */
 const codeLengths: readonly number[] = [
   13, 23, 28, 28, 28, 28, 28, 28, 28, 24, 30, 28, 28, 30, 28, 28, 28, 28, 28, 28, 28, 28, 30, 28,
   28, 28, 28, 28, 28, 28, 28, 28, 6, 10, 10, 12, 13, 6, 8, 11, 10, 10, 8, 11, 8, 6, 6, 6, 5, 5, 5,
@@ -17,10 +17,10 @@ const codeLengths: readonly number[] = [
 
 const endOfString = 256;
 
-/** Made when a string with this code comes: many programs never see one. */
+/** Built on first use, because many programs never see a Huffman-coded string. */
 let symbols: ReadonlyMap<number, number> | undefined;
 
-/** Symbols by code length, then code: the code is canonical, so the lengths say it all. */
+/** Lists the code of each symbol. The code is canonical, so it can be derived from the lengths. */
 function listCodes(): readonly (readonly [number, number])[] {
   const order = codeLengths.map((length, symbol) => ({ length, symbol }));
   order.sort((left, right) => left.length - right.length || left.symbol - right.symbol);
@@ -33,7 +33,7 @@ function listCodes(): readonly (readonly [number, number])[] {
   });
 }
 
-/** A prefix of `length` bits as one number: a leading one keeps the zeros apart. */
+/** Packs a code into one number. A leading 1 bit distinguishes codes that differ only in leading zeros. */
 function codeKey(length: number, code: number): number {
   return 2 ** length + code;
 }
@@ -48,15 +48,15 @@ export function decodeHuffman(bytes: Uint8Array): Uint8Array {
       key = key * 2 + ((byte >> bit) & 1);
       const symbol = symbols.get(key);
       if (symbol === undefined) {
-        if (key >= 2 ** 31) throw new HpackError("no Huffman code starts like this");
+        if (key >= 2 ** 31) throw new HpackError("invalid Huffman code");
         continue;
       }
-      if (symbol === endOfString) throw new HpackError("a Huffman string holds its end");
+      if (symbol === endOfString) throw new HpackError("Huffman string contains EOS");
       decoded.push(symbol);
       key = 1;
     }
   }
-  // What is left over must be padding: fewer than 8 one-bits.
+  // Any remaining bits must be padding: at most seven 1 bits.
   if (key >= 2 ** 8 || !/^1+$/.test(key.toString(2))) throw new HpackError("bad Huffman padding");
   return Uint8Array.from(decoded);
 }

@@ -2,7 +2,7 @@ import { EMPTY_ARRAY, EMPTY_BYTES, EMPTY_MAP, SafeMap } from "./empty-values.ts"
 import { getEnum } from "./enums.ts";
 import { type FieldLayout, getLayout, isOptional } from "./message-layout.ts";
 
-/** A message in memory, as the parts that work for every message see it. */
+/** An untyped message, for code that handles all message types. */
 export interface PlainMessage {
   readonly $unknown?: unknown;
   readonly $exact?: unknown;
@@ -11,7 +11,7 @@ export interface PlainMessage {
 
 const defaults = new Map<string, PlainMessage>();
 
-/** The message that no bytes at all decode to; frozen and shared. */
+/** Returns the frozen, shared message that empty input decodes to. */
 export function defaultMessage(name: string): PlainMessage {
   const known = defaults.get(name);
   if (known !== undefined) return known;
@@ -27,7 +27,7 @@ function defaultValue(field: FieldLayout): unknown {
   return isOptional(field) ? undefined : zeroValue(field);
 }
 
-/** The zero of a field's type: of a map, of its values. */
+/** Returns the zero value of a field's type or, for a map, of its value type. */
 function zeroValue(field: FieldLayout): unknown {
   if (field.kind === "message") return defaultMessage(field.type);
   if (field.form === "decimal") return "0";
@@ -38,7 +38,7 @@ function zeroValue(field: FieldLayout): unknown {
   return field.type === "bytes" ? EMPTY_BYTES : 0;
 }
 
-/** A message of the given parts, with defaults, at any depth, for what they leave out. */
+/** Creates a message, recursively filling in defaults for omitted fields. */
 export function createMessage(name: string, parts: PlainMessage): PlainMessage {
   const message: { $unknown?: unknown; $exact?: unknown; [property: string]: unknown } = {};
   for (const field of getLayout(name).fields) {

@@ -1,29 +1,29 @@
-// The generated descriptor, taken apart message by message when one is first asked for.
+// Parses the generated descriptor lazily, one message at a time.
 import { enums, messages } from "../gen/descriptor.ts";
 import { toPropertyName } from "./property-name.ts";
 
 /** One field of a message. */
 export interface FieldLayout {
-  /** In the .proto file. */
+  /** The name in the .proto file. */
   readonly name: string;
-  /** In our objects. */
+  /** The JavaScript property name. */
   readonly property: string;
   /** `Message.property`, for errors. */
   readonly place: string;
   readonly number: number;
   readonly kind: "scalar" | "enum" | "message";
-  /** A scalar, or the name of an enum or message. Of a map: the value's. */
+  /** The scalar, enum or message type. For a map, the value type. */
   readonly type: string;
   readonly shape: "singular" | "repeated" | "map";
-  /** Numbers of a repeated field in one run; both ways are read, this one is written. */
+  /** Whether to write the packed encoding. Both encodings are accepted when reading. */
   readonly isPacked: boolean;
-  /** A message that is never absent, or a proto2 scalar that is written also when it is zero. */
+  /** A message that is never absent, or a proto2 scalar that is written even when it is zero. */
   readonly isNonNullable: boolean;
   readonly form: "plain" | "decimal" | "bits";
   readonly oneof: string | undefined;
 }
 
-/** One message: its fields in the order of their numbers, which is the order they are written in. */
+/** A message's fields, sorted by field number, which is also the encoding order. */
 export interface MessageLayout {
   readonly name: string;
   /** For example `docker.swarmkit.v1.Mount.BindOptions`. */
@@ -33,7 +33,7 @@ export interface MessageLayout {
 
 const layouts = new Map<string, MessageLayout>();
 
-/** The layout of a message. Throws a RangeError for a name that the protocol does not have. */
+/** Returns the layout of a message type. Throws a RangeError if the type is unknown. */
 export function getLayout(name: string): MessageLayout {
   const known = layouts.get(name);
   if (known !== undefined) return known;
@@ -45,13 +45,13 @@ export function getLayout(name: string): MessageLayout {
   return layout;
 }
 
-/** True for a field whose absence can be told from its zero: `undefined` in our objects. */
+/** Reports whether a field tracks presence. Such a field is `undefined` when absent. */
 export function isOptional(field: FieldLayout): boolean {
   if (field.shape !== "singular") return false;
   return field.oneof !== undefined || (field.kind === "message" && !field.isNonNullable);
 }
 
-/** True for an integer of 64 bits that is a number in our objects; there are no lists or maps of such. */
+/** Reports whether a field is a 64-bit integer represented as a number. No repeated or map field is. */
 export function isLongNumber({ type, form }: FieldLayout): boolean {
   return form === "plain" && (type === "uint64" || type === "int64");
 }

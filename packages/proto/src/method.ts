@@ -1,14 +1,14 @@
 import type { MessageName } from "../gen/types.ts";
 
-/** Who may call an RPC: a holder of one of the roles, or anybody when `insecure`. */
+/** Restricts an RPC to clients with one of the roles, unless `insecure` is set. */
 export interface Authorization {
-  /** Organisational units of certificates: `swarm-worker`, `swarm-manager`. */
+  /** Certificate organizational units: `swarm-worker`, `swarm-manager`. */
   readonly roles: readonly string[];
-  /** True when the RPC is open to callers without a certificate. */
+  /** True if clients without a certificate may call the RPC. */
   readonly insecure: boolean;
 }
 
-/** One RPC, as the wire knows it. */
+/** Describes an RPC. */
 export interface Method<
   Request extends MessageName = MessageName,
   Response extends MessageName = MessageName,

@@ -2,7 +2,7 @@ import type { MessageName, MessageTypes } from "../gen/types.ts";
 import { type Codec, getCodec } from "./codec.ts";
 import type { Method } from "./method.ts";
 
-/** One RPC as grpc-js wants it: with codecs. A value that is bytes already goes out as it is. */
+/** A grpc-js method definition. Values that are already encoded are sent unchanged. */
 export interface GrpcMethod<Request, Response> {
   readonly path: string;
   readonly originalName: string;
@@ -14,7 +14,7 @@ export interface GrpcMethod<Request, Response> {
   readonly responseDeserialize: (bytes: Buffer) => Response;
 }
 
-/** A service as grpc-js wants it, by the methods' names. */
+/** A grpc-js service definition, keyed by method name. */
 export type GrpcServiceDefinition<Service> = {
   readonly [Name in keyof Service]: Service[Name] extends Method<infer Request, infer Response>
     ? GrpcMethod<MessageTypes[Request], MessageTypes[Response]>
@@ -22,9 +22,8 @@ export type GrpcServiceDefinition<Service> = {
 };
 
 /**
- * A service of the `services` table in the form of grpc-js' `ServiceDefinition`, for a server's
- * handlers (by the methods' own names, `GetNode`) or a client. Handlers may answer with encoded
- * bytes, which saves encoding what goes to many.
+ * Converts an entry of `services` to a grpc-js `ServiceDefinition` for a client or server. Handlers are keyed by RPC
+ * name, such as `GetNode`. They may return encoded bytes to avoid re-encoding a response for many clients.
  */
 export function grpcServiceDefinition<Service extends Readonly<Record<keyof Service, Method>>>(
   service: Service,

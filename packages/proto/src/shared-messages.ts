@@ -4,14 +4,14 @@ import { freezeMessage, toMutable } from "./freeze.ts";
 import type { PlainMessage } from "./message-defaults.ts";
 
 /**
- * Messages that many others hold, and that go over the wire again with each of them: all tasks of a
- * service have one spec, which is most of a task's bytes and never changes.
+ * Message types whose encoding and decoding are cached. All tasks of a service share one immutable spec, which accounts
+ * for most of a task's bytes.
  */
 export const sharedMessages: ReadonlySet<string> = new Set(["TaskSpec"]);
 
 /**
- * Encodes a frozen message once, and copies its bytes from then on, for as long as the message is there.
- * What is frozen is taken to be frozen throughout, as the store has it.
+ * Caches the encoding of a frozen message for its lifetime. A frozen message is assumed to be deeply frozen, as it is
+ * in the store.
  */
 export function rememberEncoded(encode: Encode): Encode {
   const encoded = new WeakMap<PlainMessage, Uint8Array>();
@@ -28,9 +28,9 @@ export function rememberEncoded(encode: Encode): Encode {
   };
 }
 
-/** Longer ones are decoded each time. */
+/** Larger messages are not cached. */
 const rememberedBytesMax = 16_384;
-/** Of the bytes from which messages came that are remembered: twice as many at most. */
+/** Size of one cache generation, in encoded bytes. The cache keeps two generations. */
 const rememberedBytesTotal = 2 ** 20;
 
 interface Decoded {
@@ -38,21 +38,21 @@ interface Decoded {
   readonly message: PlainMessage;
 }
 
-/** One for each decoder that remembers: forgets what has not come since the last call. */
+/** One function per caching decoder. Each evicts the entries unused since its previous call. */
 const forgetters: (() => void)[] = [];
 
-/** How often a program that runs for long calls `forgetIdleMessages`. */
+/** The interval at which long-running programs should call `forgetIdleMessages`. */
 export const idleMessagesMs = 60_000;
 
 /**
- * Lets go of the decoded messages that have not come again since the last call. A small one takes twenty times its bytes
- * in memory, and most are specs of services that are long gone.
+ * Evicts decoded messages that have not been used since the last call. A small message takes twenty times its encoded
+ * size in memory, and most idle entries are specs of removed services.
  */
 export function forgetIdleMessages(): void {
   for (const forget of forgetters) forget();
 }
 
-/** Gives the same frozen message for the same bytes, as long as they come again soon enough. */
+/** Caches decoding, so that recently seen bytes yield the same frozen message. */
 export function rememberDecoded(decode: Decode): Decode {
   let recent = new Map<number, Decoded>();
   let older = new Map<number, Decoded>();

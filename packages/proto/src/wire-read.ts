@@ -1,57 +1,57 @@
-// What compiled decoders call. `reader.len` is always the end of the message being read, so nothing
-// here can read past it.
+// Runtime support for compiled decoders. `reader.len` always marks the end of the current message, so these functions
+// cannot read past it.
 import protobuf from "protobufjs/minimal.js";
 import { DecodeError } from "./errors.ts";
 
-/** A reader of protobufjs, over a Buffer. */
+/** A protobufjs reader over a Buffer. */
 export type Reader = protobuf.Reader;
 
-/** Where unknown fields lie in the input: start and end, start and end, and so on. */
+/** Offsets of unknown fields in the input, as a flat list of start and end pairs. */
 export type Ranges = number[];
 
-/** Bits of a varint in three parts, because 64 do not fit a number: 28, 28 and 8. */
+/** A 64-bit varint does not fit in a number, so it is read in parts of 28, 28 and 8 bits. */
 const PART = 0x10000000;
 const PART_MASK = PART - 1;
 
-/** More than any varint of 64 bits needs. */
+/** The maximum length of a 64-bit varint. */
 const VARINT_BYTES_MAX = 10;
 
 let low = 0;
 let middle = 0;
 let high = 0;
-/** In decimal. */
+/** The last inexact integer that was read, in decimal. */
 let lastInexact = "0";
 
-/** A reader over the bytes, which it does not copy. */
+/** Creates a reader without copying the bytes. */
 export function createReader(bytes: Uint8Array): Reader {
   return new protobuf.BufferReader(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength));
 }
 
-/** Narrows the reader to a part with a length in front; returns the end to `leave` with. */
+/** Limits the reader to a length-delimited value. Returns the previous limit for the caller to restore. */
 export function enter(reader: Reader): number {
   const size = reader.uint32();
   const outerEnd = reader.len;
   const end = reader.pos + size;
   if (end > outerEnd) {
-    throw new RangeError(`a length of ${size} bytes, where ${outerEnd - reader.pos} are left`);
+    throw new RangeError(`length ${size} exceeds the remaining ${outerEnd - reader.pos} bytes`);
   }
   reader.len = end;
   return outerEnd;
 }
 
-/** A string; bytes that are not UTF-8 become U+FFFD, since Go's peers let them pass. */
+/** Reads a string. Invalid UTF-8 becomes U+FFFD, because Go peers do not reject it. */
 export function readString(reader: Reader): string {
   return reader.string();
 }
 
-/** Bytes of their own, so that a small value does not hold the whole input in memory. */
+/** Copies the bytes, so that a small value does not keep the entire input in memory. */
 export function readBytes(reader: Reader): Uint8Array {
   return new Uint8Array(reader.bytes());
 }
 
 /**
- * An unsigned 64-bit integer as a number: the nearest one when it does not fit. Then the caller sees that by
- * isInexact(), and keeps what it was with keepExact().
+ * Reads a uint64, rounding to the nearest number if necessary. The caller detects rounding with isInexact() and
+ * preserves the original value with keepExact().
  */
 export function readUint64(reader: Reader): number {
   const first = reader.buf[reader.pos];
@@ -64,7 +64,7 @@ export function readUint64(reader: Reader): number {
   return high === 0 && value <= Number.MAX_SAFE_INTEGER ? value : approximate(joinParts());
 }
 
-/** A signed 64-bit integer as a number; as readUint64() when it does not fit. */
+/** Reads an int64, rounding like readUint64(). */
 export function readInt64(reader: Reader): number {
   const first = reader.buf[reader.pos];
   if (first !== undefined && first < 0x80 && reader.pos < reader.len) {
@@ -82,12 +82,12 @@ export function readInt64(reader: Reader): number {
   return isExact ? -size : approximate(BigInt.asIntN(64, joinParts()));
 }
 
-/** Whether a 64-bit integer was too large to be held as a number. */
+/** Reports whether a 64-bit integer is outside the safe integer range. */
 export function isInexact(value: number): boolean {
   return value > Number.MAX_SAFE_INTEGER || value < Number.MIN_SAFE_INTEGER;
 }
 
-/** Adds the integer that was read last, and was inexact, to those of its message. */
+/** Adds the last inexact integer to a message's `$exact` values. */
 export function keepExact(
   exact: Record<string, string> | undefined,
   property: string,
@@ -95,27 +95,27 @@ export function keepExact(
   return { ...exact, [property]: lastInexact };
 }
 
-/** For messages in which the nearest number will not do. */
+/** Rejects an inexact integer in a message where rounding is unacceptable. */
 export function refuseInexact(place: string): never {
-  throw new DecodeError(place, "the number does not fit 53 bits, and we cannot hold it exactly");
+  throw new DecodeError(place, "integer exceeds 53 bits and cannot be represented exactly");
 }
 
-/** An unsigned 64-bit integer in decimal. */
+/** Reads a uint64 as a decimal string. */
 export function readDecimal(reader: Reader): string {
   readParts(reader);
   const value = low + middle * PART;
   return high === 0 && value <= Number.MAX_SAFE_INTEGER ? String(value) : String(joinParts());
 }
 
-/** The name of an enum's value; a number without a name becomes `#` and the number. */
+/** Reads an enum value as its name, or as `#` followed by the number if it is unknown. */
 export function readEnum(reader: Reader, names: readonly (string | undefined)[]): string {
   const value = reader.int32();
   return names[value] ?? `#${value}`;
 }
 
 /**
- * Skips a field that the message does not have, and notes where it lies. A known field in a wrong
- * wire type is refused, as Go's peers refuse it: passed on, it would stop them.
+ * Skips an unknown field and records its offsets. A known field with the wrong wire type is rejected instead, because
+ * Go peers would fail on it if it were forwarded.
  */
 export function skipUnknown(
   reader: Reader,
@@ -130,7 +130,7 @@ export function skipUnknown(
   return ranges;
 }
 
-/** The unknown fields as one piece, after those of an earlier part of the same message. */
+/** Concatenates the unknown fields and appends them to those of an earlier occurrence of the message. */
 export function collectUnknown(
   reader: Reader,
   ranges: Ranges,
@@ -153,7 +153,7 @@ function readParts(reader: Reader): void {
   high = 0;
   const { buf, len } = reader;
   for (let index = 0; index < VARINT_BYTES_MAX; index++) {
-    if (reader.pos >= len) throw new RangeError("a number is cut off");
+    if (reader.pos >= len) throw new RangeError("varint is truncated");
     const byte = buf[reader.pos++] ?? 0;
     const bits = byte & 0x7f;
     if (index < 4) low |= bits << (7 * index);
@@ -161,7 +161,7 @@ function readParts(reader: Reader): void {
     else high |= (bits << (7 * (index - 8))) & 0xff;
     if (byte < 0x80) return;
   }
-  throw new RangeError("a number has more than ten bytes");
+  throw new RangeError("varint is longer than ten bytes");
 }
 
 function joinParts(): bigint {

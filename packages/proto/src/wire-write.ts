@@ -1,10 +1,10 @@
-// What compiled encoders call. Every function refuses what the field cannot carry: protobufjs itself
-// would write 0 for a bigint, and the low bits of a number that is too large.
+// Runtime support for compiled encoders. These functions reject values that do not fit the field, whereas protobufjs
+// would write 0 for a bigint and truncate a number that is too large.
 import type Long from "long";
 import protobuf from "protobufjs/minimal.js";
 import { EncodeError } from "./errors.ts";
 
-/** A writer of protobufjs. */
+/** A protobufjs writer. */
 export type Writer = protobuf.Writer;
 
 const INT32_MIN = -0x80000000;
@@ -15,22 +15,22 @@ const UINT64_MAX = 0xffffffffffffffffn;
 const DECIMAL = /^(?:0|[1-9][0-9]{0,19})$/;
 const ENUM_NUMBER = /^#(?:0|-?[1-9][0-9]{0,9})$/;
 
-/** A writer without any bytes yet. */
+/** Creates an empty writer. */
 export function createWriter(): Writer {
   return new protobuf.BufferWriter();
 }
 
-/** A string; half a surrogate pair becomes U+FFFD, because UTF-8 has no form for it. */
+/** Writes a string. A lone surrogate becomes U+FFFD, because UTF-8 cannot represent it. */
 export function writeString(writer: Writer, value: string): void {
   writer.string(value.isWellFormed() ? value : value.toWellFormed());
 }
 
-/** Integers of a message that its numbers only come near to: decimal, by property. */
+/** The exact decimal values of a message's rounded integers, keyed by property. */
 interface HasExact {
   readonly $exact?: Readonly<Record<string, string>>;
 }
 
-/** A number from 0 to 2^53-1, or one that came from a peer and stands in the message's `$exact`. */
+/** Writes an integer from 0 to 2^53-1, or a larger one preserved in the message's `$exact`. */
 export function writeUint64(
   writer: Writer,
   value: unknown,
@@ -45,7 +45,7 @@ export function writeUint64(
   else writer.uint64(value);
 }
 
-/** A number from -(2^53-1) to 2^53-1, or one as writeUint64() takes it. */
+/** Writes an integer from -(2^53-1) to 2^53-1, or one preserved in `$exact`. */
 export function writeInt64(writer: Writer, value: unknown, place: string, message: HasExact): void {
   if (typeof value !== "number" || !Number.isSafeInteger(value)) {
     writeExact(writer, value, place, message, "an integer from -(2^53-1) to 2^53-1");
@@ -55,7 +55,7 @@ export function writeInt64(writer: Writer, value: unknown, place: string, messag
   else writer.int64(value);
 }
 
-/** What a peer had set goes on as it came, unless the number was changed since. */
+/** Writes the exact value received from a peer. Throws if the field has changed since it was decoded. */
 function writeExact(
   writer: Writer,
   value: unknown,
@@ -68,7 +68,7 @@ function writeExact(
   writer.uint64(toLong(BigInt(exact)));
 }
 
-/** A number from 0 to 2^32-1. */
+/** Writes an integer from 0 to 2^32-1. */
 export function writeUint32(writer: Writer, value: unknown, place: string): void {
   if (!isIntegerWithin(value, 0, UINT32_MAX)) {
     throw new EncodeError(place, "an integer from 0 to 2^32-1", value);
@@ -76,7 +76,7 @@ export function writeUint32(writer: Writer, value: unknown, place: string): void
   writer.uint32(value);
 }
 
-/** A number from -2^31 to 2^31-1. */
+/** Writes an integer from -2^31 to 2^31-1. */
 export function writeInt32(writer: Writer, value: unknown, place: string): void {
   if (!isIntegerWithin(value, INT32_MIN, INT32_MAX)) {
     throw new EncodeError(place, "an integer from -2^31 to 2^31-1", value);
@@ -84,7 +84,7 @@ export function writeInt32(writer: Writer, value: unknown, place: string): void 
   writer.int32(value);
 }
 
-/** A decimal string from 0 to 2^64-1. */
+/** Writes a decimal string from 0 to 2^64-1. */
 export function writeDecimal(writer: Writer, value: unknown, place: string): void {
   if (typeof value !== "string" || !DECIMAL.test(value)) throw badDecimal(place, value);
   const small = Number(value);
@@ -97,7 +97,7 @@ export function writeDecimal(writer: Writer, value: unknown, place: string): voi
   writer.uint64(toLong(big));
 }
 
-/** The name of an enum's value, or `#` and a number, which is how `decode` gives one without name. */
+/** Writes an enum value given by name, or as `#` and a number, the form that `decode` uses for unknown values. */
 export function writeEnum(
   writer: Writer,
   value: unknown,
@@ -107,7 +107,7 @@ export function writeEnum(
   writer.int32(toEnumNumber(value, numbers, place));
 }
 
-/** The number of an enum's value; `numbers` must not inherit anything. */
+/** Returns the number of an enum value. `numbers` must have no inherited properties. */
 export function toEnumNumber(
   value: unknown,
   numbers: Readonly<Record<string, number>>,
@@ -133,7 +133,7 @@ function badDecimal(place: string, value: unknown): EncodeError {
   return new EncodeError(place, "a decimal string from 0 to 2^64-1", value);
 }
 
-/** The writer reads nothing else of a Long, so that programs do without its library. */
+/** Builds only the Long fields that the writer reads, which avoids loading the long library. */
 function toLong(value: bigint): Long {
   return { low: toLow(value), high: toLow(value >> 32n), unsigned: true } as Long;
 }
