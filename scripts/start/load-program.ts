@@ -1,37 +1,38 @@
-// Node compiles most functions when they are first called, and its own cache has none of these. That is a good part of a
-// start, so the next one gets what an earlier one has compiled.
+// A V8 code cache that includes lazily compiled functions. Node.js compiles most functions on first call and omits them
+// from its own compile cache, although they account for much of the startup time.
 import { promises, readFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { Script } from "node:vm";
 import { crc32 } from "node:zlib";
 
 export interface ProgramText {
-  /** An expression. */
+  /** The source text, which must be an expression. */
   readonly text: string;
-  /** The file that it stands in, and the number of lines before it. */
+  /** The file that contains the text, and the line offset within it. */
   readonly path: string;
   readonly line: number;
-  /** For what is kept of this text by this Node alone. Its name begins with `keptPrefix`. */
+  /** The cache file, unique to this text and Node.js version. Its name starts with `keptPrefix`. */
   readonly keptPath: string;
 }
 
 export interface LoadedProgram<T> {
-  /** Of the expression. */
+  /** The value of the expression. */
   readonly value: T;
-  /** Keeps what has been compiled by now; undefined where there is nothing to gain. Never rejects. */
+  /** Saves the code compiled so far. Never rejects. Undefined if the existing cache was used. */
   readonly keep: (() => Promise<void>) | undefined;
 }
 
-/** Releases that are started in turns keep theirs; older ones would be left for ever. */
+/** Keeps caches for a few releases that may run alternately, without letting old ones accumulate. */
 const keptMax = 4;
-/** How the names of kept files begin. */
+/** The file name prefix of cache files. */
 export const keptPrefix = "program-";
 
-/** Compiles a program, with what was kept of it. */
+/** Compiles and evaluates a program, using its code cache if available. */
 export function loadProgram<T>({ text, path, line, keptPath }: ProgramText): LoadedProgram<T> {
   const cachedData = readKept(keptPath);
   const script = new Script(text, {
-    ...{ filename: path, lineOffset: line },
+    filename: path,
+    lineOffset: line,
     ...(cachedData !== undefined && { cachedData }),
   });
   const isUsed = cachedData !== undefined && script.cachedDataRejected === false;
@@ -41,7 +42,7 @@ export function loadProgram<T>({ text, path, line, keptPath }: ProgramText): Loa
   };
 }
 
-/** The file has a checksum behind what was kept: Node believes what it gets, and would crash of a damaged one. */
+/** Reads a cache file and verifies its trailing checksum, because Node.js would crash on corrupt data. */
 function readKept(path: string): Uint8Array | undefined {
   try {
     const file = readFileSync(path);
@@ -55,9 +56,9 @@ function readKept(path: string): Uint8Array | undefined {
 
 const checksumBytes = 4;
 
-/** The file appears when it is whole. Whoever cannot write it starts slower, that is all. */
+/** Writes a cache file atomically. Errors are ignored, since they only make the next start slower. */
 async function write(path: string, bytes: Uint8Array): Promise<void> {
-  // Loaded when it is first used.
+  // Node.js loads `fs.promises` on first access.
   const { mkdir, rename, rm, writeFile } = promises;
   const folder = dirname(path);
   const unfinished = `${path}.${process.pid}`;

@@ -1,7 +1,7 @@
-// How a built program starts: the first lines of its file have this, and behind it stands the program itself.
+// The startup code of a built program. The build places it at the top of the bundle, before the program itself.
 import { keptPrefix, loadProgram } from "./load-program.ts";
 
-/** What the build makes of the program: a function, with what Node gives a module, and `keepCompiled`. */
+/** The bundled program: a function that takes Node.js's module-scope values and `keepCompiled`. */
 export type Program = (
   load: NodeJS.Require,
   module: NodeJS.Module,
@@ -10,14 +10,14 @@ export type Program = (
   keepCompiled?: () => Promise<void>,
 ) => void;
 
-/** Where the program stands in its file, and a digest of it. */
+/** The program's position in its file, and its digest. */
 export interface ProgramPlace {
   readonly path: string;
   readonly line: number;
   readonly digest: string;
 }
 
-/** Runs the program, from what was compiled at an earlier start if there is some. */
+/** Runs the program, using the code cache from an earlier run if there is one. */
 export function start(
   program: Program,
   place: ProgramPlace,
@@ -28,7 +28,7 @@ export function start(
     program(load, module, folder, importModule);
     return;
   }
-  // Other programs that are started from here may be Node's too.
+  // Keep child Node.js processes from inheriting the cache directory.
   delete process.env["NODE_COMPILE_CACHE"];
   const { path, line, digest } = place;
   const loaded = loadProgram<Program>({

@@ -8,7 +8,7 @@ interface SwarmParts {
   readonly tasks?: readonly DeepPartial<Task>[];
 }
 
-/** Objects as they come from a manager, with all their defaults. */
+/** Builds objects as a manager would return them, with all defaults filled in. */
 export function aSwarm({ nodes = [], services = [], tasks = [] }: SwarmParts): Swarm {
   const [node, service, task] = [getCodec("Node"), getCodec("Service"), getCodec("Task")];
   return {

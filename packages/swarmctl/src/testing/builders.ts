@@ -1,10 +1,10 @@
-// Objects for tests, with an epoch that does not move.
+// Builders for test objects, with a fixed current time.
 import type { DeepPartial, Node, Service, Task, Timestamp } from "@swarmkit/proto/types";
 
-/** The time in tests: 2026-03-01T12:00:00Z. */
+/** The current time in tests: 2026-03-01T12:00:00Z. */
 export const testNowMs: number = Date.UTC(2026, 2, 1, 12);
 
-/** The moment so many seconds before the time in tests. */
+/** Returns the timestamp that is `seconds` before `testNowMs`. */
 export function secondsAgo(seconds: number): Timestamp {
   return { seconds: testNowMs / 1000 - seconds, nanos: 0 };
 }

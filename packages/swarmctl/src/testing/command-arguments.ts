@@ -1,4 +1,4 @@
-/** What follows the words of a command, where it needs something, for the small swarm. */
+/** Valid arguments for each command that needs them, for use with `smallSwarm`. */
 export const commandArguments: Readonly<Record<string, string>> = {
   "cluster inspect": "default",
   "cluster join": "manager-1",

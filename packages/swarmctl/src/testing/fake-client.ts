@@ -1,4 +1,4 @@
-// A manager that answers from what a test gives it, and remembers what it was asked.
+// A fake manager client that responds through the test's handlers and records every request.
 import { type Codec, getCodec } from "@swarmkit/proto";
 import type {
   DeepPartial,
@@ -25,20 +25,20 @@ import { findMethod } from "../client/methods.ts";
 import type { NodeStatus } from "../client/node-status.ts";
 import { RpcError } from "../client/rpc-error.ts";
 
-/** What the manager does at each call of the control API; one that is not here is not implemented. */
+/** Handlers for Control API methods. A method without a handler fails with UNIMPLEMENTED. */
 export type ControlHandlers = {
   readonly [Name in ManagerMethod]?: (
     request: ManagerRequest<Name>,
   ) => DeepPartial<ManagerResponse<Name>>;
 };
 
-/** A body is text, or an object that is sent as JSON. */
+/** An object body is sent as JSON. */
 export interface FakeEngineReply {
   readonly status?: number;
   readonly body?: string | Uint8Array | object;
 }
 
-/** All that the manager does. */
+/** Handlers for all of the manager's APIs. */
 export interface Handlers extends ControlHandlers {
   readonly listTasks?: (request: ListTasksInPagesRequest) => Iterable<DeepPartial<TaskPage>>;
   readonly listServices?: (
@@ -49,12 +49,12 @@ export interface Handlers extends ControlHandlers {
     request: SubscribeLogsRequest,
   ) => AsyncIterable<DeepPartial<SubscribeLogsMessage>>;
   readonly watch?: (request: WatchRequest) => AsyncIterable<DeepPartial<WatchMessage>>;
-  /** What an engine answers; `input` is all that it was sent behind the request. */
+  /** Handles a Docker Engine request. `input` is the complete request body. */
   readonly callEngine?: (call: EngineCall, input: string) => FakeEngineReply;
   readonly leaveSwarm?: (force: boolean) => DeepPartial<LeaveSwarmResponse>;
-  /** Of the manager itself. */
+  /** The manager's node ID. */
   readonly nodeId?: string;
-  /** What its node says of itself. */
+  /** The status that the local node reports. */
   readonly status?: NodeStatus;
 }
 
@@ -69,7 +69,7 @@ export interface FakeClient extends ControlClient {
   readonly isClosed: () => boolean;
 }
 
-/** Requests and responses go through the real codecs, as over the wire. */
+/** Creates a client that round-trips requests and responses through the real codecs. */
 export function fakeClient(handlers: Handlers): FakeClient {
   const calls: Call[] = [];
   let isClosed = false;

@@ -1,5 +1,5 @@
-// A manager with objects in it: it gets, lists with the filters that swarmctl uses, and accepts
-// changes without carrying them out.
+// A fake manager with a fixed set of objects. It supports get and list with the filters that swarmctl uses, and accepts
+// changes without applying them.
 import type {
   Cluster,
   Config,
@@ -40,7 +40,7 @@ export function fakeCluster(objects: Objects): Handlers {
     CreateService: ({ spec }) => ({ service: { id: "newserviceid", spec } }),
     UpdateService: ({ serviceId }) => ({ service: get("service", services, serviceId) }),
     RemoveService: () => ({}),
-    // As where no node pulls images.
+    // Behaves like a swarm in which no node pulls images.
     ResolveImage: ({ image }) => ({ image }),
     GetTask: ({ taskId }) => ({ task: get("task", tasks, taskId) }),
     ListTasks: ({ filters }) => ({

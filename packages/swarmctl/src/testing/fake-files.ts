@@ -1,6 +1,6 @@
 import { alreadyThere, type CreateFile } from "../new-file.ts";
 
-/** Files in memory: `files` are those that are there, by path. */
+/** An in-memory file system. `files` maps paths to contents. */
 export function createFakeFiles(files: Map<string, Uint8Array>): CreateFile {
   return async (path, { replaces }) => {
     if (files.has(path) && !replaces) throw alreadyThere(path);

@@ -2,7 +2,7 @@ import { factMark } from "../hosts/facts-script.ts";
 import type { ManagerProbe, ThisHost } from "../world.ts";
 import { testNowMs } from "./builders.ts";
 
-/** What a Debian host prints with an engine and a swarmd that run, by the keys of the script. */
+/** The facts script's output, by key, for a Debian host that is running Docker Engine and swarmd. */
 const wellHost: Readonly<Record<string, string | readonly string[]>> = {
   hostname: "manager-1",
   machine: "x86_64",
@@ -25,9 +25,9 @@ const wellHost: Readonly<Record<string, string | readonly string[]>> = {
 };
 
 export interface FakeHostOptions {
-  /** What the host tells otherwise; undefined for what it does not tell. */
+  /** Overrides the default facts. An undefined value omits the fact. */
   readonly facts?: Readonly<Record<string, string | readonly string[] | undefined>>;
-  /** By address; others are reached, and have the same time. */
+  /** Probe results by address. Unlisted managers are reachable and have no clock skew. */
   readonly managers?: Readonly<Record<string, ManagerProbe>>;
 }
 

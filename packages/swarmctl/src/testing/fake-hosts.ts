@@ -1,4 +1,4 @@
-// Hosts in memory that answer the scripts of `up` as real ones would.
+// In-memory hosts that respond to the scripts of `up` like real ones.
 
 import { factMark } from "../hosts/facts-script.ts";
 import type { HostAccess } from "../hosts/run/host-access.ts";
@@ -6,7 +6,7 @@ import type { DesiredHost } from "../hosts/up/desired-host.ts";
 import { readSurvey, type SurveyedHost } from "../hosts/up/survey.ts";
 import { testNowMs } from "./builders.ts";
 
-/** No host is in reach. */
+/** Every host is unreachable. */
 export const noHosts: HostAccess = {
   run: async ({ host }) => ({
     exitCode: 255,
@@ -14,13 +14,16 @@ export const noHosts: HostAccess = {
     errors: `ssh: Could not resolve hostname ${host}: Name or service not known`,
   }),
   readPackage: async (name) => ({
-    ...{ name, format: "tar.gz", architecture: "amd64" },
-    ...{ bytes: new Uint8Array(), digest: "0" },
+    name,
+    format: "tar.gz",
+    architecture: "amd64",
+    bytes: new Uint8Array(),
+    digest: "0",
   }),
   packOwnTree: async () => undefined,
 };
 
-/** What a fresh Debian tells, by the keys of the script of facts. */
+/** The facts script's output, by key, for a fresh Debian installation. */
 const freshFacts: Readonly<Record<string, string>> = {
   machine: "x86_64",
   user: "0",
@@ -35,7 +38,7 @@ const freshFacts: Readonly<Record<string, string>> = {
   clock: String(Math.floor(testNowMs / 1000)),
 };
 
-/** Output of the survey's script. Facts that are undefined are left out. */
+/** Returns the output of the survey script, omitting undefined facts. */
 export function tellFacts(facts: Readonly<Record<string, string | undefined>>): string {
   return Object.entries({ ...freshFacts, ...facts })
     .flatMap(([key, text]) => (text ?? "").split("\n").map((line) => [key, line] as const))
@@ -48,7 +51,7 @@ export function wantHost(name: string, more: Partial<DesiredHost> = {}): Desired
   return { name, target: { host: name }, labels: new Map(), settings: new Map(), ...more };
 }
 
-/** A host that is called as its user calls it, at 10.0.0.NUMBER. */
+/** Returns a host at 10.0.0.NUMBER whose hostname matches its SSH name. */
 export function surveyHost(
   number: number,
   more: Partial<DesiredHost> = {},

@@ -1,4 +1,5 @@
-// A swarm on hosts in memory, for the order and the decisions of `up`. What the scripts do is tested on real hosts.
+// A swarm of in-memory hosts for testing the sequencing and decisions of `up`. The scripts themselves are tested on
+// real hosts.
 import { factMark } from "../hosts/facts-script.ts";
 import type { HostAccess } from "../hosts/run/host-access.ts";
 import type { Role } from "../hosts/up/desired-host.ts";
@@ -15,7 +16,7 @@ export interface FakeMember {
   settings: string;
   /** 0 while swarmd is not running. */
   pid: number;
-  /** As the managers list it. */
+  /** The node state that the managers report. */
   state: "READY" | "DOWN";
   facts: Readonly<Record<string, string>>;
 }
@@ -26,7 +27,7 @@ function der(tag: number, ...parts: readonly Uint8Array[]): Buffer {
   return Buffer.concat([Buffer.from([tag, ...length]), body]);
 }
 
-/** Its key and its signature are zeros: `up` reads only the subject and the dates. */
+/** Builds a certificate with an all-zero key and signature, since `up` reads only the subject and dates. */
 function certificateOf({ name, role }: FakeMember): string {
   const attribute = (type: number, text: string): Buffer =>
     der(0x31, der(0x30, der(6, Buffer.from([0x55, 4, type])), der(12, Buffer.from(text))));
@@ -52,14 +53,14 @@ function certificateOf({ name, role }: FakeMember): string {
   return `-----BEGIN CERTIFICATE-----\n${text}\n-----END CERTIFICATE-----`;
 }
 
-/** The first manager leads. Managers stay REACHABLE when they die, as real ones do for a while. */
+/** The first manager is the leader. A crashed manager stays REACHABLE, as a real one does for a while. */
 export class FakeSwarmHosts {
   readonly members: readonly FakeMember[];
   /** The hosts on which swarmd was restarted, in order. */
   readonly restarts: string[] = [];
   /** Every script that was run, with its host. */
   readonly scripts: (readonly [host: string, script: string])[] = [];
-  /** Called for each restart. May return the answer, which then replaces the change. */
+  /** Called on each restart. If it returns a result, that result is used and the settings are not changed. */
   onRestart: (member: FakeMember, settings: string) => SshAnswer | undefined = () => undefined;
   canListNodes: () => boolean = () => true;
   readonly access: HostAccess = {

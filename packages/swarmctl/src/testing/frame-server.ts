@@ -1,4 +1,4 @@
-// The server's end of an HTTP/2 connection, whose every frame a test decides.
+// The server side of an HTTP/2 connection, controlled frame by frame by a test.
 import { once } from "node:events";
 import { type Duplex, duplexPair } from "node:stream";
 import { type Frame, FrameReader, writeFrame } from "../client/http2/frames.ts";
@@ -25,7 +25,7 @@ export class FrameServer {
     this.connection = new Http2Connection(client);
   }
 
-  /** Sends bytes as they are. */
+  /** Sends raw bytes. */
   write(bytes: Uint8Array): void {
     this.#socket.write(bytes);
   }
@@ -43,7 +43,7 @@ export class FrameServer {
     this.send(1, { streamId, flags, payload: encodeHeaders(headers) });
   }
 
-  /** The next frames of a type: waits until there are so many. */
+  /** Waits for `count` frames of a type and consumes them. */
   async take(type: number, count = 1): Promise<readonly Frame[]> {
     for (;;) {
       const found = this.#received.filter((frame) => frame.type === type).slice(0, count);
@@ -55,7 +55,7 @@ export class FrameServer {
     }
   }
 
-  /** What has come of a type and was not taken. */
+  /** Returns the number of received, unconsumed frames of a type. */
   count(type: number): number {
     return this.#received.filter((frame) => frame.type === type).length;
   }

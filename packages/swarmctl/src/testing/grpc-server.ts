@@ -1,4 +1,4 @@
-// Servers on a unix socket: a real one, by grpc-js, and one whose every frame a test decides.
+// Test servers on a Unix socket: a grpc-js server and a raw HTTP/2 server.
 
 import type { IncomingHttpHeaders } from "node:http2";
 import { createServer as createHttp2Server, type ServerHttp2Stream } from "node:http2";
@@ -21,14 +21,14 @@ import type { ControlHandlers, Handlers } from "./fake-client.ts";
 import { testCertificate, testKey } from "./test-certificate.ts";
 
 export interface TestServer {
-  /** How many connections were made. */
+  /** Returns the number of connections accepted so far. */
   connections(): number;
   close(): Promise<void>;
 }
 
 const tlsOptions = { cert: testCertificate, key: testKey, ALPNProtocols: ["h2"] };
 
-/** Serves the control API; a handler refuses by throwing RpcError. */
+/** Serves the Control API. A handler rejects a request by throwing RpcError. */
 export async function listenGrpc(
   path: string,
   handlers: Handlers,
@@ -50,7 +50,7 @@ export async function listenGrpc(
   return await listen(net, path, () => server.forceShutdown());
 }
 
-/** Serves HTTP/2 as the test has it. */
+/** Serves HTTP/2, passing each stream to `onStream`. */
 export async function listenHttp2(
   path: string,
   onStream: (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void,
@@ -71,7 +71,7 @@ async function listen(net: NetServer, path: string, stop: () => void): Promise<T
   net.on("connection", (socket) => {
     connections += 1;
     sockets.add(socket);
-    // Clients that hang up are what some tests are about.
+    // Some tests disconnect the client on purpose.
     socket.on("error", () => undefined);
     socket.once("close", () => sockets.delete(socket));
   });

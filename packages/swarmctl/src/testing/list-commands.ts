@@ -2,12 +2,12 @@ import { type Noun, nouns, topLevelVerbs, type Verb } from "../commands/command-
 import type { AnyCommand } from "../define-command.ts";
 
 export interface NamedCommand {
-  /** As on the command line, for example `cluster snapshot save`. */
+  /** The full command name, for example `cluster snapshot save`. */
   readonly words: string;
   readonly command: AnyCommand;
 }
 
-/** Every command that there is. */
+/** Loads all commands. */
 export async function listCommands(): Promise<readonly NamedCommand[]> {
   const toCommand = async (words: string, { name, load }: Verb): Promise<NamedCommand> => ({
     words: `${words}${name}`,

@@ -1,4 +1,4 @@
-// Runs the program in this process, against a fake manager.
+// Runs swarmctl in-process against a fake manager.
 
 import { ContextStore } from "../contexts/context-store.ts";
 import type { HostAccess } from "../hosts/run/host-access.ts";
@@ -16,39 +16,39 @@ export interface Run {
   readonly stderr: string;
   readonly exitCode: number;
   readonly calls: readonly Call[];
-  /** The socket that was connected to; undefined when none was. */
+  /** The socket that swarmctl connected to, if any. */
   readonly socketPath: string | undefined;
-  /** The same with the host that it is on. */
+  /** That socket together with its host. */
   readonly place: ManagerPlace | undefined;
 }
 
 export interface RunOptions {
   readonly handlers?: Handlers;
   readonly environment?: Readonly<Record<string, string>>;
-  /** Files that are there, standard input as `-`; those that are made come to it. */
+  /** File contents by path, with standard input as `-`. Files that the command creates are added. */
   readonly files?: Map<string, Uint8Array>;
-  /** Without it none is in reach. */
+  /** By default, all hosts are unreachable. */
   readonly hosts?: HostAccess;
-  /** What `docker login` has left, by registry. */
+  /** Credentials stored by `docker login`, by registry. */
   readonly logins?: Readonly<Record<string, string>>;
   readonly isTerminal?: boolean;
   readonly columns?: number;
-  /** What stderr is, for what is written anew as things change. */
+  /** The terminal attached to stderr, used for live progress output. */
   readonly terminal?: Terminal;
   readonly showTop?: ShowTop;
-  /** Whether standard input is a terminal, and how large the one is that shows the output. */
+  /** Whether standard input is a terminal, and the size of the output terminal. */
   readonly keyboard?: { readonly isTerminal?: boolean; readonly size?: Terminal };
-  /** The folder of the user's settings; without it there are none. */
+  /** The user's configuration directory. By default, there is no configuration. */
   readonly settingsFolder?: string;
-  /** The host that the program runs on. */
+  /** The local host. */
   readonly host?: FakeHostOptions;
-  /** What the user says when he is asked; without it nobody is there. */
+  /** The user's response to confirmation prompts. By default, the session is non-interactive. */
   readonly answer?: boolean;
-  /** Replaces parts of the fake world, such as its clock and its manager. */
+  /** Overrides parts of the fake environment, such as the clock or the manager. */
   readonly world?: Partial<World>;
 }
 
-/** Runs one command line; words are split at blanks, but for those in single quotes. */
+/** Runs a command line. Arguments are split on whitespace, except inside single quotes. */
 export async function runSwarmctl(line: string, options: RunOptions = {}): Promise<Run> {
   let [stdout, stderr] = ["", ""];
   let client: FakeClient | undefined;
@@ -63,7 +63,7 @@ export async function runSwarmctl(line: string, options: RunOptions = {}): Promi
     showTop: options.showTop,
     now: () => nowMs,
     random: () => 0.5,
-    // Time passes when nothing else happens.
+    // The fake clock advances when the program is idle.
     pause: (delayMs, over) =>
       new Promise((resolve) => {
         over.addEventListener("abort", () => resolve(), { once: true });
@@ -137,7 +137,7 @@ export async function runSwarmctl(line: string, options: RunOptions = {}): Promi
   };
 }
 
-/** What a user would see of some command lines, and the changes that the manager was asked for. */
+/** Runs command lines and returns a transcript of their output and their mutating requests. */
 export async function transcribe(
   lines: readonly string[],
   options: RunOptions = {},
@@ -157,10 +157,10 @@ export async function transcribe(
   return parts.join("");
 }
 
-/** Messages that say something by being there. */
+/** Fields whose presence is significant even when they are empty. */
 const presences: ReadonlySet<string> = new Set(["global", "globalJob", "runtime"]);
 
-/** A request without what is empty: it says what was asked for. */
+/** Formats a request as JSON, omitting empty fields. */
 function describeRequest(request: object): string {
   return JSON.stringify(
     request,

@@ -1,4 +1,4 @@
-// A cluster with services of every kind.
+// A swarm with services of every kind.
 import { aNode, aService, aTask, secondsAgo } from "./builders.ts";
 import type { Handlers } from "./fake-client.ts";
 import { fakeCluster } from "./fake-cluster.ts";

@@ -1,4 +1,4 @@
-// A swarm as somebody has it who tries it out: ids as long as real ones, and some trouble.
+// A small, realistic swarm with full-length IDs and a few failures.
 import { createHash } from "node:crypto";
 import type { DeepPartial, Node, Task, WatchRequest } from "@swarmkit/proto/types";
 import { aNode, aService, aTask, secondsAgo } from "./builders.ts";
@@ -92,7 +92,7 @@ const meta = { version: { index: 30 }, updatedAt: secondsAgo(1) };
 const hello = { context: { serviceId, nodeId: manager1, taskId: "q638c8wv6g0dsq15kth56tji3" } };
 const backup = Buffer.from("the bytes of a backup");
 
-/** What the engine of manager-1 says. */
+/** Returns the response of Docker Engine on manager-1. */
 function engineAnswers(path: string): FakeEngineReply {
   if (path === "/version") return { body: { ApiVersion: "1.41" } };
   if (path === "/system/df") return { body: diskUsage };
@@ -103,7 +103,7 @@ function engineAnswers(path: string): FakeEngineReply {
   return { status: 404, body: { message: "page not found" } };
 }
 
-/** As engines send what a command writes on its standard output. */
+/** Wraps text in a stdout frame of Docker's multiplexed stream format. */
 function frame(text: string): Uint8Array {
   return Buffer.from([1, 0, 0, 0, 0, 0, 0, text.length, ...Buffer.from(text)]);
 }
@@ -163,7 +163,7 @@ export const smallSwarm: Handlers = {
   leaveSwarm: () => ({ nodeId: "rsozg9hh4mc6rmbwmkfjs8qs8", isManager: true }),
   async *watch({ entries }: WatchRequest) {
     yield {};
-    // Who waits for a service hears nothing more: it runs.
+    // A client waiting for a service gets no further events, because the service is already running.
     if (entries.length <= 3) await new Promise(() => undefined);
     const [first = {}] = tasks;
     const events = [

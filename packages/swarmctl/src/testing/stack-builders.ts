@@ -1,4 +1,4 @@
-// A stack `shop`, as its files say it, and the swarm that it comes to.
+// Builders for a stack named `shop` and for the swarm that it is deployed to.
 import { getCodec } from "@swarmkit/proto";
 import type {
   Config,
@@ -29,15 +29,21 @@ export function aStack(parts: Partial<Stack> = {}): Stack {
   return { name: "shop", ...nothing, ...parts };
 }
 
-/** A service of the files: `web` is shop_web in the swarm, and has one task of the image `web`. */
+/** Builds a Compose service. The key `web` yields shop_web, with one replica of the image `web`. */
 export function aStackService(
   key: string,
   { spec, ...parts }: Partial<StackService> = {},
 ): StackService {
   const name = `shop_${key}`;
   return {
-    ...{ key, name, place: undefined, seccompPath: undefined },
-    ...{ isAwaited: false, isAlwaysPulled: false, bindSources: [], dependencies: new Map() },
+    key,
+    name,
+    place: undefined,
+    seccompPath: undefined,
+    isAwaited: false,
+    isAlwaysPulled: false,
+    bindSources: [],
+    dependencies: new Map(),
     keyPlaces: new Map(),
     ...parts,
     spec: {
@@ -49,7 +55,7 @@ export function aStackService(
   };
 }
 
-/** The service of the swarm that was made from one of the files. */
+/** Returns the swarm service that results from deploying a Compose service. */
 export function deployed({ name, spec }: StackService): DeepPartial<Service> {
   return { id: `${name}-id`, spec };
 }
@@ -97,7 +103,7 @@ export function aPlanInput(
   };
 }
 
-/** A service's spec with one task of `web:1`, and whatever else its task has. */
+/** Builds a service spec with one replica of `web:1`, merged with the given overrides. */
 export function aSpec({ task, ...parts }: DeepPartial<ServiceSpec> = {}): ServiceSpec {
   return getCodec("ServiceSpec").create({
     annotations: { name: "shop_web", labels: shopLabels },

@@ -1,4 +1,5 @@
-// A manager without a dry run that stores what it is given, and runs nothing: for commands that read their own changes.
+// A fake manager that stores changes, for commands that read their own writes. It runs no tasks and does not support
+// dry runs.
 import type { Handlers } from "./fake-client.ts";
 import { fakeCluster, type Objects } from "./fake-cluster.ts";
 

@@ -1,4 +1,4 @@
-/** A certificate that nobody trusts, for servers in tests; it is good until 2126. */
+/** A self-signed certificate for test servers, valid until 2126. */
 export const testCertificate = `-----BEGIN CERTIFICATE-----
 MIIBiDCCAS2gAwIBAgIUAq+B0codmLTqFOlNYbfWcZl8JRswCgYIKoZIzj0EAwIw
 GDEWMBQGA1UEAwwNc3dhcm0tbWFuYWdlcjAgFw0yNjExMjExMDA1NTBaGA8yMTI2

@@ -1,12 +1,12 @@
-// Model objects for tests: defaults that suit most, and the caller names only what matters.
-// Ids are readable and times start at a fixed epoch.
+// Builders for test objects. They supply common defaults, readable IDs and a fixed epoch, so that a test specifies only
+// the fields that matter.
 import { getCodec } from "@swarmkit/proto";
 import type { Cluster, DeepPartial, Node, Service, Task, Volume } from "@swarmkit/proto/types";
 
-/** 2026-01-01T00:00:00Z in milliseconds: when every test begins. */
+/** The start time of every test, in milliseconds: 2026-01-01T00:00:00Z. */
 export const testEpoch = 1_767_225_600_000;
 
-/** A task of service `service-1`, slot 1, NEW, wanted RUNNING, that runs `sleep infinity`. */
+/** A NEW task in slot 1 of `service-1`, with desired state RUNNING and the command `sleep infinity`. */
 export function aTask(init: DeepPartial<Task> = {}): Task {
   return getCodec("Task").create({
     id: "task-1",
@@ -38,7 +38,7 @@ export function aNode(init: DeepPartial<Node> = {}): Node {
   });
 }
 
-/** A replicated service `web` of one replica. */
+/** A replicated service named `web` with one replica. */
 export function aService(init: DeepPartial<Service> = {}): Service {
   const isJob = Boolean(init.spec?.replicatedJob || init.spec?.globalJob);
   const mode = init.spec?.global || isJob ? {} : { replicated: { replicas: 1 } };
@@ -70,7 +70,7 @@ export function aCluster(init: DeepPartial<Cluster> = {}): Cluster {
   });
 }
 
-/** The cluster volume `data` of the plug-in `disks`, made already: for one task at a time, on one node. */
+/** A provisioned single-node, unshared cluster volume named `data` that uses the plugin `disks`. */
 export function aVolume(init: DeepPartial<Volume> = {}): Volume {
   const id = init.id ?? "volume-1";
   return getCodec("Volume").create({

@@ -1,5 +1,5 @@
-// Runs components of the leader on a store whose proposals commit at once and in order: what Raft with
-// one member and a very fast disk would do.
+// Runs leader components on a store that commits proposals immediately and in order, like a single-member Raft group
+// with a very fast disk.
 import { getCodec } from "@swarmkit/proto";
 import { earliest, type Millis } from "../core/lib/time.ts";
 import type { Component } from "../core/store/component.ts";
@@ -16,10 +16,10 @@ import type {
 } from "../core/store/types.ts";
 import { testEpoch } from "./builders.ts";
 
-/** What the harness drives: a component, or something that is called like one. */
+/** A component, or any object with the same methods. */
 export type Participant = Pick<Component, "handle" | "tick" | "nextDeadline" | "start">;
 
-/** Commits that one change may set off before the harness takes it for an endless loop. */
+/** The number of commits after which the harness assumes that a change caused an infinite loop. */
 const commitsMax = 100_000;
 
 export class ComponentHarness {
@@ -40,7 +40,7 @@ export class ComponentHarness {
     return this.#now;
   }
 
-  /** Everything that was committed, oldest first. */
+  /** All commits, oldest first. */
   get commits(): readonly Commit[] {
     return this.#commits;
   }
@@ -50,14 +50,14 @@ export class ComponentHarness {
     return this.#store.view();
   }
 
-  /** The object with this id; it has to be there. */
+  /** Returns an object by ID. Throws if it does not exist. */
   get<T extends TableName>(table: T, id: string): Tables[T] {
     const object = this.view.get(table, id);
     if (object === undefined) throw new Error(`there is no ${table} ${id}`);
     return object;
   }
 
-  /** Leadership begins; until then the participants hear nothing. */
+  /** Starts leadership. Participants receive no commits before this call. */
   start(): void {
     this.#isStarted = true;
     for (const participant of this.#participants) {
@@ -67,8 +67,8 @@ export class ComponentHarness {
   }
 
   /**
-   * Another leader takes over, with components of its own. Of what is in flight the first
-   * `survivingCount` proposals are in its log, the others are lost.
+   * Simulates a leader change with new components. The first `survivingCount` in-flight proposals are committed and the
+   * rest are lost.
    */
   changeLeader(participants: readonly Participant[], survivingCount: number): void {
     this.#store.abandon();
@@ -84,17 +84,17 @@ export class ComponentHarness {
     }
   }
 
-  /** Proposals that wait for their commit. */
+  /** The number of uncommitted proposals. */
   get inFlightCount(): number {
     return this.#queue.length;
   }
 
-  /** The newest state, proposals included. */
+  /** The latest state, including uncommitted proposals. */
   get latest(): ReadView {
     return this.#store.latest();
   }
 
-  /** Writes, commits, and lets the participants react until they are done. */
+  /** Commits a change and runs the participants until they are idle. */
   change(change: (transaction: WriteTransaction) => void): void {
     this.batch((store) => store.update(change));
     this.settle();
@@ -109,7 +109,7 @@ export class ComponentHarness {
     this.settle();
   }
 
-  /** Replaces parts of an object. */
+  /** Replaces the given fields of an object. */
   patch<T extends TableName>(table: T, id: string, parts: Partial<Tables[T]>): void {
     this.change((transaction) => {
       const object = transaction.get(table, id);
@@ -122,7 +122,7 @@ export class ComponentHarness {
     this.change((transaction) => mustBeDone(transaction.remove(table, id)));
   }
 
-  /** Lets time pass; deadlines on the way are met in order. */
+  /** Advances the clock, processing deadlines in order. */
   advance(spanMs: Millis): void {
     const end = this.#now + spanMs;
     for (;;) {
@@ -137,24 +137,24 @@ export class ComponentHarness {
     this.#now = end;
   }
 
-  /** Proposes without committing: what follows sees a newest state that is ahead. */
+  /** Proposes changes without committing them, so the latest state runs ahead of the committed state. */
   batch(run: (store: Batch) => void): void {
     const proposals = this.#store.batch({ nextIndex: this.#nextIndex, now: this.#now }, run);
     this.#nextIndex += proposals.length;
     this.#queue.push(...proposals);
   }
 
-  /** Commits all that is proposed, and what this leads to. */
+  /** Commits all proposals, including any that result from those commits. */
   settle(): void {
     const commitsBefore = this.#commits.length;
     while (this.commitNext()) {
       if (this.#commits.length - commitsBefore > commitsMax) {
-        throw new Error("the components do not come to rest");
+        throw new Error("the components did not converge");
       }
     }
   }
 
-  /** Commits the oldest proposal; false when there is none. */
+  /** Commits the oldest proposal. Returns false if there is none. */
   commitNext(): boolean {
     const proposal = this.#queue.shift();
     if (proposal === undefined) return false;

@@ -12,7 +12,7 @@ import { MemoryStore } from "../core/store/memory-store.ts";
 import type { TableName, Tables, WriteTransaction } from "../core/store/types.ts";
 import { testEpoch } from "./builders.ts";
 
-/** New objects get the ids `id-1`, `id-2`, ...; secrets are all 1, then all 2, ... */
+/** Generates the IDs `id-1`, `id-2`, and so on. Random bytes are all 1 on the first call, then all 2, and so on. */
 export function aControlContext(context: Partial<ControlContext> = {}): ControlContext {
   let ids = 0;
   let secrets = 0;
@@ -33,18 +33,18 @@ export function aControlContext(context: Partial<ControlContext> = {}): ControlC
   };
 }
 
-/** The Control API on a store of its own: every write is committed at once. */
+/** Runs the Control API on a private store that commits every write immediately. */
 export class ControlCaller {
   readonly store: MemoryStore = new MemoryStore({ encodeAction: getCodec("StoreAction").encode });
   readonly #context: ControlContext;
   #index = 0;
 
-  /** Ids and secrets are those of `aControlContext`. */
+  /** Generates IDs and random bytes with `aControlContext`. */
   constructor(context: Partial<ControlContext> = {}) {
     this.#context = aControlContext(context);
   }
 
-  /** Calls an RPC; what the request leaves out is as if it were absent on the wire. */
+  /** Calls an RPC. Omitted request fields get their protobuf defaults. */
   call<M extends ControlMethod>(
     method: M,
     init: DeepPartial<ControlRequest<M>>,
@@ -61,7 +61,7 @@ export class ControlCaller {
     return this.#write((tx) => run(request, tx, this.#context));
   }
 
-  /** The value of a call that must succeed. */
+  /** Calls an RPC and returns its response. Throws if the call fails. */
   resultOf<M extends ControlMethod>(
     method: M,
     init: DeepPartial<ControlRequest<M>>,
@@ -71,7 +71,7 @@ export class ControlCaller {
     return outcome.value;
   }
 
-  /** Puts objects into the store, past the API. */
+  /** Inserts objects directly into the store, bypassing the API. */
   add<T extends TableName>(table: T, ...objects: readonly Tables[T][]): this {
     this.#write((tx) => {
       for (const object of objects) {

@@ -1,9 +1,9 @@
-// How much a piece of work costs, in steps and not in seconds: the same on every machine, however busy it is.
+// Measures cost in function calls instead of time, so results do not depend on the machine or its load.
 import { Session } from "node:inspector";
 
 /**
- * How many functions are called during `run`, those of libraries included. What the engine itself does in one call counts
- * as nothing, however long it takes: a search in an array, a copy.
+ * Counts the function calls made during `run`, including those in libraries. Work inside V8 built-ins, such as an array
+ * search or copy, is not counted.
  */
 export function countSteps(run: () => void): number {
   const session = new Session();
@@ -13,7 +13,7 @@ export function countSteps(run: () => void): number {
     session.post("Profiler.startPreciseCoverage", { callCount: true, detailed: false });
     run();
     let steps = 0;
-    // Answered at once, as the session is this thread's own.
+    // The callback runs synchronously because the session is on the same thread.
     session.post("Profiler.takePreciseCoverage", (error, { result }) => {
       if (error !== null) throw error;
       for (const { functions } of result) {

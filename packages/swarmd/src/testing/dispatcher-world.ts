@@ -1,4 +1,4 @@
-// A dispatcher on a store that commits at once, with a record of what it wants sent.
+// Runs a dispatcher on a store that commits immediately, and records its effects.
 import type { DeepPartial, Node, TaskStatus } from "@swarmkit/proto/types";
 import { Dispatcher } from "../core/dispatcher/dispatcher.ts";
 import type { DispatcherEffect, OpenSessionInput } from "../core/dispatcher/effects.ts";
@@ -33,14 +33,14 @@ export class DispatcherWorld {
     this.#effects.push(...effects);
   }
 
-  /** What was to be done since the last call. */
+  /** Returns the effects recorded since the last call. */
   take(): readonly DispatcherEffect[] {
     const effects = this.#effects;
     this.#effects = [];
     return effects;
   }
 
-  /** Opens a session stream and gives its number; nothing is committed yet. */
+  /** Opens a session stream and returns its ID, without committing anything. */
   proposeSession(nodeId: string, init: Partial<OpenSessionInput> = {}): number {
     const streamId = this.#nextStreamId++;
     const input = {
@@ -58,7 +58,7 @@ export class DispatcherWorld {
     return streamId;
   }
 
-  /** Registers the node, and gives the id of its session. Its effects are taken. */
+  /** Registers a node and returns its session ID. Consumes the recorded effects. */
   register(nodeId: string): string {
     const streamId = this.proposeSession(nodeId);
     this.harness.settle();
@@ -82,7 +82,7 @@ export class DispatcherWorld {
     return streamId;
   }
 
-  /** A call that writes, and what it leads to. */
+  /** Runs a mutating call and commits all resulting changes. */
   call<T>(run: (store: Batch) => Outcome<T>): Outcome<T> {
     const outcomes: Outcome<T>[] = [];
     this.harness.batch((store) => outcomes.push(run(store)));
@@ -90,7 +90,7 @@ export class DispatcherWorld {
     return outcomes[0] as Outcome<T>;
   }
 
-  /** A report of one task's state. */
+  /** Reports the status of one task. */
   report(
     call: { readonly nodeId: string; readonly sessionId: string },
     taskId: string,

@@ -1,4 +1,5 @@
-// What a manager tells a node of a busy swarm: thousands of places in two networks, and tasks that come and go.
+// Generates the endpoint updates that a node receives in a busy swarm: thousands of endpoints on two networks, with
+// tasks starting and stopping.
 import { getCodec } from "@swarmkit/proto";
 import type {
   CarriedEndpoint,
@@ -10,10 +11,10 @@ import { namespaceOf } from "../core/network/network-plan.ts";
 
 const nodeCount = 50;
 const tasksPerService = 49;
-/** One of so many services has a port of the mesh. */
+/** One in this many services publishes a port on the routing mesh. */
 const servicesPerPort = 10;
 
-/** All places of a node's networks, as many as are wanted or a few more. */
+/** The endpoints on a node's networks. The count is rounded up to a whole number of services. */
 export class EndpointCrowd {
   readonly #serviceCount: number;
   #index = 0;
@@ -23,10 +24,10 @@ export class EndpointCrowd {
     this.#serviceCount = Math.ceil((endpointCount - 2 * nodeCount) / placesPerService);
   }
 
-  /** Of the node that is told. */
+  /** The node that receives the updates. */
   readonly nodeId: string = nodeIdOf(0);
 
-  /** Where a task of this node asks for names, and who it is. */
+  /** The namespace and address of the DNS server, and the address of a local task that queries it. */
   get nameServer(): {
     readonly namespace: string;
     readonly server: string;
@@ -36,7 +37,7 @@ export class EndpointCrowd {
     return { namespace, server: "10.1.127.1", task: "10.1.0.2" };
   }
 
-  /** Everything, as after a start. */
+  /** Returns the complete state, as sent at the start of a stream. */
   whole(): EndpointsMessage {
     const networks = ["ingress", "back"].map((name, number) => ({
       id: networkIdOf(name),
@@ -47,8 +48,11 @@ export class EndpointCrowd {
     const nodes = range(nodeCount).flatMap((node) =>
       networks.map(({ id }, network) =>
         getCodec("CarriedEndpoint").create({
-          ...{ id: `${nodeIdOf(node)}.${id}`, networkId: id, nodeId: nodeIdOf(node) },
-          ...{ address: `10.${network}.127.${node + 1}/17`, nodeAddress: nodeAddressOf(node) },
+          id: `${nodeIdOf(node)}.${id}`,
+          networkId: id,
+          nodeId: nodeIdOf(node),
+          address: `10.${network}.127.${node + 1}/17`,
+          nodeAddress: nodeAddressOf(node),
           takesCallers: true,
         }),
       ),
@@ -68,7 +72,7 @@ export class EndpointCrowd {
     return this.#tell({ isComplete: true, networks, endpoints, services });
   }
 
-  /** Another task of a service with a port is to stop, and the one before it is back. */
+  /** Drains the next task of a published service and reactivates the previous one. */
   change(count: number): { readonly taskId: string; readonly message: EndpointsMessage } {
     const taskOf = (number: number): number => (number + tasksPerService) % tasksPerService;
     const places = [
@@ -90,10 +94,14 @@ function placesOf(service: number, task: number, state: EndpointState): readonly
   return names.map((name) => {
     const [network, networkId] = [name === "ingress" ? 0 : 1, networkIdOf(name)];
     return getCodec("CarriedEndpoint").create({
-      ...{ id: `${taskIdOf(service, task)}.${networkId}`, networkId, state },
+      id: `${taskIdOf(service, task)}.${networkId}`,
+      networkId,
+      state,
       address: `10.${network}.${Math.floor(number / 250)}.${(number % 250) + 2}/17`,
-      ...{ nodeId: nodeIdOf(task), nodeAddress: nodeAddressOf(task) },
-      ...{ taskId: taskIdOf(service, task), taskName: `web-${service}.${task + 1}` },
+      nodeId: nodeIdOf(task),
+      nodeAddress: nodeAddressOf(task),
+      taskId: taskIdOf(service, task),
+      taskName: `web-${service}.${task + 1}`,
       serviceId: `service${service}`,
     });
   });
@@ -105,7 +113,7 @@ const nodeAddressOf = (node: number): string => `192.0.2.${node + 1}`;
 const taskIdOf = (service: number, task: number): string => `task${service}-${task}`;
 const isPublished = (service: number): boolean => service % servicesPerPort === 0;
 
-/** As long as real ones: devices and namespaces are called by it. */
+/** Returns a full-length ID, because interface and namespace names are derived from it. */
 function networkIdOf(name: string): string {
   return name.padEnd(25, "0");
 }

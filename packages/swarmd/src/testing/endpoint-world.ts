@@ -1,4 +1,4 @@
-// What managers tell a node of its networks, for tests: a network `back`, and whoever they put there.
+// Builders for the endpoint messages that managers send to nodes, based on a network named `back`.
 import { getCodec } from "@swarmkit/proto";
 import type {
   CarriedEndpoint,
@@ -15,13 +15,13 @@ export function aCarriedNetwork(init: DeepPartial<CarriedNetwork> = {}): Carried
   return getCodec("CarriedNetwork").create({ id: "x1", name: "back", subnets, ...init });
 }
 
-/** A node's own place on the network `x1`. */
+/** A node's own endpoint on network `x1`. */
 export function aNodePlace(nodeId: string, address: string, nodeAddress = ""): CarriedEndpoint {
   const id = `${nodeId}.x1`;
   return getCodec("CarriedEndpoint").create({ id, networkId: "x1", nodeId, address, nodeAddress });
 }
 
-/** The place of a running task of service `s1`, `web`. */
+/** The endpoint of a running task of service `s1` (`web`). */
 export function aTaskPlace(init: DeepPartial<CarriedEndpoint>): CarriedEndpoint {
   return getCodec("CarriedEndpoint").create({
     id: `${init.taskId}.x1`,
@@ -33,13 +33,13 @@ export function aTaskPlace(init: DeepPartial<CarriedEndpoint>): CarriedEndpoint 
   });
 }
 
-/** Service `s1`, `web`, at 10.0.1.9. */
+/** Service `s1` (`web`) with the VIP 10.0.1.9. */
 export function aCarriedService(init: DeepPartial<CarriedService> = {}): CarriedService {
   const places = [{ networkId: "x1", virtualAddress: "10.0.1.9/24" }];
   return getCodec("CarriedService").create({ id: "s1", name: "web", places, ...init });
 }
 
-/** A node's map after one message. */
+/** Returns a node's endpoint map after it has applied one message. */
 export function aMapOf(message: DeepPartial<EndpointsMessage>): EndpointMap {
   const map = new EndpointMap();
   map.take(getCodec("EndpointsMessage").create({ isComplete: true, ...message }));

@@ -1,4 +1,4 @@
-// Two managers, and a node whose engine is an HTTP server of ours.
+// Two managers and a node whose Docker Engine is a test HTTP server.
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { createServer, type Server } from "node:http";
@@ -32,11 +32,11 @@ interface WorldManager extends TestManager {
 }
 
 export class EngineWorld {
-  /** The first is asked; either may lead. */
+  /** Requests go to the first manager. Either one can be the leader. */
   readonly managers: readonly [WorldManager, WorldManager];
   readonly engine: Server;
   readonly caller: AbortController = new AbortController();
-  /** What the first manager has written down. */
+  /** The first manager's log entries. */
   readonly lines: LogFields[];
   readonly #folder: string;
   readonly #agents: { readonly close: () => void }[] = [];
@@ -68,13 +68,13 @@ export class EngineWorld {
     first.route.setLeader(leaderIndex === 0 ? "self" : second.member);
     second.route.setLeader(leaderIndex === 1 ? "self" : first.member);
     const folder = mkdtempSync(join(tmpdir(), "engine-world-"));
-    // Docker's engine takes half-closed connections as well.
+    // Docker Engine also accepts half-closed connections.
     const engine = createServer({ keepAlive: false }).listen(join(folder, "engine.sock"));
     await once(engine, "listening");
     return new EngineWorld(managers, engine, folder, lines);
   }
 
-  /** The agent of the node "worker1", which has its session with one of the managers. */
+  /** Starts the agent of node "worker1" with a session on the given manager. */
   startAgent(managerIndex: 0 | 1 = 0): { readonly close: () => void } {
     const { addr } = this.managers[managerIndex].member;
     const connection = dialDispatcher(addr, asCaller(aLeaf({ nodeId: "worker1" })));
@@ -89,7 +89,7 @@ export class EngineWorld {
     return { close };
   }
 
-  /** The user of the first manager's control socket. */
+  /** A client of the first manager's control socket. */
   get user(): EngineCaller {
     const peer = { kind: "local", address: "@" } as const;
     return { peer, socket: "test socket", signal: this.caller.signal, deadlineMs: Infinity };

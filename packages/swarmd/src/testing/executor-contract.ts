@@ -1,5 +1,4 @@
-// What every executor must do, told once: the tests of each run these cases against it. The cases use
-// no test framework, so that they can be part of the package.
+// Conformance tests that every executor must pass. They use no test framework, so that they can be part of the package.
 import { deepEqual, equal, ok, rejects } from "node:assert/strict";
 import type { DeepPartial, Node, Task, TaskSpec, Timestamp } from "@swarmkit/proto/types";
 import { listTasksWithFiles } from "../shell/worker/executor/memory-files.ts";
@@ -13,28 +12,28 @@ import {
 } from "../shell/worker/executor/port.ts";
 import { aNode, aTask } from "./builders.ts";
 
-/** How to have an executor do what a case needs. */
+/** The executor under test, and the task specs that the cases need. */
 export interface ExecutorFixture {
-  /** An executor on the same host each time, as before and after a restart of swarmd. */
+  /** Opens an executor on the same host each time, to simulate a restart of swarmd. */
   open(): Promise<Executor>;
-  /** Runs until it is stopped, and stops as soon as it is asked to. */
+  /** Runs until it is stopped, and then exits promptly. */
   readonly lasting: DeepPartial<TaskSpec>;
-  /** Ends at once with exit code 3. */
+  /** Exits immediately with code 3. */
   readonly failing: DeepPartial<TaskSpec>;
-  /** Ends at once with exit code 0. */
+  /** Exits immediately with code 0. */
   readonly finishing: DeepPartial<TaskSpec>;
-  /** Ends at once, with exit code 0 if its secret `key` holds `hush`. */
+  /** Exits immediately, with code 0 if its secret `key` contains `hush`. */
   readonly reading: DeepPartial<TaskSpec>;
-  /** Does not stop when asked to, and has a short grace period. */
+  /** Ignores the stop signal and has a short grace period. */
   readonly stubborn: DeepPartial<TaskSpec>;
-  /** Resolves when the stubborn task, which has been started, ignores stops. */
+  /** Resolves once the started `stubborn` task is ignoring the stop signal. */
   untilStubborn?(taskId: string): Promise<void>;
   /**
-   * Writes the lines "one", "two" and "three" to stdout and "oops" to stderr, then runs until it is stopped,
-   * and writes "bye" to stdout when it is.
+   * Writes the lines "one", "two" and "three" to stdout and "oops" to stderr, then runs until it is stopped. Writes
+   * "bye" to stdout on shutdown.
    */
   readonly talking: DeepPartial<TaskSpec>;
-  /** Cannot be prepared; the error says what the pattern describes. */
+  /** Fails to prepare, with an error that matches `reason`. */
   readonly impossible: { readonly spec: DeepPartial<TaskSpec>; readonly reason: RegExp };
 }
 
@@ -280,7 +279,7 @@ export const executorContract: readonly ContractCase[] = [
         await startTask(executor, task);
         const abort = new AbortController();
         for await (const _ of executor.logs(task, everything(true), abort.signal)) abort.abort();
-        // Of what is there already nothing is wanted, and nothing else comes.
+        // Skip the existing output. The task writes nothing more.
         const quiet = new AbortController();
         const wanted = { ...everything(true), linesMax: 0 };
         const reading = (async () => {
@@ -314,7 +313,7 @@ export const executorContract: readonly ContractCase[] = [
 ];
 
 const unaborted: AbortSignal = new AbortController().signal;
-/** Tests of several executors may run on this host at once. */
+/** Unique per process, because tests of several executors may run concurrently on this host. */
 const contractNodeId = `node-contract-${process.pid}`;
 const keyFile: TaskFile = {
   path: "/run/secrets/key",
@@ -324,13 +323,13 @@ const keyFile: TaskFile = {
   gid: 0,
 };
 
-/** Both streams from the beginning. */
+/** Selects stdout and stderr from the beginning. */
 function everything(isFollowed: boolean): OutputOptions {
   const streams = ["LOG_STREAM_STDOUT", "LOG_STREAM_STDERR"] as const;
   return { streams, isFollowed, linesMax: Infinity, since: undefined };
 }
 
-/** Lines as they came. */
+/** Collects output lines in the order received. */
 class Output {
   readonly lines: {
     readonly stream: string;
@@ -341,7 +340,7 @@ class Output {
   add(pieces: readonly OutputPiece[]): void {
     for (const { stream, data, timestamp } of pieces) {
       const line = new TextDecoder().decode(data);
-      ok(line.endsWith("\n"), `a line without its end: ${line}`);
+      ok(line.endsWith("\n"), `unterminated line: ${line}`);
       this.lines.push({ stream, text: line.slice(0, -1), timestamp });
     }
   }
@@ -353,14 +352,14 @@ class Output {
 
 let taskCount = 0;
 
-/** A task of its own for every case, so that one that fails leaves the others alone. */
+/** Creates a unique task, so that a failing case does not affect the others. */
 function theTask(spec: DeepPartial<TaskSpec>): Task {
   taskCount += 1;
   const id = `contract-${process.pid}-${taskCount}`;
   return aTask({ id, nodeId: contractNodeId, slot: taskCount, spec });
 }
 
-/** The spec as it is when the files are there for a reason. */
+/** Adds a reference to the secret `key` to a spec. */
 function withKey(spec: DeepPartial<TaskSpec>): DeepPartial<TaskSpec> {
   const secrets = [{ secretId: "key-id", secretName: "key", file: { name: "key" } }];
   return { ...spec, container: { ...spec.container, secrets } };
@@ -380,7 +379,7 @@ async function open(fixture: ExecutorFixture): Promise<Executor> {
   return executor;
 }
 
-/** Runs `body` with an executor, and removes whatever it leaves on the host. */
+/** Runs `body` with an executor, then removes any tasks left on the host. */
 async function withExecutor(
   fixture: ExecutorFixture,
   body: (executor: Executor) => Promise<void>,

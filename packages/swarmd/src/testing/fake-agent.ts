@@ -1,5 +1,5 @@
-// An agent without processes, for tests of the leader as a whole: follows its assignments stream, moves
-// its tasks from state to state, and reports. What it says and hears goes through the dispatcher's core.
+// A simulated agent for testing the whole leader. It follows its assignments stream, advances task states and reports
+// them through the dispatcher core, without running any processes.
 import type {
   AssignmentsMessage,
   Task,
@@ -10,20 +10,20 @@ import { compareTaskStates, isTerminal } from "@swarmkit/spec";
 import type { Prng } from "../core/lib/prng.ts";
 import { type Millis, toTimestamp } from "../core/lib/time.ts";
 
-/** How the containers of a node behave. */
+/** Controls how a node's containers behave. */
 export interface AgentConduct {
-  /** Chance that a step of a task ends in failure; 0 to 1. */
+  /** The probability, from 0 to 1, that a task fails at each step. */
   failureShare: number;
-  /** Tasks that are told to stop go on. */
+  /** Whether tasks ignore shutdown requests. */
   isStubborn: boolean;
-  /** Services whose tasks start and do not become healthy, by name. */
+  /** Names of the services whose tasks start but never become healthy. */
   ailing: ReadonlySet<string>;
 }
 
 interface HeldTask {
   task: Task;
   state: TaskState;
-  /** Whether the leader has taken the state in. */
+  /** Whether the leader has acknowledged this state. */
   isReported: boolean;
 }
 
@@ -36,12 +36,12 @@ export class FakeAgent {
     isStubborn: false,
     ailing: new Set(),
   };
-  /** Cut off from the leader: it hears nothing and is not heard. */
+  /** Whether the agent is partitioned from the leader. */
   isCutOff = false;
   sessionId = "";
   sessionStream: number | undefined;
   assignmentsStream: number | undefined;
-  /** When it beats or connects next. */
+  /** The time of the next heartbeat or connection attempt. */
   actAt: Millis = 0;
   readonly #tasks = new Map<string, HeldTask>();
   #version = "";
@@ -50,12 +50,12 @@ export class FakeAgent {
     this.nodeId = nodeId;
   }
 
-  /** Tasks that it holds, with their states. */
+  /** The assigned tasks and their states. */
   get tasks(): ReadonlyMap<string, { readonly task: Task; readonly state: TaskState }> {
     return this.#tasks;
   }
 
-  /** Applies a message of its assignments stream; one that does not follow the last is an error. */
+  /** Applies an assignments message. Throws if the message is out of sequence. */
   take(message: AssignmentsMessage): void {
     if (message.type === "COMPLETE") this.#keepOnly(message);
     else if (message.appliesTo !== this.#version) throw new Error("an increment is missing");
@@ -68,12 +68,12 @@ export class FakeAgent {
     }
   }
 
-  /** A new session: all is told again. */
+  /** Marks every status as unreported, as needed for a new session. */
   forgetReports(): void {
     for (const held of this.#tasks.values()) held.isReported = false;
   }
 
-  /** Moves one task on. */
+  /** Advances one random task to its next state. */
   step(prng: Prng): void {
     const movable = [...this.#tasks.values()].filter(
       (held) => this.#nextState(held, 1) !== undefined,
@@ -82,12 +82,12 @@ export class FakeAgent {
     if (held !== undefined) this.#move(held, prng());
   }
 
-  /** Moves every task on. */
+  /** Advances every task to its next state. */
   stepAll(prng: Prng): void {
     for (const held of this.#tasks.values()) this.#move(held, prng());
   }
 
-  /** The task's process exits. */
+  /** Simulates the exit of a task's process. */
   exit(taskId: string, state: "COMPLETE" | "FAILED"): void {
     const held = this.#tasks.get(taskId);
     if (held === undefined || isTerminal(held.state)) return;
@@ -95,7 +95,7 @@ export class FakeAgent {
     held.isReported = false;
   }
 
-  /** The host was off: of all that ran nothing does any more. */
+  /** Simulates a host reboot, which fails all unfinished tasks. */
   loseAll(): void {
     for (const held of this.#tasks.values()) {
       if (isTerminal(held.state)) continue;
@@ -104,7 +104,7 @@ export class FakeAgent {
     }
   }
 
-  /** What the leader does not know yet. */
+  /** Returns the status updates that have not been reported yet. */
   reports(now: Millis): readonly UpdateTaskStatusRequestTaskStatusUpdate[] {
     return [...this.#tasks]
       .filter(([, held]) => !held.isReported)
@@ -149,7 +149,7 @@ export class FakeAgent {
     if (state === "STARTING" && this.conduct.ailing.has(task.serviceAnnotations.name)) {
       return undefined;
     }
-    // What a job has to do is done at once.
+    // Job tasks complete immediately.
     if (state === "RUNNING") return task.jobIteration === undefined ? undefined : "COMPLETE";
     return path[path.indexOf(state) + 1] ?? "RUNNING";
   }

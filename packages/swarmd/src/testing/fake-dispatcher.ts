@@ -1,5 +1,5 @@
-// A manager's dispatcher in memory, as far as an agent sees it. Tests decide what it assigns and when
-// it fails, and wait for what the agent tells it.
+// An in-memory dispatcher for testing agents. Tests control its assignments and failures, and wait for the agent's
+// reports.
 import type {
   AssignmentChange,
   AssignmentsMessage,
@@ -21,12 +21,12 @@ import type { LogBrokerConnection } from "../shell/worker/agent/log-broker-conne
 import { aNode } from "./builders.ts";
 
 export class FakeDispatcher {
-  /** Session requests in the order of their arrival. */
+  /** Session requests in the order received. */
   readonly sessions: SessionRequest[] = [];
   readonly statuses: Map<string, TaskStatus> = new Map();
   readonly #assigned: Map<string, Task> = new Map();
   readonly #waiters: Set<() => void> = new Set();
-  /** Output as it came, of all subscriptions. */
+  /** Log messages from all subscriptions, in the order received. */
   readonly published: PublishLogsMessage[] = [];
   readonly #subscriptions: SubscriptionMessage[] = [];
   readonly #logListeners: Set<Channel<SubscriptionMessage>> = new Set();
@@ -34,7 +34,7 @@ export class FakeDispatcher {
   #ends: Set<(error: Error) => void> = new Set();
   #isAway = false;
   heartbeats = 0;
-  /** How often the agent has connected. */
+  /** The number of times the agent has connected. */
   connections = 0;
 
   readonly connect = async (): Promise<DispatcherConnection> => {
@@ -43,7 +43,7 @@ export class FakeDispatcher {
     return new FakeConnection(this);
   };
 
-  /** Tasks of the set that a new stream begins with. */
+  /** The tasks in the initial message of a new assignments stream. */
   get assigned(): readonly Task[] {
     return [...this.#assigned.values()];
   }
@@ -58,7 +58,7 @@ export class FakeDispatcher {
     this.#push(tasks.map((task) => ({ action: "REMOVE", assignment: { task } })));
   }
 
-  /** Wants output, or no longer: told now, and to whoever listens later. */
+  /** Opens or closes a log subscription. The message goes to current and future listeners. */
   subscribe(message: SubscriptionMessage): void {
     this.#subscriptions.push(message);
     for (const listener of this.#logListeners) listener.push(message);
@@ -69,7 +69,7 @@ export class FakeDispatcher {
     this.#logListeners.add(listener);
   }
 
-  /** Breaks every connection and takes no new one until `comeBack`. */
+  /** Closes all connections and refuses new ones until `comeBack` is called. */
   goAway(): void {
     this.#isAway = true;
     const ends = this.#ends;
@@ -78,7 +78,7 @@ export class FakeDispatcher {
     this.#notify();
   }
 
-  /** The manager stays, but the leader that it passes everything on to is gone. */
+  /** Simulates losing the leader while the manager that proxies to it stays up. */
   loseLeader(): void {
     for (const end of this.#ends) end(new DispatcherError("leader-lost", "the answer was lost"));
   }
@@ -87,7 +87,7 @@ export class FakeDispatcher {
     this.#isAway = false;
   }
 
-  /** Resolves once the agent has reported this state, or a later one, of the task. */
+  /** Resolves once the agent has reported that the task is in this state or a later one. */
   async reported(taskId: string, state: TaskState): Promise<TaskStatus> {
     return await this.until(() => {
       const status = this.statuses.get(taskId);
@@ -95,7 +95,7 @@ export class FakeDispatcher {
     });
   }
 
-  /** Resolves with the first result, looked for whenever the agent has said something. */
+  /** Resolves with the first defined result of `find`, which is retried after each request from the agent. */
   async until<T>(find: () => T | undefined): Promise<T> {
     for (;;) {
       const result = find();
@@ -182,7 +182,7 @@ class FakeConnection implements DispatcherConnection {
     return { endedTaskIds: [], unknownNodeIds: [] };
   }
 
-  /** As managers of Docker's. */
+  /** Unimplemented, as on Docker's managers. */
   followEndpoints(): ReturnType<DispatcherConnection["followEndpoints"]> {
     throw new DispatcherError("unimplemented", "unknown service");
   }
@@ -228,7 +228,7 @@ class FakeConnection implements DispatcherConnection {
     },
   };
 
-  /** As managers of Docker's. */
+  /** Unimplemented, as on Docker's managers. */
   readonly exchanges: ExchangeConnection = {
     notices: () => {
       throw new DispatcherError("unimplemented", "unknown service");
@@ -249,7 +249,7 @@ class FakeConnection implements DispatcherConnection {
   }
 }
 
-/** Messages from the one who pushes to the one who iterates. */
+/** An unbounded queue that is consumed as an async iterable. */
 class Channel<T> implements AsyncIterable<T> {
   readonly #messages: T[] = [];
   #end: { readonly error: Error | undefined } | undefined;

@@ -1,6 +1,6 @@
-// A storage plug-in whose volumes are folders, and whose mounts are links to them: mounts would take root, and an
-// engine may live in a mount namespace that does not see them. It speaks the Container Storage Interface on a real
-// socket, keeps to the order that the specification asks for, and remembers what it was asked.
+// A fake CSI plugin that serves on a real socket, enforces the call order of the specification, and records requests.
+// Volumes are directories and mounts are symlinks, because real mounts require root and may be invisible in the
+// engine's mount namespace.
 import { existsSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { Server, ServerCredentials, type ServiceDefinition, status } from "@grpc/grpc-js";
@@ -15,21 +15,21 @@ type Handlers = {
 };
 
 export interface FakeStorageOptions {
-  /** Where volumes are kept. */
+  /** The directory that holds the volumes. */
   readonly folder: string;
   readonly socketPath: string;
-  /** What it calls the node that it is on. */
+  /** The node ID that the plugin reports. */
   readonly nodeId: string;
 }
 
 export class FakeStoragePlugin {
-  /** Names of calls with the volume, except for questions: `NodePublishVolume disk-data`. */
+  /** The calls that operated on a volume, such as `NodePublishVolume disk-data`. */
   readonly asked: string[] = [];
-  /** Secrets that came with the newest call that had any. */
+  /** The secrets from the latest call that included any. */
   secrets: Readonly<Record<string, string>> = {};
-  /** Calls that fail, with the reason. */
+  /** The calls that should fail, with their error messages. */
   readonly failures: Map<CallName, string> = new Map();
-  /** A call that is never answered, and when it has come. */
+  /** A call that should hang. `come` is invoked when it arrives. */
   held: { readonly name: CallName; readonly come: () => void } | undefined;
   /** Nodes that each volume is published to. */
   readonly published: Map<string, Set<string>> = new Map();
@@ -144,7 +144,7 @@ export class FakeStoragePlugin {
     NodePublishVolume: ({ volumeId, targetPath }) => {
       if (!this.#staged.has(volumeId)) throw new Error("it is not staged");
       if (existsSync(targetPath)) return {};
-      // Relative, so that it leads to the same place when the plug-in sees another path to it than the host.
+      // Use a relative link, because the plugin and the host may see the directory at different paths.
       symlinkSync(relative(dirname(targetPath), this.#home(volumeId)), targetPath);
       return {};
     },

@@ -1,5 +1,5 @@
-// Stands for allocator, scheduler, dispatcher and agents in one: moves tasks along as a healthy
-// swarm would, one state at a time, and as slowly or as badly as a test wants it.
+// Stands in for the allocator, scheduler, dispatcher and agents. It advances tasks one state at a time, with the
+// latency and failures that a test specifies.
 import type { Node, Task, TaskState } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, nodeMatches, parseConstraints } from "@swarmkit/spec";
 import { DeadlineQueue } from "../core/lib/deadline-queue.ts";
@@ -7,12 +7,12 @@ import { type Millis, toTimestamp } from "../core/lib/time.ts";
 import type { Batch, Commit } from "../core/store/types.ts";
 import type { Participant } from "./component-harness.ts";
 
-/** How a task behaves on its node; a test may change it while the task runs. */
+/** How a task behaves on its node. A test may change this while the task runs. */
 export type Conduct = "runs" | "completes" | "fails" | "never-starts" | "never-stops";
 
 export interface FakeWorkersOptions {
   readonly conductOf?: (task: Task) => Conduct;
-  /** Time that a task takes for its next state. */
+  /** Returns the delay before a task's next state transition. */
   readonly latency?: () => Millis;
 }
 
@@ -34,7 +34,7 @@ export class FakeWorkers implements Participant {
   handle(commit: Commit, store: Batch, now: Millis): void {
     for (const event of commit.events) {
       if (event.table === "task") this.#plan(event.object.id, now);
-      // A node that comes up has tasks to go on with, and gets those that found no place.
+      // When a node comes up, resume its tasks and retry the unscheduled ones.
       if (event.table !== "node") continue;
       for (const task of store.find("task", { by: "node", nodeId: event.object.id })) {
         this.#plan(task.id, now);
@@ -75,7 +75,7 @@ export class FakeWorkers implements Participant {
   }
 }
 
-/** The task as its agent reports it. */
+/** Returns the task as it would be after its agent reported `state`. */
 export function withState(task: Task, state: TaskState, now: Millis): Task {
   const timestamp = toTimestamp(now);
   return { ...task, status: { ...task.status, state, timestamp, appliedAt: timestamp } };
@@ -96,7 +96,7 @@ function nextState(task: Task, conduct: Conduct): TaskState | undefined {
   return conduct === "fails" ? "FAILED" : "RUNNING";
 }
 
-/** The matching node with the fewest live tasks. */
+/** Returns the eligible node with the fewest active tasks. */
 function choosePlace(store: Batch, task: Task): Node | undefined {
   if (compareTaskStates(task.desiredState, "COMPLETE") > 0) return undefined;
   const parsed = parseConstraints(task.spec.placement?.constraints ?? []);

@@ -5,7 +5,7 @@ import { replicaCodec } from "../shell/manager/raft/replica-codec.ts";
 import { testEpoch } from "./builders.ts";
 import { ManualLog } from "./manual-log.ts";
 
-/** A store that leads, on a log that commits when it is told to; what `fill` writes is committed. */
+/** Creates a leader's store on a manually committed log, and commits the writes of `fill`. */
 export function createLedStore(fill: (transaction: WriteTransaction) => void): {
   readonly log: ManualLog;
   readonly store: ReplicatedStore;

@@ -1,4 +1,4 @@
-// A log broker on a store that commits at once, with a record of what it wants done.
+// Runs a log broker on a store that commits immediately, and records its effects.
 
 import { getCodec } from "@swarmkit/proto";
 import type {
@@ -17,11 +17,11 @@ import { ComponentHarness } from "./component-harness.ts";
 export class LogWorld {
   readonly broker: LogBroker = new LogBroker({ ids: createIdSource(createPrng(7)) });
   readonly harness: ComponentHarness;
-  /** Everything that nodes were told, by node. */
+  /** The messages sent to each node. */
   readonly told: Map<string, SubscriptionMessage[]> = new Map();
-  /** What subscribers' streams ended with, by stream: nothing, or the warning. */
+  /** The subscriber streams that were closed, each with its warning, if any. */
   readonly ended: Map<number, string | undefined> = new Map();
-  /** Nodes' streams that were ended. */
+  /** The node streams that were closed. */
   readonly closed: Set<number> = new Set();
   readonly #toldOn = new Map<number, SubscriptionMessage[]>();
   readonly #nodeOfListener = new Map<number, string>();
@@ -40,7 +40,7 @@ export class LogWorld {
     this.harness.start();
   }
 
-  /** Asks for output; the stream's number. */
+  /** Subscribes to logs and returns the stream ID. */
   subscribe(selector: DeepPartial<LogSelector>, options: object = {}): number {
     const streamId = this.#nextStreamId++;
     const request = getCodec("SubscribeLogsRequest").create({ selector, options });
@@ -55,7 +55,7 @@ export class LogWorld {
     this.#perform(this.broker.closeSubscriber(streamId));
   }
 
-  /** A node begins to listen; the stream's number. */
+  /** Starts listening for subscriptions as a node, and returns the stream ID. */
   listen(nodeId: string): number {
     const streamId = this.#nextStreamId++;
     this.#nodeOfListener.set(streamId, nodeId);
@@ -68,19 +68,19 @@ export class LogWorld {
     this.#perform(this.broker.closeListener({ streamId, nodeId }, this.harness.now));
   }
 
-  /** What a node was told on one of its streams. */
+  /** Returns the messages sent to a node on one stream. */
   toldOn(streamId: number): readonly SubscriptionMessage[] {
     return this.#toldOn.get(streamId) ?? [];
   }
 
-  /** Subscriptions that a node thinks it is to answer, newest last. */
+  /** Returns the subscriptions that a node considers open, oldest first. */
   wanted(nodeId: string): readonly SubscriptionMessage[] {
     const messages = this.told.get(nodeId) ?? [];
     const closed = new Set(messages.filter(({ close }) => close).map(({ id }) => id));
     return messages.filter(({ id }) => !closed.has(id));
   }
 
-  /** Sends lines of a node's task on a stream of the node, a new one unless it is given. */
+  /** Publishes a task's log lines from a node. Opens a new stream unless `streamId` is given. */
   publish(
     nodeId: string,
     taskId: string,
@@ -102,7 +102,7 @@ export class LogWorld {
     this.broker.delivered(streamId, this.harness.now);
   }
 
-  /** A node's stream of output ends. */
+  /** Closes a node's publish stream. */
   endOutput(streamId: number, { isWhole = true }: { readonly isWhole?: boolean } = {}): void {
     this.#perform(this.broker.closePublication({ streamId, isWhole }, this.harness.now));
   }
@@ -123,7 +123,7 @@ export class LogWorld {
   }
 }
 
-/** Texts of a delivery, in order. */
+/** Returns the text of each delivered message, in order. */
 export function textsOf(outcome: Outcome<Delivery>): readonly string[] {
   if (!outcome.ok) throw new Error(outcome.message);
   return outcome.value.messages.map(({ data }) => new TextDecoder().decode(data));

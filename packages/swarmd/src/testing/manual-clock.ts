@@ -8,8 +8,8 @@ interface Timer {
 }
 
 /**
- * A clock that stands still until the test moves it. An eager one jumps to its next timer by itself as
- * soon as the program has nothing else to do.
+ * A clock that advances only when the test advances it. With `isEager`, it jumps to the next timer whenever the program
+ * is idle.
  */
 export class ManualClock implements Clock {
   #now: Millis = testEpoch;
@@ -31,14 +31,14 @@ export class ManualClock implements Clock {
     return () => this.#timers.delete(timer);
   }
 
-  /** Lets `durationMs` pass, firing what comes due, earliest first. */
+  /** Advances the clock by `durationMs`, firing due timers in order. */
   advance(durationMs: Millis): void {
     const until = this.#now + durationMs;
     while (this.#fireFirst(until));
     this.#now = until;
   }
 
-  /** Instant of the earliest timer. */
+  /** Returns the deadline of the earliest timer. */
   nextTimer(): Millis | undefined {
     return this.#first()?.atMs;
   }

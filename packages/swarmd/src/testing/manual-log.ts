@@ -1,23 +1,23 @@
 import type { ReplicaLog, ReplicatedStore } from "../core/replica/replicated-store.ts";
 
-/** A log of one member that commits when it is told to. */
+/** A single-member Raft log that commits only on request. */
 export class ManualLog implements ReplicaLog {
   isLeader = true;
-  /** Takes nothing any more, although it has not noticed that it does not lead. */
+  /** Whether to reject proposals as "stopped", even though `isLeader` is still set. */
   isStopped = false;
-  /** Entries that fit at once. */
+  /** The maximum number of uncommitted entries. */
   capacity: number = Number.POSITIVE_INFINITY;
-  /** Whether leadership is being handed over. */
+  /** Whether a leadership transfer is in progress. */
   isTransferring = false;
   readonly entries: {
     readonly index: number;
     readonly data: Uint8Array;
     readonly isConfChange?: boolean;
   }[] = [];
-  /** Contexts of the reads that were asked for. */
+  /** The contexts of pending ReadIndex requests. */
   readonly reads: Uint8Array[] = [];
   committed = 0;
-  /** Whether proposals may wait; `takeWork` ends their wait. */
+  /** Whether proposals can be deferred until `takeWork` is called. */
   isSaving = false;
   #deferred: (() => void) | undefined;
 
@@ -49,13 +49,13 @@ export class ManualLog implements ReplicaLog {
     return { ok: true };
   }
 
-  /** A quorum confirms the oldest question. */
+  /** Confirms the oldest pending read. */
   confirmRead(store: ReplicatedStore): void {
     const context = this.reads.shift();
     if (context !== undefined) store.readReady(context);
   }
 
-  /** Gives the next entry to the store; false when all are committed. */
+  /** Applies the next entry to the store. Returns false if all entries are committed. */
   commitNext(store: ReplicatedStore): boolean {
     const entry = this.entries[this.committed];
     if (entry === undefined) return false;

@@ -1,5 +1,5 @@
-// What of networking may have one owner only, as the objects themselves say it. Tests add it up in their own
-// way, not in the allocator's.
+// Derives exclusive network allocations from store objects, so that tests can check them independently of the
+// allocator.
 import type { Network, NetworkAttachment, Service } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import type { StoreEvent, TableName, Tables } from "../core/store/types.ts";
@@ -9,7 +9,7 @@ export type TableObject = {
   readonly [T in TableName]: { readonly table: T; readonly object: Tables[T] };
 }[TableName];
 
-/** The addresses, ports and VXLAN ids that an object has. */
+/** Returns the addresses, ports and VXLAN IDs allocated to an object. */
 export function numbersOf(entry: TableObject | StoreEvent): readonly string[] {
   if (entry.table === "network") return ofNetwork(entry.object);
   if (entry.table === "service") return ofService(entry.object);
@@ -18,7 +18,7 @@ export function numbersOf(entry: TableObject | StoreEvent): readonly string[] {
   return entry.object.networks.flatMap(ofAttachment);
 }
 
-/** Those that come more than once. */
+/** Returns the duplicate values. */
 export function findTwice(numbers: readonly string[]): readonly string[] {
   const seen = new Set<string>();
   return numbers.filter((number) => seen.size === seen.add(number).size);

@@ -1,18 +1,17 @@
-// What tasks take of their nodes, as the objects themselves say it. Tests add it up in their own way, not in the
-// scheduler's.
+// Derives node resource usage from store objects, so that tests can check it independently of the scheduler.
 import type { GenericResource, Node, Resources, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
 
 export interface NodeShare {
-  /** CPUs in billionths, bytes of memory, and counted resources by their kind. */
+  /** Nano-CPUs, bytes of memory, and counts of generic resources by kind. */
   readonly amounts: ReadonlyMap<string, number>;
-  /** What only one task of a node can have: host ports and named resources. */
+  /** Resources that are exclusive to one task per node: host ports and named resources. */
   readonly names: readonly string[];
 }
 
 const nothing: NodeShare = { amounts: new Map(), names: [] };
 
-/** What a task has of its node: all that it reserved, from its assignment until it has stopped. */
+/** Returns the resources that a task holds. It holds them from assignment until it reaches a terminal state. */
 export function shareOf(task: Task): NodeShare {
   const { state } = task.status;
   if (compareTaskStates(state, "ASSIGNED") < 0 || isTerminal(state)) return nothing;
@@ -22,7 +21,7 @@ export function shareOf(task: Task): NodeShare {
   };
 }
 
-/** What a task asks for, whether it has a node or not. */
+/** Returns a task's reservations, whether or not it is assigned. */
 export function reservedBy({ spec }: Task): ReadonlyMap<string, number> {
   return toAmounts(spec.resources?.reservations);
 }
@@ -33,12 +32,12 @@ export function hostPortsOf({ endpoint }: Task): readonly string[] {
     .map(({ protocol, publishedPort }) => `port ${publishedPort}/${protocol}`);
 }
 
-/** All that a node has; of named resources their number. */
+/** Returns a node's total resources. Named resources are counted by kind. */
 export function capacityOf({ description }: Node): ReadonlyMap<string, number> {
   return toAmounts(description?.resources);
 }
 
-/** The named resources that a node has now; tasks may still hold others that it had. */
+/** Returns a node's current named resources. Tasks may still hold others that the node used to have. */
 export function namedResourcesOf({ description }: Node): readonly string[] {
   return toNames(description?.resources?.generic ?? []);
 }

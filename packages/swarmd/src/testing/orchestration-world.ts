@@ -1,5 +1,5 @@
-// A swarm without processes or network, for tests of orchestrators: components, fake workers and
-// what a user does through the control API.
+// A simulated swarm for testing orchestrators. It combines components, fake workers and Control API operations, without
+// processes or networking.
 import type {
   DeepPartial,
   Node,
@@ -18,11 +18,11 @@ import { FakeWorkers, type FakeWorkersOptions, withState } from "./fake-workers.
 
 export interface OrchestrationWorldOptions extends FakeWorkersOptions {
   readonly components: readonly Participant[];
-  /** Nodes `node-1` and so on; 3 unless given. */
+  /** The number of nodes, named `node-1` and so on. Defaults to 3. */
   readonly nodes?: number;
-  /** Leaves tasks as they are made; the test moves them itself. */
+  /** Disables the fake workers, so that the test must advance tasks itself. */
   readonly isWithoutWorkers?: boolean;
-  /** Ids of new tasks begin with it; `t` unless given. */
+  /** The prefix for new task IDs. Defaults to `t`. */
   readonly idPrefix?: string;
 }
 
@@ -61,7 +61,7 @@ export class OrchestrationWorld {
     this.updateSpec((spec) => ({ task: { ...spec.task, container: { image } } }), id);
   }
 
-  /** What a user does who wants the previous spec back. */
+  /** Rolls the service back to its previous spec. */
   rollBack(id = "service-1"): void {
     this.#updateService(id, this.service(id).spec, "PREVIOUS");
   }
@@ -77,13 +77,13 @@ export class OrchestrationWorld {
     });
   }
 
-  /** An agent's report; one about a task that is over says nothing. */
+  /** Commits a status report from an agent. Reports for tasks in a terminal state are ignored. */
   report(taskId: string, state: TaskState): void {
     this.reportUnheard(taskId, state);
     this.harness.settle();
   }
 
-  /** A report that is written and stays on its way: the next change commits it. */
+  /** Proposes a status report without committing it. The next change commits it. */
   reportUnheard(taskId: string, state: TaskState): void {
     this.harness.batch((store) => {
       store.update((transaction) => {
@@ -94,24 +94,24 @@ export class OrchestrationWorld {
     });
   }
 
-  /** The service's tasks by slot, each slot's oldest first (ids are given in ascending order). */
+  /** Returns the service's tasks sorted by slot, then oldest first (IDs are assigned in ascending order). */
   tasks(id = "service-1"): readonly Task[] {
     return this.harness.view
       .find("task", { by: "service", serviceId: id })
       .toSorted((left, right) => left.slot - right.slot);
   }
 
-  /** The tasks that the orchestrator wants to run or to complete. */
+  /** Returns the tasks whose desired state is COMPLETE or earlier. */
   wanted(id = "service-1"): readonly Task[] {
     return this.tasks(id).filter((task) => compareTaskStates(task.desiredState, "COMPLETE") <= 0);
   }
 
-  /** Each task as `slot desired/observed`. */
+  /** Formats each task as `slot desired/observed`. */
   summary(id = "service-1"): readonly string[] {
     return this.tasks(id).map((task) => `${task.slot} ${task.desiredState}/${task.status.state}`);
   }
 
-  /** Each task as `node desired/observed`, by node, each node's oldest first. */
+  /** Formats each task as `node desired/observed`, sorted by node, then oldest first. */
   places(id = "service-1"): readonly string[] {
     return this.tasks(id)
       .toSorted((left, right) => left.nodeId.localeCompare(right.nodeId))
@@ -129,7 +129,7 @@ export class OrchestrationWorld {
   }
 }
 
-/** Ids that sort in the order in which they are given: `t00001`, `t00002`, … */
+/** Generates IDs that sort in creation order: `t00001`, `t00002`, and so on. */
 export function countingIds(prefix = "t"): () => string {
   let count = 0;
   return () => {
@@ -146,7 +146,7 @@ export function anOrchestratedWorld(
   return new OrchestrationWorld({ components: [orchestrator], ...options });
 }
 
-/** A swarm whose orchestrator has begun, with a service of any mode. */
+/** A swarm with a running orchestrator and one service of any mode. */
 export function aWorldWithService(
   spec: DeepPartial<ServiceSpec>,
   options: Omit<OrchestrationWorldOptions, "components"> = {},
@@ -157,7 +157,7 @@ export function aWorldWithService(
   return world;
 }
 
-/** A swarm in which `service-1` has this many replicas, and they run. */
+/** A swarm in which `service-1` has the given number of running replicas. */
 export function aStartedWorld(
   replicas: number,
   options: Omit<OrchestrationWorldOptions, "components"> & {

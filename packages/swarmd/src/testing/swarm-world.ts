@@ -1,6 +1,6 @@
-// A whole leader without log, network and processes: all components, the dispatcher, the control API and
-// fake agents on one store. Proposals are committed when the test says so, so everything that reads
-// the newest state runs ahead of the commits, as it does with a real log. Leaders can be replaced.
+// A simulated leader: all components, the dispatcher, the Control API and fake agents on one store, without Raft,
+// networking or processes. The test decides when proposals commit, so the latest state runs ahead of the committed
+// state, as it does with a real log. The test can also change the leader.
 import { getCodec } from "@swarmkit/proto";
 import type { ControlContext } from "../core/control/context.ts";
 import { controlHandlers } from "../core/control/handlers.ts";
@@ -24,7 +24,7 @@ import type {
 import { testEpoch } from "./builders.ts";
 import { FakeAgent } from "./fake-agent.ts";
 
-/** Rounds without time passing after which the world is taken for an endless loop. */
+/** The number of rounds at the same instant after which the simulation assumes an infinite loop. */
 const roundsMax = 20_000;
 
 export class SwarmWorld {
@@ -51,7 +51,7 @@ export class SwarmWorld {
     return this.#store.view();
   }
 
-  /** The newest state, proposals included. */
+  /** The latest state, including uncommitted proposals. */
   get latest(): ReadView {
     return this.#store.latest();
   }
@@ -75,10 +75,7 @@ export class SwarmWorld {
     return agent;
   }
 
-  /**
-   * Another leader takes over. Of what is in flight the first `survivingCount` proposals are in its log,
-   * the others are lost.
-   */
+  /** Simulates a leader change. The first `survivingCount` in-flight proposals are committed and the rest are lost. */
   changeLeader(survivingCount = 0): void {
     for (const effect of this.#dispatcher?.stop() ?? []) this.#perform(effect);
     this.#dispatcher = undefined;
@@ -100,7 +97,7 @@ export class SwarmWorld {
     }
   }
 
-  /** A transaction of a user: kept when its outcome is a success. */
+  /** Runs a user's transaction and proposes it if it succeeds. */
   write<T>(change: (transaction: WriteTransaction) => Outcome<T>): Outcome<T> {
     const at = { index: this.#nextIndex, now: this.now };
     const done = this.#store.transact(at, change, ({ ok }) => ok);
@@ -138,7 +135,7 @@ export class SwarmWorld {
     this.#enqueue(this.#store.batch({ nextIndex: this.#nextIndex, now: this.now }, run));
   }
 
-  /** Commits the oldest proposal and shows it to everyone; false when there is none. */
+  /** Commits the oldest proposal and notifies all components. Returns false if there is none. */
   commitNext(): boolean {
     const proposal = this.#queue.shift();
     if (proposal === undefined) return false;
@@ -153,7 +150,7 @@ export class SwarmWorld {
     return true;
   }
 
-  /** Everyone whose deadline has come gets a tick, and after it has none that has come. */
+  /** Ticks everything that is due, and checks that no component's deadline is still due afterward. */
   tick(): void {
     for (const component of this.#components) {
       if ((component.nextDeadline() ?? Number.POSITIVE_INFINITY) > this.now) continue;
@@ -169,7 +166,7 @@ export class SwarmWorld {
     for (const agent of this.agents.values()) if (agent.actAt <= this.now) this.#act(agent);
   }
 
-  /** Sends what the agent has to report, if it has a session. */
+  /** Sends the agent's pending status updates if it has a session. */
   report(agent: FakeAgent): void {
     const updates = agent.reports(this.now);
     if (agent.isCutOff || agent.sessionId === "" || updates.length === 0) return;
@@ -182,7 +179,7 @@ export class SwarmWorld {
     });
   }
 
-  /** Lets time pass with everything going as quickly as it can. */
+  /** Advances the clock, running all work without delay. */
   advance(spanMs: Millis): void {
     const end = this.now + spanMs;
     for (;;) {
@@ -200,10 +197,10 @@ export class SwarmWorld {
     this.settle();
   }
 
-  /** Commits and has agents work until nothing is left to do at this time. */
+  /** Commits proposals and runs the agents until they are idle, without advancing the clock. */
   settle(): void {
     for (let round = 0; ; round += 1) {
-      if (round > roundsMax) throw new Error("the world does not come to rest");
+      if (round > roundsMax) throw new Error("the simulation did not converge");
       const isCommitted = this.commitNext();
       if (isCommitted) continue;
       for (const agent of this.agents.values()) {
@@ -245,7 +242,7 @@ export class SwarmWorld {
     }
   }
 
-  /** Both streams are given up; it tries again in a moment. */
+  /** Closes both of the agent's streams and schedules a reconnect. */
   #reconnect(agent: FakeAgent): void {
     for (const streamId of [agent.sessionStream, agent.assignmentsStream]) {
       if (streamId !== undefined) this.#dispatcher?.closeStream(streamId, this.now);
@@ -268,7 +265,7 @@ export class SwarmWorld {
     }
   }
 
-  /** Opens a session stream: resumes the agent's session, if it has one. */
+  /** Opens a session stream, resuming the agent's session if it has one. */
   openSession(agent: FakeAgent): void {
     const { nodeId, sessionId } = agent;
     const streamId = this.#nextStreamId++;
