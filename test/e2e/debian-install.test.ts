@@ -5,6 +5,7 @@ import { runOrThrow, waitUntil } from "../../scripts/lib/base/run.ts";
 import { makeDebianPackage } from "../../scripts/release/debian-package.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
 import { readTree } from "../../scripts/release/read-tree.ts";
+import { readTutorialStep } from "../lib/apps/shop-tutorial.ts";
 import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 
 const isPossible = await hasDebianHostsFor("the Debian package on bare hosts");
@@ -33,7 +34,8 @@ describe.skipIf(!isPossible)("two hosts with the Debian package", () => {
     const tree = await readTree(architecture);
     const bytes = await makeDebianPackage({ version, architecture, tree, timeSeconds: 0 });
     hosts = await DebianHosts.start(["first", "second"]);
-    const install = "cat > /tmp/swarmkit.deb && dpkg --install /tmp/swarmkit.deb";
+    const upload = `set -e; cd /tmp; cat > swarmkit_${version}_${architecture}.deb`;
+    const install = `${upload}\n${readTutorialStep("Install swarmctl")}`;
     await Promise.all(["first", "second"].map((host) => ssh(host, install, bytes)));
   }, installTimeoutMs);
 

@@ -9,6 +9,7 @@ import { makeDebianPackage } from "../../scripts/release/debian-package.ts";
 import { readManifest } from "../../scripts/release/manifest.ts";
 import { ownArchitecture } from "../../scripts/release/pinned-node.ts";
 import { readTree } from "../../scripts/release/read-tree.ts";
+import { readTutorialStep } from "../lib/apps/shop-tutorial.ts";
 import { SteadyCaller } from "../lib/apps/steady-caller.ts";
 import { installEngine } from "../lib/hosts/debian-engine-host.ts";
 import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
@@ -75,6 +76,7 @@ describe.runIf(isPossible)(title, { timeout: 300_000 }, () => {
   test("keeps the settings that it is not asked to remove", keepSettings);
   test("recovers from a run that was killed during a restart", killDuringRestart);
   test("does not mistake swarmd's leftover networks for another program", wipeState);
+  test("removes the swarm as the tutorial does", removeSwarm);
 });
 
 async function createSwarm(): Promise<void> {
@@ -83,11 +85,11 @@ async function createSwarm(): Promise<void> {
     labels: { note: label },
     hosts: Object.fromEntries(managers.map((name) => [name, {}])),
   });
-  const setting = ["--setting", "listen-docker-api=unix:///run/swarmd-docker.sock"];
-  const result = await operator.run(["up", "--inventory", "-", ...setting], inventory);
+  const result = await operator.runScript(readTutorialStep("Create the swarm"));
   expect(result).toMatchObject({ status: 0 });
   expect(result.stdout.match(/manager.*READY$/gm)).toHaveLength(3);
   expect(await countLogins()).toEqual(["1", "1", "1"]);
+  expect(await operator.run(["up", "--inventory", "-"], inventory)).toMatchObject({ status: 0 });
   const node = JSON.parse(await sh("host-1", "swarmctl node ls --format json | head -n 1"));
   expect(node.spec.annotations.labels).toEqual({ note: label });
   expect(await sh("host-3", "runuser -u debian -- /usr/local/bin/swarmctl --version")).not.toBe("");
@@ -202,8 +204,8 @@ async function addHost(): Promise<void> {
   const tree = await readTree(architecture);
   writeFileSync(path, await makeDebianPackage({ version, architecture, tree, timeSeconds: 1 }));
   await holdDpkgLock("host-4");
-  await operator.run(["context", "create", "shop", "--host", "ssh://root@host-1"]);
-  await operator.run(["context", "use", "shop"]);
+  const { stdout: nodes } = await operator.runScript(readTutorialStep("Connect to the swarm"));
+  expect(nodes.match(/READY +ACTIVE +(?:LEADER|REACHABLE)/g)).toHaveLength(3);
   const words = ["up", "host-4", "--package", path, "--setting", "executor=process"];
   const separate = await operator.run([...words, "--new-swarm", "--dry-run"]);
   expect(separate.stdout).toContain("A new swarm would be initialized");
@@ -223,7 +225,7 @@ async function keepSettings(): Promise<void> {
   expect(await Promise.all([readFiles(), readPids()])).toEqual(before);
   const kept = await sh("host-2", `grep -v listen-docker-api ${settingsFile}`);
   expect(kept).toContain("# By hand.\n  log-level=info");
-  const result = await operator.run(["up", "host-2", "--setting-rm", "listen-docker-api"]);
+  const result = await operator.run(["up", "host-2", "--setting-rm", "listen-docker-api-readonly"]);
   expect(result).toMatchObject({ status: 0 });
   expect(await sh("host-2", `cat ${settingsFile}`)).toBe(kept);
 }
@@ -256,4 +258,15 @@ async function wipeState(): Promise<void> {
   const { status, stderr } = await operator.run(["up", "host-3", "--dry-run"]);
   expect(stderr).not.toContain("4789");
   expect(status).toBe(0);
+}
+
+async function removeSwarm(): Promise<void> {
+  // The tutorial's swarm has no host-4, and host-3 has lost its state.
+  await sh("host-1", "swarmctl node remove --force host-4; swarmctl node demote host-3");
+  const remove = () => sh("host-1", "swarmctl node remove --force host-3").catch(() => undefined);
+  await waitUntil(remove, { what: "host-3 to be removed", timeoutMs: 60_000 });
+  const result = await operator.runScript(readTutorialStep("Remove the swarm"));
+  expect(result).toMatchObject({ status: 0 });
+  const left = "ls -d /usr/local/bin/swarm* /etc/swarmkit /var/lib/swarmd 2>/dev/null || true";
+  expect(await onManagers(left)).toEqual(["", "", ""]);
 }

@@ -1,5 +1,5 @@
 // The reference application of examples/shop on three hosts, from the previous release on. The tests run in order, and
-// each leaves the application running for the next.
+// each leaves the application running for the next. The commands that manage the application come from docs/tutorial.md.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { say } from "../../scripts/lib/base/run.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
@@ -10,6 +10,7 @@ import { buildDebianImage } from "../lib/apps/debian-image.ts";
 import { hasTraefikFor } from "../lib/apps/shop-images.ts";
 import { databaseHost, external, ports, ShopLab } from "../lib/apps/shop-lab.ts";
 import { type Lookup, listSeries, readLookups } from "../lib/apps/shop-probes.ts";
+import { readTutorialStep } from "../lib/apps/shop-tutorial.ts";
 
 const what = "the reference application";
 const isPossible = hasGoEngine("shop.test.ts") && hasNetworkLabFor(what) && hasTraefikFor(what);
@@ -22,7 +23,9 @@ describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
     lab = await ShopLab.start({ swarmd: canUpgrade ? (await buildRelease()).swarmd : undefined });
     await lab.deploy();
     await lab.untilServing();
-    await lab.request(`${lab.urlsOf(ports.traefik)[0]}orders`, "POST");
+    expect(await lab.runStep(readTutorialStep("Send requests"))).toMatch(
+      /^\{"order": 1\}\n\{"release": "1", "replica": "\w+", "orders": 1, "visits": \d+\}\n$/,
+    );
   }, 900_000);
 
   afterAll(() => lab?.destroy(), 120_000);
@@ -30,7 +33,7 @@ describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
   test.runIf(canUpgrade)("fails no request or lookup in an upgrade, host by host", async () => {
     // The previous release gives no external names to a task that is also on an internal network.
     const broken = listSeries((await readLookups(lab.hosts, Date.now())).filter(hasFailed));
-    const known = `shop_probe-both on \\w+: ${external.name}`;
+    const known = `shop_probe-both on \\S+: ${external.name}`;
     expect(broken.filter((series) => !new RegExp(known).test(series))).toEqual([]);
     const containers = await listContainers();
     await expectNoFailure("upgrade", () => forEachNode((node) => node.upgrade()), broken);
@@ -42,8 +45,18 @@ describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
     expect((await readLookups(lab.hosts, 0)).filter(hasFailed)).toEqual([]);
   });
 
+  test("shows its services, tasks, logs and data", inspectApplication);
+
+  test("scales", async () => {
+    await lab.runStep(readTutorialStep("Scale the application"));
+    expect(await lab.hosts.countContainers("shop_web")).toBe("4");
+  });
+
   test("fails no request or lookup in a rolling update", async () => {
-    await expectNoFailure("rolling update", () => release("2"));
+    await expectNoFailure("rolling update", async () => {
+      await lab.runStep(readTutorialStep("Perform a rolling update"));
+      await expectRelease("2");
+    });
   });
 
   test("fails no request or lookup while swarmd restarts on every host", async () => {
@@ -103,9 +116,28 @@ describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
       expect(await etcdctl(slot, member, "get", "greeting")).toBe("greeting\nhello\n");
     }
   });
+
+  test("is removed with its containers and its volume", removeApplication);
 });
 
 let orders = 1;
+
+async function inspectApplication(): Promise<void> {
+  const output = await lab.runStep(readTutorialStep("Inspect the application"));
+  expect(output).toMatch(/shop_web .* 3\/3/);
+  expect(output).toMatch(/shop_db\.1 .*RUNNING.* host-2/);
+  expect(output).toContain("the schema is up to date");
+  expect(output).toMatch(/count *\n-+\n +1\n/);
+}
+
+async function removeApplication(): Promise<void> {
+  await lab.runStep(readTutorialStep("Remove the application"));
+  expect((await listContainers()).filter((name) => name.startsWith("shop_"))).toEqual([]);
+  const list = () =>
+    lab.hosts.engine(databaseHost).docker("ps", "-aq", "--filter", "name=^shop_db");
+  await lab.hosts.until("the database's containers to be removed", list, /^$/);
+  expect(await lab.runStep(readTutorialStep("Delete the database volume"))).toBe("shop_db-data\n");
+}
 
 function ctl(...words: readonly string[]): Promise<string> {
   return lab.hosts.local.mustCtl(...words);
@@ -123,11 +155,6 @@ async function forEachNode(restart: (node: LocalNode) => Promise<void>): Promise
     await node.waitUntilReady();
     await lab.untilServing();
   }
-}
-
-async function release(tag: string): Promise<void> {
-  await lab.release(tag);
-  await expectRelease(tag);
 }
 
 async function expectRelease(tag: string): Promise<void> {

@@ -1,8 +1,9 @@
 // Three hosts that run the reference application of examples/shop, and a fourth machine with its clients and the hosts'
 // upstream DNS server.
 import type { ChildProcess } from "node:child_process";
-import { cpSync, writeFileSync } from "node:fs";
+import { cpSync } from "node:fs";
 import { join } from "node:path";
+import { formatShellLine } from "../../../packages/swarmctl/src/format/shell-line.ts";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 import { ContainerHosts, type HostsOptions } from "../../../scripts/lib/hosts/container-hosts.ts";
 import { startUpstream } from "../../../scripts/lib/hosts/dns-upstream.ts";
@@ -15,10 +16,11 @@ import {
   buildWebImage,
   webRepository,
 } from "./shop-images.ts";
+import { readTutorialStep } from "./shop-tutorial.ts";
 import { type CallCounts, SteadyCaller } from "./steady-caller.ts";
 
-export const hostNames = ["one", "two", "three"] as const;
-export const databaseHost = "two";
+export const hostNames = ["host-1", "host-2", "host-3"] as const;
+export const databaseHost = "host-2";
 /** The published ports of Traefik and of the application itself. */
 export const ports = { traefik: 80, web: 8000 } as const;
 /** A name that the upstream DNS server knows. */
@@ -26,7 +28,7 @@ export const external = { name: "wiki.corp.test", address: "203.0.113.1" } as co
 
 /** Each host has its own, and it exists: the previous release does not create the socket's directory. */
 const apiDirectory = "/etc/docker";
-/** Of the fourth machine of a lab. */
+/** The address of the fourth machine. */
 const upstreamAddress = "192.0.2.4";
 const deployTimeoutMs = 120_000;
 /** Each request opens a connection to PostgreSQL, which is expensive. */
@@ -45,8 +47,11 @@ export class ShopLab {
   /** A copy of the example. */
   readonly directory: string;
   #upstream: ChildProcess | undefined;
-  /** Of the Compose files; each deployment keeps those of the one before. */
-  #variables: Readonly<Record<string, string>> = { DOCKER_API_DIR: apiDirectory };
+  /** The environment of the tutorial's shell. It adds the DNS probes to the stack. */
+  readonly #variables: Record<string, string> = {
+    COMPOSE_FILE: "compose.yaml:probes.yaml",
+    DOCKER_API_DIR: apiDirectory,
+  };
 
   private constructor(hosts: ContainerHosts) {
     this.hosts = hosts;
@@ -81,11 +86,24 @@ export class ShopLab {
     await Promise.all(names.map((name) => importImage(this.hosts.engine(name).socketPath, image)));
   }
 
+  /** Runs the commands of a tutorial step and returns their output. Exported variables apply to later steps too. */
+  async runStep(script: string): Promise<string> {
+    const { environment } = toNodeCommand(this.hosts.local.manager, []);
+    const { stdout } = await runOrThrow("sh", ["-ec", (await this.#defineCommands()) + script], {
+      cwd: this.directory,
+      environment: { ...environment, ...this.#variables },
+      timeoutMs: 2 * deployTimeoutMs,
+    });
+    for (const [, name = "", value = ""] of script.matchAll(/^export (\w+)=(\S+)$/gm)) {
+      this.#variables[name] = value;
+    }
+    return stdout;
+  }
+
   /** Deploys the example with the DNS probes, and waits until its tasks run. */
   async deploy(variables: Readonly<Record<string, string>> = {}): Promise<void> {
-    this.#variables = { ...this.#variables, ...variables };
-    const files = ["compose.yaml", "probes.yaml"].map((name) => join(this.directory, name));
-    await this.deployStack("shop", files);
+    Object.assign(this.#variables, variables);
+    await this.runStep(readTutorialStep("Deploy the stack"));
   }
 
   async deployStack(name: string, files: readonly string[]): Promise<void> {
@@ -93,17 +111,9 @@ export class ShopLab {
     const words = ["--timeout", `${deployTimeoutMs}ms`, "stack", "deploy", ...flags, name];
     const command = toNodeCommand(this.hosts.local.manager, words);
     await runOrThrow(process.execPath, command.words, {
-      environment: { ...command.environment, ...this.#variables },
+      environment: command.environment,
       timeoutMs: 2 * deployTimeoutMs,
     });
-  }
-
-  /** Deploys another tag of the application's image. */
-  async release(tag: string): Promise<void> {
-    for (const engine of this.hosts.engines.values()) {
-      await engine.docker("tag", `${webRepository}:1`, `${webRepository}:${tag}`);
-    }
-    await this.deploy({ TAG: tag });
   }
 
   /** The URLs of a published port on every host. */
@@ -151,14 +161,55 @@ export class ShopLab {
     await this.importImage(await buildRedisImage());
   }
 
-  /** What the example's README has its reader do. */
+  /**
+   * Shell functions that direct the tutorial's commands to the lab. The lab has no registry, so a deployment does not resolve
+   * tags, and `docker compose build --push` only tags the image that `buildWebImage` has derived from the Dockerfile.
+   */
+  async #defineCommands(): Promise<string> {
+    const { words } = toNodeCommand(this.hosts.local.manager, [
+      "--timeout",
+      `${deployTimeoutMs}ms`,
+    ]);
+    const engines = [...this.hosts.engines];
+    const routes = engines.flatMap(([name, { address }]) => [
+      "--connect-to",
+      `${name}::${address}:`,
+    ]);
+    const curl = [
+      ...(await this.hosts.launcherOutside()),
+      "curl",
+      "-fsS",
+      "--max-time",
+      "5",
+      ...routes,
+    ];
+    const sockets = engines.map(([name, { socketPath }]) => `${name}) socket=${socketPath} ;;`);
+    return `swarmctl() {
+  [ "$1 $2" != "stack deploy" ] || set -- "$@" --resolve-image never
+  ${formatShellLine([process.execPath, ...words])} "$@"
+}
+curl() { ${formatShellLine(curl)} "$@"; }
+ssh() {
+  case $1 in ${sockets.join(" ")} *) return 1 ;; esac
+  shift
+  env DOCKER_HOST="unix://$socket" "$@"
+}
+docker() {
+  [ "$*" = "compose build --push web" ]
+  for host in ${hostNames.join(" ")}; do
+    ssh "$host" docker tag ${webRepository}:1 "$REGISTRY/shop-web:\${TAG:-1}"
+  done
+}
+`;
+  }
+
   async #prepareDeployment(): Promise<void> {
     for (const source of ["examples/shop", "test/stacks/shop"]) {
       cpSync(source, this.directory, { recursive: true });
     }
-    writeFileSync(join(this.directory, "db-password.txt"), "correct-horse-battery\n");
-    const { local } = this.hosts;
-    for (const node of local.nodes) await node.waitUntilReady();
-    await local.mustCtl("node", "update", databaseHost, "--label-add", "shop-db=true");
+    for (const node of this.hosts.local.nodes) await node.waitUntilReady();
+    await this.runStep(readTutorialStep("Create the database password"));
+    await this.runStep(readTutorialStep("Build the image"));
+    await this.runStep(readTutorialStep("Choose a node for the database"));
   }
 }

@@ -44,7 +44,16 @@ export class Operator {
     return await run(this.#program, words, { environment: this.#environment, input, timeoutMs });
   }
 
-  /** The same without waiting for its end. */
+  /** Runs a shell script that has swarmctl on its PATH, and stops at the first command that fails. */
+  async runScript(script: string): Promise<RunResult> {
+    const PATH = `${join(this.#folder, "bin")}:${this.#environment["PATH"]}`;
+    return await run("sh", ["-ec", script], {
+      environment: { ...this.#environment, PATH },
+      timeoutMs,
+    });
+  }
+
+  /** Starts swarmctl without waiting for it to exit. */
   start(words: readonly string[]): ChildProcess {
     return spawn(this.#program, words, { env: this.#environment, stdio: "pipe" });
   }
