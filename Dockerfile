@@ -1,23 +1,23 @@
-# swarmd and swarmctl in one image.
+# Builds an image that contains swarmd and swarmctl.
 #
-#   docker build -t swarmkit .        builds the programs too, on Docker's own Node image
+#   docker build -t swarmkit .        also builds the programs, using the official Node image
 #   docker run -d --name swarmd -v /var/run/docker.sock:/var/run/docker.sock -p 4242:4242 \
-#     swarmkit swarmd --listen-remote-api 0.0.0.0:4242          without networks between hosts: docs/how-to/install.md has both
+#     swarmkit swarmd --listen-remote-api 0.0.0.0:4242          no overlay networks; to enable them, see docs/how-to/install.md
 #   docker exec swarmd swarmctl node ls
 #
-# Where no registry can be reached, scripts/build-image.ts makes a base on the spot and builds the
-# target "prebuilt" from programs that are already in packages/*/dist. Stages after the target are
-# never looked at, so the order of the stages matters, and no stage up to it may RUN anything: that
-# base has a shell, and no commands. See docs/inside/decisions/0003-images-without-a-registry.md.
+# Without access to a registry, scripts/build-image.ts creates a base image locally and builds the
+# "prebuilt" target from the programs in packages/*/dist. The builder ignores stages after the target,
+# so the order of the stages matters. No stage up to that target may use RUN, because the local base
+# image has a shell but almost no commands. See docs/inside/decisions/0003-images-without-a-registry.md.
 
-# Anything with Node 24 as `node`, with /usr/bin/env and /bin/sh.
+# Any image that provides Node 24 as `node`, /usr/bin/env and /bin/sh.
 ARG BASE=node:24-bookworm-slim
 
 FROM ${BASE} AS runtime
-# The identity, the cluster's state and the log: keep it, and a new container is the same node.
+# Holds the node's identity, the swarm state and the log. Reuse the volume to run the same node in a new container.
 VOLUME /var/lib/swarmd
 EXPOSE 4242
-# The base may bring an entry point that guesses what is meant; here a command is what runs.
+# Clear the base image's entrypoint, so that the command runs exactly as given.
 ENTRYPOINT []
 CMD ["swarmd", "--help"]
 
@@ -33,7 +33,7 @@ RUN node scripts/bootstrap.mjs scripts/build.ts \
   && chmod 755 packages/swarmd/dist/swarmd.cjs packages/swarmctl/dist/swarmctl.cjs
 
 FROM runtime
-# For networks between hosts.
+# Required for overlay networks.
 RUN apt-get update \
   && apt-get install --yes --no-install-recommends \
     conntrack iproute2 iptables nftables procps wireguard-tools \

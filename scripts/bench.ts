@@ -1,5 +1,5 @@
-// Measures what the project promises, as ratios within one run, and prints one table. Nothing here
-// passes or fails: a figure depends on the machine, and whoever reads it has to know the conditions.
+// Runs the benchmarks and prints one table, with ratios to baselines measured in the same run. There are no pass or
+// fail thresholds, because results depend on the machine. The output states the conditions.
 
 import { realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -33,7 +33,7 @@ const roundsMax = 1000;
 const sizeDefault: ScaleSize = { nodes: 1000, tasks: 10_000 };
 const minutesDefault = 50;
 const minutesMax = 10_000;
-/** More sockets than a machine gives one process by default. */
+/** Already more sockets than the default per-process limit allows. */
 const nodesMax = 10_000;
 const tasksMax = 1_000_000;
 
@@ -46,7 +46,7 @@ interface LonePlace extends Place {
 
 type Measure<Where> = (where: Where, rounds: number) => Promise<readonly Figure[]>;
 
-/** Parts that share a swarm, in the order of measuring: memory first, as all others leave traces in it. */
+/** Benchmarks that share a swarm, in run order. Memory is measured first, because the others increase it. */
 const shared: Readonly<Record<string, Measure<World>>> = {
   "idle-memory": measureIdleMemory,
   "node-ls": measureNodeLs,
@@ -55,7 +55,7 @@ const shared: Readonly<Record<string, Measure<World>>> = {
   "image-lookups": measureImageLookups,
 };
 
-/** Parts that bring their own swarms, after the others. */
+/** Benchmarks that start their own swarms. They run after the shared ones. */
 const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   churn: measureChurn,
   "docker-api": measureDockerApi,
@@ -71,23 +71,23 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
 };
 
 const partNames: readonly string[] = [...Object.keys(shared), ...Object.keys(alone)];
-/** It takes as long as it is told to. */
+/** Excluded by default because it runs for as long as --minutes specifies. */
 const onlyWhenNamed = "churn";
 
 const usage = `usage: pnpm bench [--only NAME ...] [--rounds N] [--nodes N] [--tasks N] [--directory PATH] [--install]
 
-  --only NAME       measure only this part; may be given several times:
+  --only NAME       run only this benchmark (repeatable):
                     ${partNames.join(", ")}
-  --rounds N        rounds of every part (default ${roundsDefault})
-  --nodes N         nodes of the parts scale and scale-failover (default ${sizeDefault.nodes})
-  --tasks N         their tasks (default ${sizeDefault.tasks})
-  --docker-rounds N rounds of the part scale with Docker's manager, from 0 to --rounds (default: all)
-  --minutes N       how long the part churn measures, after ten minutes of warming up (default ${minutesDefault});
-                    it runs only when it is named
-  --baseline COMMIT the part networks only compares the working tree with this commit
-                    (default: all its figures, and a comparison with the previous release)
-  --directory PATH  folder for state directories, which decides the disk (default ${tmpdir()})
-  --install         install Docker with apt-get if there is none (needs root)
+  --rounds N        rounds per benchmark (default ${roundsDefault})
+  --nodes N         nodes in scale and scale-failover (default ${sizeDefault.nodes})
+  --tasks N         tasks in scale and scale-failover (default ${sizeDefault.tasks})
+  --docker-rounds N rounds of scale with Docker's manager, from 0 to --rounds (default: all)
+  --minutes N       duration of churn after a ten-minute warm-up (default ${minutesDefault});
+                    churn runs only if selected with --only
+  --baseline COMMIT in networks, only compare the working tree with this commit
+                    (default: all measurements, and a comparison with the previous release)
+  --directory PATH  where to store state, which selects the disk to measure (default ${tmpdir()})
+  --install         install Docker with apt-get if it is missing (requires root)
 `;
 
 interface Options {
@@ -149,7 +149,7 @@ async function bench(options: Options, signal: AbortSignal): Promise<void> {
   if (figures.length > 0) process.stdout.write(formatTable(figures));
 }
 
-/** Throws with what is wrong and what to give instead. */
+/** Throws an Error that names the invalid option and the accepted values. */
 function parseOptions(words: readonly string[]): Options | undefined {
   const { values } = parseArgs({
     args: [...words],
@@ -175,7 +175,7 @@ function parseOptions(words: readonly string[]): Options | undefined {
   ): number => {
     const value = Number(values[name] ?? standard);
     if (Number.isInteger(value) && value >= min && value <= max) return value;
-    throw new Error(`--${name} ${values[name]}: give a whole number from ${min} to ${max}`);
+    throw new Error(`--${name} ${values[name]}: must be an integer from ${min} to ${max}`);
   };
   const rounds = count("rounds", roundsDefault, roundsMax);
   const size = {
@@ -187,7 +187,7 @@ function parseOptions(words: readonly string[]): Options | undefined {
   const only = values.only ?? partNames.filter((name) => name !== onlyWhenNamed);
   const unknown = only.find((name) => !partNames.includes(name));
   if (unknown !== undefined) {
-    throw new Error(`--only ${unknown}: there is no such part; choose of ${partNames.join(", ")}`);
+    throw new Error(`--only ${unknown}: unknown benchmark; choose from ${partNames.join(", ")}`);
   }
   const names = partNames.filter((name) => only.includes(name));
   const directory = realpathSync(values.directory ?? tmpdir());
@@ -205,7 +205,7 @@ function parseOptions(words: readonly string[]): Options | undefined {
 
 const abort = new AbortController();
 for (const name of ["SIGINT", "SIGTERM"] as const) {
-  process.on(name, () => abort.abort(new Error(`ended by ${name}`)));
+  process.on(name, () => abort.abort(new Error(`interrupted by ${name}`)));
 }
 try {
   const options = parseOptions(process.argv.slice(2));

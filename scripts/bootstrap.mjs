@@ -1,5 +1,5 @@
-// Runs one of the project's TypeScript scripts on the pinned Node, installing what is missing first.
-// Plain JavaScript: it must start on whatever Node (20 or later) the machine has.
+// Runs one of the project's TypeScript scripts on the pinned Node, after installing any missing tools and packages.
+// This file is plain JavaScript because it must run on the system's Node (20 or later).
 import { spawn, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { constants } from "node:os";
@@ -17,7 +17,7 @@ if (major < 20) fail(`Node ${process.versions.node} is too old: install Node 20 
 if (script === undefined) fail("usage: node scripts/bootstrap.mjs SCRIPT [ARGUMENT ...]");
 
 const environment = { ...process.env, PATH: `${bin}:${process.env.PATH ?? ""}` };
-// npm exports its own settings to what it runs; the package manager below has its own.
+// npm exports its settings to child processes. Remove them so that they do not affect pnpm.
 for (const name of Object.keys(environment)) {
   if (/^npm_/i.test(name)) delete environment[name];
 }
@@ -29,7 +29,7 @@ const child = spawn(
   ["--conditions=@swarmkit/source", join(root, script), ...scriptArguments],
   { cwd: root, env: environment, stdio: "inherit" },
 );
-// Ctrl-C reaches the script by itself, and what it cleans up is waited for.
+// The terminal sends Ctrl-C to the script directly. Ignore it here and wait for the script to clean up.
 process.on("SIGINT", () => {});
 for (const signal of ["SIGTERM", "SIGHUP"]) process.on(signal, () => child.kill(signal));
 child.once("error", (error) => fail(`cannot run ${script}: ${error.message}`));
@@ -37,7 +37,7 @@ child.once("exit", (status, signal) => {
   process.exit(status ?? 128 + (constants.signals[signal] ?? 0));
 });
 
-/** Puts the pinned Node and pnpm into `.toolchain`, unless they are there already. */
+/** Installs the pinned Node and pnpm into `.toolchain`, unless they are already installed. */
 function installToolchain() {
   const wanted = Object.entries(manifest.toolchain).map(([name, version]) => `${name}@${version}`);
   const stamp = join(toolchain, "installed");
@@ -46,9 +46,9 @@ function installToolchain() {
   mkdirSync(toolchain, { recursive: true });
   writeFileSync(join(toolchain, "package.json"), '{ "private": true }\n');
   const npm = process.platform === "win32" ? "npm.cmd" : "npm";
-  // The `node` package fetches its binary in an install script, so scripts must be on.
+  // The `node` package downloads its binary in an install script, so install scripts must be enabled.
   const options = ["--no-audit", "--no-fund", "--loglevel=error", "--ignore-scripts=false"];
-  // Below "npm install --global" all would land beside what is installed there.
+  // Under "npm install --global", the inherited settings would install the toolchain globally too.
   const inPlace = { ...process.env };
   for (const name of ["global", "location", "prefix"]) delete inPlace[`npm_config_${name}`];
   run(npm, ["install", ...options, ...wanted], { cwd: toolchain, env: inPlace });
@@ -57,7 +57,7 @@ function installToolchain() {
 
 /** Installs the workspace's packages when the lock file is newer than the last install. */
 function installPackages() {
-  // "npm install" leaves this, and has taken away what pnpm had put there.
+  // This file means that "npm install" ran here and removed the packages that pnpm had installed.
   if (existsSync(join(root, "node_modules", ".package-lock.json"))) {
     rmSync(join(root, "node_modules"), { recursive: true });
   }
@@ -71,7 +71,7 @@ function installPackages() {
   });
 }
 
-/** Runs a command; its output is shown on stderr, and a failure ends this program. */
+/** Runs a command with its output on stderr. Exits if the command fails. */
 function run(command, commandArguments, options) {
   const done = spawnSync(command, commandArguments, { ...options, stdio: ["ignore", 2, 2] });
   if (done.error !== undefined) fail(`cannot run ${command}: ${done.error.message}`);

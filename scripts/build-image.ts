@@ -1,8 +1,7 @@
-// Builds the image of swarmd and swarmctl without a registry: makes a base from the Node that runs
-// this script, then has the engine build the Dockerfile's target "prebuilt" on it. Prints the
-// image's id and size.
+// Builds the swarmd and swarmctl image without a registry. Creates a base image from the Node that runs this script,
+// then builds the Dockerfile's "prebuilt" target on it. Prints the image ID and size.
 //
-//   node scripts/build-image.ts [--tag NAME:TAG] [--socket PATH] [--context FOLDER]
+//   node scripts/build-image.ts [--tag NAME:TAG] [--socket PATH] [--context DIRECTORY]
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
@@ -16,9 +15,9 @@ import { readProgress } from "./lib/images/test-image.ts";
 
 export interface BuildImageOptions {
   readonly socketPath: string;
-  /** The new image's name, with its tag. */
+  /** The name and tag of the new image. */
   readonly tag: string;
-  /** Has the Dockerfile and the built programs; the default is the repository. */
+  /** The directory that contains the Dockerfile and the built programs. Defaults to the repository root. */
   readonly contextDirectory?: string;
 }
 
@@ -28,10 +27,10 @@ export interface BuiltImage {
 }
 
 const buildTimeoutMs = 300_000;
-/** What the build needs of the context, beside the programs. */
+/** The only file in the build context other than the programs. */
 const dockerfile = "Dockerfile";
 
-/** Builds the image, and the base first unless the engine has it. The programs must be built. */
+/** Builds the image, importing the base image first if necessary. The programs must already be built. */
 export async function buildImage(options: BuildImageOptions): Promise<BuiltImage> {
   const { socketPath, tag } = options;
   const context = options.contextDirectory ?? resolve(import.meta.dirname, "..");
@@ -50,7 +49,7 @@ export async function buildImage(options: BuildImageOptions): Promise<BuiltImage
     forcerm: "true",
   });
   const files = [dockerfile, ...builtFiles].map((path) => readEntry(join(context, path), path));
-  // Without a "version" the engine uses its classic builder, which takes the context as one tar.
+  // Without a "version" parameter, the engine uses the classic builder, which takes the context as a tar archive.
   const progress = await callEngine(socketPath, {
     method: "POST",
     path: `/build?${query}`,
@@ -58,7 +57,7 @@ export async function buildImage(options: BuildImageOptions): Promise<BuiltImage
     timeoutMs: buildTimeoutMs,
   });
   const { id, output } = readProgress(progress);
-  if (id === undefined) throw new Error(`the engine built no image:\n${output}`);
+  if (id === undefined) throw new Error(`the build produced no image:\n${output}`);
   const image = await callEngine(socketPath, { method: "GET", path: `/images/${id}/json` });
   return { id, sizeBytes: Number(JSON.parse(image).Size) };
 }

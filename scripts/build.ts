@@ -1,5 +1,5 @@
-// Builds the two programs as single files: packages/*/dist/{swarmd,swarmctl}.cjs. They need nothing beside a Node of the
-// pinned major version. Two parts of swarmctl are files of their own, which few commands load.
+// Bundles the two programs into packages/*/dist/{swarmd,swarmctl}.cjs. They depend only on the pinned major version of
+// Node. Two rarely used parts of swarmctl are separate bundles, loaded on demand.
 import { createHash } from "node:crypto";
 import { chmodSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
@@ -7,9 +7,9 @@ import { type BuildOptions, build, type Metafile, type Plugin } from "esbuild";
 import { keepCompiled, swarmctlOptions, swarmdOptions } from "./lib/base/node-options.ts";
 
 /**
- * Modules that a dependency loads and this project never uses, replaced by nothing: docker over SSH
- * (with its native code), BuildKit sessions, React's developer tools, protobufjs' numbers of 64 bits, in place of
- * which `packages/proto` has its own, and what Commander starts other programs with.
+ * Modules that dependencies import but this project never uses, replaced with empty stubs: Docker over SSH (which has
+ * native code), BuildKit sessions, React's developer tools, the 64-bit integers of protobufjs (`packages/proto` has its
+ * own), and Commander's support for executable subcommands.
  */
 const unused: readonly (readonly [module: RegExp, importer: RegExp])[] = [
   [
@@ -32,8 +32,8 @@ const leaveOut: Plugin = {
 };
 
 /**
- * Parts of swarmctl that are files of their own, since most commands do without them. What `swarmctl top` shows comes as
- * modules that await while they load, which CommonJS cannot.
+ * Parts of swarmctl that are bundled separately because most commands do not need them. The `swarmctl top` UI depends
+ * on modules with top-level await, which CommonJS does not support.
  */
 const parts = [
   {
@@ -48,7 +48,7 @@ const parts = [
   },
 ];
 
-/** Has swarmctl load these parts from the files beside it. */
+/** Makes swarmctl load these parts from files in its own directory. */
 const partsBeside: Plugin = {
   name: "parts-beside",
   setup(builder) {
@@ -60,17 +60,20 @@ const partsBeside: Plugin = {
   },
 };
 
-/** What the programs are built for. */
+/** The major version of Node that the bundles target. */
 const nodeMajor = 24;
-/** In place of a program's digest, until the program is there. */
+/** Placeholder for a program's digest, replaced after bundling. */
 const noDigest = "program's digest";
 
 interface ProgramRecord {
   readonly name: string;
   readonly entry: string;
-  /** What Node is told when it runs it. */
+  /** Command-line options for Node. */
   readonly nodeOptions: readonly string[];
-  /** Whether functions are called in the text as in the sources. (esbuild's `keepNames` names them when they are made, each time.) */
+  /**
+   * Whether to leave identifiers unminified. esbuild's `keepNames` is not used: it adds a cost to every closure
+   * creation.
+   */
   readonly keepNames: boolean;
 }
 
@@ -79,35 +82,35 @@ const programs: readonly ProgramRecord[] = [
     name: "swarmd",
     entry: "packages/swarmd/src/shell/node/main.ts",
     nodeOptions: swarmdOptions,
-    // For its stack traces and profiles.
+    // Keeps stack traces and profiles readable.
     keepNames: true,
   },
   {
     name: "swarmctl",
     entry: "packages/swarmctl/src/main.ts",
     nodeOptions: swarmctlOptions,
-    // It is read whole at each command, and the names are a sixteenth of it.
+    // Every command reads the whole bundle, and identifiers make up a sixteenth of its size.
     keepNames: false,
   },
 ];
 
 const outputOf = ({ name }: ProgramRecord): string => `packages/${name}/dist/${name}.cjs`;
 
-/** What the programs consist of; the files of each must be in one folder. */
+/** All build outputs. The files of each program must be installed in the same directory. */
 export const builtFiles: readonly string[] = [
   ...programs.map(outputOf),
   ...parts.map(({ output }) => output),
 ];
 
 /**
- * The first lines of a program. Node runs it with options, and with `--` before the program's own: Node would read its
- * `--env-file` wherever it stands. To a shell the second line starts Node; to Node it is a text and a comment.
+ * The first two lines of a program. A shell runs the second line to start Node with options, while Node parses it as a
+ * string and a comment. The `--` stops Node from interpreting the program's flags, such as `--env-file`.
  */
 function startByShell({ name, nodeOptions }: ProgramRecord): string {
   return `#!/bin/sh\n":" //; ${keepCompiled(name)}; exec node ${nodeOptions.join(" ")} -- "$0" "$@"`;
 }
 
-/** A line that old versions of Node understand, unlike all that follows it. */
+/** A version check that old releases of Node can parse, unlike the rest of the bundle. */
 function refuseOldNode({ name }: ProgramRecord): string {
   const message = `${name}: error: Node " + process.versions.node + " is too old: use Node ${nodeMajor} or later\\n`;
   return `if (parseInt(process.versions.node) < ${nodeMajor}) { process.stderr.write("${message}"); process.exit(1); }`;
@@ -125,7 +128,7 @@ const common = {
   logLevel: "warning",
 } as const satisfies BuildOptions;
 
-/** Builds both programs with their parts, and says how large they are. Answers the files that went into them. */
+/** Builds both programs and their parts, and prints their sizes. Returns the paths of the bundled source files. */
 export async function buildPrograms(): Promise<readonly string[]> {
   const inputs: string[] = [];
   for (const program of programs) {
@@ -178,11 +181,13 @@ async function buildProgram(program: ProgramRecord): Promise<readonly string[]> 
   return findBundled(metafile);
 }
 
-/** What `scripts/start` exports, as a variable. */
+/** Bundles `scripts/start` into code that assigns its exports to the variable `starter`. */
 async function buildStarter(): Promise<string> {
   const { outputFiles } = await build({
     ...common,
-    ...{ minifyIdentifiers: true, sourcemap: false, write: false },
+    minifyIdentifiers: true,
+    sourcemap: false,
+    write: false,
     entryPoints: ["scripts/start/start.ts"],
     format: "iife",
     globalName: "starter",
@@ -190,24 +195,25 @@ async function buildStarter(): Promise<string> {
   return outputFiles[0]?.text.trim() ?? "";
 }
 
-/** Nothing changes its place here, for the source map. */
+/** Post-processes a bundle. Replacements preserve offsets, so that the source map stays valid. */
 function finishText(path: string): void {
   const text = readFileSync(path, "utf8");
   const digest = createHash("sha256").update(text).digest("hex").slice(0, noDigest.length);
-  if (text.split(noDigest).length !== 2) throw new Error(`${path} has "${noDigest}" in its text`);
-  // Node warns of an `import()` in what it has not loaded itself, so that of the whole file is used.
+  if (text.split(noDigest).length !== 2)
+    throw new Error(`${path} must contain the placeholder "${noDigest}" exactly once`);
+  // Node warns about `import()` in code that it did not load itself, so use the `import()` of the enclosing file.
   const finished = text.replace(/\bimport\((?=")/g, "Import(").replace(noDigest, digest);
   writeFileSync(path, finished);
 }
 
-/** The files of which something is left in what was built. */
+/** The source files that contribute code to the output. */
 function findBundled({ outputs }: Metafile): readonly string[] {
   return Object.values(outputs).flatMap(({ inputs }) =>
     Object.entries(inputs).flatMap(([path, { bytesInOutput }]) => (bytesInOutput > 0 ? path : [])),
   );
 }
 
-/** Makes the folder a package that npm can install: the programs have all that they need in them. */
+/** Writes a package.json so that npm can install the output directory. The bundles have no dependencies. */
 function writeManifest(program: ProgramRecord): void {
   const { name } = program;
   const output = outputOf(program);
@@ -225,13 +231,16 @@ function writeManifest(program: ProgramRecord): void {
   writeFileSync(join(folder, "package.json"), `${JSON.stringify(manifest, undefined, 2)}\n`);
 }
 
-/** One letter beyond ASCII would have Node keep the whole file at two bytes a letter. Comments, which have some, are left out. */
+/**
+ * Fails if a bundle contains a non-ASCII character, which would make Node store the whole source at two bytes per
+ * character. Only minified output is checked, because comments contain such characters.
+ */
 function refuseWideLetters(output: string): void {
   if (!common.minifyWhitespace) return;
   const [wide] = /.{0,40}[^\0-\x7f]/.exec(readFileSync(output, "utf8")) ?? [];
   if (wide !== undefined) {
-    const remedy = "in a regular expression write \\u and its number";
-    throw new Error(`${output} has a letter beyond ASCII: ${remedy}: ${wide}`);
+    const remedy = "in a regular expression, use a \\u escape";
+    throw new Error(`${output} contains a non-ASCII character (${remedy}): ${wide}`);
   }
 }
 

@@ -3,11 +3,11 @@
 import { globSync, readFileSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 
-/** One layer and what it may import beside itself. */
+/** A layer and the modules that it may import from outside itself. */
 export interface Layer {
   readonly path: string;
   readonly mayImport: readonly string[];
-  /** Modules of which only types may be imported. */
+  /** Modules from which only types may be imported. */
   readonly mayImportTypes?: readonly string[];
 }
 
@@ -16,7 +16,7 @@ const shell = "packages/swarmd/src/shell";
 const spec = "@swarmkit/spec";
 const wireTypes = ["@swarmkit/proto/types"];
 
-/** What every component of the core may use: it looks downwards, never at a sibling. */
+/** Lower layers that every core component may import. Components do not import their siblings by default. */
 const below = [`${core}/lib`, `${core}/model`, `${core}/store`, spec];
 
 function component(name: string, ...more: readonly string[]): Layer {
@@ -27,7 +27,7 @@ function component(name: string, ...more: readonly string[]): Layer {
   };
 }
 
-/** A file belongs to the last layer whose path it starts with. */
+/** A file belongs to the last layer whose path is a prefix of the file's path. */
 export const layers: readonly Layer[] = [
   { path: "packages/proto/gen", mayImport: ["packages/proto/src"] },
   { path: "packages/proto/src", mayImport: ["packages/proto/gen", "protobufjs", "long"] },
@@ -65,7 +65,7 @@ export const layers: readonly Layer[] = [
   component("orchestrator"),
   component("role-manager"),
   component("scheduler"),
-  // The one place that knows which components a leader consists of.
+  // The only layer that knows which components run on the leader.
   component(
     "leader",
     `${core}/allocator`,
@@ -74,9 +74,9 @@ export const layers: readonly Layer[] = [
     `${core}/scheduler`,
   ),
   component("replica", "@swarmkit/raft"),
-  // Another way to see what the Control API shows, in the same form.
+  // The Watch API returns the same objects as the Control API, in the same format.
   component("watch", `${core}/control`, `${core}/replica`),
-  // The whole of a manager, as the shell and the simulator run it.
+  // The complete manager, run by both the shell and the simulator.
   component(
     "manager",
     `${core}/leader`,
@@ -84,7 +84,7 @@ export const layers: readonly Layer[] = [
     `${core}/role-manager`,
     "@swarmkit/raft",
   ),
-  // The shell's wings, from the ground up. Manager and worker do not know each other: a node has both.
+  // The shell's layers, lowest first. Manager and worker do not import each other: the node layer combines them.
   {
     path: `${shell}/base`,
     mayImport: [
@@ -211,7 +211,7 @@ export const layers: readonly Layer[] = [
       `${shell}/base`,
       `${shell}/tls`,
       `${shell}/gossip`,
-      // To call others. What is asked of a manager knows no protocol.
+      // For outgoing calls only. The manager's request handlers are independent of the protocol.
       `${shell}/grpc/client`,
       `${shell}/grpc/forward`,
       `${shell}/identity`,
@@ -288,7 +288,7 @@ export const layers: readonly Layer[] = [
 const importPattern =
   /^(import|export)(\s+type)?\b[^"';]*?\bfrom\s+"([^"]+)"|^import\s+"([^"]+)"|\bimport\(\s*"([^"]+)"/gm;
 
-/** Every import of a file that its layer does not allow, as a line for people. */
+/** Returns one message for each import in the file that its layer does not allow. */
 export function findViolations(file: string, source: string): readonly string[] {
   const layer = layers.findLast(({ path }) => file.startsWith(`${path}/`));
   const violations: string[] = [];
@@ -315,7 +315,7 @@ function isAllowed(layer: Layer, target: string, isTypeOnly: boolean): boolean {
   );
 }
 
-/** Arrows of swarmd's layers that do not point down: what is drawn later may not be imported, so no circle can be. */
+/** Finds rules that let a swarmd layer import a layer listed after it. Forbidding these prevents import cycles. */
 export function findArrowsUp(drawn: readonly Layer[]): readonly string[] {
   const paths = drawn.map(({ path }) => path);
   return drawn
@@ -327,7 +327,7 @@ export function findArrowsUp(drawn: readonly Layer[]): readonly string[] {
     );
 }
 
-/** Sources that ship: tests and what only tests use may look anywhere in their package. */
+/** Lists the production sources. Tests and test helpers may import anything in their package. */
 export function listSources(): readonly string[] {
   return globSync("packages/*/{src,gen}/**/*.{ts,tsx}")
     .filter((file) => !/\.test\.tsx?$|\.contract\.ts$|\/testing\//.test(file))

@@ -1,7 +1,10 @@
-// Holds `swarmctl stack` against Compose files of the world, and prints every difference with the reason for it. Fails when
-// one has none. The folder has stacks, and a list of cases (CASES.tsv): folder, case, files, env files and profiles, with
-// `compose-go[.CASE].yml` beside the files as what Compose makes of them. A program `docker-compose`, if there is one,
-// is asked as well: what it prints has to mean the same when it is deployed.
+// Compares `swarmctl stack` with Docker Compose on real-world Compose files and prints each difference with its reason.
+// Fails if a difference is unexplained.
+//
+// The directory contains one subdirectory per stack and a list of cases, CASES.tsv, with these columns: directory,
+// case, files, env files and profiles. `compose-go[.CASE].yml` in a stack's directory holds the model that Compose
+// produces. If `docker-compose` is installed, its `config` output must also describe the same application as the
+// original files.
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
@@ -12,16 +15,17 @@ import { describeError, type RunResult, run, say } from "./lib/base/run.ts";
 import { isOnPath } from "./lib/debian/debian-packages.ts";
 import { LocalSwarm } from "./lib/swarm/local-swarm.ts";
 
-const usage = "Usage: pnpm compare-compose FOLDER [WORD], where WORD is in the names of the cases";
+const usage =
+  "Usage: pnpm compare-compose DIRECTORY [FILTER] (runs the cases whose names contain FILTER)";
 const swarmctl = resolve("packages/swarmctl/dist/swarmctl.cjs");
 const commandTimeoutMs = 60_000;
 
 interface Case {
   readonly name: string;
   readonly folder: string;
-  /** Of `config` and `deploy`. */
+  /** Flags for `config` and `deploy`. */
   readonly flags: readonly string[];
-  /** What Compose makes of the files; undefined where it refuses them. */
+  /** The model that Compose produces, or undefined if Compose rejects the files. */
   readonly expected: unknown;
 }
 
@@ -31,18 +35,18 @@ interface Difference {
   readonly theirs: unknown;
 }
 
-/** What is different on purpose, by what is seen of it. */
+/** Intentional differences, each with a predicate that recognizes it. */
 const reasons: readonly (readonly [what: string, fits: (difference: Difference) => boolean])[] = [
   [
-    "options of a volume in one word, `roz`, are read as they are meant",
+    "concatenated volume options such as `roz` are parsed as separate options",
     ({ path }) => /\.volumes\.\d+\.(?:bind|read_only)$/.test(path),
   ],
   [
-    "a `$` that would cut a text within a default is refused",
+    "a `$` that would truncate a default value is rejected",
     ({ ours }) => String(ours).includes("a default value contains $"),
   ],
   [
-    "Compose leaves out what no service uses",
+    "Compose omits resources that no service uses",
     ({ path, ours }) =>
       /^\.(?:volumes|networks|secrets|configs)\.?[^.]*$/.test(path) && ours === undefined,
   ],
@@ -68,7 +72,7 @@ function readCases(root: string, word: string): readonly Case[] {
   });
 }
 
-/** Nobody's variables, but for the home that the expected models have. */
+/** Runs a command with a clean environment: only PATH, and the HOME that the expected models assume. */
 async function type(
   { folder }: Pick<Case, "folder">,
   words: readonly string[],
@@ -84,13 +88,13 @@ async function compareModel(one: Case): Promise<readonly Difference[]> {
   const refusal = stderr.split("\n").filter((line) => line.startsWith("Error"));
   if (one.expected === undefined) return [];
   if (status !== 0) return [{ path: "", ours: refusal.join("\n"), theirs: "a model" }];
-  // A $ is printed as $$, as by `docker compose config`, for whoever reads it again.
+  // Like `docker compose config`, swarmctl escapes $ as $$ so that the output can be parsed again.
   const text = stdout.replaceAll("$$", "$").replaceAll(one.folder, "/PROJECT");
   const above = join(one.folder, "..");
   return findDifferences(parse(text.replaceAll(`${above}/`, "/PROJECT/../")), one.expected, "");
 }
 
-/** Whether Compose's own output is the same application as the files that it was made from. */
+/** Checks that the output of `docker-compose config` describes the same application as the original files. */
 async function compareOutput(one: Case): Promise<readonly Difference[]> {
   const flags = one.flags.map((flag) => (flag === "--file" ? "-f" : flag));
   const printed = await type(one, ["-p", "app", ...flags, "config"], ["docker-compose"]);
@@ -117,7 +121,7 @@ async function compareOutput(one: Case): Promise<readonly Difference[]> {
   }
 }
 
-/** Compose puts the variables of files in, and leaves the files, profiles and extensions out. */
+/** Removes env files, profiles and extensions, because Compose inlines the variables and omits these keys. */
 function withoutFiles(model: { readonly services?: object }): unknown {
   const services = Object.entries(model.services ?? {}).map(([name, service]) => {
     const { env_file, profiles, ...rest } = service;
@@ -138,12 +142,12 @@ function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === "object" && value !== null;
 }
 
-/** What a deployment would do, or why it is refused. */
+/** Summarizes a dry run of the deployment, or the errors that reject it. */
 async function plan(one: Case, socket: string): Promise<string> {
   const words = ["deploy", "--socket", socket, "--dry-run", "--resolve-image", "never"];
   const { status, stdout, stderr } = await type(one, [...words, ...one.flags, "app"]);
   if (status === 0)
-    return `${stdout.split("\n").filter((line) => line.startsWith("+")).length} things to make`;
+    return `${stdout.split("\n").filter((line) => line.startsWith("+")).length} objects to create`;
   const errors = stderr.split("\n").filter((line) => line.startsWith("Error"));
   return `refused\n${errors.map((line) => `    ${line}`).join("\n")}`;
 }
@@ -167,14 +171,14 @@ async function compareAll(root: string, word: string): Promise<boolean> {
         if (reason === undefined) unexplained += 1;
         const { path, ours, theirs } = difference;
         const values = `${JSON.stringify(ours)}, not ${JSON.stringify(theirs)}`.slice(0, 400);
-        say(`  ${path} is ${values} (${reason ?? "WITHOUT A REASON"})`);
+        say(`  ${path} is ${values} (${reason ?? "UNEXPLAINED"})`);
       }
     }
   } finally {
     await swarm.stopAll();
     rmSync(directory, { recursive: true, force: true });
   }
-  say(`${cases.length} cases: ${unexplained} differences without a reason.`);
+  say(`${cases.length} cases: ${unexplained} unexplained differences.`);
   return unexplained === 0;
 }
 

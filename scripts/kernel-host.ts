@@ -1,21 +1,21 @@
-// Runs a command on Debian's own kernel, in an emulated machine: for what this machine's kernel lacks.
+// Runs a command in a virtual machine with Debian's kernel, to test features that the host's kernel lacks.
 import { parseArgs } from "node:util";
 import { describeError, say } from "./lib/base/run.ts";
 import { quote, runInMachine } from "./lib/debian/emulated-machine.ts";
 
 const usage = `Usage: pnpm kernel-host [OPTIONS] -- COMMAND [ARGUMENT ...]
 
-Runs a command as root on Debian's own kernel (IPVS, WireGuard, netem, control groups 2), in an emulated machine
-without a network. It has this folder at the same place, Docker's engine, and a disk that is as new each time.
-A single word is a line for the shell.
+Runs a command as root in a virtual machine with Debian's kernel (IPVS, WireGuard, netem, cgroup v2).
+The machine has Docker Engine, a fresh disk and no network. The current directory is mounted at the
+same path. A single argument is run as a shell command line.
 
-  --memory MIB   the machine's memory (4096)
-  --cpus NUMBER  its processors (2)
-  --slowdown N   its clock is N times slower than ours, as its programs are (10); more where others work, too
-  --help         print this
+  --memory MIB   memory size (default 4096)
+  --cpus NUMBER  number of CPUs (default 2)
+  --slowdown N   slow the guest's clock N times to match emulation (default 10); increase on a busy host
+  --help         show this help
 `;
 
-/** What the tests are told by way of the environment goes along. */
+/** Collects the SWARMKIT_TEST_* variables, which are passed to the virtual machine. */
 function collectEnvironment(): Readonly<Record<string, string>> {
   const given = Object.entries(process.env).flatMap(([name, value]) =>
     name.startsWith("SWARMKIT_TEST_") && value !== undefined ? [[name, value] as const] : [],

@@ -1,10 +1,11 @@
-// npm runs this before it packs the repository, as for `npm install --global git+https://...`: builds the package for this
-// machine. Whoever installs the packages of a checkout needs none. Plain JavaScript: it must start on any Node from 20.
+// Builds the package for this machine when npm packs the repository, as in `npm install --global git+https://...`. Does
+// nothing when dependencies are installed in a checkout. This file is plain JavaScript because it must run on Node 20.
 import { spawnSync } from "node:child_process";
 import { lstatSync, mkdirSync, readFileSync, realpathSync, unlinkSync } from "node:fs";
 import { join } from "node:path";
 
-// The first names the folder that is packed. With the second npm only installs what the packing may need, and comes again.
+// The first variable names the directory being packed. The second is set while npm only installs the build
+// dependencies, after which it runs this script again.
 const { npm_package_resolved: packed, _PACOTE_NO_PREPARE_: isEarly } = process.env;
 if (packed !== undefined && isEarly === undefined) {
   removeLink();
@@ -14,8 +15,9 @@ if (packed !== undefined && isEarly === undefined) {
 }
 
 /**
- * For a global install npm first runs "npm install" in its clone, and that one takes itself for global, too: it links the
- * clone to where the package is to go. The package would be unpacked over its own sources, and removed with them.
+ * During a global install, npm first runs "npm install" in its clone. That command inherits the global setting and
+ * symlinks the clone to the install location. Unless the link is removed, the package is extracted over its own sources
+ * and deleted with them.
  */
 function removeLink() {
   const { npm_config_global: isGlobal, npm_config_global_prefix: prefix = "" } = process.env;

@@ -1,4 +1,4 @@
-// Writes all that is released into dist/. The same commit gives the same bytes.
+// Writes all release artifacts to dist/. The output is reproducible for a given commit.
 import { createHash } from "node:crypto";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
@@ -20,14 +20,14 @@ import { ownArchitecture } from "./release/pinned-node.ts";
 import { readPrograms, readTree } from "./release/read-tree.ts";
 import { writeTree } from "./release/write-tree.ts";
 
-const usage = `Usage: pnpm release [--arch ARCHITECTURE]... [--only KIND]... [--output FOLDER]
+const usage = `Usage: pnpm release [--arch ARCHITECTURE]... [--only KIND]... [--output DIRECTORY]
 
-Kinds: archive, deb, executable, image, npm, libraries. Without --only and --arch all are made, for amd64 and arm64; the
-image only for this machine's.
+Kinds: archive, deb, executable, image, npm, libraries. By default, all kinds are built for amd64 and arm64.
+The image is built only for this machine's architecture.
 `;
 
 const kinds = ["archive", "deb", "executable", "image", "npm", "libraries"] as const;
-/** Those that are made for each architecture. */
+/** The artifact kinds that are built once per architecture. */
 const hostKinds: readonly Kind[] = ["archive", "deb", "executable"];
 type Kind = (typeof kinds)[number];
 
@@ -37,7 +37,7 @@ interface Order {
   readonly output: string;
 }
 
-/** What all parts of a release are made of. */
+/** The inputs shared by all release artifacts. */
 interface Source {
   readonly manifest: Manifest;
   readonly bundled: readonly BundledPackage[];
@@ -76,7 +76,7 @@ async function release(order: Order): Promise<void> {
   write("SHA256SUMS", sumFiles(order.output, files));
 }
 
-/** The install tree as a folder and what it is packed in. */
+/** Writes the install tree for one architecture, and the packages that contain it. */
 async function releaseFor(
   architecture: Architecture,
   { kinds, output }: Order,
@@ -88,7 +88,7 @@ async function releaseFor(
   const name = `swarmkit-${version}-linux-${architecture}`;
   rmSync(join(output, name), { recursive: true, force: true });
   writeTree(join(output, name), tree);
-  // No folders: unpacking must not change those that a host has.
+  // Omit directory entries, so that extracting the archive does not modify the host's existing directories.
   const entries = tree.map((file): TarEntry => ({ type: "file", ...file }));
   const archive = await compress(packTar(entries, timeSeconds));
   if (kinds.includes("archive")) write(`${name}.tar.gz`, archive);
@@ -99,13 +99,13 @@ async function releaseFor(
   }
 }
 
-/** When the commit was made, which is the time of all files. */
+/** Returns the commit time, which is used as the modification time of all files. */
 async function findTime(): Promise<number> {
   const { stdout } = await runOrThrow("git", ["log", "-1", "--format=%ct"]);
   return Number(stdout);
 }
 
-/** As `sha256sum` writes and reads it. */
+/** Returns checksums in the `sha256sum` format. */
 function sumFiles(folder: string, names: readonly string[]): string {
   const lines = names.toSorted().map((name) => {
     const digest = createHash("sha256").update(readFileSync(join(folder, name)));

@@ -1,5 +1,5 @@
-// One of the two that a three-way append waits for: a process with a file of its own. Each message on its
-// one TCP connection is appended and made durable, then answered with one byte.
+// One of the two peers of a three-way append. For each message on its TCP connection, it appends the message to its own
+// file, syncs the file and responds with one byte.
 import { type AddressInfo, createServer } from "node:net";
 import { AppendFile } from "./disk-append.ts";
 
@@ -18,7 +18,7 @@ const server = createServer((socket) => {
       socket.write(answer);
     }
   });
-  // Whoever asked has ended, orderly or not.
+  // The client has exited, either cleanly or not.
   socket.on("error", () => {});
   socket.on("close", () => process.exit(0));
 });

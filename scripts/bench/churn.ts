@@ -1,4 +1,4 @@
-// An hour in which services come, change and go, on real processes: whether their swarm needs more and more memory.
+// Creates, updates and removes services for an hour, with real processes, to detect memory growth in the swarm.
 import { setTimeout as pause } from "node:timers/promises";
 import { seededRandom } from "../lib/base/random.ts";
 import { say, waitUntil } from "../lib/base/run.ts";
@@ -14,7 +14,7 @@ const servicesMax = 20;
 const replicasMax = 4;
 const betweenMs = 1500;
 const sampleEveryMs = 60_000;
-/** Until then caches fill up. */
+/** Caches fill up during the warm-up. */
 const warmUpMs = 600_000;
 const bytesPerMib = 1024 ** 2;
 
@@ -22,7 +22,7 @@ export interface ChurnPlace extends Place {
   readonly minutes: number;
 }
 
-/** Heap in use at each sample, by node. */
+/** Heap usage samples, by node. */
 type Samples = ReadonlyMap<LocalNode, Heap[]>;
 
 export async function measureChurn({ minutes, ...place }: ChurnPlace): Promise<readonly Figure[]> {
@@ -32,7 +32,7 @@ export async function measureChurn({ minutes, ...place }: ChurnPlace): Promise<r
     for (let number = 1; number <= workers; number += 1) {
       await (await swarm.startWorker(`worker-${number}`)).waitUntilReady();
     }
-    // The log is in memory until there is a snapshot.
+    // The Raft log stays in memory until the next snapshot.
     await swarm.mustCtl("cluster", "update", "default", "--snapshot-interval", "500");
     const samples: Samples = new Map(swarm.nodes.map((node) => [node, []]));
     const changes = new Changes(swarm);
@@ -64,10 +64,10 @@ async function take(samples: Samples, phase: string): Promise<void> {
     const [all, code] = [allBytes, codeBytes].map((bytes) => (bytes / bytesPerMib).toFixed(1));
     words.push(`${node.name} ${all} (${code})`);
   }
-  say(`churn: ${phase}: MiB of heap (of which code): ${words.join(", ")}`);
+  say(`churn: ${phase}: heap in MiB (compiled code): ${words.join(", ")}`);
 }
 
-/** The first and the last fifth of the time after the warm-up are compared: single samples depend on what runs just then. */
+/** Compares the first and last fifths of the period after the warm-up, because individual samples are noisy. */
 function toFigures(samples: Samples, minutes: number): readonly Figure[] {
   return [...samples].flatMap(([{ name }, all]) => {
     const growthOf = (bytesOf: (heap: Heap) => number) => {
@@ -78,13 +78,13 @@ function toFigures(samples: Samples, minutes: number): readonly Figure[] {
     const whole = growthOf(({ allBytes }) => allBytes);
     const data = growthOf(({ allBytes, codeBytes }) => allBytes - codeBytes);
     return [
-      { name: `${name}: heap at the end / at first`, unit: "×", summary: whole },
+      { name: `${name}: final heap / initial heap`, unit: "×", summary: whole },
       { name: "- without compiled code", unit: "×", summary: data },
     ];
   });
 }
 
-/** What the people of this swarm do to their services. */
+/** Simulates users who change their services at random. */
 class Changes {
   readonly #swarm: LocalSwarm;
   readonly #random = seededRandom(1);
@@ -115,7 +115,7 @@ class Changes {
     for (const name of this.#names) await this.#remove(name);
     const check = async (): Promise<true | undefined> =>
       (await this.#swarm.mustCtl("task", "ls", "--quiet")) === "" ? true : undefined;
-    await waitUntil(check, { what: "all tasks to end", timeoutMs: sampleEveryMs });
+    await waitUntil(check, { what: "all tasks to stop", timeoutMs: sampleEveryMs });
   }
 
   async #create(): Promise<void> {

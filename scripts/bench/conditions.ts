@@ -5,7 +5,7 @@ import { callEngine } from "../lib/engine/engine-api.ts";
 
 const bytesPerGib = 1024 ** 3;
 
-/** What the figures depend on, in one line: figures of two machines are not comparable. */
+/** Describes the environment in one line, because results from different machines are not comparable. */
 export async function describeConditions(
   engine: Engine | undefined,
   directory: string,
@@ -25,7 +25,7 @@ export async function describeConditions(
   return parts.join("; ");
 }
 
-/** Begins to count. The function that is answered tells how much of its time since then a virtual machine did not get. */
+/** Starts measuring CPU steal time. The returned function reports the share stolen since this call. */
 export function watchStolenTime(): () => string {
   const before = readCpuTicks();
   return () => {
@@ -35,7 +35,7 @@ export function watchStolenTime(): () => string {
   };
 }
 
-/** The first eight counts add up to all time, and the last of them is what the hypervisor gave to others. */
+/** The first eight counters add up to the total CPU time. The eighth is steal time. */
 function readCpuTicks(): { readonly all: number; readonly stolen: number } {
   const counts = readFileSync("/proc/stat", "utf8").split(/\s+/, 9).slice(1).map(Number);
   return { all: counts.reduce((sum, count) => sum + count, 0), stolen: counts.at(-1) ?? 0 };
@@ -44,11 +44,11 @@ function readCpuTicks(): { readonly all: number; readonly stolen: number } {
 async function describeEngine({ socketPath, version, isPrivate }: Engine): Promise<string> {
   const text = await callEngine(socketPath, { method: "GET", path: "/info" });
   const info = JSON.parse(text) as { readonly Driver: string; readonly DefaultRuntime: string };
-  const whose = isPrivate ? "started for this run" : "found running";
+  const whose = isPrivate ? "started for this run" : "already running";
   return `Docker ${version} (${whose}; storage ${info.Driver}, runtime ${info.DefaultRuntime})`;
 }
 
-/** Type of the file system that a path is on. */
+/** Returns the type of the file system that contains a path. */
 function fileSystemOf(path: string): string {
   let best = { place: "", type: "unknown" };
   for (const line of readFileSync("/proc/self/mounts", "utf8").split("\n")) {

@@ -1,12 +1,12 @@
-// Containers made without a swarm: the price of the engine alone.
+// Starts containers without a swarm, to measure the cost of the engine alone.
 
 import { run, runOrThrow } from "../lib/base/run.ts";
 import { callEngine, requestEngine } from "../lib/engine/engine-api.ts";
 
 export const benchImage = "swarmkit-test:latest";
-/** What every container of the bench runs, whoever makes it. */
+/** The command that every benchmark container runs. */
 export const benchCommand = { command: "sleep", argument: "1000000" } as const;
-/** Marks every container of the bench, also those of the swarm's tasks. */
+/** Labels every benchmark container, including those of swarm tasks. */
 export const benchLabel = "swarmkit.bench";
 
 export async function hasDockerCli(): Promise<boolean> {
@@ -17,7 +17,7 @@ export async function hasDockerCli(): Promise<boolean> {
   }
 }
 
-/** `docker run -d`, `count` at a time, one process each; resolves when all of them have ended. */
+/** Runs `count` `docker run -d` processes in parallel. Resolves when all of them have exited. */
 export async function runByCli(socketPath: string, count: number): Promise<void> {
   const { command, argument } = benchCommand;
   const words = ["--label", benchLabel, "--entrypoint", command, benchImage, argument];
@@ -25,7 +25,7 @@ export async function runByCli(socketPath: string, count: number): Promise<void>
   await Promise.all(Array.from({ length: count }, () => runOrThrow("docker", docker)));
 }
 
-/** The two requests that `docker run -d` makes, without its processes. */
+/** Sends the two API requests that `docker run -d` makes, without the cost of the CLI process. */
 export async function runByApi(socketPath: string, count: number): Promise<void> {
   const body = {
     Image: benchImage,
@@ -43,7 +43,7 @@ export async function runByApi(socketPath: string, count: number): Promise<void>
   await Promise.all(Array.from({ length: count }, runOne));
 }
 
-/** Removes every container of the bench. */
+/** Removes all benchmark containers. */
 export async function removeContainers(socketPath: string): Promise<void> {
   const ids = await listContainers(socketPath, { label: benchLabel });
   await Promise.all(
@@ -53,7 +53,7 @@ export async function removeContainers(socketPath: string): Promise<void> {
   );
 }
 
-/** Ids of the containers with a label, or only of those that run. */
+/** Returns the IDs of the containers with a label, optionally only the running ones. */
 export async function listContainers(
   socketPath: string,
   filter: { readonly label: string; readonly isRunning?: boolean },

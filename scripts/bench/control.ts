@@ -1,4 +1,4 @@
-// The manager's control API from a raw gRPC client: no swarmctl start-up in what is measured.
+// Calls the Control API through a plain gRPC client, so that measurements exclude swarmctl's startup time.
 import {
   type DeepPartial,
   getCodec,
@@ -11,29 +11,29 @@ import { RpcClient } from "../../packages/swarmd/src/shell/grpc/client/client.ts
 
 const timeoutMs = 60_000;
 
-/** What makes the calls. */
+/** The transport for Control API calls. */
 export type ControlClient = Pick<RpcClient, "call" | "close">;
 
 export class Control {
   readonly #client: ControlClient;
 
-  /** A connection of its own to a control socket, or one that was made in another way. */
+  /** Opens a new connection to a control socket, or uses an existing client. */
   constructor(socket: string | ControlClient) {
     this.#client =
       typeof socket === "string" ? new RpcClient(`unix:${socket}`, { kind: "local" }) : socket;
   }
 
-  /** Creates a service and returns its id. */
+  /** Creates a service and returns its ID. */
   async createService(spec: DeepPartial<ServiceSpec>): Promise<string> {
     const request = getCodec("CreateServiceRequest").create({ spec });
     const { service } = await this.#client.call(services.Control.CreateService, request, {
       timeoutMs,
     });
-    if (service === undefined) throw new Error("the manager created no service");
+    if (service === undefined) throw new Error("the CreateService response contains no service");
     return service.id;
   }
 
-  /** Creates as few services as may have so many tasks, and returns their ids. */
+  /** Creates `count` tasks using as few services as the replica limit allows. Returns the service IDs. */
   async createTasks(name: string, count: number): Promise<readonly string[]> {
     const ids: string[] = [];
     for (let left = count; left > 0; left -= replicasMax) {
@@ -58,7 +58,7 @@ export class Control {
     return tasks;
   }
 
-  /** How many tasks of these services are RUNNING; the manager only counts them. */
+  /** Returns the number of RUNNING tasks of these services, without listing the tasks. */
   async countRunning(...serviceIds: readonly string[]): Promise<number> {
     const request = getCodec("ListServiceStatusesRequest").create({ services: serviceIds });
     const { statuses } = await this.#client.call(services.Control.ListServiceStatuses, request, {
@@ -67,14 +67,14 @@ export class Control {
     return statuses.reduce((sum, { runningTasks }) => sum + runningTasks, 0);
   }
 
-  /** How many nodes are READY. */
+  /** Returns the number of READY nodes. */
   async countReadyNodes(): Promise<number> {
     const request = getCodec("ListNodesRequest").create();
     const { nodes } = await this.#client.call(services.Control.ListNodes, request, { timeoutMs });
     return nodes.filter(({ status }) => status.state === "READY").length;
   }
 
-  /** A call that does nothing: what any call costs. */
+  /** Makes a no-op call, to measure the fixed cost of an RPC. */
   async ping(): Promise<void> {
     const request = getCodec("HealthCheckRequest").create({ service: "ControlAPI" });
     await this.#client.call(services.Health.Check, request, { timeoutMs });
@@ -88,7 +88,7 @@ export class Control {
     return found.length;
   }
 
-  /** How many tasks wait for a node. */
+  /** Returns the number of PENDING tasks. */
   async countPending(): Promise<number> {
     const request = getCodec("ListTasksRequest").create();
     const { tasks } = await this.#client.call(services.Control.ListTasks, request, { timeoutMs });

@@ -1,5 +1,5 @@
-// How long one caller waits for one small write: CreateService of no replicas, one after the other,
-// beside appends of the same size to the same disk. Blocks of both alternate.
+// Measures the latency of a small write: sequential CreateService calls with no replicas. The baseline is an append of
+// the same size to the same disk. Blocks of calls and appends alternate.
 import { join } from "node:path";
 import { say } from "../lib/base/run.ts";
 import { benchImage } from "./containers.ts";
@@ -66,7 +66,7 @@ function toFigures({ call, zeros, length }: Blocks): readonly Figure[] {
   ];
 }
 
-/** Milliseconds of each call, and what was created. */
+/** Returns the latency of each call in milliseconds, and the IDs of the created services. */
 async function createServices(
   { control }: World,
   names: Iterator<string>,

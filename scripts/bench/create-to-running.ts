@@ -1,5 +1,5 @@
-// From CreateService with 50 replicas to 50 running containers, beside 50 times `docker run -d` on the
-// same engine. Rounds alternate, and each begins with another contender.
+// Measures the time from CreateService with 50 replicas to 50 running containers. The baseline is 50 `docker run -d`
+// commands on the same engine. The order of the contenders rotates between rounds.
 import { setTimeout as pause } from "node:timers/promises";
 import { say, waitUntil } from "../lib/base/run.ts";
 import {
@@ -17,14 +17,14 @@ import { ratios, summarize } from "./statistics.ts";
 import type { World } from "./world.ts";
 
 const replicas = 50;
-/** The tasks are counted this often, so the end is seen up to this late; asking costs both sides CPU. */
+/** The polling interval, which bounds the measurement error. Polling more often would cost CPU time on both sides. */
 const askAgainMs = 50;
 const runningTimeoutMs = 120_000;
 const removalTimeoutMs = 120_000;
 
 type Contender = "swarm" | "cli" | "api";
 
-/** Figures of this part; none where there is no engine. */
+/** Returns no results if there is no engine. */
 export async function measureCreateToRunning(
   world: World,
   rounds: number,
@@ -34,14 +34,14 @@ export async function measureCreateToRunning(
   const { socketPath } = engine;
   const contenders: Contender[] = ["swarm", "api"];
   if (await hasDockerCli()) contenders.push("cli");
-  else say("SKIPPED: the comparison with `docker run -d`, as there is no docker command.");
+  else say("SKIPPED: the comparison with `docker run -d`: the docker command is not installed.");
   const elapsed: Record<Contender, number[]> = { swarm: [], cli: [], api: [] };
   const measure = {
     swarm: () => timeSwarm(world, socketPath),
     cli: () => timeContainers(() => runByCli(socketPath, replicas), socketPath),
     api: () => timeContainers(() => runByApi(socketPath, replicas), socketPath),
   };
-  // The first round is not counted: the engine and the image are cold.
+  // The first round is discarded because the engine's caches are cold.
   for (let round = 0; round <= rounds; round++) {
     const first = round % contenders.length;
     const order = [...contenders.slice(first), ...contenders.slice(0, first)];
@@ -68,7 +68,7 @@ function toFigures({ swarm, cli, api }: Record<Contender, readonly number[]>): r
       summary: ratio,
     });
   }
-  const name = `${replicas} × create + start by the engine's API`;
+  const name = `${replicas} × create + start via the Engine API`;
   figures.push({ name, unit: "ms", summary: summarize(api) });
   const ratio = summarize(ratios(swarm, api));
   figures.push({ name: "service / create + start", unit: "×", summary: ratio });
@@ -95,7 +95,7 @@ async function timeSwarm({ control, signal }: World, socketPath: string): Promis
         command: [command],
         args: [argument],
         labels: { [benchLabel]: "" },
-        // As process 1 it would ignore any other, and the removal would take its grace period.
+        // As PID 1, the command ignores other signals, so removal would wait for the whole grace period.
         stopSignal: "SIGKILL",
       },
     },
@@ -109,7 +109,9 @@ async function timeSwarm({ control, signal }: World, socketPath: string): Promis
     const label = `com.docker.swarm.service.id=${serviceId}`;
     const running = await listContainers(socketPath, { label, isRunning: true });
     if (running.length !== replicas) {
-      throw new Error(`${replicas} tasks are RUNNING, but ${running.length} containers run`);
+      throw new Error(
+        `${replicas} tasks are RUNNING, but ${running.length} containers are running`,
+      );
     }
     return elapsedMs;
   } finally {
@@ -123,7 +125,7 @@ async function waitForRunning(count: () => Promise<number>, signal: AbortSignal)
     const running = await count();
     if (running === replicas) return;
     if (performance.now() > deadline) {
-      throw new Error(`only ${running} of ${replicas} tasks are RUNNING after a long wait`);
+      throw new Error(`timed out with only ${running} of ${replicas} tasks RUNNING`);
     }
     await pause(askAgainMs, undefined, { signal });
   }
@@ -141,7 +143,7 @@ async function removeService(
     return (await listContainers(socketPath, { label })).length === 0 ? true : undefined;
   };
   await waitUntil(isGone, {
-    what: "the service's containers to be gone",
+    what: "the service's containers to be removed",
     timeoutMs: removalTimeoutMs,
   });
 }

@@ -1,4 +1,4 @@
-// Many nodes beside the manager that is measured: a process of theirs (many-nodes.ts), and what they cost it.
+// Runs many simulated nodes in child processes (many-nodes.ts), and measures the manager's resource usage.
 import { type ChildProcess, fork } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -14,24 +14,24 @@ const readyTimeoutMs = 1_800_000;
 /** The kernel counts CPU time in hundredths of a second. */
 const msPerTick = 10;
 
-/** Nodes in one process: its heap has to hold them. */
+/** Limited by the heap size of one process. */
 const nodesPerProcess = 1000;
 const manyNodesPath = join(fileURLToPath(import.meta.url), "../many-nodes.ts");
 
-/** How nodes come to a manager. */
+/** The information that nodes need to join a swarm. */
 export interface Entrance extends Pick<ManyNodes, "addresses" | "token"> {
-  /** Words that start a program where the addresses can be reached; none for right here. */
+  /** A command prefix that enters the network in which the addresses are reachable. Empty for the current network. */
   readonly launcher: readonly string[];
 }
 
 export interface Crowd {
-  /** How all nodes are; costs no manager anything. */
+  /** Returns the combined state of all nodes, without putting load on a manager. */
   look(signal: AbortSignal, managerAddress?: string): Promise<CrowdState>;
-  /** Ends the nodes. */
+  /** Stops the nodes. */
   stop(): void;
 }
 
-/** Starts nodes in processes of their own, which are there until they are stopped. */
+/** Starts nodes in child processes, which run until they are stopped. */
 export async function startNodes(
   { launcher, ...entrance }: Entrance,
   { signal, ...what }: Pick<ManyNodes, "as" | "count" | "atOnce"> & Pick<Place, "signal">,
@@ -85,10 +85,10 @@ async function ask(nodes: ChildProcess, request: ManyNodes, signal: AbortSignal)
   nodes.send(request);
   const [{ retries, error }] = (await once(nodes, "message", { signal })) as [ManyNodesResult];
   if (error !== undefined) throw new Error(`not all nodes could join: ${error}`);
-  if (retries > 0) say(`${retries} joins were tried again`);
+  if (retries > 0) say(`${retries} joins were retried`);
 }
 
-/** Waits until that many workers are READY, beside the manager. */
+/** Waits until `count` workers are READY, in addition to the manager. */
 export async function waitForWorkers(control: Control, count: number): Promise<void> {
   const check = async (): Promise<true | undefined> =>
     (await control.countReadyNodes()) > count ? true : undefined;
@@ -107,7 +107,7 @@ export function cpuMsOf(pid: number | undefined): number {
   return (Number(fields[11]) + Number(fields[12])) * msPerTick;
 }
 
-/** The most memory that a process ever had, in MiB. */
+/** Returns the peak RSS of a process, in MiB. */
 export function peakMibOf(pid: number | undefined): number {
   const status = readFileSync(`/proc/${pid}/status`, "utf8");
   return Number(/^VmHWM:\s+(\d+) kB/m.exec(status)?.[1]) / 1024;

@@ -1,11 +1,11 @@
-// The disk's own price of making an append durable, without anything of ours around it.
+// Measures the raw cost of a durable append, without any SwarmKit code.
 import { closeSync, fdatasyncSync, fsyncSync, ftruncateSync, openSync, writeSync } from "node:fs";
 
-/** How the file's room was made before the measurement. */
+/** How the file is preallocated before the measurement. */
 export type Preallocation =
-  /** Zeros were written: an append changes nothing but the blocks themselves. */
+  /** Filled with zeros, so an append changes only data blocks. */
   | "zeros"
-  /** Only its length was set: each new block has to be found, which the file system logs. */
+  /** Sparse, so the file system must allocate and journal each new block. */
   | "length";
 
 const fileBytes = 64_000_000;
@@ -30,7 +30,7 @@ export class AppendFile {
     fsyncSync(this.#descriptor);
   }
 
-  /** Milliseconds of one append with its fdatasync. */
+  /** Appends once and calls fdatasync. Returns the elapsed milliseconds. */
   append(): number {
     if (this.#offset + this.#data.length > fileBytes) this.#offset = 0;
     const start = performance.now();

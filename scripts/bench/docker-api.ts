@@ -1,5 +1,5 @@
-// Docker's API: the list of all tasks, beside that of Docker's own manager, and what open streams of events cost. The
-// services' tasks fit on no node, so they are made and stay PENDING.
+// Measures the Docker API: the time to list all tasks, compared with Docker's manager, and the cost of open event
+// streams. No node satisfies the services' constraints, so their tasks stay PENDING.
 import { readFileSync } from "node:fs";
 import { type ClientRequest, request } from "node:http";
 import { join } from "node:path";
@@ -17,7 +17,7 @@ const listsPerRound = 3;
 const fillTimeoutMs = 120_000;
 const eventStreams = 500;
 const idleMs = 10_000;
-/** Of the kernel's clock for processes. */
+/** The kernel's clock ticks per second for process CPU time. */
 const ticksPerS = 100;
 
 export async function measureDockerApi(place: Place, rounds: number): Promise<readonly Figure[]> {
@@ -78,7 +78,7 @@ async function compareLists(
   ];
 }
 
-/** Milliseconds until the whole list has come. */
+/** Returns the milliseconds until the complete list is received. */
 async function timeList(socketPath: string): Promise<number> {
   const start = performance.now();
   const text = await new Promise<string>((resolve, reject) => {
@@ -100,7 +100,7 @@ async function measureStreams(socketPath: string, pid: number): Promise<readonly
   const path = `/events?filters=${encodeURIComponent('{"scope":["swarm"]}')}`;
   const streams = Array.from({ length: eventStreams }, (): ClientRequest => {
     const call = request({ socketPath, path, agent: false }, (response) => response.resume());
-    // They are cut off at the end.
+    // Ignore the errors caused by destroying the streams afterward.
     call.on("error", () => undefined).end();
     return call;
   });
@@ -118,7 +118,7 @@ async function measureStreams(socketPath: string, pid: number): Promise<readonly
   ];
 }
 
-/** Percent of one core that a process uses while nothing happens. */
+/** Returns the idle CPU usage of a process, as a percentage of one core. */
 async function measureCpu(pid: number): Promise<number> {
   const before = readTicks(pid);
   await pause(idleMs);

@@ -1,5 +1,4 @@
-// The manager in a stock dockerd, whose swarm mode is SwarmKit in Go, for comparison with ours: an engine of its own,
-// with nothing to do but this.
+// Runs the manager of a stock dockerd (Go SwarmKit) on a dedicated engine, as a baseline for swarmd.
 
 import { GoEngine } from "../lib/hosts/go-engine.ts";
 import { ControlCaller } from "../lib/swarm/control-caller.ts";
@@ -8,10 +7,10 @@ import type { Entrance } from "./crowd.ts";
 import type { Place } from "./managers.ts";
 
 export interface DockerManager {
-  /** With its version. */
+  /** Includes the version. */
   readonly name: string;
   readonly pid: number;
-  /** Of its API. */
+  /** The Engine API socket. */
   readonly socketPath: string;
   readonly control: Control;
   readonly entrance: Entrance;
@@ -20,15 +19,17 @@ export interface DockerManager {
 const callTimeoutMs = 60_000;
 
 /**
- * The ingress network gives each node an address. By default it has 254 of them, and each node beyond costs the manager
- * a search in vain at every commit.
+ * Each node needs an address in the ingress network, which has only 254 by default. Every additional node would cause a
+ * failed address search on each commit.
  */
 const largeNetworks = [
-  ...["--default-addr-pool", "10.0.0.0/8"],
-  ...["--default-addr-pool-mask-length", "16"],
+  "--default-addr-pool",
+  "10.0.0.0/8",
+  "--default-addr-pool-mask-length",
+  "16",
 ] as const;
 
-/** Founds a swarm whose manager runs no tasks, runs `measure` on it, and removes every trace. Needs root. */
+/** Initializes a swarm with a drained manager, runs `measure` on it, and cleans up. Requires root. */
 export async function withDockerManager<Result>(
   { parent }: Pick<Place, "parent">,
   measure: (manager: DockerManager) => Promise<Result>,
@@ -56,7 +57,7 @@ export async function withDockerManager<Result>(
   }
 }
 
-/** Docker's control socket takes nothing else. */
+/** Docker's control socket accepts only TLS connections. */
 function connectWithTls(socketPath: string): ControlClient {
   const caller = new ControlCaller({ socketPath, timeoutMs: callTimeoutMs });
   return {

@@ -1,5 +1,5 @@
-// How long writes stand still when the leader of three managers goes: killed, and stopped in order. They
-// are made by gRPC on another manager's control socket, which passes them on to whoever leads.
+// Measures how long writes stall when the leader of three managers is killed or shut down gracefully. Writes use gRPC
+// on another manager's control socket, and that manager forwards them to the leader.
 import { setTimeout as pause } from "node:timers/promises";
 import { say } from "../lib/base/run.ts";
 import type { LocalNode } from "../lib/swarm/local-swarm.ts";
@@ -10,11 +10,11 @@ import { summarize } from "./statistics.ts";
 
 const managers = 3;
 const roundsMin = 10;
-/** Between two attempts of a write that was refused. */
+/** The delay before retrying a failed write. */
 const againMs = 2;
-/** Writes go on so long after a leader has ended in order: what it leaves behind must not hurt. */
+/** Writes continue this long after a graceful shutdown, to catch delayed stalls. */
 const afterwardsMs = 1000;
-/** A group that has just become whole has messages of its own to send. */
+/** Lets Raft traffic settle after a manager has rejoined. */
 const settleMs = 500;
 const giveUpMs = 60_000;
 
@@ -27,16 +27,16 @@ export async function measureFailover(place: Place, rounds: number): Promise<rea
       killed.push(await measureRound(world, place.signal, `killed-${round}`, timeKill));
       stopped.push(await measureRound(world, place.signal, `stopped-${round}`, timeStop));
       const [last, other] = [killed.at(-1), stopped.at(-1)].map((ms) => ms?.toFixed(0));
-      say(`failover: round ${round}: killed ${last} ms, stopped in order ${other} ms`);
+      say(`failover: round ${round}: killed ${last} ms, stopped gracefully ${other} ms`);
     }
     return [
       {
-        name: "leader killed: until the next write",
+        name: "leader killed: time to the next write",
         unit: "ms",
         summary: summarize(killed),
       },
       {
-        name: "leader stopped: longest wait of a write",
+        name: "leader stopped: longest gap between writes",
         unit: "ms",
         summary: summarize(stopped),
       },
@@ -64,13 +64,13 @@ async function measureRound(
     control.close();
     await leader.stop();
     leader.start();
-    // The others may still take it for what it was before it went.
+    // The other managers may still report its status from before the restart.
     await swarm.waitUntilServing(leader);
     await swarm.waitUntilReachable(managers, other);
   }
 }
 
-/** From the kill to the end of the first write that was begun after it. */
+/** Returns the time from the kill until the first subsequent write completes. */
 async function timeKill(leader: LocalNode, control: Control, name: string): Promise<number> {
   const start = performance.now();
   leader.process?.kill("SIGKILL");
@@ -78,7 +78,7 @@ async function timeKill(leader: LocalNode, control: Control, name: string): Prom
   return performance.now() - start;
 }
 
-/** The longest time between two writes that succeeded, from the signal to a while after the end. */
+/** Returns the longest gap between successful writes, from the signal until shortly after the leader exits. */
 async function timeStop(leader: LocalNode, control: Control, name: string): Promise<number> {
   const start = performance.now();
   const end = leader.stop().then(() => pause(afterwardsMs));
@@ -99,7 +99,7 @@ async function timeStop(leader: LocalNode, control: Control, name: string): Prom
   return longestMs;
 }
 
-/** A failed attempt may have been carried out, so each has a name of its own. */
+/** Each attempt uses a unique name, because a failed attempt may still have been committed. */
 export async function writeUntilDone(control: Control, name: string, start: number): Promise<void> {
   for (let attempt = 0; ; attempt += 1) {
     try {

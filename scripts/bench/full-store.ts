@@ -1,4 +1,4 @@
-// One manager with many services, made through the control API. Their tasks fit on no node, so they are made and stay
+// Fills a manager with many services through the Control API. No node satisfies their constraints, so their tasks stay
 // PENDING.
 import { say, waitUntil } from "../lib/base/run.ts";
 import type { Control } from "./control.ts";

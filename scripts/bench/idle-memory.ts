@@ -1,5 +1,4 @@
-// Memory of a manager and a worker soon after their start, with nothing to do, beside a Node that has
-// loaded nothing at all.
+// Measures the memory of an idle manager and worker shortly after startup. The baseline is an empty Node process.
 import { type ChildProcess, spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
@@ -7,14 +6,14 @@ import type { Figure } from "./report.ts";
 import { ratios, summarize } from "./statistics.ts";
 import type { World } from "./world.ts";
 
-/** Startup garbage is gone by then. */
+/** Long enough for the garbage from startup to be collected. */
 const settleMs = 5000;
 const sampleIntervalMs = 500;
 
 interface Memory {
-  /** Resident, in MiB: shared pages count fully in every process that maps them. */
+  /** Resident set size in MiB. Shared pages count in full for every process that maps them. */
   readonly rss: number;
-  /** Proportional: a page shared by N processes counts 1/N. Undefined where the kernel hides it. */
+  /** Proportional set size: a page shared by N processes counts as 1/N. Undefined if the kernel does not report it. */
   readonly pss: number | undefined;
 }
 
@@ -60,7 +59,7 @@ function toFigures(
 function memoryOf(child: ChildProcess | undefined): Memory {
   const status = readFileSync(`/proc/${child?.pid}/status`, "utf8");
   const rss = readMib(status, "VmRSS");
-  if (rss === undefined) throw new Error("a process ended while its memory was measured");
+  if (rss === undefined) throw new Error("a process exited during the memory measurement");
   return { rss, pss: readPss(child) };
 }
 
@@ -68,12 +67,12 @@ function readPss(child: ChildProcess | undefined): number | undefined {
   try {
     return readMib(readFileSync(`/proc/${child?.pid}/smaps_rollup`, "utf8"), "Pss");
   } catch {
-    // Not in every kernel, and not for everybody.
+    // Older kernels lack this file, and reading it requires permission.
     return undefined;
   }
 }
 
-/** A field of a file in /proc that counts kB. */
+/** Reads a kB field from a /proc file and returns it in MiB. */
 export function readMib(text: string, field: string): number | undefined {
   const kib = new RegExp(`^${field}:\\s+(\\d+) kB`, "m").exec(text)?.[1];
   return kib === undefined ? undefined : Number(kib) / 1024;

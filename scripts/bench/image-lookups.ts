@@ -1,5 +1,5 @@
-// What looking up images costs the manager's main thread, which also runs Raft: a deployment of 16 services without
-// replicas that asks a registry, against one with --resolve-image never.
+// Measures the CPU time that image lookups take on the manager's main thread, which also runs Raft. Deploys 16 services
+// without replicas, once with registry lookups and once with --resolve-image never.
 import { createHash } from "node:crypto";
 import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -34,7 +34,7 @@ export async function measureImageLookups(
   world: World,
   rounds: number,
 ): Promise<readonly Figure[]> {
-  // Managers look nothing up unless a node has an engine.
+  // Managers look up images only if a node has an engine.
   if (world.engine === undefined) return [];
   const authority = createRootAuthority(Date.now());
   const tls = issueLocalhost(authority);
@@ -90,7 +90,7 @@ async function measureNewManager(
       never: await deploy(`${name}-never`, "never"),
       resolving: await deploy(name, "always"),
     });
-    // Otherwise the baseline alone would pay for compiling the code that creates services.
+    // Warm up first, so that the baseline does not include compiling the code that creates services.
     await deploy("warm-up", "never");
     const measured = { first: await measure("first"), later: await measure("later") };
     const pinned =
@@ -121,7 +121,7 @@ function anIndex(path: string): MockAnswer {
   return { headers, body: JSON.stringify({ manifests }) };
 }
 
-/** The scheduler counts nanoseconds; `stat` has only ticks of 10 ms. */
+/** Uses `schedstat`, which counts nanoseconds. `stat` has a resolution of only 10 ms. */
 function mainThreadMs(pid: number | undefined): number {
   return Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/schedstat`, "utf8"), 10) / 1e6;
 }

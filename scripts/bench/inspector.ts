@@ -1,21 +1,21 @@
-// A look into a running Node process through its inspector, which a signal opens.
+// Reads the heap usage of a running Node process through its inspector, which SIGUSR1 activates.
 
 import { waitUntil } from "../lib/base/run.ts";
 import type { LocalNode } from "../lib/swarm/local-node.ts";
 
 const openTimeoutMs = 10_000;
 
-/** Bytes in use after everything else was collected. */
+/** Bytes in use after a full garbage collection. */
 export interface Heap {
   readonly allBytes: number;
-  /** The part that is what V8 has made of the program. It compiles each function anew as it is called more often. */
+  /** The part that holds compiled code. It grows as V8 recompiles frequently called functions. */
   readonly codeBytes: number;
 }
 
 const codeBytesExpression = `((code) => code.code_and_metadata_size + code.bytecode_and_metadata_size)(
   process.getBuiltinModule("node:v8").getHeapCodeStatistics())`;
 
-/** The node's Node needs `--inspect-port`. */
+/** The node must have been started with Node's `--inspect-port` option. */
 export async function readHeap(node: LocalNode): Promise<Heap> {
   if (findInspector(node) === undefined) node.process?.kill("SIGUSR1");
   const url = await waitUntil(() => findInspector(node), {
@@ -39,7 +39,7 @@ export async function readHeap(node: LocalNode): Promise<Heap> {
   }
 }
 
-/** Node says on stderr where it listens. */
+/** Node prints the inspector's URL on stderr. */
 function findInspector(node: LocalNode): string | undefined {
   return /^Debugger listening on (ws:\S+)$/m.exec(node.logOfThisRun())?.[1];
 }

@@ -1,5 +1,5 @@
-// What people wait for when there are 100,000 tasks: `swarmctl service ls`, and `swarmctl task ls --quiet` with its first
-// line.
+// Measures list commands with 100,000 tasks: `swarmctl service ls`, and `swarmctl task ls --quiet` including the time
+// to its first line.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { type LocalNode, toNodeCommand } from "../lib/swarm/local-swarm.ts";
@@ -35,12 +35,12 @@ export async function measureLists(place: Place, rounds: number): Promise<readon
     return [
       { name: "service ls", ...all(serviceLists, "wholeMs") },
       { name: "task ls --quiet", ...all(taskLists, "wholeMs") },
-      { name: "- its first line", ...all(taskLists, "firstMs") },
+      { name: "- time to the first line", ...all(taskLists, "firstMs") },
     ];
   });
 }
 
-/** Runs swarmctl from start to end, and throws unless it lists at least so many lines. */
+/** Times a swarmctl command. Throws if it prints fewer than `linesMin` lines. */
 async function list(
   node: LocalNode,
   command: readonly string[],

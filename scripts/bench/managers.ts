@@ -1,32 +1,31 @@
-// Swarms of the parts of the bench that bring their own: one manager or several, no workers, and tasks
-// that would be nothing but numbers.
+// Starts the swarms of standalone benchmarks: one or more managers with the fake executor, and no workers.
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { type LocalNode, LocalSwarm } from "../lib/swarm/local-swarm.ts";
 import { Control } from "./control.ts";
 import type { Entrance } from "./crowd.ts";
 
-/** What a part that stands alone is given. */
+/** The context of a standalone benchmark. */
 export interface Place {
-  /** Folder for state directories; the disk below it is the one that is measured. */
+  /** The parent of the state directories, which determines the disk that is measured. */
   readonly parent: string;
-  /** Aborted when the run is to end. */
+  /** Aborted when the run is interrupted. */
   readonly signal: AbortSignal;
 }
 
 export interface Managers {
   readonly directory: string;
   readonly swarm: LocalSwarm;
-  /** Managers that are up, the leader first. */
+  /** Returns the running managers, leader first. */
   order(): Promise<readonly [LocalNode, ...LocalNode[]]>;
 }
 
-/** Brings up a swarm of `count` managers, runs `measure` on it, and removes every trace. */
+/** Starts a swarm of `count` managers, runs `measure` on it, and cleans up. */
 export async function withManagers<Result>(
   { parent, signal }: Place,
   options: {
     readonly count: number;
-    /** More for swarmd, and for the Node that runs it. */
+    /** Additional flags for swarmd and for Node. */
     readonly flags?: readonly string[];
     readonly nodeFlags?: readonly string[];
   },
@@ -63,7 +62,7 @@ export async function writeOnce(control: Control, name: string): Promise<string>
   });
 }
 
-/** How much of the newest segment of a manager's log is in use: its end is zeros. */
+/** Returns the bytes used in the newest segment of a manager's Raft log, excluding the trailing zeros. */
 export function usedLogBytes({ stateDirectory }: LocalNode): number {
   const directory = join(stateDirectory, "raft", "wal-v3-encrypted");
   const segments = readdirSync(directory).filter((name) => name.endsWith(".wal"));
@@ -73,7 +72,7 @@ export function usedLogBytes({ stateDirectory }: LocalNode): number {
   return end;
 }
 
-/** How workers come to the managers. */
+/** Returns the addresses and token that workers need to join. */
 export async function entranceOf({ swarm }: Managers): Promise<Entrance> {
   const addresses = swarm.managers.flatMap(({ address }) => address ?? []);
   return { addresses, token: await swarm.joinToken("worker"), launcher: [] };

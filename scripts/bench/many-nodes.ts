@@ -1,6 +1,6 @@
-// Many nodes in one process, as the part `mass-join` starts it: each joins with the token, by connections and a
-// certificate of its own, and then is an agent with a fake executor. Says so when all that was asked is done, and
-// then answers every further message, which is a manager's address, with how its nodes are.
+// Runs many nodes in one process, for benchmarks such as `mass-join`. Each node joins with the token, using its own
+// connections and certificate, and then runs an agent with a fake executor. The process reports when the request is
+// complete. Each later message is a manager's address, to which it replies with the state of its nodes.
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
 import { createPrng } from "../../packages/swarmd/src/core/lib/prng.ts";
@@ -22,42 +22,42 @@ import type { AgentJournal } from "../../packages/swarmd/src/shell/worker/agent/
 import { FakeExecutor, FakeHost } from "../../packages/swarmd/src/shell/worker/executor/fake.ts";
 import { describeError, say } from "../lib/base/run.ts";
 
-/** What the process is asked for. */
+/** The request from the parent process. */
 export interface ManyNodes {
-  /** Nodes with an agent that goes on, certificates and nothing else, or connections with one call each. */
+  /** What to create: running agents, certificates only, or connections that make one call each. */
   readonly as: "agents" | "certificates" | "connections";
   readonly count: number;
-  /** How many of them begin at a time. */
+  /** The number of nodes that start concurrently. */
   readonly atOnce: number;
-  /** Of managers; a node turns to one of them, and to another when that one fails. */
+  /** Manager addresses. A node connects to one of them and fails over to another. */
   readonly addresses: readonly string[];
   readonly token: string;
 }
 
-/** What the process says at the end. */
+/** The reply sent when the request is complete. */
 export interface ManyNodesResult {
-  /** Joins that failed and were tried again. */
+  /** The number of joins that failed and were retried. */
   readonly retries: number;
   readonly error?: string;
 }
 
-/** How nodes are, as they themselves know. */
+/** The state of the nodes, as seen by their agents. */
 export interface CrowdState {
-  /** Tasks that run. */
+  /** The number of running tasks. */
   readonly running: number;
-  /** Nodes that have a session. */
+  /** The number of nodes that have a session. */
   readonly inSession: number;
-  /** Sessions that ended before their time, since the start. */
+  /** The number of sessions lost since startup. */
   readonly lostSessions: number;
-  /** Sessions that there are with the manager that was asked about. */
+  /** The number of sessions with the specified manager. */
   readonly withManager: number;
 }
 
-/** A join that fails is tried again after this time, as whatever supervises swarmd does. */
+/** The delay before retrying a failed join, as a service manager would by restarting swarmd. */
 const retryDelayMs = 1000;
 const triesMax = 20;
 
-/** These agents never start again, and the disk is for the manager. */
+/** Stores nothing: these agents never restart, and must not compete with the manager for the disk. */
 const forgetful: AgentJournal = {
   load: async () => [],
   put: () => {},
@@ -65,11 +65,13 @@ const forgetful: AgentJournal = {
   flush: async () => {},
 };
 
-/** How many sessions ended before their time, by reason. */
+/** The number of lost sessions, by reason. */
 const lostSessions = new Map<string, number>();
-/** Tasks that run on each host; undefined when they have changed. To count takes CPU time from what is measured. */
+/**
+ * Cached counts of running tasks by host, undefined after a change. Recounting would take CPU time from the manager.
+ */
 const runningCounts = new Map<FakeHost, number | undefined>();
-/** By the node's number: the address of its manager. */
+/** The address of each node's manager, by node number. */
 const inSession = new Map<number, string>();
 let retries = 0;
 
@@ -98,7 +100,7 @@ async function joinUntilIn({ addresses, token }: ManyNodes): Promise<NodeIdentit
   for (let tries = 1; ; tries += 1) {
     try {
       const files = await joinSwarm({ managers, token, mustBeManager: false });
-      return toNodeIdentity(files, "the manager's answer");
+      return toNodeIdentity(files, "the manager's response");
     } catch (error) {
       if (tries >= triesMax) throw error;
       retries += 1;
@@ -117,7 +119,7 @@ async function startAgent(
   host.watch(() => runningCounts.set(host, undefined));
   const executor = new FakeExecutor({ clock: systemClock, hostname, host });
   const command = parseFlags(["--hostname", hostname]);
-  if (command.kind !== "run") throw new Error("not a command to run");
+  if (command.kind !== "run") throw new Error("the flags did not parse as a run command");
   const { flags } = command;
   const { promise, resolve } = Promise.withResolvers<void>();
   const prng = createPrng(number);

@@ -1,6 +1,5 @@
-// A whole data centre comes up: many nodes join one manager at once. How long until all are READY, and what it
-// costs the manager; and what a certificate alone costs it. The nodes are in processes beside it
-// (many-nodes.ts).
+// Simulates a data center starting up: many nodes join one manager at once. Measures the time until all are READY, and
+// the manager's CPU time per node and per certificate. The nodes run in separate processes (many-nodes.ts).
 import { say } from "../lib/base/run.ts";
 import { type Crowd, cpuMsOf, startNodes, waitForWorkers } from "./crowd.ts";
 import { connect, entranceOf, type Managers, type Place, withManagers } from "./managers.ts";
@@ -15,7 +14,7 @@ interface Costs {
   readonly cpuMs: number;
 }
 
-/** What is measured of each round, in this order: the last leaves agents behind. */
+/** The measurements of each round, in order. Agents come last because they stay registered. */
 const kinds = ["connections", "certificates", "agents"] as const;
 
 export async function measureMassJoin(place: Place, rounds: number): Promise<readonly Figure[]> {
@@ -26,7 +25,7 @@ export async function measureMassJoin(place: Place, rounds: number): Promise<rea
       for (const kind of kinds) {
         const { cpuMs, elapsedMs } = await measure(managers, kind, place.signal);
         costs[kind].push({ cpuMs, elapsedMs });
-        const told = `${elapsedMs.toFixed(0)} ms, of the manager's CPU ${cpuMs} ms`;
+        const told = `${elapsedMs.toFixed(0)} ms, manager CPU time ${cpuMs} ms`;
         say(`mass-join: round ${round}: ${nodeCount} ${kind}: ${told}`);
       }
     });

@@ -1,5 +1,5 @@
-// Overlay networks on real kernels: what a way through them carries beside a bare VXLAN, how soon a new task is reached, and
-// what thousands of tasks cost a node, and how all that compares with an earlier release.
+// Benchmarks overlay networks on a real kernel: throughput compared with plain VXLAN, the time until a new task is
+// reachable, the cost of thousands of endpoints on a node, and a comparison with an earlier release.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
@@ -12,27 +12,27 @@ import { TwoHosts, type Way } from "./networks/two-hosts.ts";
 import type { Figure } from "./report.ts";
 import { ratios, summarize } from "./statistics.ts";
 
-/** Long enough for TCP to find out what the way carries. */
+/** Long enough for TCP to reach the capacity of the path. */
 const streamMs = 3000;
 const connectMs = 800;
 const endpointCount = 5000;
 const changesPerRound = 10;
 const bytesPerMib = 1024 ** 2;
 
-/** With `baseline`, a commit, only the comparison with it is measured. */
+/** If `baseline` names a commit, runs only the comparison with that commit. */
 export async function measureNetworks(
   { signal, baseline }: Place & { readonly baseline: string | undefined },
   rounds: number,
 ): Promise<readonly Figure[]> {
   const why = whyNoNetworkLab();
   if (why !== undefined) {
-    say(`SKIPPED: networks, as ${why}.`);
+    say(`SKIPPED: networks: ${why}.`);
     return [];
   }
   if (baseline !== undefined) return await compareWithRelease(baseline, rounds, signal);
   const endpoints = await measureEndpoints(rounds, signal);
   const hosts = await TwoHosts.start().catch((error: unknown) => {
-    say(`SKIPPED: ways between hosts, which need Docker's engine (${describeError(error)}).`);
+    say(`SKIPPED: cross-host paths, which require Docker Engine (${describeError(error)}).`);
   });
   if (hosts === undefined) return endpoints;
   const ways = await measureWays(hosts, rounds, signal).finally(() => hosts.destroy());
@@ -63,7 +63,7 @@ async function measureWays(
     }
   };
   for (let round = 1; round <= rounds; round += 1) {
-    // Whoever comes first finds another machine than whoever comes last.
+    // Alternate the order, so that changes in machine load affect all paths equally.
     const inTurn = (ways: readonly Way[]): readonly Way[] =>
       round % 2 === 0 ? [...ways].reverse() : ways;
     await measure(streams, "stream", "two hosts", inTurn(across));
@@ -76,19 +76,22 @@ async function measureWays(
     ...toStreamFigures(streams),
     ...toConnectFigures(connects),
     {
-      ...{ name: "from RUNNING to an answer by another node's port", unit: "ms" },
-      ...{ summary: summarize(firstAnswers) },
+      name: "RUNNING to first response via the routing mesh",
+      unit: "ms",
+      summary: summarize(firstAnswers),
     },
   ];
 }
 
 function toStreamFigures(streams: Series): readonly Figure[] {
   const rates = [...streams].map(([name, values]) => ({
-    ...{ name, unit: "MiB/s" },
+    name,
+    unit: "MiB/s",
     summary: summarize(values.map((value) => value / bytesPerMib)),
   }));
   const compare = (way: string, place: string, baseline: string): Figure => ({
-    ...{ name: `${way} / ${baseline}, ${place}`, unit: "×" },
+    name: `${way} / ${baseline}, ${place}`,
+    unit: "×",
     summary: summarize(
       ratios(streams.get(`${way}, ${place}`) ?? [], streams.get(`${baseline}, ${place}`) ?? []),
     ),
@@ -112,8 +115,9 @@ function toConnectFigures(connects: Series): readonly Figure[] {
     { name: "new connections, task to task", unit: "1/s", summary: summarize(direct) },
     { name: "new connections, service address", unit: "1/s", summary: summarize(served) },
     {
-      ...{ name: "service address / task to task", unit: "×" },
-      ...{ summary: summarize(ratios(served, direct)) },
+      name: "service address / task to task",
+      unit: "×",
+      summary: summarize(ratios(served, direct)),
     },
   ];
 }
@@ -124,7 +128,7 @@ interface NodeFigures {
   readonly answersPerSecond: number;
 }
 
-/** A node of its own for each round, as only the first message is about everything. */
+/** Starts a new node for each round, because only the first message contains the full state. */
 async function measureEndpoints(rounds: number, signal: AbortSignal): Promise<readonly Figure[]> {
   const found: NodeFigures[] = [];
   for (let round = 1; round <= rounds; round += 1) {
@@ -134,21 +138,24 @@ async function measureEndpoints(rounds: number, signal: AbortSignal): Promise<re
   const all = `${endpointCount} endpoints`;
   return [
     {
-      ...{ name: `${all}: the kernel has all`, unit: "ms" },
+      name: `${all}: initial kernel setup`,
+      unit: "ms",
       summary: summarize(found.map(({ allMs }) => allMs)),
     },
     {
-      ...{ name: `${all}: the kernel has one change`, unit: "ms" },
+      name: `${all}: one kernel update`,
+      unit: "ms",
       summary: summarize(found.flatMap(({ changesMs }) => changesMs)),
     },
     {
-      ...{ name: `${all}: answers of DNS`, unit: "1/s" },
+      name: `${all}: DNS responses`,
+      unit: "1/s",
       summary: summarize(found.map(({ answersPerSecond }) => answersPerSecond)),
     },
   ];
 }
 
-/** Its networks, and the folders that have them by name, are nobody else's. */
+/** Gives the node private directories for named network namespaces and Docker's runtime files. */
 const enter = `
 mkdir -p /run/netns /run/docker
 mount -t tmpfs tmpfs /run/netns

@@ -1,16 +1,16 @@
-// What a person waits for: `swarmctl node ls` from start to end, beside a Node that runs nothing.
+// Measures the total run time of `swarmctl node ls`. The baseline is a Node process that exits immediately.
 import { runOrThrow } from "../lib/base/run.ts";
 import type { Figure } from "./report.ts";
 import { ratios, summarize } from "./statistics.ts";
 import type { World } from "./world.ts";
 
-/** Runs of either per round. */
+/** The number of runs of each command per round. */
 const runsPerRound = 4;
 
 export async function measureNodeLs(world: World, rounds: number): Promise<readonly Figure[]> {
   const list: number[] = [];
   const empty: number[] = [];
-  // The first run fills the caches of both.
+  // The first run only warms the caches.
   for (let runs = 0; runs <= rounds * runsPerRound; runs++) {
     world.signal.throwIfAborted();
     const emptyMs = await time(() => runOrThrow(process.execPath, ["-e", ""]));
@@ -23,7 +23,8 @@ export async function measureNodeLs(world: World, rounds: number): Promise<reado
     { name: "swarmctl node ls", unit: "ms", summary: summarize(list) },
     { name: 'node -e ""', unit: "ms", summary: summarize(empty) },
     {
-      ...{ name: "node ls / empty start", unit: "×" },
+      name: "node ls / empty start",
+      unit: "×",
       summary: summarize(ratios(list, empty)),
     },
   ];

@@ -1,5 +1,5 @@
-// Writes of three managers on this machine, through the control API: one caller, one call after the other,
-// and 64 callers at once, beside a raw three-way append of as many bytes. All alternate.
+// Measures Control API writes on three local managers, with one sequential client and with 64 concurrent clients. The
+// baseline is a raw three-way append of the same size. The measurements alternate.
 import { say } from "../lib/base/run.ts";
 import type { Control } from "./control.ts";
 import {
@@ -17,17 +17,17 @@ import { ThreeWayAppend } from "./three-way-append.ts";
 const managers = 3;
 const callsPerBlock = 200;
 const writers = 64;
-/** Callers share so many connections: one of them would be a queue of its own. */
+/** Clients share this many connections, because a single connection would be a bottleneck. */
 const connections = 8;
 const concurrentCalls = 3200;
 
 interface Blocks {
-  /** Milliseconds, the median of each block. */
+  /** The median latency of each block, in milliseconds. */
   readonly leader: number[];
   readonly follower: number[];
   readonly raw: number[];
   readonly ping: number[];
-  /** Writes a second. */
+  /** Writes per second. */
   readonly concurrent: number[];
   readonly sequential: number[];
 }
@@ -52,7 +52,7 @@ export async function measureReplicatedWrites(
   });
 }
 
-/** A raw append has as many bytes as the leader's log grows by for each call. */
+/** Starts the raw append, sized to match the growth of the leader's log per call. */
 async function startRaw(world: Managers, control: Control): Promise<ThreeWayAppend> {
   const [leader] = await world.order();
   await removeAll(control, await writeOneByOne(control));
@@ -81,7 +81,7 @@ async function measureBlocks(options: {
     concurrent: [],
     sequential: [],
   };
-  // The first round warms up, and is not counted.
+  // The first round is a warm-up and is discarded.
   for (let round = 0; round <= rounds; round += 1) {
     place.signal.throwIfAborted();
     const ofLeader = await writeOneByOne(first);
@@ -114,7 +114,7 @@ function toFigures(blocks: Blocks): readonly Figure[] {
       unit: "×",
       summary: summarize(ratios(leader, raw)),
     },
-    { name: "gRPC call that does nothing", unit: "ms", summary: summarize(ping) },
+    { name: "empty gRPC call", unit: "ms", summary: summarize(ping) },
     {
       name: "write / (three-way append + empty call)",
       unit: "×",
@@ -137,9 +137,9 @@ function toFigures(blocks: Blocks): readonly Figure[] {
 
 interface Written {
   readonly ids: readonly string[];
-  /** Milliseconds of each call. */
+  /** The latency of each call, in milliseconds. */
   readonly elapsed: readonly number[];
-  /** Writes a second. */
+  /** Writes per second. */
   readonly rate: number;
 }
 
@@ -149,7 +149,7 @@ async function writeOneByOne(control: Control): Promise<Written> {
   });
 }
 
-/** Milliseconds of each call. */
+/** Returns the latency of each call, in milliseconds. */
 async function pingOneByOne(control: Control): Promise<readonly number[]> {
   const elapsed: number[] = [];
   for (let call = 0; call < callsPerBlock; call += 1) {

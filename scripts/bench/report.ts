@@ -1,14 +1,14 @@
 import type { Summary } from "./statistics.ts";
 
-/** One line of the table. */
+/** One row of the results table. */
 export interface Figure {
   readonly name: string;
-  /** `ms`, `MiB`, `B`, `1/s`, `×` for a ratio of two figures of the same run, or nothing for a count. */
+  /** `ms`, `MiB`, `B`, `1/s`, `×` for a ratio within the same run, or empty for a count. */
   readonly unit: string;
   readonly summary: Summary;
 }
 
-/** The figures as a markdown table. */
+/** Formats the results as a Markdown table. */
 export function formatTable(figures: readonly Figure[]): string {
   const head = ["Figure", "Unit", "Min", "Median", "Max"];
   const rows = figures.map(({ name, unit, summary }) => {

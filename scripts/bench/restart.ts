@@ -1,5 +1,4 @@
-// A manager with a large store is killed and started again: how long until it answers calls, and what a
-// task costs in memory.
+// Kills and restarts a manager with a large store. Measures the time until it serves requests, and memory per task.
 import { readFileSync } from "node:fs";
 import { say, waitUntil } from "../lib/base/run.ts";
 import type { LocalNode } from "../lib/swarm/local-node.ts";
@@ -59,14 +58,14 @@ function toFigures(measured: {
       unit: "×",
       summary: summarize(ratios(times, Array(times.length).fill(empty))),
     },
-    { name: "its RSS", unit: "MiB", summary: summarize(mib("rssBytes")) },
-    { name: "its heap in use", unit: "MiB", summary: summarize(mib("heapBytes")) },
+    { name: "RSS after restart", unit: "MiB", summary: summarize(mib("rssBytes")) },
+    { name: "heap in use after restart", unit: "MiB", summary: summarize(mib("heapBytes")) },
     { name: "RSS per task", unit: "B", summary: summarize(perTask("rssBytes")) },
     { name: "heap in use per task", unit: "B", summary: summarize(perTask("heapBytes")) },
   ];
 }
 
-/** Milliseconds from the start of the process to its first answer, which holds every service. */
+/** Returns the milliseconds from process start to the first response, which must list every service. */
 async function restart({ swarm }: Managers): Promise<number> {
   const { manager } = swarm;
   const before = await ask(manager);
@@ -80,11 +79,12 @@ async function restart({ swarm }: Managers): Promise<number> {
     isTimed: true,
   });
   const elapsedMs = performance.now() - start;
-  if (count !== before) throw new Error(`of ${before} services, ${count} are left`);
+  if (count !== before)
+    throw new Error(`only ${count} of ${before} services remain after the restart`);
   return elapsedMs;
 }
 
-/** How many services there are; undefined while nobody answers. */
+/** Returns the number of services, or undefined if the manager does not respond. */
 async function ask(manager: LocalNode): Promise<number | undefined> {
   const control = connect(manager);
   try {
@@ -97,7 +97,7 @@ async function ask(manager: LocalNode): Promise<number | undefined> {
 }
 
 async function measureMemory(node: LocalNode): Promise<Memory> {
-  // The heap first: reading it collects garbage, and what is measured then is what is needed.
+  // Read the heap first: that forces a garbage collection, so the RSS excludes garbage too.
   const { allBytes: heapBytes } = await readHeap(node);
   const status = readFileSync(`/proc/${node.process?.pid}/status`, "utf8");
   const rssKib = Number(/^VmRSS:\s+(\d+) kB/m.exec(status)?.[1]);

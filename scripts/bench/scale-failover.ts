@@ -1,5 +1,5 @@
-// Three managers start many tasks, and then their leader is killed: until the next write, the longest wait of a write while
-// its agents look for another manager, and until all of them are back. Agents as in the part `scale`.
+// Starts many tasks on three managers, then kills the leader. Measures the time to the next write, the slowest write
+// while agents reconnect, and the time until all have reconnected. The agents are the same as in `scale`.
 import { readFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import { say, waitUntil } from "../lib/base/run.ts";
@@ -16,10 +16,10 @@ const managers = 3;
 const joinsAtOnce = 50;
 const backMaxMs = 300_000;
 const runningMaxMs = 1_800_000;
-/** Between two writes while agents come back. */
+/** The interval between writes while agents reconnect. */
 const betweenMs = 50;
 const settleMs = 5000;
-/** The agents are busy coming back, and to count what they run is work for them. */
+/** Poll infrequently, because counting tasks slows the agents down while they reconnect. */
 const lookMs = 1000;
 const linesBeforeLoss = 5;
 const leadLostLine = '"msg":"this manager is no longer the leader"';
@@ -31,13 +31,13 @@ interface Times {
 }
 
 interface Round extends Times {
-  /** Of the agents, those whose line was to the manager that was killed. */
+  /** The percentage of agents that were connected to the killed manager. */
   readonly cutOffPercent: number;
 }
 
 interface Started {
   readonly serviceIds: readonly string[];
-  /** From their creation until all of their tasks run. */
+  /** The time from creating the services until all their tasks are running. */
   readonly runningMs: number;
 }
 
@@ -74,7 +74,10 @@ export async function measureScaleFailover(
   });
 }
 
-/** Since the managers were first started. One that is killed says nothing. The logs go with the run, so what led to a loss is shown. */
+/**
+ * Counts leadership losses in the managers' logs. A killed leader logs nothing, so it is not counted. Prints the lines
+ * before each loss, because the logs are deleted after the run.
+ */
 function countLostLeads({ swarm }: Managers): number {
   const losses = swarm.managers.flatMap(({ logFile }) => {
     const lines = readFileSync(logFile, "utf8").split("\n");
@@ -82,7 +85,8 @@ function countLostLeads({ swarm }: Managers): number {
       line.includes(leadLostLine) ? [lines.slice(Math.max(0, at - linesBeforeLoss), at + 1)] : [],
     );
   });
-  for (const lines of losses) say(`scale-failover: a leader was lost:\n${lines.join("\n")}`);
+  for (const lines of losses)
+    say(`scale-failover: a manager lost leadership:\n${lines.join("\n")}`);
   return losses.length;
 }
 
@@ -117,7 +121,7 @@ async function measureRound(world: Swarm, name: string): Promise<Round> {
     const areBack = async (): Promise<true | undefined> => {
       await pause(lookMs);
       const now = await crowd.look(signal);
-      // All lose theirs with the leader; some may not have noticed yet.
+      // Every agent loses its session when the leader dies, but some may not have noticed yet.
       const isNew = now.lostSessions >= lostSessions + size.nodes;
       if (!isNew || now.inSession < size.nodes) return undefined;
       return (await control.countReadyNodes()) >= size.nodes + managers - 1 ? true : undefined;
@@ -126,7 +130,7 @@ async function measureRound(world: Swarm, name: string): Promise<Round> {
     const tasks = await control.listTasks(...serviceIds);
     const kept = tasks.filter(({ status }) => status.state === "RUNNING").length;
     if (tasks.length !== size.tasks || kept !== size.tasks) {
-      throw new Error(`of ${size.tasks} tasks ${kept} ran on, and there are ${tasks.length} now`);
+      throw new Error(`${kept} of ${size.tasks} tasks kept running, and ${tasks.length} now exist`);
     }
     return { ...times, cutOffPercent: (100 * withManager) / size.nodes };
   } finally {
@@ -137,7 +141,7 @@ async function measureRound(world: Swarm, name: string): Promise<Round> {
   }
 }
 
-/** Writes one after the other until all nodes that are left have a session with the new leader. */
+/** Kills the leader, then writes sequentially until all remaining nodes have a session with the new leader. */
 async function timeKill(
   leader: LocalNode,
   {
@@ -156,7 +160,11 @@ async function timeKill(
   const firstWriteMs = performance.now() - start;
   let allBackMs = 0;
   const waiting = (async () => {
-    await waitUntil(areBack, { what: "all nodes to be back", timeoutMs: backMaxMs, isTimed: true });
+    await waitUntil(areBack, {
+      what: "all nodes to reconnect",
+      timeoutMs: backMaxMs,
+      isTimed: true,
+    });
     allBackMs = performance.now() - start;
   })();
   let longestWaitMs = 0;
@@ -185,17 +193,17 @@ function toFigures(
       summary: summarize([runningMs]),
     },
     {
-      name: `${nodes} nodes, ${tasks} tasks, leader killed: until the next write`,
+      name: `${nodes} nodes, ${tasks} tasks, leader killed: time to the next write`,
       unit: "ms",
       summary: summary("firstWriteMs"),
     },
-    { name: "- longest wait of a write after it", unit: "ms", summary: summary("longestWaitMs") },
+    { name: "- slowest subsequent write", unit: "ms", summary: summary("longestWaitMs") },
     {
       name: "- until all nodes are READY",
       unit: "ms",
       summary: summary("allBackMs"),
     },
-    { name: "- agents that were with it", unit: "%", summary: summary("cutOffPercent") },
-    { name: "other leaders lost", unit: "", summary: summarize([lostLeads]) },
+    { name: "- agents on the killed leader", unit: "%", summary: summary("cutOffPercent") },
+    { name: "other leadership losses", unit: "", summary: summarize([lostLeads]) },
   ];
 }

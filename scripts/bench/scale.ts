@@ -1,6 +1,6 @@
-// Many nodes and many tasks: what agents that have nothing to do cost their manager, how long a service of many
-// replicas takes from its creation until all of them run, and what each task costs. The agents are real ones
-// with a fake executor, in a process beside the manager. Docker's manager is measured after ours, in the same way.
+// Measures a large swarm: the manager's CPU usage with idle agents, the time until all replicas of a large service are
+// running, and the cost per task. The agents are real, but use a fake executor and run in a separate process. Docker's
+// manager is then measured in the same way.
 import { describeError, say, waitUntil } from "../lib/base/run.ts";
 import type { Control } from "./control.ts";
 import {
@@ -22,14 +22,14 @@ export interface ScaleSize {
   readonly tasks: number;
 }
 
-/** Joining is another part's subject. */
+/** Kept low, because `mass-join` measures joining. */
 const joinsAtOnce = 50;
-/** Of each round: about the time between two heartbeats of one of 4,700 agents. */
+/** The idle time per round: about one heartbeat interval in a swarm of 4,700 agents. */
 const idleMs = 12_000;
 const settleMs = 5000;
 const taskTimeoutMs = 1_800_000;
 
-/** A manager to be measured, ours or Docker's. */
+/** The manager under test: swarmd or dockerd. */
 interface Subject {
   readonly name: string;
   readonly pid: number | undefined;
@@ -43,9 +43,9 @@ interface Cost {
 }
 
 interface Run extends Cost {
-  /** From their removal until none runs. */
+  /** The time from removing the services until no task is running. */
   readonly goneMs: number;
-  /** Sessions that agents lost while tasks came, and while they went. */
+  /** The sessions that agents lost during task startup and during task removal. */
   readonly lost: readonly [number, number];
 }
 
@@ -57,7 +57,7 @@ interface Measured {
 
 type ScalePlace = Place & {
   readonly size: ScaleSize;
-  /** Docker's manager takes minutes for a round of the largest sizes. */
+  /** Configurable because Docker's manager takes minutes per round at the largest sizes. */
   readonly dockerRounds: number;
 };
 
@@ -74,7 +74,7 @@ export async function measureScale(place: ScalePlace, rounds: number): Promise<r
 async function measureOurs(place: ScalePlace, rounds: number): Promise<Measured> {
   return await withManagers(place, { count: 1 }, async (managers) => {
     const { manager } = managers.swarm;
-    // As Docker's, which has no fake executor.
+    // Drain the manager to match Docker's, which has no fake executor.
     await managers.swarm.mustCtl("node", "drain", manager.name);
     const control = connect(manager);
     try {
@@ -87,7 +87,7 @@ async function measureOurs(place: ScalePlace, rounds: number): Promise<Measured>
   });
 }
 
-/** Says why when there is nothing to compare with: our own figures are worth having without. */
+/** If Docker's manager cannot run, reports the reason and returns undefined. The swarmd results are still useful. */
 async function measureDocker(place: ScalePlace, rounds: number): Promise<Measured | undefined> {
   try {
     return await withDockerManager(place, (manager) => measure(manager, place, rounds));
@@ -113,21 +113,21 @@ async function measure(
     const idle: Cost[] = [];
     while (idle.length < rounds) idle.push(await measureCost(pid, () => pause(idleMs)));
     const shares = idle.map((cost) => toPercent(cost).toFixed(1)).join(", ");
-    say(`scale: ${name}: ${count} idle agents take ${shares} % of a core`);
+    say(`scale: ${name}: ${count} idle agents use ${shares} % of a core`);
     const runs: Run[] = [];
     for (let round = 1; round <= rounds; round += 1) {
       signal.throwIfAborted();
       runs.push(await runService({ ...subject, crowd, signal }, { tasks, round }));
     }
     const peakMib = peakMibOf(pid);
-    say(`scale: ${name}: ${peakMib.toFixed(0)} MiB of memory at most`);
+    say(`scale: ${name}: peak memory ${peakMib.toFixed(0)} MiB`);
     return { idle, runs, peakMib };
   } finally {
     crowd.stop();
   }
 }
 
-/** Creates the tasks, waits for them, and takes them away again. */
+/** Creates the tasks, waits until they are running, and removes them. */
 async function runService(
   {
     name,
@@ -141,7 +141,7 @@ async function runService(
   let serviceIds: readonly string[] = [];
   const lostSessions = async (): Promise<number> => (await crowd.look(signal)).lostSessions;
   const countInCrowd = async (): Promise<number> => (await crowd.look(signal)).running;
-  // To count 10,000 tasks takes Docker's manager 0.2 s, so it is asked once the agents say that all run.
+  // Docker's manager takes 0.2 s to count 10,000 tasks, so poll it only after the agents report completion.
   const waitForRunning = async (wanted: number): Promise<void> => {
     for (const count of [countInCrowd, () => control.countRunning(...serviceIds)]) {
       const check = async (): Promise<true | undefined> =>
@@ -169,7 +169,7 @@ async function runService(
   await pause(settleMs);
   const lost = [between - before, (await lostSessions()) - between] as const;
   say(
-    `${said} gone after ${removal.elapsedMs.toFixed(0)} ms; sessions lost: ${lost.join(", then ")}`,
+    `${said} removed after ${removal.elapsedMs.toFixed(0)} ms; sessions lost: ${lost.join(", then ")}`,
   );
   return { ...cost, goneMs: removal.elapsedMs, lost };
 }
@@ -182,12 +182,12 @@ async function measureCost(pid: number | undefined, run: () => Promise<void>): P
   return { elapsedMs, cpuMs: cpuMsOf(pid) - before };
 }
 
-/** Of a core. */
+/** Returns CPU usage as a percentage of one core. */
 function toPercent({ cpuMs, elapsedMs }: Cost): number {
   return (100 * cpuMs) / elapsedMs;
 }
 
-/** A figure before its values are summed up. */
+/** A result with its raw values, before they are summarized. */
 interface Row extends Omit<Figure, "summary"> {
   readonly values: readonly number[];
 }
@@ -205,30 +205,30 @@ function toRows({ nodes, tasks }: ScaleSize, { idle, runs, peakMib }: Measured):
       values: runs.map(({ elapsedMs }) => elapsedMs),
     },
     {
-      name: "the same tasks removed: none RUNNING",
+      name: "tasks removed: none RUNNING",
       unit: "ms",
       values: runs.map(({ goneMs }) => goneMs),
     },
-    { name: "sessions lost while they came", unit: "", values: runs.map(({ lost }) => lost[0]) },
-    { name: "- while they went", unit: "", values: runs.map(({ lost }) => lost[1]) },
-    { name: "manager's share of a core while they came", unit: "%", values: runs.map(toPercent) },
+    { name: "sessions lost during startup", unit: "", values: runs.map(({ lost }) => lost[0]) },
+    { name: "- during removal", unit: "", values: runs.map(({ lost }) => lost[1]) },
+    { name: "manager's share of a core during startup", unit: "%", values: runs.map(toPercent) },
     {
       name: "manager's CPU time per task",
       unit: "ms",
       values: runs.map(({ cpuMs }) => cpuMs / tasks),
     },
     {
-      name: "manager's memory, at most",
+      name: "manager's peak memory",
       unit: "MiB",
       values: [peakMib],
     },
   ];
 }
 
-/** Our figure, Docker's, and the ratio, which counts have none of: they may be 0. */
+/** Returns swarmd's result, Docker's result and their ratio. Counts have no ratio, because they may be 0. */
 function compare(ours: Row, baseline: readonly number[]): readonly Figure[] {
   const { unit, values } = ours;
-  const both = [ours, { name: "- the same of Docker's manager", unit, values: baseline }];
+  const both = [ours, { name: "- Docker's manager", unit, values: baseline }];
   const ratio = {
     name: "- ours / Docker's",
     unit: "×",

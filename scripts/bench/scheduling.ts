@@ -1,5 +1,5 @@
-// The scheduler alone: tasks that need a node, nodes that have room, and a store without a disk. Beside it the same
-// number of writes by nobody in particular: what is left is choosing.
+// Measures the scheduler in isolation, with pending tasks, available nodes and an in-memory store. The baseline makes
+// the same number of writes without the scheduler, so the difference is the cost of node selection.
 
 import { Scheduler } from "../../packages/swarmd/src/core/scheduler/scheduler.ts";
 import { aNode, aService, aTask } from "../../packages/swarmd/src/testing/builders.ts";
@@ -17,7 +17,7 @@ export async function measureScheduling(
 ): Promise<readonly Figure[]> {
   const scheduled: number[] = [];
   const written: number[] = [];
-  // The first round is for the compiler.
+  // The first round warms up the JIT compiler.
   for (let round = 0; round <= rounds; round += 1) {
     signal.throwIfAborted();
     const rates = [measureRate(schedule), measureRate(write)] as const;
@@ -27,7 +27,7 @@ export async function measureScheduling(
   }
   return [
     {
-      name: `tasks given one of ${nodeCount} nodes`,
+      name: `tasks scheduled on ${nodeCount} nodes`,
       unit: "1/s",
       summary: summarize(scheduled),
     },
@@ -36,7 +36,7 @@ export async function measureScheduling(
   ];
 }
 
-/** Tasks per second of this process's CPU time: others on the machine do not count. */
+/** Returns tasks per second of this process's CPU time, so other processes do not affect the result. */
 function measureRate(run: (world: ComponentHarness) => void): number {
   const world = new ComponentHarness([new Scheduler()]);
   fill(world);
@@ -59,7 +59,7 @@ function fill(world: ComponentHarness): void {
 function schedule(world: ComponentHarness): void {
   world.start();
   const [waiting] = world.view.find("task", { by: "task-state", state: "PENDING" });
-  if (waiting !== undefined) throw new Error(`${waiting.id} got no node`);
+  if (waiting !== undefined) throw new Error(`${waiting.id} was not scheduled`);
 }
 
 function write(world: ComponentHarness): void {

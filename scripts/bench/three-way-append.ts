@@ -1,6 +1,6 @@
-// What three managers cannot do without, and nothing else: the bytes go to two other processes over
-// loopback TCP, each of the three appends them to a preallocated file of its own and calls fdatasync, and
-// it is done when a majority has, which is this process and whichever of the others is first.
+// The minimum work of a replicated write. The bytes are sent to two other processes over loopback TCP, and all three
+// append them to a preallocated file and call fdatasync. The append completes when a majority has synced: this process
+// and the faster peer.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
@@ -14,7 +14,7 @@ export class ThreeWayAppend {
   readonly #message: Buffer;
   readonly #processes: ChildProcess[] = [];
   readonly #sockets: Socket[] = [];
-  /** Answers of each peer so far: one that is late must not count for the next append. */
+  /** The number of responses from each peer, so that a late response is not counted for the next append. */
   readonly #answers: number[] = [];
   #appends = 0;
   #answered = (): void => {};
@@ -32,7 +32,7 @@ export class ThreeWayAppend {
     return append;
   }
 
-  /** Milliseconds until a majority has the bytes on disk. */
+  /** Returns the milliseconds until a majority has the bytes on disk. */
   async append(): Promise<number> {
     this.#appends += 1;
     const wanted = this.#appends;

@@ -1,5 +1,5 @@
-// What the parts of the bench measure: a manager and a worker of this machine, as built, and an engine
-// where there is one.
+// Starts the swarm that several benchmarks share: a local manager and worker running the built programs, and an engine
+// if one is available.
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describeError, say, waitUntil } from "../lib/base/run.ts";
@@ -12,7 +12,7 @@ import { Control } from "./control.ts";
 const nodesTimeoutMs = 60_000;
 
 export interface WorldOptions {
-  /** Folder for the state directories; the disk below it is the one that is measured. */
+  /** The parent of the state directories, which determines the disk that is measured. */
   readonly parent: string;
   readonly wantsEngine: boolean;
   /** Whether a missing engine may be installed. */
@@ -22,15 +22,15 @@ export interface WorldOptions {
 
 export interface World {
   readonly directory: string;
-  /** Undefined when there is none to be had; tasks are plain processes then. */
+  /** Undefined if no engine is available, in which case tasks run as plain processes. */
   readonly engine: Engine | undefined;
   readonly swarm: LocalSwarm;
   readonly control: Control;
-  /** Aborted when the run is to end. */
+  /** Aborted when the run is interrupted. */
   readonly signal: AbortSignal;
 }
 
-/** Brings the swarm up, runs `measure` on it, and removes every trace. */
+/** Starts the swarm, runs `measure` on it, and cleans up. */
 export async function withWorld(
   options: WorldOptions,
   measure: (world: World) => Promise<void>,
@@ -57,14 +57,14 @@ export async function withWorld(
   } finally {
     control?.close();
     await swarm?.stopAll();
-    // On an engine that is not ours, whatever an interrupted part has left behind would stay.
+    // On a shared engine, containers from an interrupted benchmark would otherwise remain.
     if (engine !== undefined) await removeContainers(engine.socketPath);
     await engine?.stop();
     rmSync(directory, { recursive: true, force: true });
   }
 }
 
-/** An engine with the image; says why when there is none. */
+/** Returns an engine that has the test image. If none is available, reports the reason and returns undefined. */
 async function findOrStartEngine(directory: string, install: boolean): Promise<Engine | undefined> {
   let engine: Engine | undefined;
   try {
@@ -72,7 +72,7 @@ async function findOrStartEngine(directory: string, install: boolean): Promise<E
     await ensureTestImage(engine.socketPath, benchImage);
     return engine;
   } catch (error) {
-    say(`SKIPPED: every figure that needs a Docker engine (${describeError(error)}).`);
+    say(`SKIPPED: all benchmarks that require Docker Engine (${describeError(error)}).`);
     await engine?.stop();
     return undefined;
   }

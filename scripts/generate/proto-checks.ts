@@ -1,14 +1,14 @@
-// What the codecs rely on and the .proto files must therefore keep to. Each check throws an Error
-// that names the place.
+// Checks the constraints that the codecs place on the .proto files. Each check throws an Error that names the offending
+// definition.
 import { bitMaskFields, decimalStringFields } from "../../packages/proto/src/field-forms.ts";
 import type { Schema, SchemaMessage } from "./proto-schema.ts";
 
-/** Scalars that the codecs know; the protocol uses no others. */
+/** The scalar types that the codecs support. The protocol uses no others. */
 const SCALARS: ReadonlySet<string> = new Set(
   "bool bytes double float int32 int64 string uint32 uint64".split(" "),
 );
 
-/** Refuses a schema that the codecs, or readers of the .proto files, could not cope with. */
+/** Rejects a schema that the codecs cannot handle or that lacks documentation. */
 export function checkSchema(schema: Schema): void {
   checkNames(schema);
   checkForms(schema);
@@ -19,16 +19,17 @@ export function checkSchema(schema: Schema): void {
   for (const message of schema.messages) checkDepth(message, messages, finished, []);
 }
 
-/** Flattened names must not fall together. */
+/** Flattened type names must be unique. */
 function checkNames(schema: Schema): void {
   const seen = new Set<string>();
   for (const { name, fullName } of [...schema.messages, ...schema.enums]) {
-    if (seen.has(name)) throw new Error(`${fullName}: another type is called ${name} already`);
+    if (seen.has(name))
+      throw new Error(`${fullName}: the name ${name} is already used by another type`);
     seen.add(name);
   }
 }
 
-/** Every entry of the tables of forms must name a field that its form fits. */
+/** Every entry in field-forms.ts must refer to a field of the matching type. */
 function checkForms(schema: Schema): void {
   const fields = new Map(
     schema.messages.flatMap((message) =>
@@ -39,10 +40,11 @@ function checkForms(schema: Schema): void {
     ),
   );
   for (const key of Object.keys(decimalStringFields)) {
-    if (fields.get(key)?.type !== "uint64") throw new Error(`field-forms.ts: ${key} is no uint64`);
+    if (fields.get(key)?.type !== "uint64")
+      throw new Error(`field-forms.ts: ${key} is not a uint64`);
   }
   for (const key of Object.keys(bitMaskFields)) {
-    if (fields.get(key)?.kind !== "enum") throw new Error(`field-forms.ts: ${key} is no enum`);
+    if (fields.get(key)?.kind !== "enum") throw new Error(`field-forms.ts: ${key} is not an enum`);
   }
 }
 
@@ -55,7 +57,7 @@ function checkScalars(schema: Schema): void {
   }
 }
 
-/** The .proto files are the protocol's documentation. */
+/** Comments are required because the .proto files are the protocol's documentation. */
 function checkComments(schema: Schema): void {
   const methods = schema.services.flatMap((service) =>
     service.methods.map((method) => ({ fullName: method.path, comment: method.comment })),
@@ -66,8 +68,8 @@ function checkComments(schema: Schema): void {
 }
 
 /**
- * Messages must not contain themselves. It bounds the depth to which a decoder can be sent, and lets
- * a message that is never absent have a default.
+ * Messages must not be recursive. This bounds the decoder's recursion depth and ensures that every non-nullable message
+ * has a finite default value.
  */
 function checkDepth(
   message: SchemaMessage,

@@ -1,14 +1,14 @@
-// Writes packages/proto/gen/descriptor.ts: what the codecs are compiled from. One text for each message, so that
-// loading the module costs next to nothing, with a line for each field, so that a change is one line of a diff.
+// Generates packages/proto/gen/descriptor.ts, from which the codecs are compiled. Each message is a single string, so
+// the module loads quickly. Each field is on its own line, which keeps diffs small.
 import type { Schema, SchemaField } from "./proto-schema.ts";
 
-const PRELUDE = `/** Every enum: its values' names and numbers. */
+const PRELUDE = `/** The value names and numbers of every enum. */
 export const enums: Readonly<Record<string, Readonly<Record<string, number>>>> = {
 `;
 
 const MESSAGES = `
 /**
- * Every message: its full name, then a line for each field in the order of their numbers:
+ * Each message is its full name, followed by one line per field, sorted by field number:
  * number, name, type, then any of
  * - \`repeated\`, \`unpacked\` (repeated, one tag each), \`map\` (from string to the type),
  * - \`non-nullable\` (always written), \`decimal\` (a decimal string), \`bits\` (an enum as a number),
@@ -17,7 +17,7 @@ const MESSAGES = `
 export const messages: Readonly<Record<string, string>> = {
 `;
 
-/** The text of descriptor.ts, after the header. */
+/** Returns the contents of descriptor.ts, without the header. */
 export function formatDescriptor(schema: Schema): string {
   const enums = schema.enums.map((one) => {
     const values = [...one.values].map(([name, value]) => `    ${name}: ${value},\n`).join("");

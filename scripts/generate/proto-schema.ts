@@ -1,5 +1,5 @@
-// Reads the .proto files into a plain model of messages, enums and services, with the names that our
-// code uses. It refuses what the codecs could not carry, so the other steps need no checks.
+// Parses the .proto files into a plain model of messages, enums and services, with their TypeScript names. Rejects
+// anything that the codecs do not support, so later steps need no validation.
 import { globSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
@@ -8,16 +8,16 @@ import { toPropertyName } from "../../packages/proto/src/property-name.ts";
 import { checkSchema } from "./proto-checks.ts";
 
 export interface SchemaField {
-  /** As in the .proto file. */
+  /** The name in the .proto file. */
   readonly name: string;
-  /** As in our code. */
+  /** The TypeScript property name. */
   readonly property: string;
   readonly number: number;
   readonly kind: "scalar" | "message" | "enum";
-  /** The protobuf scalar, or the short name of a message or enum. Of a map: the value's. */
+  /** The protobuf scalar type, or the short name of a message or enum. For a map, this is the value type. */
   readonly type: string;
   readonly shape: "singular" | "repeated" | "map";
-  /** False for repeated numbers that are written one tag each. */
+  /** False for repeated numeric fields that are encoded with one tag per element. */
   readonly isPacked: boolean;
   readonly isNonNullable: boolean;
   readonly isDeprecated: boolean;
@@ -60,15 +60,15 @@ export interface SchemaService {
   readonly methods: readonly SchemaMethod[];
 }
 
-/** Everything the generated files are made from, each list sorted by name. */
+/** The input of the code generators. Each list is sorted by name. */
 export interface Schema {
   readonly messages: readonly SchemaMessage[];
   readonly enums: readonly SchemaEnum[];
   readonly services: readonly SchemaService[];
 }
 
-// The parts of protobufjs' reflection that are used here. Its own types are not visible from
-// `scripts`, which has no dependencies.
+// The subset of the protobufjs reflection API that this file uses. `scripts` does not depend on protobufjs, so it
+// cannot import the library's types.
 interface Reflected {
   readonly name: string;
   readonly fullName: string;
@@ -106,24 +106,25 @@ interface ReflectionRoot extends Reflected {
   resolveAll(): ReflectionRoot;
 }
 
-/** Packages that only annotate: nothing is generated for them. */
+/** Packages that only define options. No code is generated for them. */
 const ANNOTATION_PACKAGES: ReadonlySet<string> = new Set([".swarmkit.options"]);
 
-/** Said here because the well-known files that come with protobufjs carry no comments. */
+/** Comments for the well-known types, because the copies bundled with protobufjs have none. */
 const WELL_KNOWN_COMMENTS: Readonly<Record<string, string>> = {
-  Any: "A message of any type: its bytes, and a URL that ends in its full name.",
-  BoolValue: "A boolean that can also be absent.",
-  Duration: "A signed span of time; both parts have the same sign.",
-  Int64Value: "A 64-bit integer that can also be absent.",
-  Timestamp: "A moment in UTC: seconds since 1970, and nanoseconds from 0 to 999,999,999.",
+  Any: "A message of any type: its encoded bytes and a URL that ends in its full type name.",
+  BoolValue: "An optional boolean.",
+  Duration: "A signed duration. Both fields have the same sign.",
+  Int64Value: "An optional 64-bit integer.",
+  Timestamp:
+    "A point in time: seconds since the Unix epoch, and nanoseconds from 0 to 999,999,999.",
 };
 
 const NON_NULLABLE = "(swarmkit.options.non_nullable)";
 const AUTHORIZATION = "(swarmkit.options.authorization)";
 
 /**
- * Reads every .proto file under `packageFolder`/proto. Throws an Error that names the place for
- * whatever the codecs do not support.
+ * Reads every .proto file under `packageFolder`/proto. If the codecs do not support a definition, throws an Error that
+ * names it.
  */
 export function readSchema(packageFolder: string): Schema {
   const reached = new Map<string, Reflected>();
@@ -148,7 +149,7 @@ export function readSchema(packageFolder: string): Schema {
   return schema;
 }
 
-/** Our own parts, and of google.protobuf only what they use. */
+/** Collects a type and all types that it references, so that unused google.protobuf types are omitted. */
 function reach(item: Reflected, reached: Map<string, Reflected>): void {
   if (reached.has(item.fullName)) return;
   reached.set(item.fullName, item);
@@ -163,7 +164,7 @@ function loadRoot(packageFolder: string): ReflectionRoot {
   const protoFolder = join(packageFolder, "proto");
   const root = new Root();
   root.resolvePath = (_origin, target) => {
-    // Descriptor.proto is not among the files that protobufjs knows by heart.
+    // descriptor.proto is not one of the definitions built into protobufjs.
     if (target === "google/protobuf/descriptor.proto") {
       return protoRequire.resolve("protobufjs/google/protobuf/descriptor.proto");
     }
@@ -214,7 +215,8 @@ function toField(field: ReflectedField): SchemaField {
 
 function toEnum(item: Reflected): SchemaEnum {
   const values = new Map(Object.entries(item.values ?? {}));
-  if (![...values.values()].includes(0)) throw new Error(`${item.fullName}: no value is 0`);
+  if (![...values.values()].includes(0))
+    throw new Error(`${item.fullName}: the enum has no zero value`);
   const comment = item.comment ?? undefined;
   return { name: shortName(item.fullName), fullName: item.fullName.slice(1), comment, values };
 }
@@ -226,7 +228,7 @@ function toService(item: Reflected): SchemaService {
       AUTHORIZATION
     ];
     if (authorization === undefined) {
-      throw new Error(`${fullName}.${method.name}: says nothing about authorization`);
+      throw new Error(`${fullName}.${method.name}: the authorization option is missing`);
     }
     const { roles = [], insecure = false } = authorization as {
       readonly roles?: readonly string[];
@@ -248,7 +250,10 @@ function toService(item: Reflected): SchemaService {
   return { name: shortName(item.fullName), fullName, comment: item.comment ?? undefined, methods };
 }
 
-/** `.docker.swarmkit.v1.Mount.BindOptions` becomes `MountBindOptions`; raftpb and csi keep their package. */
+/**
+ * `.docker.swarmkit.v1.Mount.BindOptions` becomes `MountBindOptions`. Types in raftpb and csi keep their package
+ * prefix.
+ */
 function shortName(fullName: string): string {
   const name = fullName
     .replace(/^\.(docker\.swarmkit\.v1|google\.protobuf|swarmkit\.extension\.v1)\./, "")

@@ -1,18 +1,18 @@
-// Writes packages/proto/gen/services.ts: the table of every service, with the rule for its callers.
+// Generates packages/proto/gen/services.ts: a table of all services and their authorization rules.
 import type { Schema, SchemaMethod, SchemaService } from "./proto-schema.ts";
 import { formatComment } from "./proto-types.ts";
 
-/** The text of services.ts, after the header. */
+/** Returns the contents of services.ts, without the header. */
 export function formatServices(schema: Schema): string {
   const types = schema.services.map(formatServiceType).join("");
   const tables = schema.services.map(formatService).join("");
   return `import type { Method } from "../src/method.ts";
 
-/** Every service by its name. */
+/** All services, by name. */
 export interface Services {
 ${types}}
 
-/** Every service: paths, messages, streaming and who may call. */
+/** The path, message types, streaming mode and authorization rule of every method. */
 export const services: Services = {
 ${tables}};
 `;

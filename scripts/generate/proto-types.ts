@@ -1,4 +1,4 @@
-// Writes packages/proto/gen/types.ts: one interface for each message, one union for each enum.
+// Generates packages/proto/gen/types.ts: an interface for each message and a union type for each enum.
 import type { Schema, SchemaEnum, SchemaField, SchemaMessage } from "./proto-schema.ts";
 
 const NUMBER_SCALARS: ReadonlySet<string> = new Set(
@@ -7,7 +7,7 @@ const NUMBER_SCALARS: ReadonlySet<string> = new Set(
   ),
 );
 
-const PRELUDE = `/** A message with any part left out, at any depth: what \`create\` fills up with defaults. */
+const PRELUDE = `/** A message whose fields are optional at every depth. \`create\` fills in the defaults. */
 export type DeepPartial<T> = T extends Uint8Array
   ? T
   : T extends readonly (infer Item)[]
@@ -17,36 +17,36 @@ export type DeepPartial<T> = T extends Uint8Array
       : T;
 
 /**
- * What every message has.
+ * Properties common to all messages.
  *
- * Enums are unions of their values' names. A peer may send a number that has no name here; then the
+ * Enums are unions of their value names. If a peer sends a number that this version does not know, the
  * property holds \`#\` and the number, and encoding writes it back.
  */
 export interface Message {
-  /** Fields that this version does not know, tag and value, as they came; written back at the end. */
+  /** The raw tag and value of each unknown field. Encoding appends them after the known fields. */
   readonly $unknown?: readonly Uint8Array[] | undefined;
   /**
-   * Integers of 64 bits that a number cannot hold, in decimal and by property: the property has the nearest
-   * number. Written back in its place unless that was changed.
+   * Exact decimal values, by property name, of 64-bit integers that a number cannot represent. The property
+   * holds the nearest number. Encoding writes the exact value unless the property was changed.
    */
   readonly $exact?: Readonly<Record<string, string>> | undefined;
 }
 `;
 
-/** The text of types.ts, after the header. */
+/** Returns the contents of types.ts, without the header. */
 export function formatTypes(schema: Schema): string {
   return [
     PRELUDE,
     ...schema.enums.map(formatEnum),
     ...schema.messages.map(formatMessage),
-    formatNames("MessageTypes", "Every message by its name.", schema.messages),
+    formatNames("MessageTypes", "All message types, by name.", schema.messages),
     "/** The name of a message. */\nexport type MessageName = keyof MessageTypes;\n",
-    formatNames("EnumTypes", "Every enum by its name.", schema.enums),
+    formatNames("EnumTypes", "All enum types, by name.", schema.enums),
     "/** The name of an enum. */\nexport type EnumName = keyof EnumTypes;\n",
   ].join("\n");
 }
 
-/** A doc comment, or nothing, each line after `indent`. */
+/** Formats an indented doc comment. Returns "" if there is no comment. */
 export function formatComment(comment: string | undefined, indent: string): string {
   if (comment === undefined) return "";
   const lines = comment
@@ -57,7 +57,7 @@ export function formatComment(comment: string | undefined, indent: string): stri
   return `${indent}/**\n${lines.map((line) => `${indent} * ${line}\n`).join("")}${indent} */\n`;
 }
 
-/** A number without a name is outside the union on purpose: exhaustive switches stay possible. */
+/** The union deliberately excludes unknown enum values, so that switches can be exhaustive. */
 function formatEnum(one: SchemaEnum): string {
   const names = [...one.values.keys()].map((name) => `\n  | "${name}"`).join("");
   return `${formatComment(one.comment, "")}export type ${one.name} =${names};\n`;
@@ -82,11 +82,11 @@ function formatField(field: SchemaField): string {
     : `${comment}  readonly ${field.property}: ${type};\n`;
 }
 
-/** What the type alone does not tell. */
+/** Returns the field's comment, plus notes on constraints that its type does not express. */
 function fieldComment(field: SchemaField): string | undefined {
   const notes = [
     ...(field.comment === undefined ? [] : [field.comment]),
-    ...(field.form === "decimal" ? ["A decimal number of 64 bits."] : []),
+    ...(field.form === "decimal" ? ["A 64-bit integer as a decimal string."] : []),
     ...(field.oneof === undefined ? [] : [`At most one of \`${field.oneof}\` is set.`]),
     ...(field.isDeprecated ? ["@deprecated"] : []),
   ];

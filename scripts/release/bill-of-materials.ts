@@ -1,8 +1,8 @@
-// What the programs consist of, in the form of CycloneDX.
+// Generates the software bill of materials (SBOM) in CycloneDX format.
 import type { BundledPackage } from "./bundled-packages.ts";
 import type { Manifest } from "./manifest.ts";
 
-/** Our own version and date, the packages in the programs, and the Node that they come with. */
+/** Lists the release's version and date, the bundled packages, and the Node runtime. */
 export function makeBillOfMaterials(
   { version, license, toolchain }: Manifest,
   packages: readonly BundledPackage[],
@@ -40,7 +40,7 @@ export function makeBillOfMaterials(
   return `${JSON.stringify(content, undefined, 2)}\n`;
 }
 
-/** One licence has an id; a choice of several is an expression. */
+/** CycloneDX uses an ID for a single license and an SPDX expression for a combination. */
 function describeLicense(license: string): readonly object[] {
   return /[ ()]/.test(license) ? [{ expression: license }] : [{ license: { id: license } }];
 }

@@ -1,4 +1,4 @@
-// Builds what npm packs of the repository itself: the install tree of this machine, with its Node.
+// Builds the contents of the repository's own npm package: the install tree for this machine, including Node.
 import { rmSync } from "node:fs";
 import { buildPrograms } from "../build.ts";
 import { findBundledPackages } from "./bundled-packages.ts";
@@ -6,7 +6,7 @@ import { ownArchitecture } from "./pinned-node.ts";
 import { readTree } from "./read-tree.ts";
 import { writeTree } from "./write-tree.ts";
 
-/** Named in package.json, which has the programs' places in it. */
+/** Must match the paths in package.json. */
 const folder = "dist/package";
 
 const bundled = findBundledPackages(await buildPrograms());

@@ -1,16 +1,16 @@
-// Which packages of others are in the programs, with their licences.
+// Finds the third-party packages bundled into the programs, and their licenses.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
 export interface BundledPackage {
   readonly name: string;
   readonly version: string;
-  /** As SPDX has it. */
+  /** An SPDX identifier or expression. */
   readonly license: string;
   readonly licenseText: string;
 }
 
-/** The packages that these files belong to, by name and version. */
+/** Returns the packages that contain these files, sorted by name and version. */
 export function findBundledPackages(files: readonly string[]): readonly BundledPackage[] {
   const folders = new Set(files.flatMap((file) => findPackageFolder(file) ?? []));
   const found = [...folders].map(readPackage);
@@ -18,7 +18,7 @@ export function findBundledPackages(files: readonly string[]): readonly BundledP
   return [...byName].sort(([one], [other]) => (one < other ? -1 : 1)).map(([, item]) => item);
 }
 
-/** The innermost package that a file is in; undefined for sources of ours. */
+/** Returns the directory of the innermost package that contains a file, or undefined for the project's own sources. */
 export function findPackageFolder(file: string): string | undefined {
   return /^.*node_modules\/(?:@[^/]+\/)?[^/]+(?=\/)/.exec(file)?.[0];
 }

@@ -3,7 +3,10 @@ import { gzip } from "node:zlib";
 
 const gzipLater = promisify(gzip);
 
-/** As gzip does it, without a name and a time: the same content gives the same bytes. Higher levels gain nothing here. */
+/**
+ * Compresses with gzip. The header has no name or timestamp, so the output is reproducible. Higher levels do not help
+ * here.
+ */
 export async function compress(chunks: readonly Uint8Array[]): Promise<Uint8Array> {
   return await gzipLater(Buffer.concat(chunks), { level: 6 });
 }

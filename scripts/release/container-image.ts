@@ -1,4 +1,4 @@
-// The image of both programs as `docker load` takes it, made without an engine.
+// Builds the container image of both programs in `docker load` format, without an engine.
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { basename } from "node:path";
@@ -15,7 +15,7 @@ export interface ContainerImage {
   readonly timeSeconds: number;
 }
 
-/** It has this machine's libraries and tools, so it is for this machine's architecture. */
+/** The image includes the host's libraries and tools, so it can only be built for the host's architecture. */
 export async function makeContainerImage(image: ContainerImage): Promise<Uint8Array> {
   const { architecture, timeSeconds, version } = image;
   const entries = [...(await collectPrograms(findBaseContent())), ...readPrograms()];
@@ -39,15 +39,17 @@ export async function makeContainerImage(image: ContainerImage): Promise<Uint8Ar
   return await compress(packTar(files, timeSeconds));
 }
 
-/** Where the Dockerfile has them. */
+/** Returns the programs at the same paths as in the Dockerfile. */
 function readPrograms(): readonly TarEntry[] {
   return builtFiles.map((path) => ({
-    ...{ type: "file", path: `usr/local/bin/${basename(path, ".cjs")}`, mode: 0o755 },
+    type: "file",
+    path: `usr/local/bin/${basename(path, ".cjs")}`,
+    mode: 0o755,
     data: readFileSync(path),
   }));
 }
 
-/** What the Dockerfile says of how the image is run. */
+/** Reads the image's runtime configuration from the Dockerfile. */
 export function readSettings(dockerfile: string): Readonly<Record<string, unknown>> {
   const find = (instruction: string): string => {
     const found = new RegExp(`^${instruction} (.+)$`, "m").exec(dockerfile);

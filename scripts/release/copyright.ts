@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import type { BundledPackage } from "./bundled-packages.ts";
 
-/** The licences of all that is installed: ours, those of the packages in the programs, and Node's with its parts. */
+/** Concatenates the licenses of this project, the bundled packages, and Node and its components. */
 export function makeCopyright(packages: readonly BundledPackage[], nodeLicense: string): string {
   const parts = [
     ["SwarmKit in TypeScript", readFileSync("LICENSE", "utf8")],

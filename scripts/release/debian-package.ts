@@ -1,5 +1,5 @@
-// A Debian package of the install tree. It is written here and not by dpkg-deb, so that its bytes depend on the pinned
-// Node alone, and any system can make it.
+// Builds a Debian package from the install tree. It does not use dpkg-deb, so the output depends only on the pinned
+// Node and can be built on any system.
 import { createHash } from "node:crypto";
 import { packTar, type TarEntry } from "../lib/base/tar.ts";
 import { compress } from "./compress.ts";
@@ -14,7 +14,7 @@ export interface DebianPackage {
 
 const prefix = "usr";
 
-/** After the files are there. Tasks run on while swarmd is restarted, if only systemd lets them. */
+/** The postinst script. Restarts swarmd only if the unit's KillMode lets tasks keep running. */
 const afterInstall = `#!/bin/sh
 set -e
 [ "$1" = configure ] && [ -d /run/systemd/system ] || exit 0
@@ -26,13 +26,13 @@ case $(systemctl show --property=KillMode --value swarmd.service) in
     systemctl try-restart swarmd.service
     ;;
   *)
-    echo "swarmd runs on in its old version: its unit lacks KillMode=process, so a restart would end tasks." >&2
-    echo "Add that line to the unit, then: systemctl daemon-reload && systemctl restart swarmd" >&2
+    echo "swarmd is still running the old version: its unit lacks KillMode=process, so a restart would stop tasks." >&2
+    echo "Add that line to the unit, then run: systemctl daemon-reload && systemctl restart swarmd" >&2
     ;;
 esac
 `;
 
-/** Before the files are gone for good; an upgrade leaves swarmd alone until the new files are there. */
+/** The prerm script. Stops swarmd on removal. During an upgrade, swarmd keeps running until postinst. */
 const beforeRemoval = `#!/bin/sh
 set -e
 [ "$1" = remove ] && [ -d /run/systemd/system ] || exit 0
@@ -46,13 +46,13 @@ systemctl stop swarmd-standby.socket || true
 
 const afterRemoval = `#!/bin/sh
 set -e
-# What was compiled is for this release alone.
+# The compile cache is specific to this release.
 rm -rf /var/cache/swarmctl /var/cache/swarmd
 [ -d /run/systemd/system ] || exit 0
 systemctl daemon-reload
 `;
 
-/** The package's bytes: an `ar` archive of its format, its description and its files. */
+/** Returns the package: an `ar` archive of the format version, the control files and the data. */
 export async function makeDebianPackage(content: DebianPackage): Promise<Uint8Array> {
   const { tree, timeSeconds } = content;
   const scripts = { postinst: afterInstall, prerm: beforeRemoval, postrm: afterRemoval };
@@ -79,7 +79,7 @@ export async function makeDebianPackage(content: DebianPackage): Promise<Uint8Ar
   );
 }
 
-/** What the package says of itself. Networks between hosts need what it recommends. */
+/** Returns the control file. The recommended packages are required for overlay networks. */
 export function describePackage({ version, architecture, tree }: DebianPackage): string {
   const kibibytes = tree.reduce((sum, { data }) => sum + Math.ceil(data.length / 1024), 0);
   return `Package: swarmkit
@@ -92,10 +92,10 @@ Recommends: conntrack, iproute2, nftables, procps, wireguard-tools
 Suggests: docker.io | docker-ce
 Section: admin
 Priority: optional
-Description: container orchestrator that speaks SwarmKit's protocol
- swarmd runs on every host, as a manager or a worker. swarmctl drives the
- swarm from a terminal, with the commands and flags of "docker service".
- Both run on a Node of their own, which is in the package.
+Description: container orchestrator that implements the SwarmKit protocol
+ swarmd runs on every host, as a manager or a worker. swarmctl manages the
+ swarm from the command line, with the commands and flags of "docker service".
+ The package includes the Node.js runtime that both programs use.
 `;
 }
 
@@ -111,7 +111,7 @@ interface Member {
   readonly data: Uint8Array;
 }
 
-/** The old archive format of Unix, of which Debian's packages are made. */
+/** Creates an `ar` archive, the container format of Debian packages. */
 export function packAr(members: readonly Member[], timeSeconds: number): Uint8Array {
   const parts = members.flatMap(({ name, data }) => {
     const fields = [name.padEnd(16), String(timeSeconds).padEnd(12), "0".padEnd(6), "0".padEnd(6)];

@@ -1,21 +1,22 @@
-// One file that runs: a few lines of shell with the archive behind them, which they unpack at the first start.
+// Builds a self-extracting executable: a shell script followed by an archive, which it extracts on the first run.
 import { createHash } from "node:crypto";
 
-/** The lines are filled up to this, so that they can say where the archive begins. */
+/** The script is padded to this size, so that the archive starts at a known offset. */
 const headBytes = 2048;
 
-/** `archive` has the install tree, as a compressed tar. */
+/** `archive` is the install tree as a compressed tar archive. */
 export function makeExecutable(archive: Uint8Array): Uint8Array {
   const digest = createHash("sha256").update(archive).digest("hex").slice(0, 16);
   const head = makeHead(digest);
-  if (head.length > headBytes) throw new Error(`the first lines have ${head.length} bytes`);
+  if (head.length > headBytes)
+    throw new Error(`the shell header is too long: ${head.length} bytes`);
   return Buffer.concat([Buffer.from(head.padEnd(headBytes, "\n")), archive]);
 }
 
-/** The folder is its user's alone: whoever can write there decides what runs. */
+/** The cache directory is private to the user, because anyone who can write to it can run code as that user. */
 function makeHead(digest: string): string {
   return `#!/bin/sh
-# swarmctl, and swarmd where it is called so, with their Node. They are unpacked once, into a folder of the user's.
+# Runs swarmctl, or swarmd if invoked by that name. The first run extracts both, and Node, into the user's cache.
 case \${0##*/} in
 swarmd*) program=swarmd ;;
 *) program=swarmctl ;;
@@ -28,11 +29,11 @@ unpack() (
   umask 077
   mkdir -p "$cache/swarmkit" && new=$(mktemp -d "$cache/swarmkit/new-XXXXXX") || exit
   if tail -c +${headBytes + 1} -- "$0" | tar -xzf - -C "$new"; then
-    # Another start may have been quicker.
+    # A concurrent run may have finished extracting first.
     mv -T "$new" "$folder" 2>/dev/null || rm -rf "$new"
   else
     rm -rf "$new"
-    echo "$program: error: this file is damaged, or $cache/swarmkit lacks room: it needs 150 MB" >&2
+    echo "$program: error: this file is corrupt, or $cache/swarmkit has less than the required 150 MB of free space" >&2
     exit 1
   fi
 )

@@ -1,24 +1,24 @@
-// What is installed on a host, below a prefix such as /usr: the programs with their own Node.
+// Defines the install tree: the programs and their bundled Node, relative to a prefix such as /usr.
 import { keepCompiled, swarmctlOptions, swarmdOptions } from "../lib/base/node-options.ts";
 
-/** A file by its path below the prefix. */
+/** A file whose path is relative to the prefix. */
 export interface TreeFile {
   readonly path: string;
   readonly data: Uint8Array;
   readonly mode: number;
 }
 
-/** Node's names of the machines that there are packages for, by the names that Debian and Docker give them. */
+/** The supported architectures. Maps the Debian and Docker name to the Node name. */
 export const architectures = { amd64: "x64", arm64: "arm64" } as const;
 export type Architecture = keyof typeof architectures;
 
 export const programNames = ["swarmctl", "swarmd"] as const;
 
-/** Where the programs and their Node are. */
+/** The directory that holds the programs and Node. */
 const programFolder = "lib/swarmkit";
 const listPath = `${programFolder}/files.txt`;
 
-/** A program's file in the tree. */
+/** Creates an entry in the program directory. */
 export function programFile(name: string, data: Uint8Array): TreeFile {
   return { path: `${programFolder}/${name}`, data, mode: name === "node" ? 0o755 : 0o644 };
 }
@@ -27,7 +27,7 @@ export function textFile(path: string, text: string, mode = 0o644): TreeFile {
   return { path, data: Buffer.from(text), mode };
 }
 
-/** The whole tree, sorted by path: the given files, a launcher for each program, and the list of them all. */
+/** Returns the complete tree, sorted by path: the given files, a launcher for each program, and the file list. */
 export function makeInstallTree(files: readonly TreeFile[]): readonly TreeFile[] {
   const launchers = programNames.map((name) => textFile(`bin/${name}`, makeLauncher(name), 0o755));
   const listed = [...files, ...launchers, textFile(listPath, "")].sort(byPath);
@@ -35,7 +35,7 @@ export function makeInstallTree(files: readonly TreeFile[]): readonly TreeFile[]
   return listed.map((file) => (file.path === listPath ? textFile(listPath, list) : file));
 }
 
-/** The folders that the files are in, outermost first. */
+/** Returns the parent directories of the files, outermost first. */
 export function findFolders(paths: readonly string[]): readonly string[] {
   const folders = paths.flatMap((path) => {
     const parts = path.split("/").slice(0, -1);
@@ -44,7 +44,9 @@ export function findFolders(paths: readonly string[]): readonly string[] {
   return [...new Set(folders)].sort();
 }
 
-/** Runs a program on the Node that a shell's variable has. The `--` is for flags that Node has too, such as `--env-file`. */
+/**
+ * Returns shell code that execs `node` for a program. The `--` stops Node from interpreting flags such as `--env-file`.
+ */
 export function startOn(node: string, program: (typeof programNames)[number]): string {
   const options = program === "swarmd" ? swarmdOptions : swarmctlOptions;
   return `${keepCompiled(program)}; exec "${node}" ${options.join(" ")} --`;
@@ -52,9 +54,9 @@ export function startOn(node: string, program: (typeof programNames)[number]): s
 
 function makeLauncher(program: (typeof programNames)[number]): string {
   return `#!/bin/sh
-# Runs ${program} on the Node that was installed with it, wherever that is; links to this file work too.
+# Runs ${program} on its bundled Node. Works under any prefix and through symlinks.
 here=$0
-# A program of its own to follow links with would take longer than all the rest here.
+# Run readlink only when necessary: it takes longer than the rest of this script.
 case $here in
 /*) [ ! -L "$here" ] || here=$(readlink -f -- "$here") || exit ;;
 *) here=$(readlink -f -- "$here") || exit ;;

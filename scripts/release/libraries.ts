@@ -1,4 +1,4 @@
-// The libraries among our packages, for projects of others: compiled, with types, and without anything of the workspace.
+// Builds the library packages for use in other projects: compiled, with type declarations and no workspace references.
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { parse } from "yaml";
@@ -18,7 +18,7 @@ interface SourceManifest {
   readonly dependencies?: Readonly<Record<string, string>>;
 }
 
-/** Compiles a library and answers the files of its package. */
+/** Compiles a library and returns the files of its package. */
 export async function buildLibrary(name: (typeof libraries)[number]): Promise<readonly TreeFile[]> {
   const folder = join("packages", name);
   const output = mkdtempSync(join(folder, "dist-"));
@@ -52,12 +52,14 @@ function readCompiled(folder: string): readonly TreeFile[] {
     });
 }
 
-/** The compiler leaves imports of `./x.ts` in declarations, though there is only `x.d.ts`. */
+/**
+ * Rewrites `./x.ts` imports in declarations to `./x.js`. The compiler keeps them, although only `x.d.ts` is shipped.
+ */
 export function nameCompiled(declarations: string): string {
   return declarations.replace(/(\bfrom\s+|\bimport\()"(\.[^"]*)\.tsx?"/g, '$1"$2.js"');
 }
 
-/** The manifest without what only the workspace understands: sources, and versions that stand elsewhere. */
+/** Returns the manifest to publish: source exports are removed and catalog versions are resolved. */
 export function publishManifest(
   { name, version, license, exports, dependencies = {} }: SourceManifest,
   catalog: Readonly<Record<string, string>>,

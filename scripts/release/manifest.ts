@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 
-/** What package.json at the top says of all that is released. */
+/** Release metadata from the root package.json. */
 export interface Manifest {
   readonly version: string;
   readonly license: string;

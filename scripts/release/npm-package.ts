@@ -1,4 +1,4 @@
-// Packages for npm, as files that it installs without a registry of ours.
+// Builds npm tarballs, which can be installed without being published to a registry.
 import { packTar, type TarEntry } from "../lib/base/tar.ts";
 import { compress } from "./compress.ts";
 import {
@@ -12,7 +12,7 @@ import {
 import type { Manifest } from "./manifest.ts";
 import { nodePackage } from "./pinned-node.ts";
 
-/** The bytes of a package of these files, of which one is its package.json. */
+/** Packs the files, which must include a package.json, into a tarball. */
 export async function packForNpm(
   files: readonly TreeFile[],
   timeSeconds: number,
@@ -27,13 +27,13 @@ export function manifestFile(content: object): TreeFile {
   return textFile("package.json", `${JSON.stringify(content, undefined, 2)}\n`);
 }
 
-/** The package `swarmkit`: both programs, and the Node that they need as a dependency for each architecture. */
+/** Builds the `swarmkit` package: both programs, with Node as an optional dependency for each architecture. */
 export function makeProgramPackage(
   programs: readonly TreeFile[],
   { version, description, license, toolchain }: Manifest,
 ): readonly TreeFile[] {
-  // npm takes the one for the machine, and leaves out the others. The package "node" fetches the same by a script, which
-  // npm may be told not to run.
+  // npm installs only the package that matches the machine. The "node" package is not used because it relies on an
+  // install script, and users can disable those.
   const nodes = (Object.keys(architectures) as Architecture[]).map(nodePackage);
   const manifest = {
     name: "swarmkit",
@@ -48,10 +48,10 @@ export function makeProgramPackage(
   return [manifestFile(manifest), ...launchers, ...programs];
 }
 
-/** npm puts what a package needs below it, or beside it or one that needs it. */
+/** The launcher searches upward for Node, because npm may nest a dependency or hoist it to a parent directory. */
 function makeLauncher(program: (typeof programNames)[number]): string {
   return `#!/bin/sh
-# Runs ${program} on the Node that npm has installed with it, whatever Node the machine has.
+# Runs ${program} on the Node that npm installed with it, regardless of the system's Node.
 here=$(readlink -f -- "$0") || exit
 program=\${here%/bin/*}/lib/swarmkit/${program}.cjs
 folder=$here
@@ -62,7 +62,7 @@ while [ -n "$folder" ]; do
     ${startOn("$node", program)} "$program" "$@"
   done
 done
-echo "${program}: error: its Node is missing: install swarmkit again, with its optional dependencies" >&2
+echo "${program}: error: the bundled Node is missing: reinstall swarmkit with its optional dependencies" >&2
 exit 1
 `;
 }

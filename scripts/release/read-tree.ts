@@ -1,4 +1,4 @@
-// Gathers what is installed on a host from where it is made.
+// Assembles the install tree from the build outputs and the repository.
 import { readdirSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { completionScripts } from "../../packages/swarmctl/src/completion/scripts.ts";
@@ -20,7 +20,7 @@ import { findNode } from "./pinned-node.ts";
 
 const unitsDirectory = "packages/swarmd/systemd";
 
-/** Where shells look for the completion of a program. Debian's zsh has a folder of its own for packages. */
+/** The paths from which shells load completion scripts. On Debian, zsh uses a separate directory for packages. */
 const completionPaths = [
   ["bash", "share/bash-completion/completions/swarmctl"],
   ["zsh", "share/zsh/site-functions/_swarmctl"],
@@ -28,7 +28,7 @@ const completionPaths = [
   ["fish", "share/fish/vendor_completions.d/swarmctl.fish"],
 ] as const;
 
-/** The built programs, and the licences of what is in them. */
+/** Returns the built programs and their copyright file. */
 export function readPrograms(
   bundled: readonly BundledPackage[],
   nodeLicense = "",
@@ -39,7 +39,10 @@ export function readPrograms(
   ];
 }
 
-/** The install tree of an architecture. The programs must be built; a release has the licences of what is in them, too. */
+/**
+ * Returns the install tree for an architecture. The programs must already be built. Releases pass `bundled` to include
+ * third-party licenses.
+ */
 export async function readTree(
   architecture: Architecture,
   bundled: readonly BundledPackage[] = [],

@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { TreeFile } from "./install-tree.ts";
 
-/** Writes the files below a folder, which is made if need be. */
+/** Writes the files under a directory, creating it if necessary. */
 export function writeTree(folder: string, tree: readonly TreeFile[]): void {
   for (const { path, data, mode } of tree) {
     const file = join(folder, path);

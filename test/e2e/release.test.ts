@@ -122,7 +122,7 @@ test("one file runs both programs, unpacks them once, and says when it is damage
   ]);
   expect(readdirSync(at("cache/swarmkit"))).toHaveLength(1);
   writeFileSync(at("swarmctl"), makeExecutable(archive.subarray(0, 100)));
-  expect((await start("swarmctl")).stderr).toContain("this file is damaged");
+  expect((await start("swarmctl")).stderr).toContain("this file is corrupt");
   expect(readdirSync(at("cache/swarmkit"))).toHaveLength(1);
 });
 

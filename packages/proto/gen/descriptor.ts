@@ -1,7 +1,7 @@
 // Generated from packages/proto/proto by scripts/generate.ts. Do not edit: change the .proto
 // files, then run `pnpm generate`.
 
-/** Every enum: its values' names and numbers. */
+/** The value names and numbers of every enum. */
 export const enums: Readonly<Record<string, Readonly<Record<string, number>>>> = {
   AssignmentChangeAssignmentAction: {
     UPDATE: 0,
@@ -291,7 +291,7 @@ export const enums: Readonly<Record<string, Readonly<Record<string, number>>>> =
 };
 
 /**
- * Every message: its full name, then a line for each field in the order of their numbers:
+ * Each message is its full name, followed by one line per field, sorted by field number:
  * number, name, type, then any of
  * - `repeated`, `unpacked` (repeated, one tag each), `map` (from string to the type),
  * - `non-nullable` (always written), `decimal` (a decimal string), `bits` (an enum as a number),

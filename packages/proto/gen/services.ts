@@ -3,7 +3,7 @@
 
 import type { Method } from "../src/method.ts";
 
-/** Every service by its name. */
+/** All services, by name. */
 export interface Services {
   /** For hosts without a valid certificate. The service is unauthenticated, so its resource use is limited. */
   readonly Admission: {
@@ -330,7 +330,7 @@ export interface Services {
   };
 }
 
-/** Every service: paths, messages, streaming and who may call. */
+/** The path, message types, streaming mode and authorization rule of every method. */
 export const services: Services = {
   Admission: {
     Apply: {

@@ -1,7 +1,7 @@
 // Generated from packages/proto/proto by scripts/generate.ts. Do not edit: change the .proto
 // files, then run `pnpm generate`.
 
-/** A message with any part left out, at any depth: what `create` fills up with defaults. */
+/** A message whose fields are optional at every depth. `create` fills in the defaults. */
 export type DeepPartial<T> = T extends Uint8Array
   ? T
   : T extends readonly (infer Item)[]
@@ -11,17 +11,17 @@ export type DeepPartial<T> = T extends Uint8Array
       : T;
 
 /**
- * What every message has.
+ * Properties common to all messages.
  *
- * Enums are unions of their values' names. A peer may send a number that has no name here; then the
+ * Enums are unions of their value names. If a peer sends a number that this version does not know, the
  * property holds `#` and the number, and encoding writes it back.
  */
 export interface Message {
-  /** Fields that this version does not know, tag and value, as they came; written back at the end. */
+  /** The raw tag and value of each unknown field. Encoding appends them after the known fields. */
   readonly $unknown?: readonly Uint8Array[] | undefined;
   /**
-   * Integers of 64 bits that a number cannot hold, in decimal and by property: the property has the nearest
-   * number. Written back in its place unless that was changed.
+   * Exact decimal values, by property name, of 64-bit integers that a number cannot represent. The property
+   * holds the nearest number. Encoding writes the exact value unless the property was changed.
    */
   readonly $exact?: Readonly<Record<string, string>> | undefined;
 }
@@ -394,7 +394,7 @@ export interface Annotations extends Message {
   readonly indices: readonly IndexEntry[];
 }
 
-/** A message of any type: its bytes, and a URL that ends in its full name. */
+/** A message of any type: its encoded bytes and a URL that ends in its full type name. */
 export interface Any extends Message {
   readonly typeUrl: string;
   readonly value: Uint8Array;
@@ -471,7 +471,7 @@ export interface BlacklistedCertificate extends Message {
   readonly expiry?: Timestamp | undefined;
 }
 
-/** A boolean that can also be absent. */
+/** An optional boolean. */
 export interface BoolValue extends Message {
   readonly value: boolean;
 }
@@ -596,7 +596,7 @@ export interface Cluster extends Message {
   readonly networkBootstrapKeys: readonly EncryptionKey[];
   /**
    * The time of the newest of those keys.
-   * A decimal number of 64 bits.
+   * A 64-bit integer as a decimal string.
    */
   readonly encryptionKeyLamportClock: string;
   /** Certificates of removed nodes, by node id. */
@@ -617,7 +617,7 @@ export interface ClusterSnapshot extends Message {
   readonly members: readonly RaftMember[];
   /**
    * Ids of former members, which must not come back.
-   * A decimal number of 64 bits.
+   * A 64-bit integer as a decimal string.
    */
   readonly removed: readonly string[];
 }
@@ -1068,7 +1068,7 @@ export interface Driver extends Message {
   readonly options: Readonly<Record<string, string>>;
 }
 
-/** A signed span of time; both parts have the same sign. */
+/** A signed duration. Both fields have the same sign. */
 export interface Duration extends Message {
   readonly seconds: number;
   readonly nanos: number;
@@ -1088,7 +1088,7 @@ export interface EncryptionKey extends Message {
   readonly key: Uint8Array;
   /**
    * Grows with each key, so that all nodes agree which is newest.
-   * A decimal number of 64 bits.
+   * A 64-bit integer as a decimal string.
    */
   readonly lamportTime: string;
 }
@@ -1552,7 +1552,7 @@ export interface IndexEntry extends Message {
   readonly val: string;
 }
 
-/** A 64-bit integer that can also be absent. */
+/** An optional 64-bit integer. */
 export interface Int64Value extends Message {
   readonly value: number;
 }
@@ -1561,7 +1561,7 @@ export interface Int64Value extends Message {
 export interface InternalRaftRequest extends Message {
   /**
    * Lets the proposer recognise its own request.
-   * A decimal number of 64 bits.
+   * A 64-bit integer as a decimal string.
    */
   readonly id: string;
   readonly action: readonly StoreAction[];
@@ -1610,12 +1610,12 @@ export interface JoinRequest extends Message {
 
 /** The new member's id, and who else is there. */
 export interface JoinResponse extends Message {
-  /** A decimal number of 64 bits. */
+  /** A 64-bit integer as a decimal string. */
   readonly raftId: string;
   readonly members: readonly RaftMember[];
   /**
    * Ids of former members.
-   * A decimal number of 64 bits.
+   * A 64-bit integer as a decimal string.
    */
   readonly removedMembers: readonly string[];
 }
@@ -1940,7 +1940,7 @@ export interface LogSubscriptionOptions extends Message {
 
 /** A node's part in the Raft group, when it is a manager. */
 export interface ManagerStatus extends Message {
-  /** A decimal number of 64 bits. */
+  /** A 64-bit integer as a decimal string. */
   readonly raftId: string;
   readonly addr: string;
   readonly leader: boolean;
@@ -2369,7 +2369,7 @@ export interface RaftLinkResponse extends Message {
 export interface RaftMember extends Message {
   /**
    * Never 0; an id that was removed never comes back.
-   * A decimal number of 64 bits.
+   * A 64-bit integer as a decimal string.
    */
   readonly raftId: string;
   /** The manager's id as a node. */
@@ -2389,11 +2389,11 @@ export interface RaftMemberStatus extends Message {
 export interface RaftpbConfChange extends Message {
   /**
    * Lets the proposer recognize its own change.
-   * A decimal number of 64 bits.
+   * A 64-bit integer as a decimal string.
    */
   readonly id: string;
   readonly type: RaftpbConfChangeType;
-  /** A decimal number of 64 bits. */
+  /** A 64-bit integer as a decimal string. */
   readonly nodeId: string;
   /** A docker.swarmkit.v1.RaftMember. May be empty when a member is removed. */
   readonly context: Uint8Array;
@@ -2402,7 +2402,7 @@ export interface RaftpbConfChange extends Message {
 /** One element of a ConfChangeV2. */
 export interface RaftpbConfChangeSingle extends Message {
   readonly type: RaftpbConfChangeType;
-  /** A decimal number of 64 bits. */
+  /** A 64-bit integer as a decimal string. */
   readonly nodeId: string;
 }
 
@@ -2415,16 +2415,16 @@ export interface RaftpbConfChangeV2 extends Message {
 
 /** The group's configuration. */
 export interface RaftpbConfState extends Message {
-  /** A decimal number of 64 bits. */
+  /** A 64-bit integer as a decimal string. */
   readonly voters: readonly string[];
-  /** A decimal number of 64 bits. */
+  /** A 64-bit integer as a decimal string. */
   readonly learners: readonly string[];
   /**
    * The outgoing voters of a joint configuration.
-   * A decimal number of 64 bits.
+   * A 64-bit integer as a decimal string.
    */
   readonly votersOutgoing: readonly string[];
-  /** A decimal number of 64 bits. */
+  /** A 64-bit integer as a decimal string. */
   readonly learnersNext: readonly string[];
   /** Whether the leader leaves the joint configuration automatically. */
   readonly autoLeave: boolean;
@@ -2444,7 +2444,7 @@ export interface RaftpbHardState extends Message {
   readonly term: number;
   /**
    * The candidate that this member voted for in this term, or 0.
-   * A decimal number of 64 bits.
+   * A 64-bit integer as a decimal string.
    */
   readonly vote: string;
   readonly commit: number;
@@ -2453,9 +2453,9 @@ export interface RaftpbHardState extends Message {
 /** A message between members. */
 export interface RaftpbMessage extends Message {
   readonly type: RaftpbMessageType;
-  /** A decimal number of 64 bits. */
+  /** A 64-bit integer as a decimal string. */
   readonly to: string;
-  /** A decimal number of 64 bits. */
+  /** A 64-bit integer as a decimal string. */
   readonly from: string;
   readonly term: number;
   /** The term of the entry at `index`. */
@@ -2608,7 +2608,7 @@ export interface ReportDrainedResponse extends Message {}
 
 /** Asks for a member's address. */
 export interface ResolveAddressRequest extends Message {
-  /** A decimal number of 64 bits. */
+  /** A 64-bit integer as a decimal string. */
   readonly raftId: string;
 }
 
@@ -3081,7 +3081,7 @@ export interface TasksRequest extends Message {
   readonly sessionId: string;
 }
 
-/** A moment in UTC: seconds since 1970, and nanoseconds from 0 to 999,999,999. */
+/** A point in time: seconds since the Unix epoch, and nanoseconds from 0 to 999,999,999. */
 export interface Timestamp extends Message {
   readonly seconds: number;
   readonly nanos: number;
@@ -3405,7 +3405,7 @@ export interface WeightedPeer extends Message {
   readonly weight: number;
 }
 
-/** Every message by its name. */
+/** All message types, by name. */
 export interface MessageTypes {
   readonly AcceptancePolicy: AcceptancePolicy;
   readonly AcceptancePolicyRoleAdmissionPolicy: AcceptancePolicyRoleAdmissionPolicy;
@@ -3804,7 +3804,7 @@ export interface MessageTypes {
 /** The name of a message. */
 export type MessageName = keyof MessageTypes;
 
-/** Every enum by its name. */
+/** All enum types, by name. */
 export interface EnumTypes {
   readonly AssignmentChangeAssignmentAction: AssignmentChangeAssignmentAction;
   readonly AssignmentsMessageType: AssignmentsMessageType;

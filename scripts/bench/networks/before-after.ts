@@ -1,4 +1,4 @@
-// Compares the working tree with an earlier commit. Each has two hosts of its own, and they are measured in turns.
+// Compares the working tree with an earlier commit. Each runs on its own pair of hosts, and measurements alternate.
 import { setTimeout as pause } from "node:timers/promises";
 import { runOrThrow } from "../../lib/base/run.ts";
 import { buildRelease, hasReleaseFor } from "../../lib/swarm/previous-release.ts";
@@ -8,7 +8,7 @@ import type { Memory } from "./swarmd-memory.ts";
 import { TwoHosts } from "./two-hosts.ts";
 
 const tasksCount = 50;
-/** V8 has collected the garbage of starting the tasks by then. */
+/** Long enough for V8 to collect the garbage from starting the tasks. */
 const settleMs = 20_000;
 const memoryIntervalMs = 2000;
 const dnsMs = 2000;
@@ -36,7 +36,7 @@ export async function compareWithRelease(
   signal: AbortSignal,
 ): Promise<readonly Figure[]> {
   if (!(await hasReleaseFor("networks before and after", commit))) return [];
-  // Builds are cached by name, and a branch moves.
+  // Resolve the name to a commit, because builds are cached by name and a branch can move.
   const { stdout } = await runOrThrow("git", ["rev-parse", "--short=12", `${commit}^{commit}`]);
   const { swarmd } = await buildRelease(stdout.trim());
   const started: TwoHosts[] = [];
@@ -49,7 +49,7 @@ export async function compareWithRelease(
     const both: Pair<TwoHosts> = [await start(swarmd), await start()];
     await Promise.all(both.map((hosts) => hosts.fillWorker(tasksCount)));
     await pause(settleMs, undefined, { signal });
-    // First, because the load makes heaps grow.
+    // Measure memory first, because load makes the heaps grow.
     const figures = [...(await compareMemory(both, rounds, signal))];
     for (const rate of rates) figures.push(...(await compareRate(rate, both, rounds, signal)));
     return figures;
@@ -119,7 +119,7 @@ function toFigures(
 
 function dnsRate(kind: string, name: string): Rate {
   return {
-    name: `DNS answers, ${kind}`,
+    name: `DNS responses, ${kind}`,
     unit: "1/s",
     measure: (hosts) => hosts.measureDns(name, dnsMs),
   };

@@ -1,17 +1,17 @@
-// Docker's own overlay between two engines, to compare ours with: it leads from container to container just as ours does.
+// Sets up Docker's overlay network between two engines, as a baseline for container-to-container traffic.
 import type { ContainerHosts } from "../../lib/hosts/container-hosts.ts";
 
-/** Ours has the usual port and addresses on the same hosts. */
+/** swarmd already uses the default port and address ranges on the same hosts. */
 const dataPathPort = "4790";
 const ingressPool = "10.200.0.0/16";
 const subnet = "10.201.0.0/24";
 
 const network = "docker-overlay";
-/** Tasks in it: one on the worker, the other on the manager. */
+/** The services on the network: the client runs on the worker, and the server on the manager. */
 export const dockerCaller = "docker-caller";
 export const dockerServer = "docker-server";
 
-/** Makes a swarm of Docker's of two hosts' engines. */
+/** Joins the engines of two hosts into a Docker swarm. */
 export async function startDockerOverlay(
   hosts: ContainerHosts,
   options: { readonly worker: string; readonly manager: string; readonly image: string },
@@ -29,7 +29,7 @@ export async function startDockerOverlay(
   ] as const;
   for (const [name, role, engine] of places) {
     const where = ["--constraint", `node.role==${role}`, "--network", network];
-    // A service's address needs IPVS, which not every kernel has.
+    // A virtual IP requires IPVS, which some kernels lack.
     const kind = ["--detach", "--no-resolve-image", "--endpoint-mode", "dnsrr"];
     const words = ["--name", name, ...kind, ...where, options.image, "sleep", "100000"];
     await manager.docker("service", "create", ...words);

@@ -1,5 +1,5 @@
-// A node's part of overlay networks, with a manager and an engine that are none: how long the kernel takes to have what is
-// told. Runs in network and mount namespaces of its own.
+// Runs a node's overlay networking against a stub manager and engine, and measures how long it takes to apply endpoint
+// updates to the kernel. Runs in its own network and mount namespaces.
 import { join } from "node:path";
 import type { EndpointsMessage } from "../../../packages/proto/gen/types.ts";
 import { getCodec } from "../../../packages/proto/src/index.ts";
@@ -34,7 +34,8 @@ const source = {
 };
 const log = createLogger({ level: "warn" });
 const networks = new OverlayNetworks({
-  ...{ clock: systemClock, log },
+  clock: systemClock,
+  log,
   gossip: new SwarmGossip({ host: "127.0.0.1", clock: systemClock, log }),
   engine: {
     findDriver: async () => undefined,
@@ -48,7 +49,7 @@ const networks = new OverlayNetworks({
 await networks.isOffered();
 networks.configure(getCodec("Node").create({ id: crowd.nodeId }));
 
-/** Milliseconds from what a manager says to what the node reports, once its kernel has it. */
+/** Returns the milliseconds from sending an update until the node reports that the kernel has applied it. */
 async function measure(message: EndpointsMessage, taskId: string): Promise<number> {
   const done = new Promise<void>((resolve) => {
     reported = (taskIds) => taskIds.includes(taskId) && resolve();
@@ -60,7 +61,7 @@ async function measure(message: EndpointsMessage, taskId: string): Promise<numbe
   return performance.now() - start;
 }
 
-/** A task of this node asks for a service. */
+/** Measures DNS responses per second when a task on this node resolves a service name. */
 async function measureAnswers(): Promise<number> {
   const { server, task, namespace } = crowd.nameServer;
   const inside = [`--net=/run/netns/${namespace}`, "--"];

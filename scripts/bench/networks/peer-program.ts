@@ -1,16 +1,17 @@
-// Two ends of TCP connections, each in a network of its own, to see what a way between them carries. The server sends, as
-// servers mostly do. `serve PORT`, `stream ADDRESS PORT MS`, `connect ADDRESS PORT MS`, `first ADDRESS PORT MS`
+// A TCP client and server, run in different networks to measure the path between them. The server sends the data, as is
+// typical.
+// Modes: `serve PORT`, `stream ADDRESS PORT MS`, `connect ADDRESS PORT MS`, `first ADDRESS PORT MS`
 import { connect, createServer, type Socket } from "node:net";
 
 const chunk = Buffer.alloc(1024 * 1024);
-/** Connections that are made at a time. */
+/** The number of concurrent connections. */
 const callersCount = 16;
 const retryMs = 2;
 
 const [mode = "", ...words] = process.argv.slice(2);
 const [host = "", port = 0, durationMs = 0] = [words[0], Number(words[1]), Number(words[2])];
 
-/** Asked for `s` it sends until nobody listens, and else it answers with one byte. */
+/** For the request `s`, streams data until the client disconnects. Responds to any other request with one byte. */
 function serve(own: number): void {
   const server = createServer((socket) => {
     socket.on("error", () => undefined);
@@ -28,7 +29,7 @@ function send(socket: Socket): void {
   });
 }
 
-/** Bytes a second. The first quarter is for TCP to get up to speed. */
+/** Returns bytes per second, measured after a warm-up of a quarter of the duration for TCP slow start. */
 async function stream(): Promise<number> {
   let [bytes, startMs] = [0, 0];
   const callback = (count: number): boolean => {
@@ -45,7 +46,7 @@ async function stream(): Promise<number> {
   return rate;
 }
 
-/** New connections a second, each of which has been answered. */
+/** Returns new connections per second, each with one request and response. */
 async function countConnections(): Promise<number> {
   const startMs = performance.now();
   let count = 0;
@@ -59,7 +60,7 @@ async function countConnections(): Promise<number> {
   return count / ((performance.now() - startMs) / 1000);
 }
 
-/** When somebody has answered first, by the machine's clock. */
+/** Returns the wall-clock time of the first response. */
 async function waitForAnswer(): Promise<number> {
   const endMs = Date.now() + durationMs;
   while (Date.now() < endMs) {
@@ -70,7 +71,7 @@ async function waitForAnswer(): Promise<number> {
     if (isAnswered) return Date.now();
     await new Promise((resolve) => setTimeout(resolve, retryMs));
   }
-  throw new Error(`${host}:${port} did not answer in ${durationMs} ms`);
+  throw new Error(`${host}:${port} did not respond within ${durationMs} ms`);
 }
 
 function ask(): Promise<void> {
@@ -78,12 +79,12 @@ function ask(): Promise<void> {
     const socket = connect({ host, port });
     socket.write("?");
     socket.once("data", () => {
-      // Nothing is remembered of it, so that ports do not run out.
+      // A reset avoids TIME_WAIT, which would exhaust the ephemeral ports.
       socket.resetAndDestroy();
       resolve();
     });
     socket.once("error", reject);
-    socket.once("end", () => reject(new Error("no answer")));
+    socket.once("end", () => reject(new Error("the connection closed without a response")));
   });
 }
 

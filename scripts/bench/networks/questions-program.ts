@@ -1,12 +1,12 @@
-// Asks a name server as many questions as it answers. `questions-program.ts OWN_ADDRESS SERVER MS NAME`
+// Sends DNS queries as fast as the server responds. Usage: `questions-program.ts OWN_ADDRESS SERVER MS NAME`
 import { createSocket } from "node:dgram";
 
-/** Questions under way at a time. */
+/** The number of queries in flight. */
 const waitingMax = 32;
 
 const [own = "", server = "", duration = "0", name = ""] = process.argv.slice(2);
 const question = Buffer.concat([
-  // A number of its own, "please look further", and one question.
+  // The header: query ID, the "recursion desired" flag, and one question.
   Buffer.from([0, 0, 1, 0, 0, 1, 0, 0, 0, 0, 0, 0]),
   ...name.split(".").map((label) => Buffer.from([label.length, ...Buffer.from(label)])),
   Buffer.from([0, 0, 1, 0, 1]),
@@ -17,14 +17,14 @@ let count = 0;
 const socket = createSocket("udp4");
 let id = 0;
 const ask = (): void => {
-  // A forwarder may take queries with equal ids for retransmissions.
+  // A forwarder may treat queries with the same ID as retransmissions.
   const query = Buffer.from(question);
   id = (id + 1) & 0xffff;
   query.writeUInt16BE(id);
   socket.send(query, 53, server);
 };
 socket.on("message", (answer) => {
-  if (answer.readUInt16BE(answersAt) === 0) throw new Error(`${server} does not know ${name}`);
+  if (answer.readUInt16BE(answersAt) === 0) throw new Error(`${server} cannot resolve ${name}`);
   count += 1;
   ask();
 });

@@ -1,4 +1,4 @@
-// Two hosts, a manager and a worker, with a service between them.
+// Two hosts, a manager and a worker, that run a server and its clients on an overlay network.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
@@ -14,18 +14,18 @@ const questionsProgram = join(import.meta.dirname, "questions-program.ts");
 const image = "swarmkit-test:latest";
 const [near, far] = ["one", "two"] as const;
 const port = 5001;
-/** The port of the mesh that leads to the service. */
+/** The service's published port on the routing mesh. */
 const publishedPort = 8001;
-/** Nobody else's: the range is for benchmarks (RFC 2544). */
+/** From the range reserved for benchmarks (RFC 2544), to avoid conflicts. */
 const bareAddresses = { [near]: "198.18.0.1", [far]: "198.18.0.2" } as const;
 const firstAnswerMsMax = 50_000;
 /** A mock DNS server on a third machine. */
 const upstream = "192.0.2.53";
 const files = { "resolv.conf": `nameserver ${upstream}\n` };
-/** The server and one caller. */
+/** The server and one client. */
 const workerTasksCount = 2;
 
-/** From where connections come, and where they go. */
+/** A network path: where the client runs, and the address that it connects to. */
 export interface Way {
   readonly name: string;
   readonly launcher: readonly string[];
@@ -41,7 +41,7 @@ export class TwoHosts {
     this.#hosts = hosts;
   }
 
-  /** `swarmd` is the program of another release. */
+  /** Pass `swarmd` to run the executable of another release. */
   static async start(swarmd?: string): Promise<TwoHosts> {
     const options = { swarmd, files: { [near]: files, [far]: files } };
     const tag = swarmd === undefined ? "b" : "bb";
@@ -60,7 +60,7 @@ export class TwoHosts {
     await this.#hosts.destroy();
   }
 
-  /** Across hosts, and on one. */
+  /** Lists the paths between the hosts and within one host. */
   async listWays(): Promise<Readonly<Record<"across" | "within", readonly Way[]>>> {
     const service = await this.#resolve("server");
     const task = await this.#resolve("tasks.server");
@@ -79,7 +79,7 @@ export class TwoHosts {
     };
   }
 
-  /** Connects the hosts without swarmd too: directly, by a bare VXLAN and by Docker's overlay. */
+  /** Adds baseline paths that bypass swarmd: direct, plain VXLAN, and Docker's overlay network. */
   async addReferenceWays(): Promise<readonly Way[]> {
     for (const name of [near, far]) await this.#addBareVxlan(name);
     await this.#serve(this.#hosts.engine(far).launcher);
@@ -110,7 +110,7 @@ export class TwoHosts {
     return readSwarmdMemory(this.#hosts.local.nodes.find(({ name }) => name === far)?.process?.pid);
   }
 
-  /** Answers per second that a task of the worker gets from its resolver. */
+  /** Returns the DNS responses per second that a task on the worker gets from its resolver. */
   async measureDns(name: string, durationMs: number): Promise<number> {
     const [first = "", ...words] = await this.#hosts.launcherOf(`caller-${far}`);
     const question = ["0.0.0.0", "127.0.0.11", String(durationMs), name];
@@ -123,7 +123,7 @@ export class TwoHosts {
     return Number(stdout);
   }
 
-  /** `stream`: bytes a second; `connect`: connections a second. */
+  /** Returns bytes per second for `stream`, and connections per second for `connect`. */
   async measure(
     kind: "stream" | "connect" | "first",
     way: Omit<Way, "name">,
@@ -135,7 +135,10 @@ export class TwoHosts {
     return Number(stdout);
   }
 
-  /** Milliseconds from when a new task of the far host runs until it answers by a port of the near one. */
+  /**
+   * Returns the milliseconds from a new task running on the far host until it responds on the near host's published
+   * port.
+   */
   async measureFirstAnswer(round: number): Promise<number> {
     const { address, launcher } = this.#hosts.engine(near);
     const [name, published] = [`late-${round}`, 8100 + round];
@@ -145,7 +148,7 @@ export class TwoHosts {
       this.#create(name, far, "--publish", `${published}:80`, image, ...answering),
     ]);
     const [task] = await this.#hosts.local.list<ListedTask>("service", "ps", name);
-    if (task === undefined) throw new Error(`there is no task of ${name}`);
+    if (task === undefined) throw new Error(`service ${name} has no task`);
     const { nanos, seconds } = task.status.timestamp;
     return answeredAtMs - (seconds * 1000 + nanos / 1e6);
   }
@@ -186,18 +189,21 @@ export class TwoHosts {
     await ip("link", "set", "bare", "up");
   }
 
-  /** It sends as Linux does by itself, whatever the machine of the benchmark is set to. */
+  /** Starts a server that uses CUBIC, the Linux default, regardless of the host's congestion control setting. */
   async #serve(launcher: readonly string[]): Promise<void> {
     const [enter = "", ...rest] = [...launcher, "sysctl", "-qw"];
     const { status } = await run(enter, [...rest, "net.ipv4.tcp_congestion_control=cubic"]);
-    if (status !== 0) say("networks: this machine allows no CUBIC, and sends by its own algorithm");
+    if (status !== 0)
+      say(
+        "networks: CUBIC is not allowed on this machine; using its configured congestion control",
+      );
     const [first = "", ...words] = [...launcher, process.execPath, program, "serve", String(port)];
     const server = spawn(first, words, { stdio: ["ignore", "pipe", "inherit"] });
     this.#servers.push(server);
     await once(server.stdout, "data");
   }
 
-  /** What a task finds under a name. */
+  /** Resolves a name from inside a task. */
   async #resolve(name: string): Promise<string> {
     const ask = () => this.#hosts.exec(`caller-${near}`, "nslookup", "-type=a", name);
     const output = await this.#hosts.until(`the address of ${name}`, ask, /^Address: 10\./m);

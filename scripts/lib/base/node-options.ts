@@ -1,15 +1,15 @@
 /**
- * What Node is told when it runs swarmd. Much of what a manager of a large swarm takes in stays for good, and is copied
- * each time that the space for new things is full: with this one a fifth less of its time goes into that.
+ * Node options for swarmd. In a large swarm, much of what a manager allocates is long-lived and is copied whenever V8's
+ * young generation fills up. This semi-space size reduces the time spent on that by a fifth.
  */
 export const swarmdOptions: readonly string[] = ["--max-semi-space-size=64"];
 
-/** Short commands end before so much is new: none of their time goes into collecting it. */
+/** Short commands exit before they allocate this much, so they spend no time on garbage collection. */
 export const swarmctlOptions: readonly string[] = ["--min-semi-space-size=3"];
 
 /**
- * A line of shell, after which Node and the program keep what has been compiled: most of a short command's time would go
- * into that again. Root's is not in the home of whoever has used `sudo`.
+ * Returns shell code that enables Node's compile cache. Without the cache, a short command spends most of its time
+ * compiling. Root uses /var/cache, so that `sudo` does not write to the invoking user's home directory.
  */
 export function keepCompiled(name: string): string {
   return [

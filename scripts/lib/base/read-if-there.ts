@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 
-/** Reads a file that may vanish at any time, as those in /proc and of cgroups do. Returns "" if it cannot be read. */
+/** Reads a file that may disappear at any time, such as a /proc or cgroup file. Returns "" if it cannot be read. */
 export function readIfThere(path: string): string {
   try {
     return readFileSync(path, "utf8");

@@ -11,7 +11,7 @@ export interface Skip {
   readonly reason: string;
 }
 
-/** Reports that `what` is skipped. Returns false, the answer of the `has...For` check that calls it. */
+/** Reports that `what` is skipped. Returns false, so that a `has...For` check can return the result directly. */
 export function skip(what: string, reason: string): false {
   const log = process.env[skipLogVariable];
   if (log === undefined) say(`SKIPPED: ${what}: ${reason}`);

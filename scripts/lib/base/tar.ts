@@ -1,6 +1,6 @@
-// Archives in the ustar format, packed in memory: for images, packages and downloads.
+// Creates ustar archives in memory, for images, packages and downloads.
 
-/** A file, folder or link; its path has no leading slash. Everything is root's. */
+/** A file, directory or symlink, owned by root. The path has no leading slash. */
 export type TarEntry =
   | { readonly type: "file"; readonly path: string; readonly data: Uint8Array; mode?: number }
   | { readonly type: "directory"; readonly path: string; mode?: number }
@@ -8,7 +8,9 @@ export type TarEntry =
 
 const blockBytes = 512;
 
-/** Packs a tar in the ustar format. The same entries give the same bytes: all have one time, in seconds since 1970. */
+/**
+ * Creates a reproducible ustar archive. All entries get the same modification time, in seconds since the Unix epoch.
+ */
 export function packTar(entries: readonly TarEntry[], timeSeconds = 0): Uint8Array[] {
   const chunks = entries.flatMap((entry) => {
     const data = entry.type === "file" ? entry.data : new Uint8Array();
@@ -32,11 +34,11 @@ function tarHeader(entry: TarEntry, sizeBytes: number, timeSeconds: number): Uin
   const path = entry.type === "directory" ? `${entry.path}/` : entry.path;
   const target = entry.type === "link" ? entry.target : "";
   if (Buffer.byteLength(path) > 100 || Buffer.byteLength(target) > 100) {
-    throw new Error(`${path} is too long a path for an archive`);
+    throw new Error(`${path}: the path is too long for a tar archive`);
   }
   header.write(path, 0);
   header.write(`${octal(mode, 7)}\0${octal(0, 7)}\0${octal(0, 7)}\0`, 100);
-  // The checksum counts its own field as blanks.
+  // The checksum is computed with its own field filled with spaces.
   header.write(`${octal(sizeBytes, 11)}\0${octal(timeSeconds, 11)}\0`, 124);
   header.write(`${" ".repeat(8)}${kind.flag}`, 148);
   header.write(target, 157);

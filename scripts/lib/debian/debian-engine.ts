@@ -1,22 +1,22 @@
-// Docker engines of Debian's newer suites, unpacked beside the installed one: nothing is installed, and the
-// machine's own package lists stay as they are. Containers run by the machine's runc.
+// Extracts Docker Engine from newer Debian suites without installing it or changing the host's package lists.
+// Containers use the host's runc.
 import { join } from "node:path";
 import { runOrThrow } from "../base/run.ts";
 import { unpackPackages } from "./debian-packages.ts";
 
-/** Suites with an engine that is newer than the one that this project is developed with, the newest last. */
+/** Suites whose engine is newer than the one used to develop this project, oldest first. */
 export const newerSuites: readonly string[] = ["trixie", "sid"];
 
 const packages = ["docker.io", "containerd"] as const;
 
-/** An engine's programs, to be put first in the PATH. */
+/** An extracted engine. Prepend `path` to PATH to use it. */
 export interface UnpackedEngine {
   readonly path: string;
-  /** As dockerd says it. */
+  /** The version that dockerd reports. */
   readonly version: string;
 }
 
-/** Unpacks a suite's engine into `folder`. Throws with apt's words when it cannot be had or does not start here. */
+/** Extracts a suite's engine into `folder`. Throws if the download fails or dockerd cannot run on this host. */
 export async function unpackEngine(suite: string, folder: string): Promise<UnpackedEngine> {
   const root = join(folder, suite);
   await unpackPackages(suite, packages, root);

@@ -1,4 +1,4 @@
-// Debian's packages: installed here, or unpacked into a folder, from any of Debian's suites.
+// Installs Debian packages on the host, or extracts packages from any Debian suite into a directory.
 import { createHash } from "node:crypto";
 import {
   accessSync,
@@ -22,7 +22,7 @@ const unpackTimeoutMs = 5 * 60_000;
 
 /** Installs packages with apt-get, without starting their services. Needs root. */
 export async function installPackages(requested: readonly string[]): Promise<void> {
-  // If the kernel enforces AppArmor, the engine starts no container without the AppArmor parser.
+  // If the kernel enforces AppArmor, the engine needs the AppArmor parser to start containers.
   const needsAppArmor = requested.includes("docker.io") && isAppArmorEnabled();
   const packages = needsAppArmor ? [...requested, "apparmor"] : requested;
   say(`Installing ${packages.join(", ")} with apt-get ...`);
@@ -31,7 +31,7 @@ export async function installPackages(requested: readonly string[]): Promise<voi
     environment: { ...environment, DEBIAN_FRONTEND: "noninteractive" },
     timeoutMs: installTimeoutMs,
   };
-  // Debian starts services when it installs them, unless this file objects (status 101).
+  // Debian starts services on installation unless this script exits with status 101.
   const policy = "/usr/sbin/policy-rc.d";
   const hadPolicy = existsSync(policy);
   if (!hadPolicy) writeFileSync(policy, "#!/bin/sh\nexit 101\n", { mode: 0o755 });
@@ -49,7 +49,7 @@ function isAppArmorEnabled(): boolean {
   return existsSync(setting) && readFileSync(setting, "utf8").startsWith("Y");
 }
 
-/** Installs the packages of the programs that are missing. */
+/** Installs the packages that provide any missing programs. */
 export async function ensurePrograms(
   packageOfProgram: Readonly<Record<string, string>>,
 ): Promise<void> {
@@ -57,7 +57,9 @@ export async function ensurePrograms(
   if (missing.length > 0) await installPackages(missing.map(([, name]) => name));
 }
 
-/** Where what is made of packages is kept between runs; another recipe has another folder, which may not be there yet. */
+/**
+ * Returns the cache directory for an artifact built from packages. The path depends on `recipe` and may not exist yet.
+ */
 export function findKept(name: string, recipe: readonly unknown[]): string {
   const digest = createHash("sha256").update(JSON.stringify(recipe)).digest("hex").slice(0, 12);
   const { XDG_CACHE_HOME: cache = join(homedir(), ".cache") } = process.env;
@@ -70,13 +72,13 @@ export function isOnPath(program: string): boolean {
       accessSync(join(folder, program), constants.X_OK);
       return folder !== "";
     } catch {
-      // Not there, or not for us: the next folder may have it.
+      // Missing or not executable: try the next directory.
       return false;
     }
   });
 }
 
-/** The machine's first source of Debian's packages, as apt has it: its mirror, its suites, its key. */
+/** Returns the host's first apt source for Debian: the stanza with its mirror, suites and signing key. */
 export function readSource(): string {
   const files = readdirSync(sourcesFolder).filter((name) => name.endsWith(".sources"));
   for (const name of files.sort()) {
@@ -84,19 +86,19 @@ export function readSource(): string {
     const stanza = stanzas.find((text) => /^URIs:.*\/debian\/?\s*$/m.test(text));
     if (stanza !== undefined) return stanza;
   }
-  throw new Error(`${sourcesFolder} names no mirror of Debian's packages`);
+  throw new Error(`no Debian mirror is configured in ${sourcesFolder}`);
 }
 
-/** The address of that source. */
+/** Returns the mirror URL of that source. */
 export function readMirror(): string {
   const [mirror = ""] = /(?<=^URIs:\s*)\S+/m.exec(readSource()) ?? [];
   return mirror;
 }
 
 /**
- * Unpacks packages of a suite into a folder; the machine's own package lists stay as they are. A package that only names
- * others, as `linux-image-amd64` does, stands for the first of them with `follow`. `withDependencies` adds all that the
- * packages depend on, except the essential packages, which Debian takes for granted.
+ * Extracts packages from a suite into a directory without changing the host's package lists. `follow` replaces a
+ * metapackage, such as `linux-image-amd64`, with its first dependency. `withDependencies` adds all dependencies except
+ * essential packages, which Debian assumes are present.
  */
 export async function unpackPackages(
   suite: string,
@@ -140,20 +142,20 @@ async function readDependencies(
   return [...stdout.matchAll(/^\S+\n\s+Depends: (\S+)$/gm)].map(([, name = ""]) => name);
 }
 
-/** Options by which apt knows the suite alone, and keeps what it learns in `work`. */
+/** Returns options that restrict apt to one suite and keep its state in `work`. */
 function aptFor(suite: string, work: string): readonly string[] {
   const lists = join(work, "lists");
   mkdirSync(join(lists, "partial"), { recursive: true });
   mkdirSync(join(work, "cache/archives/partial"), { recursive: true });
   const sources = join(work, "suite.sources");
-  // The machine's own source with another suite: its mirror and its key are right here.
+  // Reuse the host's source with a different suite, because its mirror and key are known to work.
   writeFileSync(sources, `${readSource().replace(/^Suites:.*$/m, `Suites: ${suite}`)}\n`);
   const settings = {
     "Dir::Etc::SourceList": sources,
     "Dir::Etc::SourceParts": "-",
     "Dir::State::Lists": lists,
     "Dir::Cache": join(work, "cache"),
-    // Its own user may not write into this folder.
+    // apt's sandbox user cannot write to this directory.
     "APT::Sandbox::User": "root",
   };
   return Object.entries(settings).flatMap(([name, value]) => ["-o", `${name}=${value}`]);

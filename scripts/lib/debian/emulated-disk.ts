@@ -1,5 +1,5 @@
-// The disk of an emulated machine: Debian with its own kernel, Docker's engine and what tests need. It is made once from
-// Debian's packages and kept; a machine that runs from it writes elsewhere.
+// Builds the disk image of the virtual machine: Debian with its kernel, Docker Engine and the test dependencies. The
+// image is built once from Debian packages and cached. Virtual machines write to a temporary snapshot of it.
 import {
   copyFileSync,
   existsSync,
@@ -15,7 +15,7 @@ import { runOrThrow, say } from "../base/run.ts";
 import { environment } from "../base/search-path.ts";
 import { ensurePrograms, findKept, readMirror, unpackPackages } from "./debian-packages.ts";
 
-/** What a machine boots from. */
+/** The files that a virtual machine boots from. */
 export interface MachineDisk {
   readonly kernel: string;
   readonly ramdisk: string;
@@ -25,26 +25,29 @@ export interface MachineDisk {
 const suite = "bookworm";
 const firstPath = "usr/local/sbin/first";
 const packages = [
-  ...[
-    "kmod",
-    "procps",
-    "docker.io",
-    "iproute2",
-    "iptables",
-    "nftables",
-    "conntrack",
-    "busybox-static",
-  ],
-  ...["docker-registry", "nginx", "redis-server"],
-  // To look into networks by hand, and for what this project does not use yet.
-  ...["wireguard-tools", "ipvsadm", "tcpdump", "curl"],
+  "kmod",
+  "procps",
+  "docker.io",
+  "iproute2",
+  "iptables",
+  "nftables",
+  "conntrack",
+  "busybox-static",
+  "docker-registry",
+  "nginx",
+  "redis-server",
+  // For debugging networks manually, and for features that this project does not use yet.
+  "wireguard-tools",
+  "ipvsadm",
+  "tcpdump",
+  "curl",
 ];
 const packageOfProgram: Readonly<Record<string, string>> = {
   debootstrap: "debootstrap",
   mke2fs: "e2fsprogs",
   "qemu-system-x86_64": "qemu-system-x86",
 };
-/** A disk takes as much of ours as is written to it. */
+/** The image is a sparse file, so it only uses the space that is written. */
 const diskSize = "16G";
 const timeoutMs = 20 * 60_000;
 const diskModules = ["virtio_pci", "virtio_blk", "crc32c_generic", "ext4"];
@@ -56,7 +59,7 @@ for module in /modules/*; do /busybox insmod "$module"; done
 exec /busybox switch_root /root /${firstPath}
 `;
 
-/** All that the disk's first program does for a command; the folder `/job` has it, and hears how it ended. */
+/** The init script. It runs the command from the shared `/job` directory, which also receives the exit status. */
 const firstProgram = `#!/bin/sh
 export PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root
 mount -t proc proc /proc
@@ -79,7 +82,7 @@ echo o > /proc/sysrq-trigger
 sleep 60
 `;
 
-/** Makes the disk unless it is there; as root, on Debian. */
+/** Builds the disk image unless it is cached. Requires root on Debian. */
 export async function ensureMachineDisk(): Promise<MachineDisk> {
   await ensurePrograms(packageOfProgram);
   const folder = findKept("kernel-host", [suite, packages, diskSize, firstProgram]);
@@ -102,11 +105,13 @@ export async function ensureMachineDisk(): Promise<MachineDisk> {
 }
 
 async function makeDisk(folder: string): Promise<void> {
-  say(`Making the disk of an emulated machine from Debian's ${suite}, once: some minutes ...`);
+  say(
+    `Building the virtual machine's disk from Debian ${suite} (first run only, takes a few minutes) ...`,
+  );
   const root = join(folder, "root");
   const include = `--include=${packages.join(",")}`;
   const bootstrap = ["debootstrap", "--variant=minbase", include, suite, root, readMirror()];
-  // What it mounts goes with it.
+  // A private mount namespace ensures that debootstrap's mounts disappear when it exits.
   await runOrThrow("unshare", ["--mount", ...bootstrap], { environment, timeoutMs });
   writeFileSync(join(root, firstPath), firstProgram, { mode: 0o755 });
   await addKernel(root, folder);
@@ -116,7 +121,7 @@ async function makeDisk(folder: string): Promise<void> {
   rmSync(root, { recursive: true });
 }
 
-/** Not by installing it: that makes a ramdisk for whatever machine there is, which takes long, and longer to boot from. */
+/** Extracts the kernel. Installing it would generate a generic initramfs, which is slow to build and to boot. */
 async function addKernel(root: string, folder: string): Promise<void> {
   const unpacked = join(folder, "unpacked");
   await unpackPackages(suite, ["linux-image-amd64"], unpacked, { follow: true });
@@ -128,7 +133,7 @@ async function addKernel(root: string, folder: string): Promise<void> {
   await makeRamdisk(root, version, join(folder, "ramdisk"));
 }
 
-/** It has the modules by which the kernel finds its disk, and goes on there. */
+/** Builds an initramfs that loads the modules needed to mount the disk, then switches root to it. */
 async function makeRamdisk(root: string, version: string, path: string): Promise<void> {
   const files = `${path}-files`;
   for (const name of ["dev", "root", "modules"]) mkdirSync(join(files, name), { recursive: true });

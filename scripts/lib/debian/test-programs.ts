@@ -43,7 +43,7 @@ export type TestProgram = keyof typeof packageOfProgram;
 export const hostPrograms = Object.keys(hostPackages) as readonly TestProgram[];
 export const testPrograms = Object.keys(packageOfProgram) as readonly TestProgram[];
 
-/** The packages that provide those of `programs` that are not installed. */
+/** Returns the packages that provide the missing `programs`. */
 export function findMissingPackages(programs: readonly TestProgram[]): readonly string[] {
   const missing = programs.filter((program) => !isOnPath(program));
   return [...new Set(missing.flatMap((program) => packageOfProgram[program].split(" ")))];

@@ -1,12 +1,12 @@
-// The engine's HTTP API on a unix socket: asks whether one answers, and makes single requests.
+// A minimal, stateless client for the Docker Engine API on a Unix socket.
 //
-// Starts nothing and keeps nothing. Every request has a connection, a time limit and a limit of
-// answered bytes of its own. `findEngine` never rejects: it says why there is no engine.
-// `requestEngine` rejects without an answer, `callEngine` also when the answer is a refusal.
+// Each request has its own connection, timeout and response size limit. `findEngine` never rejects: it returns the
+// reason why no engine is available. `requestEngine` rejects if there is no response, and `callEngine` also rejects on
+// an HTTP error status.
 import { request } from "node:http";
 import { describeError } from "../base/run.ts";
 
-/** An engine that answers on a unix socket, or why there is none. */
+/** An engine that responds on a Unix socket, or the reason why none was found. */
 export type FoundEngine =
   | { readonly ok: true; readonly socketPath: string; readonly version: string }
   | { readonly ok: false; readonly socketPath: string; readonly reason: string };
@@ -14,7 +14,7 @@ export type FoundEngine =
 export interface EngineRequest {
   readonly method: "GET" | "POST" | "DELETE";
   readonly path: string;
-  /** Sent as JSON, or as a tar when it is a list of chunks. */
+  /** Sent as JSON, or as a tar archive if it is an array of chunks. */
   readonly body?: object | readonly Uint8Array[];
   readonly headers?: Readonly<Record<string, string>>;
   /** The default is 60 s. */
@@ -32,7 +32,7 @@ const requestTimeoutMs = 60_000;
 const responseBytesMax = 16 * 1024 * 1024;
 const { DOCKER_HOST: givenHost = "" } = process.env;
 
-/** Asks for an engine on `socketPath`, or where DOCKER_HOST says, or on the usual socket. */
+/** Probes for an engine on `socketPath` if given, otherwise on DOCKER_HOST or the default socket. */
 export async function findEngine(socketPath?: string): Promise<FoundEngine> {
   if (socketPath === undefined && !/^(unix:\/\/|$)/.test(givenHost)) {
     const reason = `DOCKER_HOST is ${givenHost}, not a unix socket`;
@@ -43,7 +43,7 @@ export async function findEngine(socketPath?: string): Promise<FoundEngine> {
     const options = { method: "GET", timeoutMs: pingTimeoutMs } as const;
     const ping = await requestEngine(path, { ...options, path: "/_ping" });
     if (ping.status !== 200) {
-      return { ok: false, socketPath: path, reason: `${path} answers with HTTP ${ping.status}` };
+      return { ok: false, socketPath: path, reason: `${path} returned HTTP ${ping.status}` };
     }
     const version = JSON.parse(await callEngine(path, { ...options, path: "/version" }));
     return { ok: true, socketPath: path, version: String(version.Version) };
@@ -52,7 +52,7 @@ export async function findEngine(socketPath?: string): Promise<FoundEngine> {
   }
 }
 
-/** One request to the engine's HTTP API. Rejects when there is no answer in time. */
+/** Sends one request to the engine. Rejects on timeout. */
 export function requestEngine(socketPath: string, call: EngineRequest): Promise<EngineResponse> {
   const isTar = Array.isArray(call.body);
   const type = { "content-type": isTar ? "application/x-tar" : "application/json" };
@@ -70,7 +70,7 @@ export function requestEngine(socketPath: string, call: EngineRequest): Promise<
         chunks.push(chunk);
         receivedBytes += chunk.length;
         if (receivedBytes > responseBytesMax) {
-          response.destroy(new Error(`the engine's answer exceeds ${responseBytesMax} bytes`));
+          response.destroy(new Error(`the engine's response exceeds ${responseBytesMax} bytes`));
         }
       });
       response.on("end", () => {
@@ -84,7 +84,7 @@ export function requestEngine(socketPath: string, call: EngineRequest): Promise<
   });
 }
 
-/** As `requestEngine`, but a refusal is an error with the engine's own words. */
+/** Like `requestEngine`, but an HTTP error status throws an Error that includes the engine's message. */
 export async function callEngine(socketPath: string, call: EngineRequest): Promise<string> {
   const { status, text } = await requestEngine(socketPath, call);
   if (status < 400) return text;

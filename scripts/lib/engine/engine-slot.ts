@@ -1,9 +1,8 @@
-// A private engine's place on the machine: a bridge, an address range and the cgroups of its name.
+// Allocates a slot for a private engine: a bridge, an address range and cgroups named after the bridge.
 //
-// A claim is the bridge itself: creating it is the lock, its alias holds the owner's process id. A
-// claim that comes upon a dead owner's slot releases it first. A release removes the bridge, every
-// other link with an address in the range, and the cgroups; the caller ends their processes before.
-// Needs root and `ip`.
+// Creating the bridge acquires the slot, and the bridge's alias records the owner's PID. A slot whose owner has exited
+// is released before it is reused. Releasing a slot removes the bridge, all other interfaces with an address in the
+// range, and the cgroups. The caller must stop the processes in those cgroups first. Requires root and `ip`.
 
 import { randomInt } from "node:crypto";
 import { existsSync, readdirSync, rmdirSync } from "node:fs";
@@ -12,7 +11,7 @@ import { readIfThere } from "../base/read-if-there.ts";
 import { describeError, run, say } from "../base/run.ts";
 import { environment } from "../base/search-path.ts";
 
-/** The engine's claim of a bridge and its address range, 10.N.0.0/16. */
+/** A bridge and its address range, 10.N.0.0/16, reserved for one engine. */
 export interface Slot {
   readonly name: string;
   readonly prefix: string;
@@ -22,13 +21,13 @@ const slotFirst = 160;
 const slotCount = 64;
 const cgroupRoot = "/sys/fs/cgroup";
 
-/** Claims a bridge by creating it, which only one process can do. */
+/** Claims a slot by creating its bridge, which succeeds for only one process. */
 export async function claimSlot(): Promise<Slot> {
   const first = randomInt(slotCount);
   for (let attempt = 0; attempt < slotCount; attempt++) {
     const number = slotFirst + ((first + attempt) % slotCount);
     const slot = { name: `swarmkit${number}`, prefix: `10.${number}` };
-    // The alias holds its owner's process id; the bridge of a dead owner is nobody's.
+    // The alias holds the owner's PID. If the owner has exited, the slot is free.
     const owner = readIfThere(`/sys/class/net/${slot.name}/ifalias`).trim();
     if (owner !== "" && !existsSync(`/proc/${owner}`)) await releaseSlot(slot);
     if ((await listLinks(slot.prefix)).length > 0) continue;
@@ -45,7 +44,7 @@ export async function claimSlot(): Promise<Slot> {
   throw new Error(`the networks 10.${slotFirst}.0.0/16 and up are all in use`);
 }
 
-/** Removes the bridge, those of the networks that the engine made, and the cgroups. */
+/** Removes the slot's bridge, the bridges of the engine's networks, and the cgroups. */
 export async function releaseSlot(slot: Slot): Promise<void> {
   for (const name of await listLinks(slot.prefix)) await ip("link", "delete", name);
   if (existsSync(`/sys/class/net/${slot.name}`)) await ip("link", "delete", slot.name);
@@ -83,19 +82,19 @@ export function cgroupsOf(slot: Pick<Slot, "name">): string[] {
   return trees.filter((folder) => existsSync(folder)).flatMap(withChildren);
 }
 
-/** Removes cgroups, children first; undefined while the kernel still clears up after their processes. */
+/** Removes cgroups, children first. Returns undefined while the kernel is still cleaning up their processes. */
 export function removeCgroups(cgroups: readonly string[]): true | undefined {
   try {
     for (const cgroup of cgroups.filter(existsSync)) rmdirSync(cgroup);
     return true;
   } catch (error) {
-    // One that is gone was removed by another process that found it.
+    // ENOENT means that another process removed the cgroup concurrently.
     if (/^(EBUSY|ENOENT)$/.test((error as NodeJS.ErrnoException).code ?? "")) return undefined;
     throw error;
   }
 }
 
-/** None when the folder is gone: containers end, and their cgroups with them, while these are listed. */
+/** Lists subdirectories. Returns [] if the directory is gone, because a cgroup disappears when its container exits. */
 export function foldersIn(folder: string): string[] {
   try {
     return readdirSync(folder, { withFileTypes: true })
@@ -107,7 +106,7 @@ export function foldersIn(folder: string): string[] {
   }
 }
 
-/** The processes in a cgroup, without those of its children; none when it is gone. */
+/** Lists the processes in a cgroup, excluding child cgroups. Returns [] if the cgroup is gone. */
 export function pidsOf(cgroup: string): number[] {
   return readIfThere(join(cgroup, "cgroup.procs")).split("\n").filter(Boolean).map(Number);
 }

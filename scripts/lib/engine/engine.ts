@@ -1,7 +1,7 @@
-// A Docker engine for tests, the quickstart and the bench: the machine's, or a private one.
+// Provides a Docker engine for tests, the quickstart and benchmarks.
 //
-// Shares the engine on the usual socket where the caller allows it; otherwise starts a private one,
-// after installing what it needs if that is allowed. Throws with the reason and the remedy.
+// Uses the host's engine if the caller allows it. Otherwise starts a private engine, installing its dependencies first
+// if permitted. Errors state the cause and how to fix it.
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { describeError, lastLines, say } from "../base/run.ts";
@@ -10,11 +10,11 @@ import { findEngine } from "./engine-api.ts";
 import { startPrivateEngine, stopPrivateEngine, waitForEngine } from "./private-engine.ts";
 
 export interface EngineOptions {
-  /** Where a private engine keeps everything: missing or empty, and so again after `stop`. */
+  /** The private engine's directory. It must be missing or empty, and `stop` restores that state. */
   readonly directory: string;
   /** Whether missing Debian packages may be installed (needs root). */
   readonly install: boolean;
-  /** Whether an engine on the usual socket will do; the default is true. */
+  /** Whether the engine on the default socket may be used. Defaults to true. */
   readonly mayShare?: boolean;
   /** The private engine's socket; the default is `docker.sock` in `directory`. */
   readonly socketPath?: string;
@@ -23,13 +23,13 @@ export interface EngineOptions {
 export interface Engine {
   readonly socketPath: string;
   readonly version: string;
-  /** False for an engine that was there before: nothing on it is ours but what we make. */
+  /** False for the host's engine, which may also hold objects that belong to others. */
   readonly isPrivate: boolean;
-  /** Ends a private engine with all its containers, and removes its traces; idempotent. */
+  /** Stops a private engine and its containers, and removes its resources. Idempotent. */
   stop(): Promise<void>;
 }
 
-/** What a private engine needs: a program and the Debian package that has it. */
+/** The programs that a private engine requires, and their Debian packages. */
 const packageOfProgram: Readonly<Record<string, string>> = {
   dockerd: "docker.io",
   ip: "iproute2",
@@ -46,7 +46,7 @@ const packageOfTool: Readonly<Record<string, string>> = {
   "wireguard-go": "wireguard-go",
 };
 
-/** Gives an engine that answers; throws with the reason and the remedy when none can be had. */
+/** Returns a running engine. If none is available, throws an Error that states the cause and how to fix it. */
 export async function ensureEngine(options: EngineOptions): Promise<Engine> {
   const found = await findEngine();
   const isSharing = found.ok && (options.mayShare ?? true);
@@ -68,11 +68,11 @@ export async function ensureEngine(options: EngineOptions): Promise<Engine> {
   } catch (error) {
     const log = readFileSync(join(engine.directory, "dockerd.log"), "utf8");
     await stopPrivateEngine(engine);
-    throw new Error(`${describeError(error)}; dockerd's last words:\n${lastLines(log, 5)}`);
+    throw new Error(`${describeError(error)}; last lines of dockerd's log:\n${lastLines(log, 5)}`);
   }
 }
 
-/** Installs what is missing, if that is allowed. Throws when programs cannot be had; tools may stay away. */
+/** Installs missing packages if permitted. Throws if a required program is unavailable, but not for optional tools. */
 async function installMissing(programs: readonly string[], mayInstall: boolean): Promise<void> {
   const missing = programs.filter((program) => !isOnPath(program));
   const packages = new Set(missing.map((program) => packageOfProgram[program] ?? program));
@@ -90,6 +90,6 @@ async function installMissing(programs: readonly string[], mayInstall: boolean):
     await installPackages([...packages]);
   } catch (error) {
     if (missing.length > 0) throw error;
-    say(`Going on without: ${describeError(error)}`);
+    say(`Continuing without the optional tools: ${describeError(error)}`);
   }
 }

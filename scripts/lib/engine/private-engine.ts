@@ -1,13 +1,13 @@
-// A dockerd of our own: starts it, waits until it answers, and stops it.
+// Starts a private dockerd, waits until it is ready, and stops it.
 //
-// It keeps to itself: data, state, socket and log live in one folder, its mounts in a mount
-// namespace, its containers in the bridge, address range and cgroup of its slot. It leaves the
-// machine's iptables, forwarding and engine alone, so any number may run side by side.
+// The engine is isolated. Its data, state, socket and log are in one directory, its mounts are in a private mount
+// namespace, and its containers use the bridge, address range and cgroup of its slot. It does not touch the host's
+// iptables rules, IP forwarding or engine, so several can run concurrently.
 //
-// Who starts one must stop it, also when it never answered. Then its processes, links, cgroups and
-// files are gone, and so is its folder if the start made it. Folders that had to be made on the way
-// stay, empty: the parents of its own, /etc/docker, /run/docker and /run/containerd. After a kill
-// of dockerd, bridges of users' networks outside the slot's range stay too. Needs root.
+// The caller must stop every engine that it starts, even one that never became ready. Stopping removes the engine's
+// processes, interfaces, cgroups and files, and its directory if starting created it. Empty mount points and parent
+// directories remain: /etc/docker, /run/docker, /run/containerd and the parents of the engine's directory. If dockerd
+// is killed, bridges of user-defined networks outside the slot's range also remain. Requires root.
 
 import { type ChildProcess, spawn } from "node:child_process";
 import {
@@ -26,10 +26,10 @@ import { environment } from "../base/search-path.ts";
 import { callEngine, findEngine, requestEngine } from "./engine-api.ts";
 import { cgroupsOf, claimSlot, pidsOf, releaseSlot, type Slot } from "./engine-slot.ts";
 
-/** A dockerd that was started, whether it answers yet or has ended. */
+/** A dockerd process, which may be starting, running or already exited. */
 export interface PrivateEngine {
   readonly process: ChildProcess;
-  /** Resolves when the process ends, or could not be started; never rejects. */
+  /** Resolves when the process exits or fails to start. Never rejects. */
   readonly exited: Promise<void>;
   readonly slot: Slot;
   readonly directory: string;
@@ -40,12 +40,12 @@ export interface PrivateEngine {
 /** Measured: 0.2 to 0.4 s on an idle machine. */
 const startTimeoutMs = 60_000;
 const stopTimeoutMs = 20_000;
-/** The kernel's limit for the path of a unix socket, without its final zero. */
+/** The kernel's limit on the length of a Unix socket path, excluding the terminating NUL. */
 const socketPathBytesMax = 107;
 
 /**
- * Starts dockerd without waiting for it. `directory` is absolute, and missing or empty; the socket
- * is `docker.sock` in it by default. Throws when a path is too long, in use or not there.
+ * Starts dockerd without waiting for it. `directory` must be absolute, and missing or empty. The socket defaults to
+ * `docker.sock` in that directory. Throws if a path is too long, in use or missing.
  */
 export async function startPrivateEngine(
   directory: string,
@@ -59,13 +59,13 @@ export async function startPrivateEngine(
   const running = await findEngine(socketPath);
   if (running.ok) throw new Error(`${socketPath} is in use by Docker ${running.version}`);
   if (existsSync(directory) && readdirSync(directory).length > 0) {
-    throw new Error(`${directory} is not empty: give the engine a folder of its own`);
+    throw new Error(`${directory} is not empty: use a dedicated directory for the engine`);
   }
   if (dirname(socketPath) !== directory && !existsSync(dirname(socketPath))) {
     throw new Error(`${dirname(socketPath)} does not exist`);
   }
   const slot = await claimSlot();
-  // Nothing answers there: at best what a killed engine left behind.
+  // No engine responds on this path, so any file there is a stale socket.
   rmSync(socketPath, { force: true });
   const wasDirectoryCreated = mkdirSync(directory, { recursive: true, mode: 0o700 }) !== undefined;
   for (const name of ["etc", "run", "shims"]) mkdirSync(join(directory, name));
@@ -73,11 +73,11 @@ export async function startPrivateEngine(
   const child = spawn("setpriv", engineCommand(directory, socketPath, slot), {
     env: environment,
     stdio: ["ignore", log, log],
-    // A Ctrl-C in the terminal is ours to handle, in order; the engine must not see it.
+    // Keep the terminal's Ctrl-C from reaching the engine, so that this process can shut it down in order.
     detached: true,
   });
   closeSync(log);
-  // A caller that fails to stop it must still be able to end; the engine ends with it.
+  // Let the caller exit even if it fails to stop the engine. The engine then exits with it.
   child.unref();
   const exited = new Promise<void>((resolve) => {
     child.on("exit", () => resolve());
@@ -86,9 +86,9 @@ export async function startPrivateEngine(
   return { process: child, exited, slot, directory, socketPath, wasDirectoryCreated };
 }
 
-/** The arguments of setpriv. Every program of the chain replaces the one before: one process. */
+/** Returns the arguments for setpriv. Each program in the chain execs the next, so there is only one process. */
 function engineCommand(directory: string, socketPath: string, slot: Slot): string[] {
-  // Places that dockerd and containerd do not let us choose get a folder of ours mounted over them.
+  // These paths are hard-coded in dockerd and containerd, so bind-mount private directories over them.
   const mounts = [
     ["etc", "/etc/docker"],
     ["run", "/run/docker"],
@@ -98,37 +98,60 @@ function engineCommand(directory: string, socketPath: string, slot: Slot): strin
     ([name, place]) => `mkdir -p ${place} && mount --bind "$0/${name}" ${place}`,
   );
   return [
-    // When this process dies, however it dies, the engine stops as if asked to. (It is the thread
-    // that counts: call this from the main one.)
-    ...["--pdeathsig", "TERM", "--"],
-    ...["unshare", "--mount", "--propagation", "slave", "--"],
-    ...["sh", "-c", `${script.join(" && ")} && exec dockerd "$@"`, directory],
-    ...["--host", `unix://${socketPath}`, "--pidfile", join(directory, "docker.pid")],
-    // The storage driver is dockerd's choice: it tries overlay2 on this very folder, and ends at
-    // vfs (seen on an overlay root), slower but always possible.
-    ...["--data-root", join(directory, "data"), "--exec-root", join(directory, "exec")],
-    // With iptables two engines in one network namespace delete each other's rules, and FORWARD is
-    // left at DROP. Without, ports are still published, by docker-proxy; containers reach each
-    // other and this machine, but not the world (a DNS lookup there takes about 10 s to fail).
-    ...["--bridge", slot.name, "--iptables=false", "--ip-masq=false", "--ip-forward=false"],
-    ...["--default-address-pool", `base=${slot.prefix}.0.0/16,size=24`],
-    // The systemd driver takes only slices for a parent. A parent of our own can be removed, and
-    // shows which processes are left when dockerd had to be killed.
-    ...["--exec-opt", "native.cgroupdriver=cgroupfs", "--cgroup-parent", `/${slot.name}`],
+    // The engine receives SIGTERM when this process dies for any reason. The signal is tied to the parent thread, so
+    // call this from the main thread.
+    "--pdeathsig",
+    "TERM",
+    "--",
+    "unshare",
+    "--mount",
+    "--propagation",
+    "slave",
+    "--",
+    "sh",
+    "-c",
+    `${script.join(" && ")} && exec dockerd "$@"`,
+    directory,
+    "--host",
+    `unix://${socketPath}`,
+    "--pidfile",
+    join(directory, "docker.pid"),
+    // dockerd selects the storage driver. It tries overlay2 in this directory and falls back to the slower vfs, for
+    // example on an overlay root file system.
+    "--data-root",
+    join(directory, "data"),
+    "--exec-root",
+    join(directory, "exec"),
+    // With iptables enabled, two engines in one network namespace delete each other's rules and leave the FORWARD
+    // policy at DROP. With it disabled, docker-proxy still publishes ports. Containers can reach each other and the
+    // host, but not external networks (an external DNS lookup takes about 10 s to fail).
+    "--bridge",
+    slot.name,
+    "--iptables=false",
+    "--ip-masq=false",
+    "--ip-forward=false",
+    "--default-address-pool",
+    `base=${slot.prefix}.0.0/16,size=24`,
+    // The systemd cgroup driver accepts only slices as parents. A dedicated parent cgroup can be removed afterward, and
+    // identifies the remaining processes if dockerd has to be killed.
+    "--exec-opt",
+    "native.cgroupdriver=cgroupfs",
+    "--cgroup-parent",
+    `/${slot.name}`,
   ];
 }
 
-/** Resolves with the version once it answers; rejects when it ends instead, or after 60 s. */
+/** Resolves with the engine's version once it responds. Rejects if it exits first, or after 60 s. */
 export async function waitForEngine(engine: PrivateEngine): Promise<string> {
   const hasExited = new AbortController();
-  void engine.exited.then(() => hasExited.abort(new Error("dockerd ended as it started")));
+  void engine.exited.then(() => hasExited.abort(new Error("dockerd exited during startup")));
   return await waitUntil(
     async () => {
       const found = await findEngine(engine.socketPath);
       return found.ok ? found.version : undefined;
     },
     {
-      what: `dockerd to answer on ${engine.socketPath}`,
+      what: `dockerd to respond on ${engine.socketPath}`,
       timeoutMs: startTimeoutMs,
       watchDirectory: dirname(engine.socketPath),
       signal: hasExited.signal,
@@ -136,7 +159,7 @@ export async function waitForEngine(engine: PrivateEngine): Promise<string> {
   );
 }
 
-/** Ends the engine and all its containers, then removes what they left. Call it once. */
+/** Stops the engine and its containers, then removes their resources. Call it only once. */
 export async function stopPrivateEngine(engine: PrivateEngine): Promise<void> {
   engine.process.ref();
   if (isRunning(engine.process)) {
@@ -159,7 +182,7 @@ function isRunning(child: ChildProcess): boolean {
   return child.pid !== undefined && child.exitCode === null && child.signalCode === null;
 }
 
-/** Containers of any state, then the networks that users made: their bridges outlive dockerd. */
+/** Removes all containers, then the user-defined networks, whose bridges would outlive dockerd. */
 async function removeObjects(socketPath: string): Promise<void> {
   const timeoutMs = stopTimeoutMs;
   const list = { method: "GET", path: "/containers/json?all=1", timeoutMs } as const;
@@ -176,8 +199,8 @@ async function removeObjects(socketPath: string): Promise<void> {
 }
 
 /**
- * After a kill, containerd dies with dockerd, but its shims and their containers live on. Kills
- * exactly those: shims by the address of our containerd, containers by our cgroup.
+ * If dockerd is killed, containerd exits with it, but the shims and containers keep running. Kills only this engine's
+ * processes: shims are identified by the containerd address, and containers by the cgroup.
  */
 async function killLeftovers(engine: PrivateEngine): Promise<void> {
   const address = join(engine.directory, "exec/containerd/containerd.sock");
@@ -191,7 +214,7 @@ async function killLeftovers(engine: PrivateEngine): Promise<void> {
       for (const pid of pids) killIfThere(pid);
       return pids.length === 0 ? true : undefined;
     },
-    { what: `the last processes of the engine in ${engine.directory}`, timeoutMs: stopTimeoutMs },
+    { what: `cleanup of the engine in ${engine.directory}`, timeoutMs: stopTimeoutMs },
   );
 }
 
@@ -208,7 +231,7 @@ function killIfThere(pid: number): void {
   try {
     process.kill(pid, "SIGKILL");
   } catch {
-    // It ended by itself meanwhile.
+    // The process has already exited.
   }
 }
 

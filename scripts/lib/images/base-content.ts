@@ -1,16 +1,30 @@
-// What an image of swarmd has beside it, from this machine.
+// Collects the contents of the swarmd base image from the host.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import type { TarEntry } from "../base/tar.ts";
 import type { ImageContent } from "./program-image.ts";
 
-/** By which swarmd makes networks between hosts. Those that this machine lacks are left out. */
+/** The tools that swarmd uses for overlay networks. Tools that are not installed on the host are omitted. */
 const networkTools: readonly string[] = [
-  ...["bridge", "cat", "conntrack", "ip", "iptables", "mount", "nft", "nsenter", "seq", "sleep"],
-  ...["cksum", "iptables-restore", "sysctl", "umount", "wg", "wireguard-go"],
+  "bridge",
+  "cat",
+  "conntrack",
+  "ip",
+  "iptables",
+  "mount",
+  "nft",
+  "nsenter",
+  "seq",
+  "sleep",
+  "cksum",
+  "iptables-restore",
+  "sysctl",
+  "umount",
+  "wg",
+  "wireguard-go",
 ];
 
-/** The smallest thing that the programs start in: Node, `env`, `sh`, the tools for networks, and the libraries of all. */
+/** The minimal runtime for the programs: Node, `env`, `sh`, the network tools and their shared libraries. */
 export function findBaseContent(): ImageContent {
   const tools = networkTools.flatMap((tool) => {
     const path = findProgram(tool);
@@ -25,12 +39,14 @@ function findProgram(name: string): string | undefined {
   return folders.map((folder) => join(folder, name)).find((path) => existsSync(path));
 }
 
-/** What `iptables` loads for a rule that accepts. */
+/** The extension that `iptables` loads for ACCEPT rules. */
 function readFirewallParts(): readonly TarEntry[] {
   const folders = readdirSync("/usr/lib").map((folder) => join("/usr/lib", folder, "xtables"));
   const parts = folders.map((folder) => join(folder, "libxt_standard.so")).filter(existsSync);
   return parts.map((path) => ({
-    ...{ type: "file", path: path.slice(1), mode: 0o755 },
+    type: "file",
+    path: path.slice(1),
+    mode: 0o755,
     data: readFileSync(path),
   }));
 }

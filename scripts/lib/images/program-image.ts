@@ -1,4 +1,4 @@
-// Images of programs that this machine has installed, each with the libraries that it is linked with.
+// Builds images from programs installed on the host, together with their shared libraries.
 import { readFileSync, realpathSync } from "node:fs";
 import { dirname } from "node:path";
 import { runOrThrow } from "../base/run.ts";
@@ -6,27 +6,27 @@ import type { TarEntry } from "../base/tar.ts";
 import { importImage } from "./test-image.ts";
 
 export interface ImageContent {
-  /** Where a program is in the image, and where it is here. `sh` and `env` are there in any case. */
+  /** Maps each program's path in the image to its path on the host. `sh` and `env` are always included. */
   readonly programs: Readonly<Record<string, string>>;
   readonly entries?: readonly TarEntry[];
 }
 
 export interface ProgramImage extends ImageContent {
-  /** With its tag, as `name:tag`. */
+  /** In the form `name:tag`. */
   readonly name: string;
 }
 
 const always = { "/usr/bin/env": "/usr/bin/env", "/bin/sh": "/bin/sh" };
 export const searchPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
-/** Imports an image unless the engine has the very same under this name; returns its id. */
+/** Imports an image unless the engine already has an identical one with this name. Returns the image ID. */
 export async function importPrograms(socketPath: string, image: ProgramImage): Promise<string> {
   const { name } = image;
   const entries = await collectPrograms(image);
   return await importImage(socketPath, { name, entries, changes: [`ENV ${searchPath}`] });
 }
 
-/** All files of such an image. */
+/** Returns all files of the image. */
 export async function collectPrograms(image: ImageContent): Promise<readonly TarEntry[]> {
   const programs = Object.entries({ ...image.programs, ...always });
   const libraries = new Set(
@@ -47,7 +47,7 @@ export async function collectPrograms(image: ImageContent): Promise<readonly Tar
   ]);
 }
 
-/** Puts the folders of all entries before them: an engine gives those it must invent odd modes. */
+/** Prepends entries for all parent directories, because the engine gives implicit directories unexpected modes. */
 export function withFolders(entries: readonly TarEntry[]): TarEntry[] {
   const folders = new Set<string>();
   for (const { path } of entries) {
@@ -58,10 +58,11 @@ export function withFolders(entries: readonly TarEntry[]): TarEntry[] {
   return [...added.map((path): TarEntry => ({ type: "directory", path })), ...entries];
 }
 
-/** The shared libraries that a program is linked with, and the loader, as ldd names them. */
+/** Lists a program's shared libraries and dynamic loader, as reported by ldd. */
 async function listLibraries(program: string): Promise<string[]> {
   const { stdout } = await runOrThrow("ldd", [program]);
-  if (stdout.includes("not found")) throw new Error(`${program} misses a library:\n${stdout}`);
+  if (stdout.includes("not found"))
+    throw new Error(`${program} is missing a shared library:\n${stdout}`);
   // "libc.so.6 => /lib/libc.so.6 (0x…)" or, for the loader, "/lib64/ld-linux-x86-64.so.2 (0x…)".
   return [...stdout.matchAll(/(\/\S+) \(0x[0-9a-f]+\)$/gm)].flatMap(([, path]) => path ?? []);
 }

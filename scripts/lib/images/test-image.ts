@@ -1,5 +1,5 @@
-// Images made on the spot, where no registry can be reached: a tar is packed in memory and imported
-// through the engine's own API. The test image is Debian's static busybox and a few files.
+// Builds images without a registry, by creating a tar archive in memory and importing it through the Engine API. The
+// test image contains Debian's static busybox and a few files.
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { run } from "../base/run.ts";
@@ -7,43 +7,42 @@ import { packTar, type TarEntry } from "../base/tar.ts";
 import { callEngine, requestEngine } from "../engine/engine-api.ts";
 
 export interface ImportOptions {
-  /** With its tag, as `name:tag`. */
+  /** In the form `name:tag`. */
   readonly name: string;
   readonly entries: readonly TarEntry[];
-  /** A tar archive with more files of the image. */
+  /** A tar archive of additional files for the image. */
   readonly archive?: Uint8Array;
-  /** Dockerfile instructions, as far as `docker import --change` takes them. */
+  /** Dockerfile instructions, limited to those that `docker import --change` supports. */
   readonly changes?: readonly string[];
 }
 
 const defaultImageName = "swarmkit-test:latest";
-/** Holds the digest of what the image was made from; the same again need not be imported again. */
+/** The label that records the digest of the image's inputs, so that an unchanged image is not imported again. */
 const digestLabel = "swarmkit.source-digest";
 const importTimeoutMs = 120_000;
-/** In the order of preference: Debian's package puts it in the first. */
+/** In order of preference. Debian's package installs to the first path. */
 const busyboxPaths = ["/bin/busybox", "/usr/bin/busybox"];
-/** Serves `/www` on $PORT (80); unlike a bare httpd as process 1 it ends at SIGTERM. */
+/** Serves `/www` on $PORT (default 80). Unlike httpd running as PID 1, it exits on SIGTERM. */
 const webScript = `#!/bin/sh
 trap 'kill $!; exit 0' TERM INT
 httpd -f -p "\${PORT:-80}" -h /www &
 wait $!
 `;
-/** Answers with the container's host name, so that a caller sees who has served it. */
+/** Responds with the container's hostname, so that a client can tell which container served the request. */
 const whoScript = `#!/bin/sh
 printf 'Content-Type: text/plain\\r\\n\\r\\n'
 hostname
 `;
-/** Answers with the caller's address, as the container sees it. */
+/** Responds with the client's source IP as seen by the container. */
 const callerScript = `#!/bin/sh
 printf 'Content-Type: text/plain\\r\\n\\r\\n'
 echo "$REMOTE_ADDR" | sed 's/^\\[::ffff:\\(.*\\)\\]$/\\1/'
 `;
 
 /**
- * Makes sure the engine has the test image, and returns its id. Every name gives an image of its
- * own (`/etc/image` holds the name): `swarmkit-test:2` is for tests that change a service's image.
- * Without a command it serves `/www` over HTTP; any busybox applet will do for one. `changes` are as in
- * `ImportOptions`, beyond the usual.
+ * Ensures that the engine has the test image, and returns its ID. Each name produces a distinct image (`/etc/image`
+ * contains the name), so tests can update a service to `swarmkit-test:2`. The default command serves `/www` over HTTP,
+ * and any busybox applet can be run instead. `changes` lists additional Dockerfile instructions.
  */
 export async function ensureTestImage(
   socketPath: string,
@@ -55,7 +54,7 @@ export async function ensureTestImage(
   return await importImage(socketPath, { name, entries, changes: [...usual, ...changes] });
 }
 
-/** The files of the test image of that name, for images that add their own. */
+/** Returns the files of the named test image, for images that extend it. */
 export async function listTestImageFiles(name: string): Promise<readonly TarEntry[]> {
   const { data, applets } = await readBusybox();
   const text = (content: string): Uint8Array => Buffer.from(content);
@@ -83,11 +82,11 @@ export async function listTestImageFiles(name: string): Promise<readonly TarEntr
   ];
 }
 
-/** Imports an image unless the engine has the very same under this name; returns its id. */
+/** Imports an image unless the engine already has an identical one with this name. Returns the image ID. */
 export async function importImage(socketPath: string, options: ImportOptions): Promise<string> {
   const { name, entries, archive, changes = [] } = options;
   const packed = packTar(entries);
-  // The last chunk marks the end of an archive.
+  // Drop the last chunk, which is the end-of-archive marker.
   const tar = archive === undefined ? packed : [...packed.slice(0, -1), archive];
   const hash = createHash("sha256").update(JSON.stringify(changes));
   for (const chunk of tar) hash.update(chunk);
@@ -108,11 +107,13 @@ export async function importImage(socketPath: string, options: ImportOptions): P
     body: tar,
     timeoutMs: importTimeoutMs,
   });
-  // The HTTP status is 200 also when the import failed half way: the stream says so.
-  return readProgress(progress).id ?? fail(`importing ${name} gave no image: ${progress.trim()}`);
+  // The HTTP status is 200 even if the import fails partway. The error is reported in the stream.
+  return (
+    readProgress(progress).id ?? fail(`importing ${name} produced no image: ${progress.trim()}`)
+  );
 }
 
-/** Reads the JSON lines of an import or a build; throws the error that they may carry. */
+/** Parses the JSON progress stream of an import or build. Throws if the stream reports an error. */
 export function readProgress(progress: string): { id: string | undefined; output: string } {
   let id: string | undefined;
   let output = "";
@@ -133,19 +134,19 @@ async function readBusybox(): Promise<{ data: Uint8Array; applets: string[] }> {
     try {
       data = readFileSync(path);
     } catch {
-      // Not there: the next path may have it.
+      // Not found: try the next path.
       continue;
     }
-    // A dynamic one would need its libraries in the image.
+    // A dynamically linked busybox would need its libraries in the image.
     if (isDynamic(data)) continue;
     const { stdout } = await run(path, ["--list"]);
     const applets = stdout.split("\n").filter((applet) => applet !== "" && applet !== "busybox");
     return { data, applets };
   }
-  return fail("no static busybox to make a test image from: apt-get install busybox-static");
+  return fail("the test image requires a static busybox: apt-get install busybox-static");
 }
 
-/** Whether a 64-bit little-endian ELF program asks for a dynamic loader (PT_INTERP). */
+/** Whether a 64-bit little-endian ELF executable requires a dynamic loader (PT_INTERP). */
 function isDynamic(program: Buffer): boolean {
   const interpreterType = 3;
   const offset = Number(program.readBigUInt64LE(32));
