@@ -2,8 +2,8 @@
 import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { createServer, type Server } from "node:https";
-import type { AddressInfo } from "node:net";
-import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { type AddressInfo, createServer as createTcpServer } from "node:net";
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { SwarmAuthority } from "../../tls/testing/swarm-authority.ts";
 import { findAuthorityFlaw, requestSignature, type SignatureOrder } from "./external-authority.ts";
 
@@ -96,10 +96,14 @@ test.each([
 );
 
 test("one that never answers is given up, and may sign another time", async () => {
-  answer = () => undefined;
-  expect(await requestSignature([url], order, manager, 20)).toEqual({
+  // Not the shared server, where a request that arrives after its timeout would count for the next test.
+  const silent = createTcpServer((socket) => socket.resume()).listen(0, "127.0.0.1");
+  onTestFinished(() => void silent.close());
+  await once(silent, "listening");
+  const silentUrl = `https://127.0.0.1:${(silent.address() as AddressInfo).port}`;
+  expect(await requestSignature([silentUrl], order, manager, 20)).toEqual({
     kind: "unavailable",
-    reason: `${url}: the request timed out`,
+    reason: `${silentUrl}: the request timed out`,
   });
 });
 
