@@ -69,7 +69,9 @@ describe.runIf(hasEngineFor("the container image"))("the container image", () =>
       const config = JSON.parse(await docker("image", "inspect", name))[0].Config;
       const built = JSON.parse(await docker("image", "inspect", tag))[0].Config;
       expect(config).toMatchObject({
-        ...{ Cmd: built.Cmd, Env: built.Env, Volumes: built.Volumes },
+        Cmd: built.Cmd,
+        Env: built.Env,
+        Volumes: built.Volumes,
         ExposedPorts: built.ExposedPorts,
       });
       await docker("rmi", name);

@@ -104,7 +104,9 @@ test("the Debian package is the same each time, and dpkg reads it", async (conte
 
 test("one file runs both programs, unpacks them once, and says when it is damaged", async () => {
   const says = (name: string): TarEntry => ({
-    ...{ type: "file", path: `bin/${name}`, mode: 0o755 },
+    type: "file",
+    path: `bin/${name}`,
+    mode: 0o755,
     data: Buffer.from(`#!/bin/sh\necho ${name} "$@" $(umask)\n`),
   });
   const archive = await compress(packTar(["swarmctl", "swarmd"].map(says)));

@@ -65,8 +65,12 @@ describe.runIf(isPossible)("WordPress", { timeout }, () => {
     world.write("press/password", "correct-horse-battery");
     await world.deploy("press");
     const fields = {
-      ...{ weblog_title: "Shop", user_name: "me", admin_email: "me@shop.example", pw_weak: "1" },
-      ...{ admin_password: "a-long-password", admin_password2: "a-long-password" },
+      weblog_title: "Shop",
+      user_name: "me",
+      admin_email: "me@shop.example",
+      pw_weak: "1",
+      admin_password: "a-long-password",
+      admin_password2: "a-long-password",
     };
     const form = Object.entries(fields).flatMap(([name, value]) => [
       "--data-urlencode",

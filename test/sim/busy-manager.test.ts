@@ -140,8 +140,11 @@ class Crowd {
     }
     this.#table.recordHeartbeat(nodeId, periodMs, this.now);
     const message = {
-      ...{ sessionId: opened.value.id, node: undefined, managers },
-      ...{ networkBootstrapKeys: [], RootCA: new Uint8Array() },
+      sessionId: opened.value.id,
+      node: undefined,
+      managers,
+      networkBootstrapKeys: [],
+      RootCA: new Uint8Array(),
     };
     this.#perform(agent, session.step({ type: "session-message", epoch, message }, this.now));
   }

@@ -31,7 +31,7 @@ const leftovers: readonly Leftover[] = [
     pattern: new RegExp(
       `\\b(${written("FIX", "ME")}|${written("XX", "X")}|${written("HA", "CK")})\\b`,
     ),
-    message: "mend it, or open an issue",
+    message: "fix it, or open an issue",
     where: handWritten,
     planted: written("// FIX", "ME"),
   },
@@ -64,6 +64,12 @@ const leftovers: readonly Leftover[] = [
     message: "name no place that is gone tomorrow",
     where: /\.md$/,
     planted: written("see /t", "mp/notes"),
+  },
+  {
+    pattern: /\.\.\.\{/,
+    message: "write the properties out: a spread literal hides misspelled keys from the compiler",
+    where: code,
+    planted: written("f({ ..", ".{ clock, log } });"),
   },
   {
     pattern: /\bdebugger\b/,

@@ -242,7 +242,8 @@ const changeWeb = (init: object, more: object = {}): ControlCase =>
   ask(
     "UpdateService",
     (known) => ({
-      ...{ serviceId: known.id("web"), serviceVersion: known.version("web") },
+      serviceId: known.id("web"),
+      serviceVersion: known.version("web"),
       spec: { ...web, ...init },
       ...more,
     }),
@@ -264,7 +265,8 @@ const lives: readonly ControlCase[] = (
     ask(
       "UpdateService",
       (known) => ({
-        ...{ serviceId: known.id(name), serviceVersion: known.version(name) },
+        serviceId: known.id(name),
+        serviceVersion: known.version(name),
         spec: { ...spec, ...init },
         ...more,
       }),
@@ -351,13 +353,15 @@ const conflicts: readonly ControlCase[] = [
 
 const changeCluster = (spec: object, name = "default"): ControlCase =>
   ask("UpdateCluster", (known) => ({
-    ...{ clusterId: known.id("cluster"), clusterVersion: { index: 1 } },
+    clusterId: known.id("cluster"),
+    clusterVersion: { index: 1 },
     spec: { annotations: { name }, ...spec },
   }));
 
 const changeNode = (spec: object): ControlCase =>
   ask("UpdateNode", (known) => ({
-    ...{ nodeId: known.id("node"), nodeVersion: { index: 1 } },
+    nodeId: known.id("node"),
+    nodeVersion: { index: 1 },
     spec: { desiredRole: "MANAGER", membership: "ACCEPTED", ...spec },
   }));
 
@@ -395,11 +399,13 @@ const custom: readonly ControlCase[] = [
   ask("UpdateResource", {}),
   ask("UpdateResource", { resourceId: "nobody", resourceVersion: { index: 1 } }),
   ask("UpdateResource", (known) => ({
-    ...{ resourceId: known.id("resource"), resourceVersion: known.version("resource") },
+    resourceId: known.id("resource"),
+    resourceVersion: known.version("resource"),
     annotations: { name: "b" },
   })),
   ask("UpdateResource", (known) => ({
-    ...{ resourceId: known.id("resource"), resourceVersion: { index: 1 } },
+    resourceId: known.id("resource"),
+    resourceVersion: { index: 1 },
     annotations: { name: "a" },
   })),
   ask("ListResources", { filters: { kind: "car" } }),

@@ -102,7 +102,9 @@ export class DockerApiTwins {
       caller: new ControlCaller({ socketPath: controlSocket, timeoutMs: callTimeoutMs }),
       type: (lines) =>
         run("sh", ["-c", `docker() { ${command} "$@"; }\n${lines}`], {
-          ...{ cwd, environment, timeoutMs: typingTimeoutMs },
+          cwd,
+          environment,
+          timeoutMs: typingTimeoutMs,
         }),
     };
   }

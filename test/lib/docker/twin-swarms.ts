@@ -110,7 +110,9 @@ export class TwinSwarms {
       caller: new ControlCaller({ socketPath, timeoutMs: callTimeoutMs }),
       type: (lines) =>
         run("sh", ["-c", `docker() { ${command} "$@"; }\n${lines}`], {
-          ...{ cwd, environment, timeoutMs: typingTimeoutMs },
+          cwd,
+          environment,
+          timeoutMs: typingTimeoutMs,
         }),
     };
   }

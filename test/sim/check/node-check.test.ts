@@ -6,14 +6,18 @@ import { NodeCheck } from "./node-check.ts";
 const gpu = (value: string) => ({ namedResourceSpec: { kind: "gpu", value } });
 
 const withGpus = (...values: readonly string[]): StoreEvent => ({
-  ...{ table: "node", kind: "create" },
+  table: "node",
+  kind: "create",
   object: aNode({ id: "node-1", description: { resources: { generic: values.map(gpu) } } }),
 });
 
 const taking = (id: string, value: string): StoreEvent => ({
-  ...{ table: "task", kind: "create" },
+  table: "task",
+  kind: "create",
   object: aTask({
-    ...{ id, nodeId: "node-1", status: { state: "ASSIGNED" } },
+    id,
+    nodeId: "node-1",
+    status: { state: "ASSIGNED" },
     spec: {
       resources: {
         reservations: { generic: [{ discreteResourceSpec: { kind: "gpu", value: 1 } }] },

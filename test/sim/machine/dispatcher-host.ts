@@ -47,7 +47,10 @@ export class DispatcherHost {
     const { ids, nodeId, random } = manager;
     const now = (): number => manager.now();
     this.#dispatcher = new LeaderDispatcher({
-      ...{ ids, prng: random.next, leaderId: nodeId, now },
+      ids,
+      prng: random.next,
+      leaderId: nodeId,
+      now,
       store: {
         view: () => manager.view(),
         batch: (run) => manager.core.store.batch(now(), run),

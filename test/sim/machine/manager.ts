@@ -173,7 +173,9 @@ export class SimManager implements Endpoint {
     });
     this.#core.attach(this.#replica);
     const machine = this.createMachine({
-      ...{ replica: this.#replica, storage, snapshotIndex: snapshot?.metadata.index ?? 0 },
+      replica: this.#replica,
+      storage,
+      snapshotIndex: snapshot?.metadata.index ?? 0,
       policy: () => ({ snapshotIntervalEntries, slowFollowerEntries: keptEntries }),
       isSnapshotUseful: () => false,
     });

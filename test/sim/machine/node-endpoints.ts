@@ -74,8 +74,14 @@ export class NodeEndpoints {
     if (known.length === 0) return;
     const manager = random.pick(known);
     const stream: AgentStream = {
-      ...{ agent, manager, kind: "endpoints", sessionEpoch: 0, stream: 0 },
-      ...{ id: 0, lastArrivalMs: 0, isOver: false },
+      agent,
+      manager,
+      kind: "endpoints",
+      sessionEpoch: 0,
+      stream: 0,
+      id: 0,
+      lastArrivalMs: 0,
+      isOver: false,
     };
     this.map.forgetParts();
     this.#following = { stream, manager, epoch: manager.epoch, isAnswered: false };

@@ -62,5 +62,7 @@ test("tasks of nodes that nobody knows are left alone, and each node is named on
 
 test("too many tasks are refused", () => {
   const tasks = Array.from({ length: leftoversMax + 1 }, () => ({ taskId: "a", nodeId: "b" }));
-  expect(judge(...tasks)).toEqual(refuse("invalid-argument", "the request lists 1001 tasks; the limit is 1000"));
+  expect(judge(...tasks)).toEqual(
+    refuse("invalid-argument", "the request lists 1001 tasks; the limit is 1000"),
+  );
 });

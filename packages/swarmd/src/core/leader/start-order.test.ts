@@ -168,7 +168,9 @@ describe("what never comes holds nobody", () => {
       "PENDING waits for db to be healthy: 0 of 1 tasks are running; waits for cache to be healthy: 0 of 1 tasks are running",
     ]);
     shop.remove("cache");
-    expect(shop.tasks("web")).toEqual(["PENDING waits for db to be healthy: 0 of 1 tasks are running"]);
+    expect(shop.tasks("web")).toEqual([
+      "PENDING waits for db to be healthy: 0 of 1 tasks are running",
+    ]);
     shop.update("db", () => ({ replicated: { replicas: 0 } }));
     expect(shop.tasks("web")).toEqual(["RUNNING"]);
   });
