@@ -1,21 +1,21 @@
-// The DNS clients of the name resolution test: the image that has them, and how their output is read.
+// Builds the DNS clients for the name resolution test and parses their output.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 import type { TarEntry } from "../../../scripts/lib/base/tar.ts";
 import { makeTestFolder } from "../../../scripts/lib/swarm/swarmd-run.ts";
 
-/** The clients that read resolv.conf, search domains and retry. */
+/** The clients that read resolv.conf, apply search domains and retry. */
 export const resolvers = ["glibc", "musl", "busybox-nslookup"] as const;
 
-/** lookup.c describes all but busybox's. */
+/** All clients except BusyBox nslookup are documented in lookup.c. */
 export type Client = "udp" | "edns" | "tcp" | "ttl" | (typeof resolvers)[number];
 
 export interface Lookup {
   readonly client: Client;
-  /** `host` asks a resolver for addresses of both families. */
+  /** `host` asks a resolver for both IPv4 and IPv6 addresses. */
   readonly type: "host" | "A" | "AAAA" | "PTR" | "SRV" | "MX" | "TXT";
-  /** An address for PTR. */
+  /** For a PTR lookup, an IP address. */
   readonly name: string;
 }
 
@@ -24,7 +24,7 @@ export interface Response {
   readonly records: readonly string[];
 }
 
-/** Lookups that time out overlap, and a socket's default buffer still holds all queries. */
+/** High enough for timeouts to overlap, and low enough for all queries to fit in a default socket buffer. */
 const parallelMax = 64;
 
 const busyboxClient = `#!/bin/sh
@@ -66,12 +66,12 @@ export async function buildClients(): Promise<readonly TarEntry[]> {
   }
 }
 
-/** The command that makes all these lookups in a container. */
+/** Returns the command that performs these lookups in a container. */
 export function toCommand(lookups: readonly Lookup[]): readonly string[] {
   return ["lookup-all", ...new Set(lookups.map(toKey))];
 }
 
-/** Finds each lookup's response in the output of that command. */
+/** Parses the output of `toCommand`. Returns a function that finds each lookup's response. */
 export function readResponses(output: string): (lookup: Lookup) => Response {
   const lines = [...output.matchAll(/^(\S+ \S+ \S+):(.*)$/gm)];
   const texts = new Map(lines.map(([, key, text = ""]) => [key, text.trim()]));
@@ -88,7 +88,7 @@ function toKey({ client, type, name }: Lookup): string {
   return `${client} ${type} ${name}`;
 }
 
-/** It sends several queries at once and prints an error for each that fails, also beside addresses. */
+/** nslookup sends several queries at once and prints an error for each that fails, even if others return addresses. */
 function readNslookup(text: string): Response {
   const records = [...text.matchAll(/(?:Name: \S+ Address:|name =) (\S+)/g)].map(
     ([, record = ""]) => record,

@@ -1,4 +1,4 @@
-// Pairs the answers of the two swarms into the cells of the matrix.
+// Pairs the DNS responses of the two swarms into the cells of a comparison matrix.
 import type { Response } from "./clients.ts";
 import type { Question } from "./questions.ts";
 import type { Answer } from "./survey.ts";
@@ -19,7 +19,7 @@ export function toCells(docker: readonly Answer[], ours: readonly Answer[]): rea
   });
 }
 
-/** One line for each question and set of answers, with all askers that got them. */
+/** Returns one line per query and combination of responses, listing the clients that received them. */
 export function describeCells(
   cells: readonly (Cell & { readonly expected: Response })[],
 ): readonly string[] {
@@ -42,7 +42,7 @@ function toKey({ asker, question }: Answer): string {
   return `${asker} ${describeQuestion(question)}`;
 }
 
-/** Which addresses of a large answer fit into a datagram is random: they become "some" or "all" of the TCP answer. */
+/** A truncated response holds a random subset of the addresses, so reduce it to "some" or "all" of the TCP response. */
 function toResponses(answers: readonly Answer[]): ReadonlyMap<string, Response> {
   const responses = new Map(answers.map((answer) => [toKey(answer), answer.response]));
   for (const answer of answers) {

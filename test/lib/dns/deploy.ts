@@ -1,4 +1,4 @@
-// Turns workloads into command lines, which are the same for Docker's client and for swarmctl.
+// Converts workloads to command lines that work with both docker and swarmctl.
 import { crowdAlias, type Workload } from "./workloads.ts";
 
 export const image = "swarmkit-dns:latest";
@@ -25,7 +25,7 @@ export function toServiceCreate(workload: Workload, command = idle): readonly st
   ];
 }
 
-/** The words after `docker run`. */
+/** Returns the arguments for `docker run`. */
 export function toRun(workload: Workload, command = idle): readonly string[] {
   const { name, networks, aliases = [], flags = [] } = workload;
   return [

@@ -8,9 +8,9 @@ import { type Workload, workloads } from "./workloads.ts";
 export interface Difference {
   readonly what: string;
   readonly why: string;
-  /** The first major version of the engine on which there is no difference. */
+  /** The first major engine version that no longer has this difference. */
   readonly untilEngine?: number;
-  /** Our answer in a cell that this difference applies to. It must not look at `ours`. */
+  /** Returns our expected response, or undefined if the difference does not apply. Must not read `ours`. */
   readonly answer: (cell: Omit<Cell, "ours">) => Response | undefined;
 }
 
@@ -18,7 +18,7 @@ type Asked = Parameters<Difference["answer"]>[0];
 
 const containerForms = ["TASK", "ID", "HOSTNAME"];
 
-/** The first that applies to a cell counts. */
+/** The first entry that applies to a cell wins. */
 export const differences: readonly Difference[] = [
   {
     what: "A service without a healthy task resolves to its virtual IP, and `tasks.SERVICE` returns an empty answer",
@@ -133,7 +133,7 @@ export function listDifferences(engineMajor: number): readonly Difference[] {
   );
 }
 
-/** The answer that we should give in a cell, and the difference that makes it so. */
+/** Returns our expected response for a cell and the difference, if any, that accounts for it. */
 export function expectedIn(
   cell: Cell,
   listed: readonly Difference[],
@@ -145,7 +145,7 @@ export function expectedIn(
   return { response: cell.docker };
 }
 
-/** A name that exists. The networks have no IPv6, and a resolver takes an empty answer for a missing name. */
+/** The response for an existing name. The networks have no IPv6, and resolvers report an empty answer as not found. */
 function found({ type }: Asked, records: readonly string[]): Response {
   if (type === "AAAA") return { status: "ok", records: [] };
   return { status: type === "host" && records.length === 0 ? "not-found" : "ok", records };
@@ -158,7 +158,7 @@ function findContainerOrName(cell: Asked): Response | undefined {
   return isKnown ? found(cell, [`<${container}>.${network}`]) : undefined;
 }
 
-/** On the first network that asker and target share. Internal networks come last, the others by name. */
+/** Resolves on the first network that the client and target share. Networks are ordered by name, internal ones last. */
 function findContainer(cell: Asked): Response | undefined {
   const shared = workloadOf(cell.target).networks.filter((network) => isVisible(cell, network));
   const network = shared.toSorted().find((name) => name !== "backend") ?? shared[0];

@@ -1,5 +1,5 @@
-// What a swarm has made of the workloads, and symbols for it that are equal in both swarms. Ids, addresses and the slot
-// that a host gets are not.
+// Lists a swarm's containers and VIPs and assigns them symbolic names. The symbols are the same in both swarms, whereas
+// IDs, addresses and slot assignments differ.
 import type { ContainerHosts } from "../../../scripts/lib/hosts/container-hosts.ts";
 import type { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
 import type { Response } from "./clients.ts";
@@ -14,18 +14,18 @@ export interface Container {
   readonly name: string;
   readonly hostname: string;
   readonly health: string | undefined;
-  /** By network. */
+  /** IP addresses by network name. */
   readonly addresses: ReadonlyMap<string, string>;
 }
 
 export interface Inventory {
-  /** The running ones. */
+  /** The running containers. */
   readonly containers: readonly Container[];
-  /** By service, then by network. */
+  /** VIPs by service name, then by network name. */
   readonly virtualIps: ReadonlyMap<string, ReadonlyMap<string, string>>;
 }
 
-/** The part of `docker inspect` that is read. */
+/** The fields of `docker inspect` that are used here. */
 interface Inspected {
   readonly Id: string;
   readonly Name: string;
@@ -80,7 +80,10 @@ export async function listVirtualIps(caller: ControlCaller): Promise<Inventory["
   );
 }
 
-/** A function that puts symbols in a response: `vip:web/front`, `web@one/front`, `<web@one>.front` for a container's name. */
+/**
+ * Returns a function that replaces values in a response with symbols: `vip:web/front` for a VIP, `web@one/front` for a
+ * container's address and `<web@one>.front` for a container's name.
+ */
 export function makeNormalizer({
   containers,
   virtualIps,
@@ -96,7 +99,7 @@ export function makeNormalizer({
   const toSymbol = (record: string): string => {
     const named = containers.find(({ name }) => record.startsWith(name));
     if (named !== undefined) return record.replace(named.name, `<${named.symbol}>`);
-    // From /etc/hosts, for a container's own address.
+    // A container resolves its own address through /etc/hosts.
     const own = containers.find(
       ({ hostname, workload }) => record === hostname && record !== workload,
     );

@@ -1,4 +1,4 @@
-// A DNS client in a container that never retries and keeps its socket, as nginx does. A lost query is never answered.
+// A DNS client in a container that, like nginx, reuses one socket. It never retries, so a lost query never resolves.
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -22,7 +22,7 @@ export class OneSocketClient {
     });
   }
 
-  /** An address, or `rcode N`. */
+  /** Returns an address, or `rcode N`. */
   resolve(name: string): Promise<string> {
     this.#count += 1;
     this.#child.stdin.write(`${name}\n`);

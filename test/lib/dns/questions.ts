@@ -1,4 +1,4 @@
-// Generates the names that every asker looks up, and the clients that it uses for each.
+// Generates the names that each querying container looks up, and the DNS clients to use for each name.
 import { type Lookup, resolvers } from "./clients.ts";
 import type { Container, Inventory } from "./inventory.ts";
 import { crowdAlias, type Workload, workloads } from "./workloads.ts";
@@ -6,9 +6,9 @@ import { crowdAlias, type Workload, workloads } from "./workloads.ts";
 export interface Question extends Lookup {
   /** The kind of name, such as `tasks.SERVICE`. */
   readonly form: string;
-  /** What has the name: a workload, `WORKLOAD@HOST`, an alias, or the name itself. */
+  /** The owner of the name: a workload, `WORKLOAD@HOST`, an alias, or the name itself. */
   readonly target: string;
-  /** The name ends in `.NETWORK`. */
+  /** Set if the name ends in `.NETWORK`. */
   readonly network?: string;
 }
 
@@ -23,7 +23,7 @@ const everyClient: readonly Method[] = [
   ...resolvers.map((client): Method => ({ client, type: "host" })),
 ];
 
-/** `replaced` is the container that the restarted task had before. */
+/** `replaced` is the previous container of the restarted task. */
 export function listQuestions(inventory: Inventory, replaced: Container): readonly Question[] {
   const large = [
     { form: "large", target: "tasks.CROWD", name: `tasks.${crowdAlias}` },
@@ -54,7 +54,7 @@ export function listQuestions(inventory: Inventory, replaced: Container): readon
   ];
 }
 
-/** What a container asks as soon as its process starts. */
+/** The lookups that a container makes as soon as its process starts. */
 export const firstQuestions: readonly Question[] = combine(
   literal("first", ["web", "tasks.web", "www", "server.example.test"]),
   everyClient,

@@ -1,5 +1,5 @@
-// Sends each line of its input to 127.0.0.11 as a query for an A record, all from one UDP socket and without retries. Prints
-// `NUMBER RESULT` for each response: the number of the line, and the first address or the response code.
+// Sends each input line to 127.0.0.11 as an A query, from a single UDP socket and without retries. Prints `NUMBER
+// RESULT` for each response: the line number, followed by an address or the response code.
 import { createSocket } from "node:dgram";
 import { createInterface } from "node:readline";
 

@@ -1,4 +1,4 @@
-// Runs the workloads on a swarm, Docker's or ours, and collects the answer to every question from every asker.
+// Runs the workloads on a swarm, Docker's or ours, and collects every querying container's response to every query.
 import type { ChildProcess } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -32,7 +32,7 @@ export interface Answer {
   /** `WORKLOAD@HOST` */
   readonly asker: string;
   readonly question: Question;
-  /** With symbols for addresses and generated names. */
+  /** Addresses and generated names are replaced with symbols. */
   readonly response: Response;
 }
 
@@ -110,7 +110,7 @@ class SurveyLab {
       writeFileSync(file, toComposeFile(stack, members));
       await this.#cli("stack", "deploy", "--compose-file", file, "--resolve-image", "never", stack);
     }
-    // Our nodes have a network only while one of their tasks is on it.
+    // A network exists on a swarmd node only while one of the node's tasks is attached to it.
     await this.#waitForContainers(services);
     for (const workload of workloads.filter(({ kind }) => kind === "standalone")) {
       for (const host of workload.hosts) {
@@ -120,7 +120,7 @@ class SurveyLab {
     await this.#waitForContainers(workloads);
   }
 
-  /** Makes one task unhealthy and kills another. Returns the killed container, once it has a successor. */
+  /** Makes one task unhealthy and kills another. Returns the killed container once it has been replaced. */
   async injectFaults(): Promise<Container> {
     const engine = this.#hosts.engine("two");
     const ailing = await this.#waitFor("ailing@two", ({ health }) => health === "healthy");
@@ -132,7 +132,10 @@ class SurveyLab {
     return killed;
   }
 
-  /** Waits until each host knows the healthy containers of each network, as seen by one container per host and network. */
+  /**
+   * Waits until each host resolves the healthy containers on each network, checked from one container per host and
+   * network.
+   */
   async waitForPropagation(): Promise<void> {
     const { containers } = await this.#readInventory();
     const seen = new Set<string>();
@@ -241,7 +244,7 @@ class SurveyLab {
   }
 }
 
-/** Waits until nothing is pending, and names what still is after the timeout. */
+/** Waits until nothing is pending. A timeout error lists what still is. */
 async function until(what: string, listPending: () => Promise<readonly string[]>): Promise<void> {
   let pending: readonly string[] = [];
   const check = async (): Promise<true | undefined> => {

@@ -1,10 +1,10 @@
-// What runs in both swarms of the name resolution test: hosts, networks, and the containers that ask and are asked for.
+// The hosts, networks and containers that both swarms run in the name resolution test.
 import type { HostFiles } from "../../../scripts/lib/hosts/go-engine.ts";
 
 export type Host = "one" | "two";
 export const hostNames: readonly Host[] = ["one", "two"];
 
-/** Mock DNS servers. `stub` is on the loopback interface of host one, the others on a machine beside the hosts. */
+/** Mock DNS servers. `stub` is on the loopback interface of host one, and the others are on a separate machine. */
 export const upstreams = {
   refusing: "192.0.2.53",
   stub: "127.0.1.1",
@@ -26,7 +26,9 @@ export const hostFiles: Readonly<Record<Host, HostFiles>> = {
   },
 };
 
-/** With the flags of `network create`. Docker searches networks by name, so the internal one sorts first. */
+/**
+ * The flags for `network create`. Docker searches networks in name order, so the internal one is named to come first.
+ */
 export const networks: Readonly<Record<string, readonly string[]>> = {
   alone: [],
   backend: ["--internal"],
@@ -35,30 +37,30 @@ export const networks: Readonly<Record<string, readonly string[]>> = {
   private: [],
 };
 
-/** Shared by most services on `front`, and so long that 16 addresses exceed 512 bytes. */
+/** Shared by most services on `front`. It is long enough that a response with 16 addresses exceeds 512 bytes. */
 export const crowdAlias = ["a", "b", "c", "d"].map((letter) => letter.repeat(59)).join(".");
 
 export interface Workload {
-  /** `STACK_SERVICE` for a service of a stack. */
+  /** For a service in a stack, `STACK_SERVICE`. */
   readonly name: string;
-  /** It has one container on each. */
+  /** The workload has one container on each of these hosts. */
   readonly hosts: readonly Host[];
   readonly networks: readonly string[];
-  /** On the first network. */
+  /** Aliases on the first network. */
   readonly aliases?: readonly string[];
   readonly flags?: readonly string[];
-  /** A replicated service by default. */
+  /** Defaults to a replicated service. */
   readonly kind?: "global" | "stack" | "standalone";
-  /** Of its container on host two, or of all for `starting`. */
+  /** The state of the container on host two. `starting` applies to all containers. */
   readonly state?: "starting" | "unhealthy" | "restarted";
-  /** Its containers make all lookups. */
+  /** Whether the workload's containers perform all the lookups. */
   readonly asks?: true;
-  /** Every asker looks up its names: with one UDP query each, or with every client. */
+  /** How the workload's names are looked up: with one UDP query each, or with every client. */
   readonly asked?: "udp" | "all";
 }
 
 const front = ["front"];
-/** The first check is an hour away, on engines with a separate start interval too: the command never passes. */
+/** Delays the first check by an hour. The command always fails, in case an engine uses a separate start interval. */
 const neverHealthy = [
   "--health-cmd",
   "false",
@@ -67,7 +69,7 @@ const neverHealthy = [
   "--health-start-period",
   "1h",
 ];
-/** `sleep` ignores SIGTERM as process 1, so the container keeps running after it has become unhealthy. */
+/** As PID 1, `sleep` ignores SIGTERM, so the container keeps running after it becomes unhealthy. */
 const healthyUntilTold = [
   ...["--health-cmd", "test ! -e /unhealthy", "--health-interval", "2s", "--health-retries", "1"],
   ...["--stop-grace-period", "1h"],
@@ -148,7 +150,7 @@ const targets: readonly Workload[] = [
     state: "unhealthy",
     asked: "udp",
   },
-  // The only container of its network on its host, so the node leaves the network and joins it again.
+  // This is the network's only container on its host, so a restart makes the node leave and rejoin the network.
   {
     name: "restarted",
     hosts: ["two"],
@@ -222,7 +224,7 @@ export const workloads: readonly Workload[] = [
   { name: "engine-dns", hosts: ["two"], networks: front, asks: true },
 ];
 
-/** Whether the workload's container on that host is meant to get traffic. */
+/** Whether the workload's container on that host should receive traffic. */
 export function isHealthy({ state }: Workload, host: Host): boolean {
   return state !== "starting" && !(state === "unhealthy" && host === "two");
 }

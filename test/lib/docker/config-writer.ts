@@ -1,16 +1,16 @@
-// Writes without pause to a swarm of Go's managers and ours: whatever becomes of them, each write is tried until a
-// manager has it, and none that was acknowledged may be lost.
+// Writes configs continuously to a swarm with both Go and swarmd managers. Each write is retried until a manager
+// accepts it, so that tests can check that no acknowledged write is lost.
 import { setTimeout as pause } from "node:timers/promises";
 import { requestEngine } from "../../../scripts/lib/engine/engine-api.ts";
 import { LocalNode } from "../../../scripts/lib/swarm/local-node.ts";
 import type { Member, MixedSwarm } from "./mixed-swarm.ts";
 
-/** One write at a time, with as long in between: managers have other things to do too. */
+/** The delay between writes, which leaves the managers time for other work. */
 const pauseMs = 20;
 const requestTimeoutMs = 5000;
 
 export class ConfigWriter {
-  /** Who is asked, in turn when one fails; may be changed at any time. */
+  /** The managers to write to. A failure moves on to the next one. May be changed at any time. */
   managers: readonly Member[];
   readonly #swarm: MixedSwarm;
   readonly #written: string[] = [];
@@ -27,7 +27,7 @@ export class ConfigWriter {
     this.#running = this.#run();
   }
 
-  /** Ends with an acknowledged write; the names of all there were. */
+  /** Stops after the current attempt and returns the names of all acknowledged configs. */
   async stop(): Promise<readonly string[]> {
     this.#isStopping = true;
     await this.#running;
@@ -45,7 +45,7 @@ export class ConfigWriter {
     }
   }
 
-  /** Whether the config is there now; a try whose answer was lost may have made it. */
+  /** Returns whether the config now exists. An earlier attempt whose response was lost may have created it. */
   async #write(manager: Member, name: string): Promise<boolean> {
     const data = Buffer.from(name);
     if (manager instanceof LocalNode) {

@@ -1,5 +1,5 @@
-// Two swarms of one node each for Docker's own client: a stock dockerd, and ours behind the Docker API, with an engine of
-// the same kind. Either is alone on a machine of its own, with the same name and address, and reaches no registry.
+// Two single-node swarms for the Docker CLI: a stock dockerd, and swarmd serving the Docker API with the same engine
+// version. Each runs on an isolated machine with the same host name and address, and cannot reach a registry.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type RunResult, run } from "../../../scripts/lib/base/run.ts";
@@ -10,20 +10,20 @@ import { ensureTestImage } from "../../../scripts/lib/images/test-image.ts";
 import { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
 import { makeTestFolder, type TestFolder } from "../../../scripts/lib/swarm/swarmd-run.ts";
 
-/** Of the node in either swarm. */
+/** The node's name in both swarms. */
 export const nodeName = "host-1";
 
-/** Of a registry that is not there: whoever asks it hears so at once. */
+/** The registry does not exist, so requests to it fail immediately. */
 const images = ["latest", "1", "2"].map((tag) => `localhost:5000/shop:${tag}`);
 const callTimeoutMs = 10_000;
-/** Docker's client watches a service for 5 seconds after its tasks run. */
+/** The Docker CLI monitors a service for 5 seconds after its tasks are running. */
 const typingTimeoutMs = 120_000;
 
 export interface ClientOfSwarm {
   readonly caller: ControlCaller;
-  /** Where it serves Docker's API. */
+  /** The socket that serves the Docker API. */
   readonly socketPath: string;
-  /** Runs lines of a shell, in which `docker` speaks to this swarm. */
+  /** Runs a shell script in which `docker` connects to this swarm. */
   type(lines: string): Promise<RunResult>;
 }
 
@@ -34,7 +34,7 @@ export class DockerApiTwins {
   #hosts: ContainerHosts | undefined;
   #clients: readonly [docker: ClientOfSwarm, ours: ClientOfSwarm] | undefined;
 
-  /** `files` are in the folder in which lines are typed. */
+  /** `files` are written to the working directory of the commands. */
   static async start(files: Readonly<Record<string, string>>): Promise<DockerApiTwins> {
     const world = new DockerApiTwins();
     try {
@@ -58,7 +58,7 @@ export class DockerApiTwins {
     return this.both[1];
   }
 
-  /** The end of our node's log, for error messages. */
+  /** Returns the last lines of swarmd's log, for error messages. */
   tail(): string {
     return this.#hosts?.local.manager.tail() ?? "";
   }
@@ -93,7 +93,7 @@ export class DockerApiTwins {
 
   #toClient(dockerSocket: string, controlSocket: string): ClientOfSwarm {
     const cwd = this.#folder.path;
-    // Nobody's login, and no settings of a user's.
+    // Isolate the CLI from the user's credentials and settings.
     const { DOCKER_HOST: _, DOCKER_CONTEXT: __, ...inherited } = process.env;
     const environment = { ...inherited, HOME: cwd, DOCKER_CONFIG: cwd };
     const command = `command docker --host unix://${dockerSocket}`;

@@ -1,5 +1,5 @@
-// A swarm of Docker's own with our worker in it: `docker-manager` is a stock dockerd, `ours` our swarmd, whose
-// containers run on an engine that is in no swarm. Each host is a machine of a network lab.
+// A Docker swarm with a swarmd worker. `docker-manager` is a stock dockerd, and `ours` is swarmd, whose containers run
+// on an engine that is not in swarm mode. Each host is a NetworkLab machine.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describeError, waitUntil } from "../../../scripts/lib/base/run.ts";
@@ -10,13 +10,13 @@ import { ensureTestImage } from "../../../scripts/lib/images/test-image.ts";
 import { LocalNode, type LocalNodeOptions } from "../../../scripts/lib/swarm/local-node.ts";
 import { makeTestFolder } from "../../../scripts/lib/swarm/swarmd-run.ts";
 
-/** An agent that finds no manager tries again within 8 s. */
+/** An agent that cannot reach a manager retries within 8 s. */
 const waitTimeoutMs = 30_000;
 
-/** Two images that our node's engine has, and no other. */
+/** The only two images on our node's engine. */
 export const images = ["swarmkit-test:latest", "swarmkit-test:2"] as const;
 
-/** What tests read of a container's description. */
+/** The fields of `docker inspect` that tests read. */
 export interface ContainerInfo {
   readonly Id: string;
   readonly State: { readonly Running: boolean; readonly StartedAt: string };
@@ -31,7 +31,7 @@ export interface ContainerInfo {
 
 export class DockerWorld {
   readonly manager: GoEngine;
-  /** Of our node. */
+  /** The engine that our node uses. */
   readonly engine: GoEngine;
   readonly #lab: NetworkLab;
   readonly #folder: ReturnType<typeof makeTestFolder> = makeTestFolder();
@@ -43,7 +43,7 @@ export class DockerWorld {
     this.engine = engines.engine;
   }
 
-  /** Founds the swarm and lets our node join: Docker says it is Ready. */
+  /** Initializes the swarm, joins our node and waits until Docker reports it as Ready. */
   static async start(): Promise<DockerWorld> {
     const lab = await NetworkLab.create("dw");
     const place = await lab.add("docker-manager");
@@ -74,29 +74,29 @@ export class DockerWorld {
     return this.#node.process;
   }
 
-  /** Our node's certificate as it is on disk. */
+  /** Our node's certificate, read from disk. */
   get certificate(): string {
     return this.readCertificate("swarm-node.crt");
   }
 
-  /** A file of those that say who our node is and whom it trusts. */
+  /** Reads a file in our node's certificates directory. */
   readCertificate(name: string): string {
     return readFileSync(join(this.ours.stateDirectory, "certificates", name), "utf8");
   }
 
-  /** Runs Docker's command line against the swarm's manager. */
+  /** Runs the Docker CLI against the swarm's manager. */
   docker(...words: readonly string[]): Promise<string> {
     return this.manager.docker(...words);
   }
 
-  /** `docker service create` for our node; the image's own command runs until it is told to stop. */
+  /** Creates a service on our node. The image's default command runs until it is stopped. */
   async create(name: string, ...flags: readonly string[]): Promise<void> {
     const place = ["--constraint", "node.hostname==ours"];
     const common = ["--detach", "--quiet", "--no-resolve-image", "--name", name, ...place];
     await this.docker("service", "create", ...common, ...flags, images[0]);
   }
 
-  /** The containers of a service that has a task on Docker's node and one on ours, once both run. */
+  /** Waits until a service has a running container on both nodes, and returns the two containers. */
   async untilOnBoth(
     service: string,
   ): Promise<readonly [theirs: ContainerInfo, ours: ContainerInfo]> {
@@ -107,7 +107,7 @@ export class DockerWorld {
     return [await find(this.manager), await find(this.engine)];
   }
 
-  /** Starts our node again with a clock that is ahead of everybody's. */
+  /** Starts our node again with its clock set ahead. */
   startAhead(aheadMs: number): void {
     if (this.#node === undefined) throw new Error("our node was not started yet");
     const code = `const { now } = Date; Date.now = () => now() + ${aheadMs};`;
@@ -117,7 +117,7 @@ export class DockerWorld {
     this.ours.start();
   }
 
-  /** Waits until a service has as many containers as it should, all wanted and all running. */
+  /** Waits until a service has `count` running containers on our node, all satisfying `isWanted`. */
   untilRunning(
     service: string,
     count: number,
@@ -130,7 +130,7 @@ export class DockerWorld {
     });
   }
 
-  /** Waits until Docker shows our node in a state, `ready` or `down`. */
+  /** Waits until Docker reports our node as `ready` or `down`. */
   untilNode(state: string): Promise<true> {
     return this.until(`our node to be ${state}`, async () => {
       const nodes = JSON.parse(await callEngine(this.manager.socketPath, get("/nodes")));
@@ -139,7 +139,7 @@ export class DockerWorld {
     });
   }
 
-  /** Waits for what Docker says of a service's task; answers its error. */
+  /** Waits until Docker reports a task with a matching status, and returns the task's error. */
   untilTask(service: string, isWanted: (status: TaskStatus) => boolean): Promise<string> {
     return this.until(`a task of ${service} to be as wanted`, async () => {
       const filters = encodeURIComponent(JSON.stringify({ service: [service] }));
@@ -152,7 +152,7 @@ export class DockerWorld {
     });
   }
 
-  /** Waits for a value; a failure shows Docker's view and our log. */
+  /** Waits for a value. Errors include Docker's view of the swarm and the logs. */
   async until<Value>(what: string, check: () => Promise<Value | undefined>): Promise<Value> {
     try {
       return await waitUntil(check, { what, timeoutMs: waitTimeoutMs });
@@ -179,9 +179,9 @@ export class DockerWorld {
 
   async #found(): Promise<void> {
     await this.manager.start();
-    // A node that is gone is Down after three periods, and a restart on a busy machine must not take as long.
+    // A node is marked Down after three heartbeat periods, which must exceed a restart on a busy machine.
     await this.manager.initSwarm("--dispatcher-heartbeat", "4s", "--cert-expiry", "1h");
-    // Docker 20.10 takes the validity of certificates into account from its next start on.
+    // Docker 20.10 applies the certificate expiry only after a restart.
     await this.manager.kill();
     await this.manager.start();
   }
@@ -191,7 +191,7 @@ export class DockerWorld {
     for (const image of images) await ensureTestImage(this.engine.socketPath, image);
   }
 
-  /** What a reader of a failed test wants to see. */
+  /** Collects diagnostics for a failed test. */
   async #describe(): Promise<string> {
     const services = ["service", "ls", "--format", "{{.Name}}: {{.Replicas}}"];
     const told = [["node", "ls"], services].map((words) =>
@@ -202,7 +202,7 @@ export class DockerWorld {
   }
 }
 
-/** Containers of a service's tasks on one engine, or of all tasks. */
+/** Lists the containers of a service on one engine, or of all tasks if no service is given. */
 async function containersOf(engine: GoEngine, service?: string): Promise<readonly ContainerInfo[]> {
   const label = service === undefined ? ".task" : `.service.name=${service}`;
   const filters = JSON.stringify({ label: [`com.docker.swarm${label}`] });
@@ -212,7 +212,7 @@ async function containersOf(engine: GoEngine, service?: string): Promise<readonl
   );
   const looks = listed.map(async ({ Id }): Promise<ContainerInfo | undefined> => {
     const answer = await requestEngine(engine.socketPath, get(`/containers/${Id}/json`));
-    // It may have been removed meanwhile.
+    // The container may have been removed in the meantime.
     return answer.status === 200 ? JSON.parse(answer.text) : undefined;
   });
   return (await Promise.all(looks)).filter((info) => info !== undefined);

@@ -1,4 +1,4 @@
-// One swarm of stock dockerds and nodes of ours, each on a machine of its own, and what tests ask of it.
+// A swarm of stock dockerd and swarmd nodes, each on its own machine, with helpers for tests.
 import { copyFileSync } from "node:fs";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
@@ -13,10 +13,10 @@ import { assertSameObjects, readObjects, type StoredObjects } from "../swarm/sto
 import { listContainers, processWorkload } from "../swarm/workload.ts";
 import type { ConfigWriter } from "./config-writer.ts";
 
-/** Somebody who may be a manager. */
+/** A node of either implementation. */
 export type Member = GoEngine | LocalNode;
 
-/** An election under a leader of Go's takes up to 20 s, and a busy machine its time. */
+/** An election among Go managers takes up to 20 s, and longer on a busy machine. */
 const waitTimeoutMs = 60_000;
 const callTimeoutMs = 5000;
 
@@ -34,14 +34,14 @@ export class MixedSwarm {
     this.local = new LocalSwarm({ directory: folder.path, flags, place: (name) => lab.add(name) });
   }
 
-  /** For the running test, with which it ends. */
+  /** Creates a swarm that is destroyed when the current test finishes. */
   static async create(tag: string): Promise<MixedSwarm> {
     const swarm = new MixedSwarm(await NetworkLab.create(tag), makeTestFolder());
     onTestFinished(({ task }) => swarm.#destroy(task.result?.state === "fail"));
     return swarm;
   }
 
-  /** Starts engines that are in no swarm yet. */
+  /** Starts engines without joining them to a swarm. */
   async startEngines(...names: readonly string[]): Promise<readonly GoEngine[]> {
     const engines: GoEngine[] = [];
     for (const name of names)
@@ -51,13 +51,13 @@ export class MixedSwarm {
     return engines;
   }
 
-  /** Starts a node of ours that joins by an engine. */
+  /** Starts a swarmd node that joins through an engine. */
   async startNode(name: string, by: GoEngine, role: "worker" | "manager"): Promise<LocalNode> {
     const flags = ["--join-addr", `${by.address}:2377`, "--join-token", await by.joinToken(role)];
     return await this.#start(name, flags);
   }
 
-  /** Starts a node of ours that founds a swarm. */
+  /** Starts a swarmd node that initializes a swarm. */
   async startFounder(name: string, flags: readonly string[] = []): Promise<LocalNode> {
     return await this.#start(name, flags);
   }
@@ -69,13 +69,13 @@ export class MixedSwarm {
     return node;
   }
 
-  /** The secret with which managers join, from one of ours. */
+  /** Reads the manager join token from a swarmd manager. */
   async joinToken(by: LocalNode): Promise<string> {
     const { clusters } = await this.caller(by).must("ListClusters", {});
     return clusters[0]?.rootCa.joinTokens.manager ?? "";
   }
 
-  /** Takes a manager's part away from a node, and waits until `rest` are the managers. */
+  /** Demotes a node and waits until `rest` are the only managers. */
   async demote(node: Member, rest: readonly Member[], writer: ConfigWriter): Promise<void> {
     const [by] = rest;
     if (by === undefined) throw new Error("nobody would be left");
@@ -85,7 +85,7 @@ export class MixedSwarm {
     await this.untilManagers(by, rest);
   }
 
-  /** The managers as one of them shows them: reachable ones by name, and who leads. */
+  /** Returns the names of the reachable managers and the leader, as reported by `by`. */
   async managers(
     by: Member,
   ): Promise<{ readonly names: readonly string[]; readonly leader: string }> {
@@ -106,7 +106,7 @@ export class MixedSwarm {
     };
   }
 
-  /** Waits until a manager shows exactly these managers, all reachable, with a leader; answers its name. */
+  /** Waits until `by` reports exactly these managers as reachable and one as leader. Returns the leader's name. */
   async untilManagers(by: Member, members: readonly Member[]): Promise<string> {
     const wanted = members.map(({ name }) => name).sort();
     return await this.until(`${by.name} to show ${wanted} as the managers`, async () => {
@@ -115,7 +115,7 @@ export class MixedSwarm {
     });
   }
 
-  /** Waits for a value; a try that throws is made again, and its reason told in the end. */
+  /** Waits for a value, retrying if `check` throws. A timeout error includes the last failure. */
   async until<Value>(what: string, check: () => Promise<Value | undefined>): Promise<Value> {
     let failure = "";
     const patient = (): Promise<Value | undefined> =>
@@ -132,7 +132,7 @@ export class MixedSwarm {
     }
   }
 
-  /** A connection to the control socket of a node of ours. */
+  /** Returns a connection to a swarmd node's control socket. */
   caller(node: LocalNode): ControlCaller {
     const known = this.#callers.get(node);
     if (known !== undefined) return known;
@@ -142,7 +142,7 @@ export class MixedSwarm {
     return caller;
   }
 
-  /** Waits until the disks of all these managers say the same, object by object; answers it. */
+  /** Waits until these managers have identical objects on disk, and returns the objects. */
   async untilSameStores(members: readonly Member[]): Promise<StoredObjects> {
     const directories = members.map((member) =>
       member instanceof LocalNode ? member.stateDirectory : member.swarmDirectory,
@@ -156,12 +156,12 @@ export class MixedSwarm {
     });
   }
 
-  /** Everything that runs for the swarm's services on an engine and on our nodes. */
+  /** Lists the task containers on an engine and the task processes on the swarmd nodes. */
   async observe(engine: GoEngine): Promise<readonly string[]> {
     const { NodeID: nodeId } = await engine.swarmInfo();
     const containers = await listContainers(engine.socketPath, [nodeId]);
     const ids = containers.filter(({ State }) => State === "running").map(({ Id }) => Id);
-    // A container that was started again keeps its id, and has another process.
+    // A restarted container keeps its ID but gets a new PID.
     const format =
       '{{index .Config.Labels "com.docker.swarm.service.name"}} {{.Id}} {{.State.Pid}}';
     const started =
@@ -171,7 +171,7 @@ export class MixedSwarm {
     return [...started.trim().split("\n"), ...processes.map(({ instance }) => instance)].sort();
   }
 
-  /** Ends everything; the logs stay when the test has failed. */
+  /** Stops everything. Keeps the logs if the test failed. */
   async #destroy(hasFailed: boolean): Promise<void> {
     for (const caller of this.#callers.values()) caller.close();
     await Promise.all(this.local.nodes.map((node) => node.stop("SIGKILL")));

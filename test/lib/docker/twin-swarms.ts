@@ -1,6 +1,6 @@
-// Two swarms of one node each, whose nodes have the same name: Docker's own, and ours with an engine that is in no
-// swarm. What is typed as `docker ...` goes to Docker's client in one and to swarmctl in the other. Each has a network
-// without a way out, so that no client asks a registry.
+// Two single-node swarms with the same node name: Docker's swarm mode, and swarmd with an engine that is not in swarm
+// mode. A `docker ...` command runs the Docker CLI in the first and swarmctl in the second. Both networks are isolated,
+// so neither client can reach a registry.
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { type RunResult, run } from "../../../scripts/lib/base/run.ts";
@@ -10,21 +10,21 @@ import { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
 import { LocalNode } from "../../../scripts/lib/swarm/local-node.ts";
 import { makeTestFolder } from "../../../scripts/lib/swarm/swarmd-run.ts";
 
-/** Of the node in either swarm. */
+/** The node's name in both swarms. */
 export const nodeName = "host-1";
 
-/** Of a registry that is not there, so that each client finds out at once that it cannot ask. */
+/** The registry does not exist, so requests to it fail immediately. */
 const images = ["latest", "1", "2"].map((tag) => `localhost:5000/shop:${tag}`);
 
 const swarmctlPath = resolve("packages/swarmctl/dist/swarmctl.cjs");
 const callTimeoutMs = 10_000;
-/** Docker's client watches a service for 5 seconds after its tasks run. */
+/** The Docker CLI monitors a service for 5 seconds after its tasks are running. */
 const typingTimeoutMs = 120_000;
 
 export interface Twin {
   readonly engine: GoEngine;
   readonly caller: ControlCaller;
-  /** Runs lines of a shell, in which `docker` is this swarm's client. */
+  /** Runs a shell script in which `docker` is this swarm's client. */
   type(lines: string): Promise<RunResult>;
 }
 
@@ -34,7 +34,7 @@ export class TwinSwarms {
   #node: LocalNode | undefined;
   #twins: readonly [docker: Twin, ours: Twin] | undefined;
 
-  /** `files` are in the folder in which lines are typed. */
+  /** `files` are written to the working directory of the commands. */
   static async start(files: Readonly<Record<string, string>>): Promise<TwinSwarms> {
     const world = new TwinSwarms();
     try {
@@ -62,7 +62,7 @@ export class TwinSwarms {
     return this.#twins;
   }
 
-  /** What a reader of a failed comparison wants to see. */
+  /** Collects diagnostics for a failed comparison. */
   describe(): string {
     const [docker] = this.#engines;
     return `Docker's log ends:\n${docker.tail()}\nOurs ends:\n${this.#node?.tail()}`;
@@ -103,7 +103,7 @@ export class TwinSwarms {
   #toTwin(engine: GoEngine, socketPath: string, client: readonly string[]): Twin {
     const command = [...engine.launcher, "env", ...client].join(" ");
     const cwd = this.#folder.path;
-    // Nobody's login, and no settings of a user's.
+    // Isolate the clients from the user's credentials and settings.
     const environment = { ...process.env, HOME: cwd, DOCKER_CONFIG: cwd };
     return {
       engine,

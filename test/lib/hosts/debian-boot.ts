@@ -1,7 +1,7 @@
-// How a Debian host of a test comes to its first process: what it sees of control groups, devices and files is its own.
-// Of the kernel's settings it can change those of its network alone, as the others are this machine's.
+// Boots a Debian test host with its own cgroups, devices and file system. The host can change only network sysctls,
+// because all others are shared with the real machine.
 
-/** Debian's `sh` reads it twice: in the host's process, then in the host's namespaces. */
+/** The script runs twice: first to create the host's cgroups and namespaces, then inside them. */
 export const bootScript = `set -eu
 if [ "$1" != inside ]; then
   group=$1 folder=$2 root=$3
@@ -76,7 +76,7 @@ umount -l mnt
 exec env -i container=lxc PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin /sbin/init
 `;
 
-/** Tells the test that the host has come up: it watches that folder. */
+/** Signals that the host has booted by creating a file in a directory that the test watches. */
 export const bootedUnit = `[Unit]
 After=ssh.service
 
@@ -85,7 +85,7 @@ Type=oneshot
 ExecStart=/usr/bin/touch /run/booted/yes
 `;
 
-/** Units of an installation that do nothing here but take time: hardware, kernel modules, care for disks, consoles. */
+/** Units that only slow down the boot here: hardware, kernel modules, disk maintenance and consoles. */
 export const unwantedUnits: readonly string[] = [
   ...["systemd-modules-load.service", "systemd-remount-fs.service", "systemd-sysusers.service"],
   ...["systemd-random-seed.service", "systemd-update-utmp.service"],

@@ -1,4 +1,4 @@
-// Installs this machine's Docker engine and the built release on a Debian host, both as units of systemd.
+// Installs this machine's Docker Engine and the built release on a Debian host, both as systemd units.
 import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
@@ -34,7 +34,7 @@ WantedBy=multi-user.target
   "/etc/resolv.conf": "",
 };
 
-/** Leaves a running engine, with the test image. */
+/** Installs and starts the engine, and imports the test image. */
 export async function installEngine(host: DebianHost): Promise<void> {
   for (const program of programs) {
     const { stdout: path } = await runOrThrow("sh", ["-c", 'command -v "$0"', program]);
@@ -46,7 +46,7 @@ export async function installEngine(host: DebianHost): Promise<void> {
   await ensureTestImage(host.pathOf("/run/docker.sock"));
 }
 
-/** Leaves a swarm of this one host, with the test image. */
+/** Installs the engine and swarmd, and starts a single-node swarm with the test image. */
 export async function installSwarm(host: DebianHost): Promise<void> {
   await installEngine(host);
   const tree = await readTree(process.arch === "arm64" ? "arm64" : "amd64");

@@ -1,4 +1,4 @@
-// One Debian host of a test: systemd is its first process, in namespaces of its own. Its files outlive a power cut.
+// A Debian test host that runs systemd as PID 1 in its own namespaces. Its files survive a simulated power failure.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, rmSync } from "node:fs";
@@ -20,12 +20,12 @@ const endTimeoutMs = 30_000;
 export interface DebianHostOptions {
   readonly name: string;
   readonly address: string;
-  /** Words that start a program in its network. */
+  /** The command prefix that runs a program in the host's network namespace. */
   readonly launcher: readonly string[];
   readonly lab: NetworkLab;
-  /** Has all that is the host's; beside it are the settings that all hosts have, and the script that boots them. */
+  /** The host's directory. Its parent holds the settings shared by all hosts and the boot script. */
   readonly folder: string;
-  /** An installation's files. */
+  /** The root file system of the base installation. */
   readonly root: string;
 }
 
@@ -41,17 +41,17 @@ export class DebianHost {
     this.#options = options;
   }
 
-  /** Runs a program there as root, and answers what it writes. */
+  /** Runs a program on the host as root and returns its output. */
   async run(...words: readonly string[]): Promise<string> {
     return (await runOrThrow("nsenter", [...this.#entrance, ...words])).stdout;
   }
 
-  /** A path of the running host, as this machine reaches it. */
+  /** Translates a path on the running host to a path on the real machine. */
   pathOf(path: string): string {
     return join(`/proc/${this.#pid}/root`, path);
   }
 
-  /** Shuts it down in order and starts it again. */
+  /** Shuts the host down gracefully and starts it again. */
   async restart(): Promise<void> {
     const ended = this.#process && once(this.#process, "exit");
     await this.run("systemctl", "poweroff");
@@ -60,19 +60,19 @@ export class DebianHost {
     await this.start();
   }
 
-  /** Ends all that runs there at once; nothing there answers until `start`. */
+  /** Disconnects the host and kills all its processes. It stays unreachable until `start`. */
   async cutPower(): Promise<void> {
     await this.#options.lab.unplug(this.name);
     await this.#kill();
   }
 
-  /** Starts it after a power cut. */
+  /** Starts the host after `cutPower`. */
   async start(): Promise<void> {
     await this.#options.lab.renew(this.name);
     await this.boot();
   }
 
-  /** The first start, when its network is there already. */
+  /** Boots the host. Its network must already exist. */
   async boot(): Promise<void> {
     const { folder, launcher, root } = this.#options;
     const flag = join(folder, "booted", "yes");
@@ -81,7 +81,7 @@ export class DebianHost {
       mkdirSync(join(folder, name), { recursive: true });
     }
     const started = this.#spawn([
-      // Whoever kills the test kills the host.
+      // Kill the host if the test is killed.
       ...["--pdeathsig", "KILL", ...launcher, "unshare", "--pid", "--fork", "--kill-child"],
       ...["sh", join(dirname(folder), "boot.sh"), groupOf(folder), folder, root],
     ]);
@@ -97,7 +97,7 @@ export class DebianHost {
     throw new Error(`${this.name} is ${state.stdout.trim()}:\n${failed}${state.stderr}`);
   }
 
-  /** Ends it and removes its control groups; its files and its network are left. */
+  /** Kills the host and removes its cgroups. Its files and network remain. */
   async destroy(): Promise<void> {
     await this.#kill();
   }
@@ -107,7 +107,7 @@ export class DebianHost {
     this.#process = undefined;
     if (ended !== undefined && ended.exitCode === null && ended.signalCode === null) {
       const exited = once(ended, "exit");
-      // The process that was started ends once its child has, and that one with all others there.
+      // Killing the host's PID 1 kills all its other processes, and then the spawned process exits.
       process.kill(this.#pid, "SIGKILL");
       await exited;
     }
@@ -144,12 +144,12 @@ export class DebianHost {
   }
 }
 
-/** The name of the control groups of a host, by its folder. */
+/** Derives a host's cgroup name from its directory. */
 function groupOf(folder: string): string {
   return `${basename(dirname(folder))}-${basename(folder)}`;
 }
 
-/** Removes the control groups of a host that has ended, or was killed just now. */
+/** Removes the cgroups of a stopped host, waiting for its processes to exit. */
 export async function removeGroups(folder: string): Promise<void> {
   const cgroups = cgroupsOf({ name: groupOf(folder) });
   const what = `the processes of ${folder} to end`;

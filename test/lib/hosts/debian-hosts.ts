@@ -1,5 +1,5 @@
-// Debian hosts for tests, as one gets them from a provider: systemd, sshd, a network, and nothing of ours. They are
-// namespaces of this machine, with files above those of one installation, so that a hundred fit.
+// Debian test hosts that resemble fresh cloud servers: systemd, sshd and a network, without swarmkit. They are
+// namespaces with overlay file systems on one shared installation, so a hundred fit on this machine.
 
 import { randomBytes } from "node:crypto";
 import {
@@ -23,14 +23,14 @@ import { DebianHost, removeGroups } from "./debian-host.ts";
 import { ensureDebianRoot } from "./debian-root.ts";
 import { HostsSsh } from "./debian-ssh.ts";
 
-/** Hosts that boot at the same time: more of them only wait for each other. */
+/** The number of hosts that boot concurrently. More would only compete for resources. */
 const bootsAtOnce = 8;
-/** The machine from which tests call the hosts; no host has its name. */
+/** The machine from which tests connect to the hosts. The name cannot collide with a host name. */
 const operator = "(operator)";
 
 /**
- * Whether there can be such hosts; says aloud what is skipped without them. The first time it makes their files, which
- * takes minutes: ask before the tests, where no time limit is. In CI they are a must to root.
+ * Whether Debian hosts can be created. Reports `what` as skipped if not, or throws when running as root in CI. The
+ * first call builds the root file system, which takes minutes, so call it outside tests, where no timeout applies.
  */
 export async function hasDebianHostsFor(what: string): Promise<boolean> {
   if (!hasNetworkLabFor(what)) return false;
@@ -45,7 +45,7 @@ export async function hasDebianHostsFor(what: string): Promise<boolean> {
 }
 
 export class DebianHosts {
-  /** Words that start a program on one more machine of their network. */
+  /** The command prefix that runs a program on the operator's machine, which is on the hosts' network. */
   readonly launcher: readonly string[];
   readonly #hosts = new Map<string, DebianHost>();
   readonly #lab: NetworkLab;
@@ -59,7 +59,7 @@ export class DebianHosts {
     this.#ssh = ssh;
   }
 
-  /** Resolves once all have booted. */
+  /** Resolves once all hosts have booted. */
   static async start(names: readonly string[]): Promise<DebianHosts> {
     await removeLeftHosts();
     const root = await ensureDebianRoot();
@@ -78,12 +78,12 @@ export class DebianHosts {
     }
   }
 
-  /** Has an `ssh` that knows these hosts by name and by address, and nothing else: to be put first in the PATH. */
+  /** A directory to prepend to PATH. Its `ssh` reaches only these hosts, by name or address. */
   get sshFolder(): string {
     return this.#ssh.folder;
   }
 
-  /** Adds text to the configuration of that `ssh`. */
+  /** Appends text to the configuration of the `ssh` in `sshFolder`. */
   configureSsh(text: string): void {
     this.#ssh.configure(text);
   }
@@ -100,7 +100,7 @@ export class DebianHosts {
     rmSync(this.#folder, { recursive: true, force: true });
   }
 
-  /** When one cannot boot, no more are begun, and those that boot already come to an end first. */
+  /** If a host fails to boot, starts no more, waits for those in progress and then throws. */
   async #boot(names: readonly string[], root: string): Promise<void> {
     const waiting = [...names];
     const bootOneByOne = async (): Promise<void> => {
@@ -134,7 +134,7 @@ export class DebianHosts {
   }
 }
 
-/** What all hosts have above an installation's files, and how they boot. */
+/** Writes the boot script and the files that all hosts have on top of the base installation. */
 function writeSettings(folder: string, publicKey: string): void {
   writeFileSync(join(folder, "boot.sh"), bootScript);
   const settings = join(folder, "settings/etc");
@@ -149,7 +149,7 @@ function writeSettings(folder: string, publicKey: string): void {
   writeFileSync(join(settings, "ssh/authorized_keys"), publicKey);
 }
 
-/** Of tests that were killed: their hosts have ended with them, and leave folders and control groups. */
+/** Removes the directories and cgroups that hosts of killed tests left behind. */
 async function removeLeftHosts(): Promise<void> {
   for (const name of readdirSync(tmpdir())) {
     const [, owner] = /^swarmkit-hosts-(\d+)-/.exec(name) ?? [];

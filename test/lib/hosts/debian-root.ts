@@ -1,5 +1,5 @@
-// The files of a Debian host as an installation leaves them: systemd, sshd and what networks need; no Node, no engine.
-// They are made once and kept, and no host writes to them.
+// The root file system of a fresh Debian installation with systemd, sshd and networking tools, but without Node.js or
+// Docker Engine. It is built once and cached, and hosts never write to it.
 import { existsSync, mkdirSync } from "node:fs";
 import { dirname } from "node:path";
 import { runOrThrow, say } from "../../../scripts/lib/base/run.ts";
@@ -13,7 +13,7 @@ const packages = [
 ];
 const timeoutMs = 20 * 60_000;
 
-/** With a user as Debian's images for clouds have one, and without what has to be each host's own. */
+/** Adds a user like the one in Debian's cloud images, and removes files that must be unique to each host. */
 const script = `
 [ ! -e "$1" ] || exit 0
 rm -rf "$1.making"
@@ -26,13 +26,13 @@ rm -rf etc/ssh/ssh_host_* etc/resolv.conf var/cache/apt var/lib/apt/lists/*
 mv "$1.making" "$1"
 `;
 
-/** The folder; making it takes a minute or more, and whoever comes meanwhile waits for it. */
+/** Returns the root directory. Building it takes a minute or more, and concurrent callers wait for the build. */
 export async function ensureDebianRoot(): Promise<string> {
   const folder = findKept("debian-root", [suite, script]);
   if (existsSync(folder)) return folder;
   say(`Making the files of a Debian host from Debian's ${suite}, once: some minutes ...`);
   mkdirSync(dirname(folder), { recursive: true });
-  // What debootstrap mounts goes with it, and so does the lock of one that was killed.
+  // The mount namespace discards debootstrap's mounts on exit, and flock releases the lock even after a kill.
   const making = ["unshare", "--mount", "sh", "-euc", script, "sh", folder, readMirror()];
   await runOrThrow("flock", [`${folder}.lock`, ...making], { environment, timeoutMs });
   return folder;

@@ -1,17 +1,18 @@
-// An `ssh` that knows the hosts of a test alone: its keys, settings and known hosts are in one folder, the user's are not read.
+// An `ssh` wrapper for the test hosts. Its keys, configuration and known hosts are in one directory, and it ignores the
+// user's own.
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 
 export class HostsSsh {
-  /** To be put first in the PATH. */
+  /** The directory to prepend to PATH. */
   readonly folder: string;
 
   private constructor(folder: string) {
     this.folder = folder;
   }
 
-  /** `launcher` are words that start a program in the network of the hosts. */
+  /** `launcher` is the command prefix that runs a program on the hosts' network. */
   static async create(folder: string, launcher: readonly string[]): Promise<HostsSsh> {
     mkdirSync(folder);
     await makeKey(join(folder, "key"));
@@ -21,17 +22,17 @@ export class HostsSsh {
     return new HostsSsh(folder);
   }
 
-  /** Whoever has this line in its authorized keys lets it in. */
+  /** The client's public key, as a line for authorized_keys. */
   get publicKey(): string {
     return readFileSync(join(this.folder, "key.pub"), "utf8");
   }
 
-  /** Adds text as a user's ~/.ssh/config has it. It takes precedence over the defaults of these hosts. */
+  /** Adds text in ssh_config format. It takes precedence over the defaults for these hosts. */
   configure(text: string): void {
     appendFileSync(join(this.folder, "hosts"), text);
   }
 
-  /** Makes it known by its name and its address, with a new key that is written to `keyPath`. */
+  /** Generates a host key at `keyPath` and registers the host under its name and address. */
   async addHost(name: string, address: string, keyPath: string): Promise<void> {
     await makeKey(keyPath);
     const key = readFileSync(`${keyPath}.pub`, "utf8");

@@ -1,4 +1,4 @@
-// Login shells that read quotes differently from sh, for Debian hosts.
+// Installs login shells whose quoting rules differ from those of sh on Debian hosts.
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { findKept, unpackPackages } from "../../../scripts/lib/debian/debian-packages.ts";
@@ -7,7 +7,7 @@ import type { DebianHost } from "./debian-host.ts";
 /** Without the suite, apt prefers the version of a library that this machine has installed. */
 const packages = ["tcsh", "fish", "libpcre2-32-0"].map((name) => `${name}/bookworm`);
 
-/** Makes it the login shell of the user `debian`. */
+/** Installs the shell and makes it the login shell of the user `debian`. */
 export async function useLoginShell(host: DebianHost, shell: "tcsh" | "fish"): Promise<void> {
   const folder = findKept("login-shells", packages);
   if (!existsSync(folder)) {

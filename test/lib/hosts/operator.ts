@@ -1,4 +1,4 @@
-// Somebody who looks after hosts from a machine of his own, with swarmctl installed there as from a release.
+// An operator's workstation, with swarmctl installed as it would be from a release, for managing the test hosts.
 import { type ChildProcess, spawn } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,7 +20,7 @@ export class Operator {
     this.#environment = environment;
   }
 
-  /** The programs must be built. `release`: an unpacked archive that is installed instead of them. */
+  /** Installs the programs, which must already be built, or the unpacked archive in `release` if given. */
   static async install({ sshFolder }: DebianHosts, release?: string): Promise<Operator> {
     const folder = mkdtempSync(join(tmpdir(), "swarmkit-operator-"));
     const { PATH } = process.env;
@@ -39,7 +39,7 @@ export class Operator {
     return this.#folder;
   }
 
-  /** Runs a command line of swarmctl; `input` is its standard input. */
+  /** Runs swarmctl with `input` as its standard input. */
   async run(words: readonly string[], input = ""): Promise<RunResult> {
     return await run(this.#program, words, { environment: this.#environment, input, timeoutMs });
   }
@@ -58,7 +58,7 @@ export class Operator {
     return spawn(this.#program, words, { env: this.#environment, stdio: "pipe" });
   }
 
-  /** Has another release installed from now on: the built programs, with this text before swarmd's own. */
+  /** Simulates a different release by reinstalling the built programs with `text` prepended to swarmd's code. */
   async changeRelease(text: string): Promise<void> {
     await this.#installBuilt();
     const path = join(this.#folder, "lib/swarmkit/swarmd.cjs");

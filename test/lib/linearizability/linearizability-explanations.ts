@@ -1,21 +1,23 @@
-// The orders of operations that explain a history so far, without those that others make needless.
+// The set of candidate linearizations of a history so far, with redundant candidates pruned.
 
-/** What the search has to know of one order of operations, to go on with it. */
+/** The state that the search needs to extend one candidate linearization. */
 export interface Explanation<State> {
-  /** After the last of them. */
+  /** The model's state after the last operation. */
   readonly state: State;
-  /** Positions of operations that it has, though their answers are still to come; lowest first. */
+  /** The positions of operations that are already linearized but have not yet returned, in ascending order. */
   readonly early: readonly number[];
-  /** How many operations without answer it has, of each kind. */
+  /** The number of unanswered operations of each kind that are already linearized. */
   readonly spent: readonly number[];
 }
 
-/** How long the search has taken, in steps that cost about the same. */
+/** The work done by the search, in steps of roughly equal cost. */
 export interface Effort {
   stepsCount: number;
 }
 
-/** Of two explanations that differ only in what they spent, the one that spent less can go on as the other can. */
+/**
+ * If two candidates differ only in `spent`, the one that spent less dominates: it can be extended in all the same ways.
+ */
 export class Explanations<State> {
   readonly #fingerprint: (state: State) => string;
   readonly #effort: Effort;
@@ -26,7 +28,7 @@ export class Explanations<State> {
     this.#effort = effort;
   }
 
-  /** False, and nothing is added, when there is one that is as good. */
+  /** Adds a candidate. Returns false and adds nothing if an existing candidate dominates it. */
   add(explanation: Explanation<State>): boolean {
     const { early, spent, state } = explanation;
     const key = `${early.join()} ${this.#fingerprint(state)}`;

@@ -1,5 +1,4 @@
-// The store's objects as a model for the linearizability checker: created, updated if the version is still
-// the same, removed, read.
+// A linearizability model of a store object, with create, compare-and-swap update, remove and read operations.
 import type { LinearizabilityResult, Operation, SequentialModel } from "./linearizability.ts";
 
 export type StoreInput =
@@ -9,7 +8,7 @@ export type StoreInput =
   | { readonly kind: "read" };
 
 export type StoreOutput =
-  /** Of a write; with the version of what it wrote, when the client learnt it. */
+  /** A successful write, with the resulting version if the client received it. */
   | { readonly kind: "done"; readonly version?: number | undefined }
   | { readonly kind: "refused"; readonly reason: "exists" | "not-found" | "out-of-sequence" }
   | { readonly kind: "found"; readonly value: string; readonly version: number }
@@ -18,18 +17,18 @@ export type StoreOutput =
 export type StoreOperation = Operation<StoreInput, StoreOutput>;
 
 interface ObjectState {
-  /** Undefined when there is no such object. */
+  /** Undefined if the object does not exist. */
   readonly value: string | undefined;
-  /** Undefined when no answer ever told it. */
+  /** Undefined if no response revealed the version. */
   readonly version: number | undefined;
 }
 
 const absent: ObjectState = { value: undefined, version: undefined };
 
-/** After a write of which no answer told anything: which one it was makes no difference. */
+/** The state after a write that no response revealed. All such writes are equivalent. */
 const unseen: ObjectState = { value: "(never seen)", version: undefined };
 
-/** The model for a history in which no value was written twice to one key. */
+/** Creates the model for a history. No value may be written twice to the same key. */
 export function createStoreModel(
   operations: readonly StoreOperation[],
 ): SequentialModel<ObjectState, StoreInput, StoreOutput> {
@@ -60,7 +59,7 @@ export function createStoreModel(
   };
 }
 
-/** The failing history in words, the answer that cannot be explained last. */
+/** Describes a non-linearizable history and the response that cannot be explained. */
 export function describeFailure(
   failure: LinearizabilityResult<StoreInput, StoreOutput> & { readonly kind: "not-linearizable" },
   linesMax = 40,
@@ -104,7 +103,7 @@ function formatTime(milliseconds: number): string {
   return `${milliseconds.toFixed(1)} ms`;
 }
 
-/** A version that no answer told may be any, except one that something else has. */
+/** An unknown version can match any version that does not belong to another value. */
 function canBeDone(
   { value, version }: ObjectState,
   input: StoreInput,
@@ -131,7 +130,7 @@ function isWhatWasRead(state: ObjectState, output: StoreOutput): boolean {
   return state.value === output.value && state.version === output.version;
 }
 
-/** The version that each value was written in, from whoever saw it. */
+/** Collects the version of each value from the responses that revealed it. */
 function learnVersions(operations: readonly StoreOperation[]): ReadonlyMap<string, number> {
   const versions = new Map<string, number>();
   for (const { input, output } of operations) {

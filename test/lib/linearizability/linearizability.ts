@@ -1,36 +1,36 @@
-// Whether what clients saw can be explained by one copy of the data that does one thing at a time
-// (Herlihy and Wing: Linearizability, 1990). The search reads the history once, from answer to answer, and keeps
-// every order that explains the answers so far. It adds an operation to an order only when the next answer needs
-// it. Objects do not depend on each other, so each key's history is searched alone.
+// Checks whether the responses that clients saw are consistent with a single copy of the data that executes one
+// operation at a time (Herlihy and Wing: Linearizability, 1990). The search makes one pass over the responses and keeps
+// every order of operations that explains them so far. It adds an operation to an order only when the next response
+// requires it. Objects are independent, so each key's history is searched separately.
 import { type Effort, type Explanation, Explanations } from "./linearizability-explanations.ts";
 
-/** One operation of one client, as the client saw it. */
+/** One operation as observed by its client. */
 export interface Operation<Input, Output> {
   readonly client: string;
   readonly key: string;
   readonly input: Input;
-  /** Undefined when no answer came: it may take effect at any time after its call, or never. */
+  /** Undefined if there was no response. The operation may then take effect at any time after the call, or never. */
   readonly output: Output | undefined;
-  /** On one clock for all clients. */
+  /** All clients use the same clock. */
   readonly calledAt: number;
-  /** Infinity when no answer came. */
+  /** Infinity if there was no response. */
   readonly returnedAt: number;
 }
 
-/** What one copy of the data would do. */
+/** The behavior of a single copy of the data. */
 export interface SequentialModel<State, Input, Output> {
   readonly initial: State;
   /**
-   * The state after the operation, the very same object when nothing changes; undefined when it cannot have
-   * this output now. An operation without output answers undefined as well when it would change nothing: it
-   * may as well never take effect.
+   * Returns the state after the operation, or the same object if nothing changes. Returns undefined if the operation
+   * cannot produce this output in this state. Also returns undefined for an unanswered operation that would change
+   * nothing, which is equivalent to never taking effect.
    */
   apply(state: State, input: Input, output: Output | undefined): State | undefined;
-  /** Equal texts for equal states only. */
+  /** Must return equal strings only for equal states. */
   fingerprint(state: State): string;
   /**
-   * Equal texts only for inputs that turn each state into the same state. The search then counts the operations
-   * without answer of a kind, and does not try each of them. Without this method no two are alike.
+   * Must return equal strings only for inputs that have the same effect on every state. The search then counts
+   * unanswered operations of each kind instead of trying each one. Without this method, all inputs are distinct.
    */
   kindOf?(input: Input): string;
 }
@@ -40,18 +40,18 @@ export type LinearizabilityResult<Input, Output> =
   | {
       readonly kind: "not-linearizable";
       readonly key: string;
-      /** The shortest beginning of the history that cannot be explained, oldest call first. */
+      /** The shortest non-linearizable prefix of the history, ordered by call time. */
       readonly operations: readonly Operation<Input, Output>[];
-      /** The answer in it that came last: before it, all was well. */
+      /** The last response in the prefix. The history before it is linearizable. */
       readonly culprit: Operation<Input, Output>;
     }
-  /** The search was given up: too much was under way at once. */
+  /** The search hit its step limit because too many operations were concurrent. */
   | { readonly kind: "undecided"; readonly key: string; readonly stepsCount: number };
 
-/** Steps for one key after which the search is given up: a few seconds. */
+/** The step limit for one key, which corresponds to a few seconds. */
 export const searchStepsMax = 1_000_000;
 
-/** Checks the histories of all keys. One that is given up keeps no other from being found impossible. */
+/** Checks the history of every key. Hitting the step limit on one key does not hide a violation on another. */
 export function checkLinearizability<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
   operations: readonly Operation<Input, Output>[],
@@ -75,20 +75,20 @@ interface SearchResult {
   readonly stepsCount: number;
 }
 
-/** Operations without answer that do the same. */
+/** A group of unanswered operations with the same effect. */
 interface Kind<Input> {
   readonly input: Input;
-  /** How many were called by now. */
+  /** How many have been called so far. */
   count: number;
 }
 
-/** Looks for an order of one key's operations. */
+/** Searches for a linearization of one key's operations. */
 class Search<State, Input, Output> {
   readonly #model: SequentialModel<State, Input, Output>;
   readonly #stepsMax: number;
   readonly #effort: Effort = { stepsCount: 0 };
   readonly #kinds = new Map<string, Kind<Input>>();
-  /** Operations that were called and whose answers are still to come, by position. */
+  /** Operations that have been called but have not yet returned, by position. */
   readonly #open = new Map<number, Operation<Input, Output>>();
 
   constructor(model: SequentialModel<State, Input, Output>, stepsMax: number) {
@@ -125,13 +125,13 @@ class Search<State, Input, Output> {
     this.#kinds.set(name, kind);
   }
 
-  /** The orders that explain one more answer: they have the operation already, or end with it. */
+  /** Returns the orders that explain one more response. Each either already contains the operation or ends with it. */
   #explain(known: readonly Explanation<State>[], position: number): readonly Explanation<State>[] {
     const fingerprint = (state: State): string => this.#model.fingerprint(state);
     const visited = new Explanations(fingerprint, this.#effort);
     const found = new Explanations(fingerprint, this.#effort);
     const queue = known.map((explanation) => this.#placeFree(explanation));
-    // The loop makes the queue longer. Short orders come first, since they make many long ones needless.
+    // The queue grows during the loop. Breadth-first order lets short candidates prune many longer ones.
     for (const explanation of queue) {
       if (this.#effort.stepsCount > this.#stepsMax) break;
       if (!visited.add(explanation)) continue;
@@ -142,7 +142,7 @@ class Search<State, Input, Output> {
     return found.list();
   }
 
-  /** Adds the operations that change nothing now: an order gains nothing by having them later. */
+  /** Adds the operations that leave the current state unchanged, since there is no benefit in deferring them. */
   #placeFree(explanation: Explanation<State>): Explanation<State> {
     const { early, state } = explanation;
     const free: number[] = [];
@@ -154,7 +154,7 @@ class Search<State, Input, Output> {
     return free.length === 0 ? explanation : { ...explanation, early: sort([...early, ...free]) };
   }
 
-  /** The order with one more operation, for each that can come next. */
+  /** Extends the order with each operation that can come next. */
   #placeOneMore(explanation: Explanation<State>): readonly Explanation<State>[] {
     const { early, spent, state } = explanation;
     const longer: Explanation<State>[] = [];
@@ -190,7 +190,7 @@ function addOne(counts: readonly number[], at: number): readonly number[] {
   );
 }
 
-/** The call of an operation, or its answer. */
+/** The call or the return of an operation. */
 interface Mark<Input, Output> {
   readonly at: number;
   readonly position: number;
@@ -198,7 +198,7 @@ interface Mark<Input, Output> {
   readonly isCall: boolean;
 }
 
-/** Calls come before returns of the same instant: what may have overlapped did. */
+/** At equal times, calls sort before returns, so operations that may have overlapped are treated as concurrent. */
 function toTimeLine<Input, Output>(
   operations: readonly Operation<Input, Output>[],
 ): readonly Mark<Input, Output>[] {
@@ -213,7 +213,7 @@ function toTimeLine<Input, Output>(
   );
 }
 
-/** Every beginning of a linearizable history is linearizable, so the shortest bad one is found by halving. */
+/** Every prefix of a linearizable history is linearizable, so binary search finds the shortest failing prefix. */
 function shorten<State, Input, Output>(
   model: SequentialModel<State, Input, Output>,
   key: string,
@@ -236,7 +236,7 @@ function shorten<State, Input, Output>(
   return { kind: "not-linearizable", key, operations, culprit };
 }
 
-/** The history as it was known at an instant. */
+/** Returns the history as it was known at the given time. */
 function cutAt<Input, Output>(
   ordered: readonly Operation<Input, Output>[],
   until: number,

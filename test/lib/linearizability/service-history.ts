@@ -1,18 +1,18 @@
-// What clients asked of services and what they were told, with the times of both: the material that
-// linearizability is judged on. A service has no replicas here, and its value is a label.
+// Records clients' service requests and responses, with timestamps, for the linearizability check. The services have no
+// replicas and store their value in a label.
 import type { Service } from "../../../packages/proto/gen/types.ts";
 import type { CallEnd, ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
 
-/** A service as it can be told from others: which one it is, and what was written last. */
+/** A service's identity and its last written value. */
 export interface ServiceState {
   readonly id: string;
-  /** Unlike any other that was ever written, so it stands for the version too. */
+  /** Every written value is unique, so it also identifies the version. */
   readonly value: string;
 }
 
 export type ServiceAction =
   | { readonly kind: "create"; readonly value: string }
-  /** Is to succeed when nobody wrote since `expected` was read. */
+  /** Must succeed if there has been no write since `expected` was read. */
   | {
       readonly kind: "update";
       readonly id: string;
@@ -23,26 +23,26 @@ export type ServiceAction =
   | { readonly kind: "read" };
 
 export type ServiceResult =
-  /** The state that is there afterwards, as the answer says; undefined for none. */
+  /** The resulting state according to the response. Undefined if the service does not exist. */
   | { readonly kind: "done"; readonly state: ServiceState | undefined }
-  /** Refused for what was there, and nothing was changed. */
+  /** Rejected because of the current state. Nothing changed. */
   | { readonly kind: "refused" }
-  /** May have happened, may yet happen, or never will. */
+  /** The operation may have taken effect, may do so later, or may never. */
   | { readonly kind: "unknown" };
 
-/** One call about one name. */
+/** One call on one service name. */
 export interface ServiceOperation {
   readonly key: string;
   readonly client: number;
   readonly action: ServiceAction;
-  /** Times of one clock, in milliseconds. */
+  /** All clients use the same clock. */
   readonly invokedAtMs: number;
-  /** Infinite when nobody knows whether it is over. */
+  /** Infinity if the outcome is unknown. */
   readonly returnedAtMs: number;
   readonly result: ServiceResult;
 }
 
-/** What a client must know of a service to update it. */
+/** The information that a client needs to update a service. */
 interface KnownService extends ServiceState {
   readonly version: number;
 }
@@ -51,7 +51,7 @@ export interface HistoryCounts {
   readonly done: number;
   readonly refused: number;
   readonly unknown: number;
-  /** Calls that were given up before anything was sent, or refused for other reasons than the state. */
+  /** Calls that were never sent, or were rejected for reasons other than the service's state. */
   readonly without: number;
 }
 
@@ -61,7 +61,7 @@ const valueLabel = "value";
 export class ServiceHistory {
   readonly operations: ServiceOperation[] = [];
   readonly #keys = new Set<string>();
-  /** What was said of calls that were not decided by a service's state, with how often. */
+  /** Counts the error messages of calls that failed for reasons other than the service's state. */
   readonly notes = new Map<string, number>();
   #without = 0;
   #valuesMade = 0;
@@ -78,7 +78,7 @@ export class ServiceHistory {
     return { done, refused, unknown, without: this.#without };
   }
 
-  /** Creates a service of a name; what is known of it then. */
+  /** Creates a service and returns its state if the call succeeded. */
   async create(client: Client, key: string): Promise<KnownService | undefined> {
     const value = this.#newValue();
     const spec = specOf(key, value);
@@ -88,7 +88,7 @@ export class ServiceHistory {
     );
   }
 
-  /** Writes a new value on top of the one that is known. */
+  /** Writes a new value, conditional on the known version. */
   async update(
     client: Client,
     key: string,
@@ -123,7 +123,7 @@ export class ServiceHistory {
     });
   }
 
-  /** One read of every name by a single call, which must succeed. */
+  /** Records a read of every name using a single call, which must succeed. */
   async readAll(client: Client): Promise<readonly Service[]> {
     const invokedAtMs = performance.now();
     const { services } = await client.caller.must("ListServices", {});
@@ -173,13 +173,13 @@ export class ServiceHistory {
   }
 }
 
-/** Somebody who makes one call after the other. */
+/** A client that makes sequential calls. */
 export interface Client {
   readonly number: number;
   readonly caller: ControlCaller;
 }
 
-/** The value of a service of this workload; undefined for others. */
+/** Returns a service's value, or undefined if it is not part of this workload. */
 function writtenValue({ spec }: Service): string | undefined {
   return spec.annotations.labels[valueLabel];
 }
@@ -203,7 +203,7 @@ function toResult(
         status === "NOT_FOUND" ||
         (kind === "update" && message.includes("update out of sequence"));
       if (isForState) return { kind: "refused" };
-      // That the call had no effect is only sure where the status is one that says so.
+      // Status UNKNOWN does not guarantee that the call had no effect.
       return status === "UNKNOWN" ? { kind: "unknown" } : undefined;
     }
   }

@@ -1,5 +1,5 @@
-// A service's name as a model for the linearizability checker: at any time there is no service of that
-// name, or one with an id and the value that was written last.
+// A linearizability model of a service name. At any time, the name is either unused or belongs to a service with an ID
+// and a last written value.
 import {
   checkLinearizability,
   type LinearizabilityResult,
@@ -19,7 +19,7 @@ type Model = SequentialModel<ServiceState | undefined, ServiceAction, Answer>;
 
 const shownMax = 40;
 
-/** Why no single copy of the store could have given this history; undefined when one could. */
+/** Explains why the history is not linearizable, or returns undefined if it is. */
 export function findContradiction(operations: readonly ServiceOperation[]): string | undefined {
   const converted = operations.map(toOperation);
   const result = checkLinearizability(createModel(operations), converted);
@@ -30,7 +30,7 @@ export function findContradiction(operations: readonly ServiceOperation[]): stri
 
 function createModel(operations: readonly ServiceOperation[]): Model {
   const ids = learnIds(operations);
-  // Which of the values that nobody saw is there makes no difference.
+  // Values that no client observed are all equivalent.
   const nameOf = (value: string): string => (ids.has(value) ? value : neverSeen);
   const after = (
     state: ServiceState | undefined,
@@ -38,7 +38,7 @@ function createModel(operations: readonly ServiceOperation[]): Model {
   ): ServiceState | undefined => {
     switch (action.kind) {
       case "create":
-        // Nobody who saw it has told its id: then nobody can have named it.
+        // If no response revealed the ID, no request can have referred to it.
         return { id: ids.get(action.value) ?? neverSeen, value: nameOf(action.value) };
       case "update":
         return { id: action.id, value: nameOf(action.value) };
@@ -48,7 +48,7 @@ function createModel(operations: readonly ServiceOperation[]): Model {
         return state;
     }
   };
-  // The checker takes undefined for "cannot be", so that nothing needs another name.
+  // The checker uses undefined to mean "impossible", so `nothing` represents a missing service.
   return {
     initial: nothing,
     kindOf: (action) =>
@@ -71,7 +71,7 @@ function createModel(operations: readonly ServiceOperation[]): Model {
 const nothing: ServiceState = { id: "", value: "" };
 const neverSeen = "never seen";
 
-/** Whether the store does what is asked, in this state. */
+/** Whether the store accepts the action in this state. */
 function isAccepted(state: ServiceState | undefined, action: ServiceAction): boolean {
   switch (action.kind) {
     case "create":
@@ -89,7 +89,7 @@ function isSame(left: ServiceState, right: ServiceState): boolean {
   return left.id === right.id && left.value === right.value;
 }
 
-/** The id of the service that each value was written to, from whoever saw it. */
+/** Maps each observed value to the ID of the service that it was written to. */
 function learnIds(operations: readonly ServiceOperation[]): ReadonlyMap<string, string> {
   const ids = new Map<string, string>();
   for (const { action, result } of operations) {

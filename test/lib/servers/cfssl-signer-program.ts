@@ -1,5 +1,5 @@
-// A certificate authority beside the swarm, as operators run cfssl's server: HTTPS with mutual TLS, for managers
-// only. `cfssl-signer-program.ts DIRECTORY PORT`; the directory holds root.crt and root.key.
+// An external CA that imitates the cfssl server: HTTPS with mutual TLS, signing for managers only.
+// Usage: cfssl-signer-program.ts DIRECTORY PORT, where the directory holds root.crt and root.key.
 import {
   createHash,
   createPublicKey,
@@ -20,7 +20,7 @@ import {
   readCertificateRequest,
 } from "../../../packages/swarmd/src/shell/tls/x509.ts";
 
-/** The part of cfssl's SignRequest that this one looks at. */
+/** The fields of cfssl's SignRequest that are used here. */
 interface SignRequest {
   readonly certificate_request: string;
   readonly subject: {
@@ -36,13 +36,13 @@ const [directory = "", port = ""] = process.argv.slice(2);
 const read = (name: string): string => readFileSync(join(directory, name), "utf8");
 const authority = { certificatePem: read("root.crt"), key: readKey(read("root.key")) };
 
-/** A node's certificate, or what the server shows itself. */
+/** Issues a node certificate or the server's own certificate. */
 function issue(publicKey: KeyObject, nodeId: string, names: { O?: string; OU?: string }): string {
   const subject = { nodeId, organization: names.O ?? "", role: names.OU ?? "" };
   return issueLeaf({ authority, publicKey, subject, nowMs: Date.now(), validityMs: yearMs });
 }
 
-/** Another authority's certificate. As Go makes it, it does not say which key signed it. */
+/** Issues a CA certificate. Like those that Go creates, it has no authority key identifier. */
 function issueAuthority(publicKey: KeyObject, { extensions, subject }: SignRequest): string {
   const spki = publicKey.export({ type: "spki", format: "der" });
   const algorithm = der.sequence(der.objectIdentifier(oids.ecdsaWithSha256));

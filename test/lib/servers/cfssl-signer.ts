@@ -9,7 +9,7 @@ import { freePort } from "../../../scripts/lib/swarm/local-swarm.ts";
 
 const program = resolve("test/lib/servers/cfssl-signer-program.ts");
 
-/** An external certificate authority in a process of its own, which comes and goes. */
+/** An external CA in a separate process that tests can start and stop. */
 export class CfsslSigner {
   readonly root: Authority;
   readonly rootPath: string;
@@ -28,7 +28,7 @@ export class CfsslSigner {
     this.url = `https://localhost:${port}/sign`;
   }
 
-  /** Makes its root; it does not run yet. */
+  /** Creates the root certificate without starting the server. */
   static async create(parent: string): Promise<CfsslSigner> {
     const directory = join(parent, "signer");
     mkdirSync(directory);

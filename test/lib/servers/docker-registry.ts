@@ -1,4 +1,4 @@
-// Debian's registry on a free port of the loopback interface, for one user only, with its images in memory.
+// Runs Debian's docker-registry on a free loopback port, with a single user and in-memory storage.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -9,18 +9,18 @@ import { callEngine, requestEngine } from "../../../scripts/lib/engine/engine-ap
 
 const program = "docker-registry";
 const account = { username: "puller", password: "of-the-registry" };
-/** Engines want base64url with padding; this text has no letter that the two alphabets write differently. */
+/** Engines expect padded base64url. For this value, standard base64 is identical. */
 const credentials = Buffer.from(JSON.stringify(account)).toString("base64");
-/** The password as htpasswd has it. */
+/** The password hash, in htpasswd format. */
 const passwordHash = "$2y$05$abcdefghijklmnopqrstuuuAKnz7CAEWp9AUyodnTmSQNojTp07Ge";
 const pushTimeoutMs = 60_000;
 
 export interface DockerRegistry {
   /** `host:port`. */
   readonly address: string;
-  /** Folder with the configuration that `docker login` would have left. */
+  /** A directory with the configuration that `docker login` would write. */
   readonly loginFolder: string;
-  /** Pushes an engine's image by a name below the address; what it has to be called is answered. */
+  /** Pushes an engine's image to the registry as `name`, and returns its full reference with the digest. */
   push(socketPath: string, image: string, name: string): Promise<string>;
   stop(): Promise<void>;
 }
@@ -34,14 +34,14 @@ export async function startDockerRegistry(): Promise<DockerRegistry> {
     http: { addr: "127.0.0.1:0" },
     auth: { htpasswd: { realm: "tests", path: join(folder, "users") } },
   };
-  // YAML takes JSON.
+  // JSON is valid YAML.
   writeFileSync(join(folder, "settings.yml"), JSON.stringify(settings));
   const child = spawn(program, ["serve", join(folder, "settings.yml")], {
     stdio: ["ignore", "ignore", "pipe"],
   });
   const exited = once(child, "exit");
   const address = await findAddress(child.stderr);
-  // Its log is read on, or it would stop at a full pipe.
+  // Keep draining the log, or the registry blocks on a full pipe.
   child.stderr.resume();
   const auth = Buffer.from(`${account.username}:${account.password}`).toString("base64");
   writeFileSync(join(folder, "config.json"), JSON.stringify({ auths: { [address]: { auth } } }));

@@ -1,5 +1,5 @@
-// Hosts that the system's ssh reaches on this machine, with keys and settings of their own: a real sshd, started anew for
-// each connection at the other end of a pipe, so that there is neither a port nor a service.
+// Local SSH hosts with their own keys and configuration. Each connection starts a real sshd over a pipe, so no port or
+// service is needed.
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
@@ -8,8 +8,8 @@ import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 const sshd = "/usr/sbin/sshd";
 
 /**
- * Makes hosts in `folder`, each with the options that its sshd has beside the common ones. Answers the environment in which
- * `ssh` reaches them, and no others.
+ * Creates the hosts in `folder`, each with its additional sshd options. Returns an environment in which `ssh` reaches
+ * only these hosts.
  */
 export async function makeSshHosts(
   folder: string,
@@ -26,7 +26,7 @@ export async function makeSshHosts(
   const serverSettings = [
     `HostKey ${at("host-key")}`,
     `AuthorizedKeysFile ${at("authorized-keys")}`,
-    // The folder is below one that everybody may write to.
+    // A parent directory is world-writable.
     "StrictModes no",
     "PasswordAuthentication no",
     "KbdInteractiveAuthentication no",
@@ -45,9 +45,9 @@ export async function makeSshHosts(
     `UserKnownHostsFile ${at("known-hosts")}`,
     "GlobalKnownHostsFile none",
     "StrictHostKeyChecking yes",
-    // As for a user whose logins start tmux: swarmctl has to override it.
+    // Simulates a user whose logins start tmux. swarmctl must override this setting.
     "RemoteCommand false",
-    // A name that is none of these leads nowhere.
+    // Connections to any other host fail.
     "ProxyCommand false",
   ];
   writeFileSync(at("ssh_config"), `${stanzas.join("")}${clientSettings.join("\n  ")}\n`);

@@ -1,5 +1,4 @@
-// A registry that has one image and gives it to one user only. An engine on this machine may use plain HTTP with it,
-// as its address is a loopback one.
+// A registry that serves one image to one user. Local engines may use plain HTTP because it has a loopback address.
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
@@ -18,9 +17,9 @@ interface Blob {
 }
 
 export class PrivateRegistry {
-  /** The image's only name, by its digest. */
+  /** The image reference. It can be pulled only by digest. */
   readonly image: string;
-  /** What a service's specification holds for who may pull it. */
+  /** The encoded registry credentials for a service spec. */
   readonly credentials: string;
   readonly #server: Server;
 
@@ -28,7 +27,7 @@ export class PrivateRegistry {
     const { port } = server.address() as AddressInfo;
     this.#server = server;
     this.image = `127.0.0.1:${port}/private@${digest}`;
-    // As Docker's command line writes it: the letters of base64url, and the padding that it leaves out.
+    // Encode as the Docker CLI does: base64url with padding, which Node.js's base64url encoding omits.
     const text = Buffer.from(JSON.stringify(account)).toString("base64");
     this.credentials = text.replaceAll("+", "-").replaceAll("/", "_");
   }
@@ -67,7 +66,7 @@ export class PrivateRegistry {
   }
 }
 
-/** The manifest, then the configuration and the layer that it names. */
+/** Returns the manifest, followed by the configuration and layer that it references. */
 function makeImage(): [Blob, Blob, Blob] {
   const tar = Buffer.concat(packTar([{ type: "file", path: "private", data: Buffer.from("x") }]));
   const layer = toBlob(gzipSync(tar), layerType);

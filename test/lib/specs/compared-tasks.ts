@@ -1,4 +1,4 @@
-// Specifications of tasks, wide enough that two agents which make the same containers of them can be taken for equal.
+// Task specs with enough coverage that two agents can be considered equivalent if they create the same containers.
 import type {
   ConfigReference,
   ContainerSpec,
@@ -9,9 +9,9 @@ import type {
 } from "../../../packages/proto/gen/types.ts";
 import { everyField } from "./every-field.ts";
 
-/** An image that declares volumes, beside the usual one. */
+/** A variant of the test image that declares volumes. */
 export const imageWithVolumes = "swarmkit-test:volumes";
-/** A network that each node has settings of its own for. */
+/** A network with node-specific configuration. */
 export const nodeNetwork = "on-each-node";
 
 export interface ComparedTask extends DeepPartial<Omit<TaskSpec, "container">> {
@@ -19,15 +19,15 @@ export interface ComparedTask extends DeepPartial<Omit<TaskSpec, "container">> {
   readonly ports?: readonly DeepPartial<PortConfig>[];
 }
 
-/** What exists in the swarm for tasks to refer to. */
+/** Existing swarm objects that tasks can reference. */
 export interface References {
   readonly secretId: string;
   readonly configId: string;
-  /** By name. */
+  /** Network IDs by name. */
   readonly networkIds: ReadonlyMap<string, string>;
 }
 
-/** Each by what it is about. */
+/** Returns the tasks, keyed by a description of what each covers. */
 export function comparedTasks(references: References): Readonly<Record<string, ComparedTask>> {
   return {
     ...containers(references),
@@ -134,7 +134,7 @@ const mounts: Readonly<Record<string, ComparedTask>> = {
   },
 };
 
-/** What a task has beside its container's own specification. */
+/** Task settings outside the container spec. */
 const surroundings: Readonly<Record<string, ComparedTask>> = {
   "host ports": {
     ports: [
@@ -158,7 +158,7 @@ const surroundings: Readonly<Record<string, ComparedTask>> = {
 function networks({ networkIds }: References): Readonly<Record<string, ComparedTask>> {
   const network = (name: string) => ({ target: networkIds.get(name) ?? "" });
   return {
-    // Without a name of its own the container has its host's.
+    // Set a host name, because the container would otherwise inherit the host's.
     "the host's network": { container: { hostname: "box" }, networks: [network("host")] },
     "the engine's bridge": { networks: [network("bridge")] },
     "a network on each node": { networks: [{ ...network(nodeNetwork), aliases: ["other"] }] },

@@ -2,8 +2,8 @@ import type { DeepPartial, Task } from "../../../packages/proto/gen/types.ts";
 import { aTask } from "../../../packages/swarmd/src/testing/builders.ts";
 
 /**
- * A task for the engine that all test files share. A container is found by its task's id, so the
- * same id in two files would be the same container.
+ * Creates a task for the engine that all test files share. Containers are looked up by task ID, so the ID gets a
+ * per-process suffix to avoid collisions between files.
  */
 export function anEngineTask(init: DeepPartial<Task> & { readonly id: string }): Task {
   return aTask({ ...init, id: `${init.id}-${process.pid}` });

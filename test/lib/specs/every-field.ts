@@ -1,9 +1,9 @@
-// One container with nearly every field of its specification, each with a value that is not the usual one.
+// A container spec that sets nearly every field to a non-default value.
 import type { ContainerSpec, DeepPartial } from "../../../packages/proto/gen/types.ts";
 
 const second = { seconds: 1, nanos: 0 };
 
-/** Fields that one container can have together, and that need nothing beside the engine. */
+/** Fields that can be combined in one container and need nothing but the engine. */
 export type ContainerField = Exclude<
   keyof ContainerSpec,
   `$${string}` | "pullOptions" | "isolation"

@@ -1,9 +1,9 @@
-// Specifications of containers as nobody would write them: each field is there or not, with values that are right, wrong
-// or absurd. The same seed gives the same ones.
+// Generates container specs for fuzzing, with random fields set to valid, invalid or extreme values. The same seed
+// produces the same specs.
 import fc from "fast-check";
 import type { ContainerSpec, DeepPartial } from "../../../packages/proto/gen/types.ts";
 
-/** Ends at any signal that a specification may choose, unless the test goes on to kill it. */
+/** Runs until it receives any of the usual stop signals or is killed. */
 const lasting = "trap 'exit 0' TERM INT HUP QUIT USR1 USR2; while :; do sleep 1000 & wait; done";
 
 const number = fc.constantFrom(0, 1, 2, 50, 1000, -1, -2, 2 ** 31, 2 ** 32 + 1, 9e15);
@@ -57,7 +57,7 @@ const healthcheck = fc.record(
       ["CMD"],
     ),
     interval: fc.constantFrom({ seconds: 0, nanos: 1e8 }, { seconds: 0, nanos: 1 }),
-    // A check that hangs leaves the container starting, as long as its specification allows.
+    // A hanging check keeps the container in the starting state for as long as the spec allows.
     timeout: fc.constantFrom({ seconds: 0, nanos: 1e8 }, { seconds: -1, nanos: 0 }),
     retries: fc.constantFrom(1, 0, -1),
   },
@@ -112,7 +112,7 @@ const fields = {
   oomScoreAdj: fc.constantFrom(500, 1001, -1001),
 };
 
-/** Each has up to three odd fields, so that more than one in ten runs and no fault hides behind another. */
+/** Randomizes at most three fields, so that over a tenth of the containers run and errors do not mask each other. */
 const container = fc
   .subarray(Object.keys(fields) as (keyof typeof fields)[], { minLength: 1, maxLength: 3 })
   .chain((names) => fc.record(Object.fromEntries(names.map((name) => [name, fields[name]]))))
@@ -123,7 +123,7 @@ const container = fc
     ...odd,
   }));
 
-/** So many specifications, decided by the seed. */
+/** Returns `count` specs determined by the seed. */
 export function randomContainers(
   seed: number,
   count: number,

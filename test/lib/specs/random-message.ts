@@ -1,4 +1,4 @@
-// Messages of the protocol with any values that their fields can hold, made from the descriptor.
+// Generates protobuf messages with arbitrary field values from the descriptor.
 import fc from "fast-check";
 import { getEnum } from "../../../packages/proto/src/enums.ts";
 import { defaultMessage, type PlainMessage } from "../../../packages/proto/src/message-defaults.ts";
@@ -9,11 +9,11 @@ import {
 } from "../../../packages/proto/src/message-layout.ts";
 
 interface MessageOptions {
-  /** Below this depth messages inside are absent or empty: the whole tree would be huge. */
+  /** Nested messages beyond this depth are absent or empty, because the full tree would be huge. */
   readonly depthMax: number;
-  /** Also integers that no number can hold. */
+  /** Also generate integers too large for a JavaScript number. */
   readonly exact?: boolean;
-  /** Only such values of enums as have a name. */
+  /** Generate only named enum values. */
   readonly named?: boolean;
 }
 
@@ -43,7 +43,7 @@ export function messageArbitrary(
   });
 }
 
-/** Large integers as messages have them: the nearest number, and the digits beside it. */
+/** Represents large integers as messages do: the nearest number, with the exact digits in `$exact`. */
 function withDigits(message: Readonly<Record<string, unknown>>): PlainMessage {
   const large = Object.entries(message).filter(([, value]) => typeof value === "bigint");
   if (large.length === 0) return message;
@@ -61,7 +61,7 @@ function fieldArbitrary(
 ): fc.Arbitrary<unknown> {
   const one = valueArbitrary(field, options, depth);
   if (field.shape === "repeated") return fc.array(one, { maxLength: 2 });
-  // protobufjs drops this one key; codec.test.ts has it.
+  // protobufjs drops this key. codec.test.ts covers it separately.
   const key = fc.string({ maxLength: 8 }).filter((text) => text !== "__proto__");
   if (field.shape === "map") return fc.dictionary(key, one, { maxKeys: 2 });
   if (options.exact && /^u?int64$/.test(field.type) && field.form === "plain") {
@@ -92,7 +92,7 @@ function enumArbitrary(type: string, { named }: MessageOptions): fc.Arbitrary<un
     .integer()
     .filter((number) => getEnum(type).names[number] === undefined)
     .map((number) => `#${number}`);
-  // To protobufjs an unknown number of a proto2 enum is an unknown field; to Go and us it is a value.
+  // protobufjs treats an unknown proto2 enum number as an unknown field, whereas Go and our codec keep the value.
   if (named || type.startsWith("Raftpb")) return fc.constantFrom(...known);
   return fc.oneof({ weight: 4, arbitrary: fc.constantFrom(...known) }, unknown);
 }

@@ -1,5 +1,5 @@
-// Many nodes in one process, each with a state directory of its own and the fake executor: a swarm of dozens
-// of agents costs a test the memory of one. `agent-crowd-program.ts COUNT DIRECTORY ADDRESS TOKEN`
+// Runs many nodes in one process to save memory, each with its own state directory and the fake executor.
+// Usage: agent-crowd-program.ts COUNT DIRECTORY ADDRESS TOKEN
 import { join } from "node:path";
 import { createLogger } from "../../../packages/swarmd/src/shell/base/log.ts";
 import { parseFlags } from "../../../packages/swarmd/src/shell/node/flags.ts";

@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 
 const program = resolve("test/lib/swarm/agent-crowd-program.ts");
 
-/** Some dozens of agents with fake executors, all in one process. */
+/** Dozens of agents with fake executors, all in one process. */
 export class AgentCrowd {
   readonly #child: ChildProcess;
 
@@ -12,7 +12,7 @@ export class AgentCrowd {
     this.#child = child;
   }
 
-  /** `directory` is for their state and the log; resolves when all are members. */
+  /** Resolves when all agents have joined. `directory` holds their state and log. */
   static async join(options: {
     readonly count: number;
     readonly directory: string;

@@ -1,4 +1,4 @@
-// A service whose tasks count, and a reader of its logs who notices what is missing or comes twice.
+// A service whose tasks print consecutive numbers, and a log reader that detects missing or duplicate lines.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { resolve } from "node:path";
@@ -9,7 +9,7 @@ import type { TestSwarm } from "./test-swarm.ts";
 
 const swarmctlPath = resolve("packages/swarmctl/dist/swarmctl.cjs");
 
-/** Creates a service of tasks that each write 0, 1, 2 and so on, ten a second, and waits until they run. */
+/** Creates a service whose tasks print 0, 1, 2 and so on, ten times per second, and waits until they run. */
 export async function createCounting(
   swarm: TestSwarm,
   name: string,
@@ -35,14 +35,14 @@ export async function createCounting(
   return id;
 }
 
-/** `swarmctl service logs --follow` of such a service. */
+/** Runs `swarmctl service logs --follow` on a counting service. */
 export class CountingReader {
   readonly #swarm: TestSwarm;
   readonly #process: ChildProcess;
-  /** What each task has written, by its label. */
+  /** The numbers that each task has printed, by task label. */
   readonly #numbers = new Map<string, number[]>();
 
-  /** Reads by the socket of `manager`, the first one by default. */
+  /** Connects to `manager`, which defaults to the first manager. */
   constructor(swarm: TestSwarm, name: string, manager: LocalNode = swarm.local.manager) {
     this.#swarm = swarm;
     const socket = manager.controlSocket;
@@ -55,7 +55,7 @@ export class CountingReader {
     });
   }
 
-  /** Waits until each of so many tasks has been heard to count so far, from 0 on and without a gap. */
+  /** Waits until each task has counted to `count`, and checks that every sequence starts at 0 and has no gaps. */
   async untilCounted(tasks: number, count: number): Promise<void> {
     await this.#swarm.until(`${tasks} tasks to be heard counting to ${count}`, async () => {
       const all = [...this.#numbers.values()];
@@ -67,7 +67,7 @@ export class CountingReader {
     }
   }
 
-  /** Interrupts it, as its user does; the exit code. */
+  /** Sends SIGINT, like Ctrl-C, and returns the exit code. */
   async interrupt(): Promise<number | null> {
     const ended = once(this.#process, "exit");
     this.#process.kill("SIGINT");
