@@ -1,10 +1,10 @@
-// Bugs on purpose in what agents decide.
+// Deliberate bugs in the agent's logic.
 import { StatusReporter } from "../../packages/swarmd/src/core/agent/status-reporter.ts";
 import { Volumes } from "../../packages/swarmd/src/core/agent/volumes.ts";
 import { EndpointMap } from "../../packages/swarmd/src/core/network/endpoint-map.ts";
 import { crowded, type PlantedBug, replace } from "./planted-bug.ts";
 
-/** A node takes each answer of its storage plug-in for a good one. */
+/** A node treats every response from its storage plugin as a success. */
 function ignoreFailures(): () => void {
   const { finished } = Volumes.prototype;
   const value: typeof finished = function hope(this: Volumes, volumeId, _, now) {
@@ -13,7 +13,7 @@ function ignoreFailures(): () => void {
   return replace(Volumes.prototype, "finished", { value });
 }
 
-/** The agent's core does not tell its status reporter that the session is lost. */
+/** The agent core does not notify its status reporter when the session is lost. */
 function keepLossFromReporter(): () => void {
   const { step } = StatusReporter.prototype;
   const value: typeof step = function hear(this: StatusReporter, input, now) {
@@ -22,7 +22,7 @@ function keepLossFromReporter(): () => void {
   return replace(StatusReporter.prototype, "step", { value });
 }
 
-/** What a node knew before it turned to another manager goes on to count, also what is gone. */
+/** After switching managers, a node keeps its old endpoints, including those that no longer exist. */
 function keepFormerEndpoints(): () => void {
   const { take } = EndpointMap.prototype;
   const value: typeof take = function add(this: EndpointMap, message) {

@@ -1,5 +1,5 @@
-// One run of many hours in which services come, change and go, and managers, nodes and tasks fail now and then:
-// whether anything grows with time. Clients ask seldom, as all that they were told is kept for the end.
+// A simulation of many hours that checks for memory growth while services change and managers, nodes and tasks
+// occasionally fail. Clients make few requests, because their entire history is kept until the end.
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { forgetIdleMessages, idleMessagesMs } from "../../packages/proto/src/index.ts";
@@ -7,9 +7,9 @@ import type { RunConfig } from "./run-config.ts";
 import { type RunResult, runSimulation } from "./simulation.ts";
 
 const hourMs = 3_600_000;
-/** Until then caches fill up. */
+/** The time that caches need to fill. */
 const warmUpMs = hourMs / 6;
-/** The heap goes up and down with what the logs hold of the last minutes, so the least of each hour counts. */
+/** Heap usage fluctuates with the size of the Raft logs, so the minimum of each hour's samples is used. */
 const sampleMs = hourMs / 12;
 const bytesPerMib = 1024 ** 2;
 
@@ -31,7 +31,7 @@ const config: Partial<RunConfig> = {
   },
 };
 
-/** `tell` hears the least heap in use of each hour, but for the first ten minutes. */
+/** Calls `tell` with the minimum heap usage of each hour, excluding the first ten minutes. */
 export function runLong(
   seed: number,
   hours: number,
@@ -43,7 +43,7 @@ export function runLong(
   let leastBytes = Infinity;
   let forgetAtMs = idleMessagesMs;
   const watcher = (atMs: number): void => {
-    // As swarmd does.
+    // swarmd does this periodically too.
     if (atMs >= forgetAtMs) {
       forgetAtMs += idleMessagesMs;
       forgetIdleMessages();

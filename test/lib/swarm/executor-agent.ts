@@ -1,4 +1,4 @@
-// An agent with a real executor, whose manager is a fake: a test assigns tasks and hears what becomes of them.
+// An agent with a real executor and a fake manager. Tests assign tasks and observe their status reports.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -14,14 +14,14 @@ import { ProcessExecutor } from "../../../packages/swarmd/src/shell/worker/proce
 import { aTask } from "../../../packages/swarmd/src/testing/builders.ts";
 import { FakeDispatcher } from "../../../packages/swarmd/src/testing/fake-dispatcher.ts";
 
-/** The fake manager calls every node so. */
+/** The ID that the fake manager gives every node. */
 const nodeId = "node-1";
 
 const surroundings = { clock: systemClock, log: silentLogger };
 
 export class ExecutorAgent {
   readonly dispatcher: FakeDispatcher = new FakeDispatcher();
-  /** What the agent took for faults of its own. */
+  /** The errors that the agent has logged. */
   readonly faults: unknown[] = [];
   readonly executor: Executor;
   readonly #directory: string;
@@ -32,12 +32,12 @@ export class ExecutorAgent {
     this.#directory = directory;
   }
 
-  /** Tasks are containers of the engine at this socket. */
+  /** Runs tasks as containers on the engine at this socket. */
   static onEngine(socketPath: string): Promise<ExecutorAgent> {
     return ExecutorAgent.#start(() => new DockerExecutor({ socketPath, ...surroundings }));
   }
 
-  /** Tasks are processes of this host. */
+  /** Runs tasks as local processes. */
   static onHost(): Promise<ExecutorAgent> {
     return ExecutorAgent.#start((directory) => new ProcessExecutor({ directory, ...surroundings }));
   }
@@ -69,7 +69,7 @@ export class ExecutorAgent {
     this.dispatcher.unassign(aTask({ id, nodeId }));
   }
 
-  /** Removes all tasks, and waits until that is done. */
+  /** Removes all tasks and waits until they are gone. */
   async leave(): Promise<void> {
     await this.#agent?.leave();
     await this.executor.close();

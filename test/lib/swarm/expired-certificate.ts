@@ -9,8 +9,8 @@ import { openStore } from "./stored-store.ts";
 const dayMs = 24 * 3_600_000;
 
 /**
- * Gives a node that does not run a certificate that ended a day ago, as its swarm would have issued it. The
- * swarm's root key is in the log of `manager`, which does not run either.
+ * Gives a stopped node a certificate that expired a day ago, signed by its swarm's root CA. The CA key is read from the
+ * Raft log of `manager`, which must also be stopped.
  */
 export async function letExpire(node: LocalNode, manager: LocalNode = node): Promise<void> {
   const { nodeCertificate } = statePaths(node.stateDirectory);

@@ -1,5 +1,4 @@
-// A swarm of several managers for a test, with one worker whose task has to go on undisturbed by whatever
-// becomes of the managers.
+// A test swarm with several managers and one worker, whose task must keep running whatever happens to the managers.
 import { isDeepStrictEqual } from "node:util";
 import { expect } from "vitest";
 import type { DeepPartial, ServiceSpec } from "../../../packages/proto/gen/types.ts";
@@ -14,12 +13,12 @@ const callTimeoutMs = 2000;
 const writeTimeoutMs = 10_000;
 const manyTimeoutMs = 20_000;
 const writesAtOnce = 16;
-/** Followers hear of the last commits within a heartbeat; a loaded machine may take its time. */
+/** Followers learn of the latest commits within one heartbeat, but a busy machine can take longer. */
 const agreementTimeoutMs = 10_000;
 
 export interface ManagersWorldOptions {
   readonly managers: number;
-  /** Gives each node a network namespace of its own, so that they can be cut off; needs root. */
+  /** Puts each node in its own network namespace so that it can be partitioned. Requires root. */
   readonly isolated?: boolean;
 }
 
@@ -34,7 +33,7 @@ export class ManagersWorld {
     this.lab = lab;
   }
 
-  /** Managers `manager-1` and so on, all reachable, and `worker-1` with its task RUNNING. */
+  /** Starts `manager-1` to `manager-N` and `worker-1`. Waits until all managers are reachable and the task runs. */
   static async start({ managers, isolated }: ManagersWorldOptions): Promise<ManagersWorld> {
     const lab = isolated === true ? await NetworkLab.create("m") : undefined;
     const place = lab === undefined ? {} : { place: (name: string) => lab.add(name) };
@@ -60,26 +59,26 @@ export class ManagersWorld {
     return this.local.managers;
   }
 
-  /** A manager by its number, from 1. */
+  /** Returns a manager by its number, starting at 1. */
   manager(number: number): LocalNode {
     const node = this.managers[number - 1];
     if (node === undefined) throw new Error(`there is no manager ${number}`);
     return node;
   }
 
-  /** A connection to a manager's socket, which ends with the world. */
+  /** Opens a connection to a manager's control socket. `destroy` closes it. */
   caller(node: LocalNode, timeoutMs: number = callTimeoutMs): ControlCaller {
     const caller = new ControlCaller({ socketPath: node.controlSocket, timeoutMs });
     this.#callers.push(caller);
     return caller;
   }
 
-  /** Creates a service without replicas by a manager's socket, and again until it is done. */
+  /** Creates a service with no replicas through a manager, retrying until it succeeds. */
   async write(node: LocalNode, name: string, timeoutMs: number = writeTimeoutMs): Promise<void> {
     const caller = this.caller(node);
     const check = async (): Promise<true | undefined> => {
       const end = await caller.call("CreateService", { spec: emptyService(name) });
-      // A try whose answer got lost may have done it.
+      // An earlier attempt whose response was lost may have created the service.
       const isDone =
         end.kind === "ok" || (end.kind === "refused" && end.status === "ALREADY_EXISTS");
       return isDone ? true : undefined;
@@ -87,7 +86,7 @@ export class ManagersWorld {
     await this.swarm.until(`${node.name} to create ${name}`, check, timeoutMs);
   }
 
-  /** Many services, a few at a time; all must be acknowledged at once. */
+  /** Creates many services with limited concurrency. Every request must succeed on the first attempt. */
   async writeMany(node: LocalNode, prefix: string, count: number): Promise<readonly string[]> {
     const caller = this.caller(node, manyTimeoutMs);
     const names = Array.from({ length: count }, (_, number) => `${prefix}-${number + 1}`);
@@ -101,7 +100,7 @@ export class ManagersWorld {
     return names;
   }
 
-  /** The names of all services that a socket shows, sorted; without the worker's own. */
+  /** Lists the service names that a manager reports, sorted, excluding the worker's service. */
   async names(node: LocalNode): Promise<readonly string[]> {
     const { services } = await this.caller(node).must("ListServices", {});
     return services
@@ -110,18 +109,18 @@ export class ManagersWorld {
       .sort();
   }
 
-  /** Waits until the managers' disks hold the same, kills them all, and looks again. */
+  /** Waits until the managers' stores match on disk, then kills the managers and compares the stores again. */
   async expectSameStores(managers: readonly LocalNode[] = this.managers): Promise<void> {
     const read = (): Promise<readonly (readonly string[])[]> =>
       Promise.all(managers.map(readStore));
     const check = async (): Promise<true | undefined> => {
-      // What is being written just now may not be readable.
+      // Reading can fail while a manager is writing.
       const [first, ...others] = await read().catch(() => []);
       const isSame =
         first !== undefined && others.every((store) => isDeepStrictEqual(store, first));
       return isSame ? true : undefined;
     };
-    // When they do not come to agree, the comparison below shows what is different.
+    // Ignore a timeout, because the comparison below shows the difference.
     await this.swarm.until("the disks to agree", check, agreementTimeoutMs).catch(() => undefined);
     await this.kill(...managers);
     const [first, ...others] = await read();
@@ -135,34 +134,34 @@ export class ManagersWorld {
     await Promise.all(nodes.map((node) => node.stop("SIGKILL")));
   }
 
-  /** Starts managers that were killed; their sockets answer then. */
+  /** Restarts killed managers and waits until their control sockets respond. */
   async restart(...nodes: readonly LocalNode[]): Promise<void> {
     for (const node of nodes) node.start();
     await Promise.all(nodes.map((node) => this.local.waitUntilServing(node)));
   }
 
-  /** The manager that leads, and the others that run. */
+  /** Returns the leader, followed by the other running managers. */
   async order(): Promise<readonly [LocalNode, ...LocalNode[]]> {
     const running = this.managers.filter(({ isRunning }) => isRunning);
     const leader = await this.local.waitForLeader(running[0]);
     return [leader, ...running.filter((node) => node !== leader)];
   }
 
-  /** The worker's task has neither stopped nor been replaced, as its process tells. */
+  /** Checks that the worker's task is still running in its original process. */
   async expectSteady(): Promise<void> {
     const seen = await this.swarm.observe();
     const instances = seen.map(({ instance }) => instance);
     expect(instances, "what runs on the worker").toEqual([this.#steady?.instance]);
   }
 
-  /** The swarm agrees that the task runs. */
+  /** Like `expectSteady`, and also checks that the swarm reports the task as running. */
   async expectSteadyKnown(): Promise<void> {
     await this.expectSteady();
     await this.swarm.untilRunning(this.#steady?.serviceId ?? "", 1);
     await this.expectSteady();
   }
 
-  /** Ends everything at once, without any order. */
+  /** Kills all nodes without a graceful shutdown and cleans up. */
   async destroy(): Promise<void> {
     for (const caller of this.#callers) caller.close();
     await this.kill(...this.local.nodes);
@@ -179,7 +178,7 @@ export class ManagersWorld {
   }
 }
 
-/** The least that is a service. */
+/** Returns a minimal service spec. */
 function emptyService(name: string): DeepPartial<ServiceSpec> {
   return {
     annotations: { name },

@@ -1,9 +1,9 @@
-// A swarm that one test has for itself.
+// Starts swarms that belong to a single test.
 import { onTestFinished } from "vitest";
 import { ManagersWorld } from "./managers-world.ts";
 import type { TestSwarm } from "./test-swarm.ts";
 
-/** Managers and a worker for the running test; they end with it, and a failed one leaves its logs. */
+/** Starts managers and a worker that are destroyed when the current test finishes. A failed test keeps its logs. */
 export async function startManagers(
   managers: number,
   options: { readonly isolated?: boolean } = {},
@@ -13,7 +13,7 @@ export async function startManagers(
   return world;
 }
 
-/** Calls `destroy` when the running test is over; if it has failed, the swarm's folder stays. */
+/** Calls `destroy` when the current test finishes. Keeps the swarm's directory if the test failed. */
 export function endWithTest(swarm: TestSwarm, destroy: () => Promise<void>): void {
   onTestFinished(async ({ task }) => {
     if (task.result?.state === "fail") swarm.keepFolder();

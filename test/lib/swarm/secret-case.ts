@@ -1,4 +1,4 @@
-// Secrets and configs from the terminal to a container, and where they must not be on the way.
+// Tests that secrets and configs get from the CLI to a container without leaking on the way.
 import { randomUUID } from "node:crypto";
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { testEngine } from "../base/test-engine.ts";
 import type { TestSwarm } from "./test-swarm.ts";
 import { listContainers } from "./workload.ts";
 
-/** Tasks that wait and read: on worker-1 with secret and config, on worker-2 without. */
+/** Runs one task with a secret and a config on worker-1, and one without them on worker-2. */
 export async function testSecrets(swarm: TestSwarm): Promise<void> {
   const secret = `secret-${randomUUID()}`;
   const [before, after] = [`config-${randomUUID()}`, `config-${randomUUID()}`];
@@ -47,7 +47,7 @@ export async function testSecrets(swarm: TestSwarm): Promise<void> {
   const [second] = await swarm.untilRunning(id, 1, (task) => task.id !== first?.id);
   expect(await read(swarm, second?.id)).toBe(`${secret}${after} worker-1 ${secret}`);
 
-  // The service's name is on disk; if it were not found, the rest would say nothing.
+  // Also search for the service name, which is on disk, to prove that the search works.
   const values = [secret, before, after];
   const folders = [swarm.directory, ...(await containerFolders(swarm))];
   expect(await findOnDisk(["with-files", ...values], folders)).toEqual(new Set(["with-files"]));
@@ -66,7 +66,7 @@ export async function testSecrets(swarm: TestSwarm): Promise<void> {
   expect(left, "files of tasks that are gone").toEqual([]);
 }
 
-/** Creates a secret or config from a file: values have no place on a command line. */
+/** Creates a secret or config from a file, to keep the value off the command line. */
 export async function createFrom(
   value: string,
   words: readonly string[],
@@ -81,7 +81,7 @@ export async function createFrom(
   }
 }
 
-/** What the secret and the config are in the task's container. */
+/** Reads the secret and the config inside the task's container. */
 async function read(swarm: TestSwarm, taskId: string | undefined): Promise<string> {
   const containers = await listContainers(testEngine, swarm.traces.nodeIds);
   const found = containers.find(({ Labels }) => Labels["com.docker.swarm.task.id"] === taskId);
@@ -96,7 +96,7 @@ async function read(swarm: TestSwarm, taskId: string | undefined): Promise<strin
   return await post(`/exec/${JSON.parse(created).Id}/start`, { Detach: false, Tty: true });
 }
 
-/** All that the engine says about the swarm's containers and what they have written. */
+/** Returns the inspect output and logs of all the swarm's containers. */
 async function engineAnswers(swarm: TestSwarm): Promise<string> {
   const containers = await listContainers(testEngine, swarm.traces.nodeIds);
   const paths = containers.flatMap(({ Id }) => [
@@ -107,7 +107,7 @@ async function engineAnswers(swarm: TestSwarm): Promise<string> {
   return (await Promise.all(answers)).join("\n");
 }
 
-/** Where the engine keeps what the containers have changed. */
+/** Returns the directories of the containers' writable layers. */
 async function containerFolders(swarm: TestSwarm): Promise<readonly string[]> {
   const containers = await listContainers(testEngine, swarm.traces.nodeIds);
   const infos = containers.map(async ({ Id }) =>

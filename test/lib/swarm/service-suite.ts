@@ -1,4 +1,4 @@
-// What a service does, on any executor: the same tests for processes and containers.
+// Tests of service behavior that run with both the process and the Docker executor.
 import { expect } from "vitest";
 import type { Task } from "../../../packages/proto/gen/types.ts";
 import type { TestSwarm } from "./test-swarm.ts";
@@ -6,7 +6,7 @@ import { lasting } from "./workload.ts";
 
 const restartDelayMs = 1500;
 
-/** A test on a swarm of one manager and two workers; `clear` the swarm after it. */
+/** A test for a swarm of one manager and two workers. Call `clear` on the swarm afterward. */
 export interface SwarmTest {
   readonly name: string;
   run(swarm: TestSwarm): Promise<void>;
@@ -48,7 +48,7 @@ async function testScale(swarm: TestSwarm): Promise<void> {
   await swarm.untilEmpty();
 }
 
-/** The ids of services that the table shows with so many of so many replicas. */
+/** Returns the IDs of the services that `service ls` shows with this name and `count/count` replicas. */
 async function rowsOf(swarm: TestSwarm, name: string, count: number): Promise<readonly string[]> {
   const table = await swarm.local.mustCtl("service", "ls");
   const rows = table.split("\n").map((line) => line.trim().split(/\s+/));
@@ -132,7 +132,7 @@ async function testConstraint(swarm: TestSwarm): Promise<void> {
   expect(tasks.map(({ nodeId }) => nodeId)).toEqual(Array(2).fill(nodes.get("worker-2")?.id));
 }
 
-/** The lines of `task inspect`, by their names. */
+/** Parses the output of `task inspect` into fields. */
 async function inspected(swarm: TestSwarm, taskId: string): Promise<Record<string, string>> {
   const text = await swarm.local.mustCtl("task", "inspect", taskId);
   const lines = text.split("\n").map((line) => /^\s*([^:]+?)\s*:\s*(.*?)\s*$/.exec(line));
@@ -167,7 +167,7 @@ async function testOtherModes(swarm: TestSwarm): Promise<void> {
   await create("batch", "--mode", "replicated-job", ...size, "--command", "true");
   const everywhere = await swarm.untilRunning(id, 3);
   expect(new Set(everywhere.map(({ nodeId }) => nodeId)).size).toBe(3);
-  // To create a job is to wait until it is done.
+  // `service create` waits for a job to complete.
   expect(await swarm.local.mustCtl("service", "ls")).toContain("0/2 (4/4 completed)");
   await swarm.local.mustCtl("node", "drain", "worker-1");
   const others = await swarm.untilRunning(id, 2);

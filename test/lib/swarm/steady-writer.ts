@@ -1,5 +1,6 @@
-// Writes to a swarm at a constant rate through all its managers in turn, with a connection for each write as swarmctl has.
-// A write goes to the next manager only if there was no connection; it is never sent twice.
+// Writes to a swarm at a steady rate through its managers in round-robin order. Like swarmctl, it opens a new
+// connection for each write. A write fails over to the next manager only if connecting fails, so it is never sent
+// twice.
 import { setTimeout as pause } from "node:timers/promises";
 import { ControlCaller } from "../../../scripts/lib/swarm/control-caller.ts";
 

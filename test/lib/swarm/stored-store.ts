@@ -1,5 +1,5 @@
-// What a manager's store holds according to its own disk, whoever leads: read from the log and snapshots
-// of a manager that does not run. One that runs can be read too, if it is not writing.
+// Reads a manager's store from its own Raft log and snapshots, independently of the leader. The manager must be stopped
+// or not currently writing.
 import { isEqual } from "../../../packages/swarmd/src/core/lib/equal.ts";
 import { tableNames } from "../../../packages/swarmd/src/core/store/schema.ts";
 import type { ReadView, TableName } from "../../../packages/swarmd/src/core/store/types.ts";
@@ -11,10 +11,10 @@ import { segmentBytesDefault } from "../../../packages/swarmd/src/shell/manager/
 import { systemWalFiles } from "../../../packages/swarmd/src/shell/manager/raft/wal/wal-files.ts";
 import type { LocalNode } from "../../../scripts/lib/swarm/local-swarm.ts";
 
-/** All but nodes, whose state changes for as long as there is a leader that looks for them. */
+/** Excludes nodes, whose status keeps changing as long as a leader is monitoring them. */
 const tables: readonly TableName[] = ["cluster", "service", "task", "network"];
 
-/** The objects of a manager's store, each with its table and as JSON, in the order of their ids. */
+/** Returns the objects in a manager's store as `TABLE JSON` strings, ordered by ID within each table. */
 export async function readStore(node: LocalNode): Promise<readonly string[]> {
   const view = await openStore(node);
   return tables.flatMap((table) =>
@@ -22,10 +22,10 @@ export async function readStore(node: LocalNode): Promise<readonly string[]> {
   );
 }
 
-/** Every object of a store, by its table and id. */
+/** Every object in a store, keyed by table and ID. */
 export type StoredObjects = ReadonlyMap<string, object>;
 
-/** All objects of a manager, of Go's or ours. */
+/** Reads all objects of a Go SwarmKit or swarmd manager. */
 export async function readObjects(stateDirectory: string): Promise<StoredObjects> {
   const view = await openStore({ stateDirectory });
   return new Map(
@@ -35,7 +35,7 @@ export async function readObjects(stateDirectory: string): Promise<StoredObjects
   );
 }
 
-/** Throws with the first object that is not the same in both. */
+/** Throws on the first object that differs between the two stores. */
 export function assertSameObjects(left: StoredObjects, right: StoredObjects): void {
   for (const key of new Set([...left.keys(), ...right.keys()])) {
     if (isEqual(left.get(key), right.get(key))) continue;
@@ -44,7 +44,7 @@ export function assertSameObjects(left: StoredObjects, right: StoredObjects): vo
   }
 }
 
-/** The whole store of a manager that does not run; a locked one's by the unlock key. */
+/** Reads the entire store of a stopped manager. A locked manager requires the unlock key. */
 export async function openStore(
   { stateDirectory }: Pick<LocalNode, "stateDirectory">,
   unlockKey?: Uint8Array,

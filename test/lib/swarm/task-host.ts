@@ -1,4 +1,4 @@
-// Tasks as processes of this host, without an agent: what each is given, and what it says.
+// Runs tasks as local processes without an agent, to test their environment and output.
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -16,7 +16,7 @@ import { aNode, aTask } from "../../../packages/swarmd/src/testing/builders.ts";
 const unaborted = new AbortController().signal;
 const streams = ["LOG_STREAM_STDOUT", "LOG_STREAM_STDERR"] as const;
 
-/** What a task is beside its spec, and which files it gets. */
+/** A task's fields other than its spec, and the files that it receives. */
 export type TaskExtras = DeepPartial<Omit<Task, "spec">> & { readonly files?: readonly TaskFile[] };
 
 export class TaskHost {
@@ -25,7 +25,7 @@ export class TaskHost {
   #executor = this.#open();
   #count = 0;
 
-  /** A task that is about to be prepared. */
+  /** Creates a task that has not been prepared yet. */
   task(spec: DeepPartial<TaskSpec>, extras: TaskExtras = {}): Task {
     this.#count += 1;
     return aTask({ id: `task-${this.#count}`, nodeId: this.#nodeId, ...extras, spec });
@@ -43,7 +43,7 @@ export class TaskHost {
     return { task, controller };
   }
 
-  /** What a task says until it ends, both streams together, and how that was. */
+  /** Runs a task until it exits. Returns its exit status and its combined stdout and stderr. */
   async run(
     spec: DeepPartial<TaskSpec>,
     extras: TaskExtras = {},
@@ -53,7 +53,7 @@ export class TaskHost {
     return { ...exit, said: await this.read(task) };
   }
 
-  /** What a task has said so far, or, with `awaited`, until it says that. */
+  /** Returns a task's output so far or, if `awaited` is given, follows the output until that text appears. */
   async read(task: Task, awaited?: string): Promise<string> {
     const isFollowed = awaited !== undefined;
     const wanted = { streams, isFollowed, linesMax: Infinity, since: undefined };
@@ -66,14 +66,14 @@ export class TaskHost {
     return said;
   }
 
-  /** As after a restart of swarmd: nothing is remembered but what is on the host. */
+  /** Simulates a swarmd restart by discarding the executor's in-memory state. */
   async restart(): Promise<void> {
     await this.#executor.close();
     this.#executor = this.#open();
     await this.configure();
   }
 
-  /** One of the traces that a task leaves on the disk. */
+  /** Returns the path of a file in the task's directory. */
   trace(task: Task, name: string): string {
     return join(this.#directory, task.id, name);
   }

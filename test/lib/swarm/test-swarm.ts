@@ -1,4 +1,4 @@
-// A whole swarm of built programs for a test, with what tests ask of it again and again.
+// A complete test swarm of the built programs, with common queries and wait helpers.
 import { rmSync } from "node:fs";
 import type { Node, Service, Task, TaskState } from "../../../packages/proto/gen/types.ts";
 import { describeError, type RunResult, waitUntil } from "../../../scripts/lib/base/run.ts";
@@ -12,7 +12,7 @@ import { lasting, type Running, type SwarmTraces, type Workload } from "./worklo
 
 const waitTimeoutMs = 30_000;
 
-/** The states of a task that runs or is on its way to. */
+/** The states of a task that is running or about to run. */
 const liveStates: readonly TaskState[] = [
   ...(["NEW", "PENDING", "ASSIGNED", "ACCEPTED", "PREPARING", "READY", "STARTING"] as const),
   "RUNNING",
@@ -20,9 +20,9 @@ const liveStates: readonly TaskState[] = [
 
 export interface TestSwarmOptions {
   readonly workers: number;
-  /** One by default. */
+  /** Defaults to one. */
   readonly managers?: number;
-  /** Where each node lives; by default on a free port of the loopback interface. */
+  /** Chooses where each node runs. The default is a free port on the loopback interface. */
   readonly place?: (name: string) => Promise<NodePlace>;
 }
 
@@ -30,7 +30,7 @@ export class TestSwarm {
   readonly local: LocalSwarm;
   readonly workload: Workload;
   readonly #folder: TestFolder;
-  /** Of all nodes there ever were, so that what they left behind is found. */
+  /** Includes removed nodes, so that their orphaned containers and files are found. */
   readonly #nodeIds = new Set<string>();
   #isKept = false;
 
@@ -42,12 +42,12 @@ export class TestSwarm {
     this.local = new LocalSwarm({ directory: this.#folder.path, flags, ...where });
   }
 
-  /** One manager and some workers, all READY. */
+  /** Starts one manager and the workers, and waits until all are READY. */
   static start(workload: Workload, workers: number): Promise<TestSwarm> {
     return TestSwarm.startMany(workload, { workers });
   }
 
-  /** Managers and workers, all READY. Ends what it started when that fails. */
+  /** Starts managers and workers, and waits until all are READY. Cleans up on failure. */
   static async startMany(workload: Workload, options: TestSwarmOptions): Promise<TestSwarm> {
     const swarm = new TestSwarm(workload, options);
     const { managers = 1, workers } = options;
@@ -72,7 +72,7 @@ export class TestSwarm {
     return this.local.ctl(...words);
   }
 
-  /** Creates a service of tasks that last; its id. */
+  /** Creates a service with long-running tasks and returns its ID. */
   async create(name: string, replicas: number, ...more: readonly string[]): Promise<string> {
     const output = await this.local.mustCtl(...this.createWords(name, replicas), ...more);
     return output.trim();
@@ -94,20 +94,20 @@ export class TestSwarm {
     return this.local.list<Service>("service", "ls");
   }
 
-  /** All tasks, or those of a service; those that have ended too. */
+  /** Lists all tasks, or those of one service, including stopped tasks. */
   async tasks(serviceId?: string): Promise<readonly Task[]> {
     const tasks = await this.local.list<Task>("task", "ls", "--all");
-    // A node that joined by itself may not have been listed yet.
+    // A node that joined on its own may not have been listed yet.
     for (const { nodeId } of tasks) if (nodeId !== "") this.#nodeIds.add(nodeId);
     return tasks.filter((task) => serviceId === undefined || task.serviceId === serviceId);
   }
 
-  /** What runs for this swarm, without asking it. */
+  /** Lists the swarm's running processes or containers without querying swarmd. */
   observe(): Promise<readonly Running[]> {
     return this.workload.observe(this.traces);
   }
 
-  /** Waits for a value; a failure shows the swarm's tasks and logs. */
+  /** Waits for a value. Errors include the swarm's tasks and logs. */
   async until<Value>(
     what: string,
     check: () => Promise<Value | undefined>,
@@ -120,7 +120,7 @@ export class TestSwarm {
     }
   }
 
-  /** Waits until every node is READY and answers them by name. */
+  /** Waits until every node is READY and returns the nodes by name. */
   untilNodesReady(): Promise<ReadonlyMap<string, Node>> {
     return this.until("every node to be READY", async () => {
       const nodes = await this.nodes();
@@ -131,8 +131,8 @@ export class TestSwarm {
   }
 
   /**
-   * Waits until a service has exactly `count` live tasks, all RUNNING, and those and no others of
-   * its tasks run in truth. Answers the tasks, by slot.
+   * Waits until a service has exactly `count` live tasks, all RUNNING, and exactly those have a running process or
+   * container. Returns the tasks sorted by slot.
    */
   async untilRunning(
     serviceId: string,
@@ -157,7 +157,7 @@ export class TestSwarm {
     });
   }
 
-  /** Waits until nothing is left: no task, no process, no container. */
+  /** Waits until no tasks, processes or containers remain. */
   untilEmpty(): Promise<true> {
     return this.until("everything to be gone", async () => {
       if ((await this.tasks()).length > 0) return undefined;
@@ -165,7 +165,7 @@ export class TestSwarm {
     });
   }
 
-  /** Brings the swarm back to where it began: no service, no task, every node ACTIVE. */
+  /** Resets the swarm: removes all services and tasks, and sets every node to ACTIVE. */
   async clear(): Promise<void> {
     for (const { id } of await this.services()) await this.local.mustCtl("service", "remove", id);
     for (const { id, spec } of await this.nodes()) {
@@ -174,12 +174,12 @@ export class TestSwarm {
     await this.untilEmpty();
   }
 
-  /** Kills a node's process, as the kernel would. */
+  /** Kills a node's process with SIGKILL. */
   kill(node: LocalNode): Promise<void> {
     return node.stop("SIGKILL");
   }
 
-  /** What a reader of a failed test wants to see. */
+  /** Collects diagnostics for a failed test. */
   async describe(): Promise<string> {
     const tables = await Promise.all(
       ["node", "service", "task"].map(async (noun) => {
@@ -199,17 +199,17 @@ export class TestSwarm {
     return [...tables, ...errors, "What runs:", ...running, ...logs].join("\n");
   }
 
-  /** Lets the folder stay when the swarm is destroyed: a test has failed. */
+  /** Keeps the directory when the swarm is destroyed, for debugging a failed test. */
   keepFolder(): void {
     this.#isKept = true;
   }
 
-  /** Ends the swarm and all that runs for it, whatever state it is in. */
+  /** Stops the swarm and all its tasks, whatever state they are in. */
   async destroy(): Promise<void> {
     try {
       await this.local.stopAll();
       await this.workload.destroy(this.traces);
-      // Of tasks that no swarmd was left to remove.
+      // Remove the in-memory files of tasks that no swarmd cleaned up.
       for (const nodeId of this.traces.nodeIds) {
         rmSync(`/dev/shm/swarmkit-${nodeId}`, { recursive: true, force: true });
       }
@@ -219,7 +219,7 @@ export class TestSwarm {
     }
   }
 
-  /** What tells the tasks' processes and containers of this swarm from others. */
+  /** The values that identify this swarm's processes and containers. */
   get traces(): SwarmTraces {
     return { directory: this.#folder.path, nodeIds: [...this.#nodeIds] };
   }

@@ -1,4 +1,4 @@
-// What runs the tasks of a test's swarm, seen from outside: swarmd's own word is not taken for it.
+// Observes the processes or containers of a test swarm directly, without relying on swarmd's reports.
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { systemClock } from "../../../packages/swarmd/src/shell/base/clock.ts";
@@ -10,22 +10,22 @@ import { ensureTestImage } from "../../../scripts/lib/images/test-image.ts";
 /** A task's process or container. */
 export interface Running {
   readonly taskId: string;
-  /** Differs between any two starts: the process and its start, or the container and its start. */
+  /** Identifies one run: the PID or container ID together with the start time. */
   readonly instance: string;
 }
 
-/** One of the executors, with tasks for it. */
+/** An executor and the means to run and observe tasks on it. */
 export interface Workload {
   readonly name: "process" | "docker";
-  /** For every swarmd. */
+  /** Flags for every swarmd. */
   readonly flags: readonly string[];
-  /** An image that runs, and another one. */
+  /** Two different images that both run. */
   readonly images: readonly [string, string];
-  /** All that runs for a swarm: its folder and the ids of its nodes tell which. */
+  /** Lists a swarm's running processes or containers, identified by its directory and node IDs. */
   observe(swarm: SwarmTraces): Promise<readonly Running[]>;
-  /** Kills a task's process or container as the kernel would. */
+  /** Kills a task's process or container with SIGKILL. */
   kill(swarm: SwarmTraces, taskId: string): Promise<void>;
-  /** Ends all that runs for a swarm. */
+  /** Removes all of a swarm's processes or containers. */
   destroy(swarm: SwarmTraces): Promise<void>;
 }
 
@@ -34,10 +34,10 @@ export interface SwarmTraces {
   readonly nodeIds: readonly string[];
 }
 
-/** The words of `service create` for tasks that run until they are told to stop. */
+/** The `service create` flags for tasks that run until they are stopped. */
 export const lasting = ["--command", "sh,-c", "--args", "trap 'exit 0' TERM; sleep 100000 & wait"];
 
-/** Tasks as processes of this machine. */
+/** Runs tasks as local processes. */
 export const processWorkload: Workload = {
   name: "process",
   flags: ["--executor", "process"],
@@ -56,7 +56,7 @@ export const processWorkload: Workload = {
   },
 };
 
-/** Tasks as containers of the engine on `socketPath`. */
+/** Runs tasks as containers on the engine at `socketPath`. */
 export async function dockerWorkload(socketPath: string): Promise<Workload> {
   const images = ["swarmkit-test:latest", "swarmkit-test:2"] as const;
   for (const image of images) await ensureTestImage(socketPath, image);
@@ -91,7 +91,7 @@ export interface Container {
   readonly Labels: Readonly<Record<string, string>>;
 }
 
-/** Containers of tasks on some nodes, running or not. */
+/** Lists the task containers of the given nodes, including stopped ones. */
 export async function listContainers(
   socketPath: string,
   nodeIds: readonly string[],
@@ -109,7 +109,7 @@ async function observeContainer(socketPath: string, { Id, Labels }: Container): 
   return { taskId, instance: `${Id} since ${State.StartedAt}` };
 }
 
-/** The first process of each task: it leads a group, and the task's folder is in its environment. */
+/** Finds each task's main process: the process group leader with the task's directory in its environment. */
 function findTaskProcesses(directory: string): readonly (Running & { readonly pid: number })[] {
   return readdirSync("/proc")
     .filter((name) => /^\d+$/.test(name))
@@ -127,7 +127,7 @@ function findTaskProcesses(directory: string): readonly (Running & { readonly pi
     });
 }
 
-/** Ends the tasks of a swarmd that is gone, and removes their traces. */
+/** Stops the tasks of a swarmd that has exited, and removes their files. */
 async function removeTasks(directory: string): Promise<void> {
   const executor = new ProcessExecutor({ directory, clock: systemClock, log: silentLogger });
   const traces = await executor.list();
@@ -139,7 +139,7 @@ function readIfThere(path: string): string {
   try {
     return readFileSync(path, "utf8");
   } catch {
-    // Processes come and go between being listed and being read.
+    // The process may have exited since it was listed.
     return "";
   }
 }

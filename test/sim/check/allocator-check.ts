@@ -10,9 +10,8 @@ import { Violation } from "../engine/world.ts";
 const guarantee = "allocations";
 
 /**
- * An allocator that has followed the store all along knows what one knows that has just read it: nothing that is
- * free is lost to it, nothing that is in use is free for it. And the new one finds nobody to serve. The store has to
- * be at rest.
+ * Checks that an incrementally updated allocator matches one rebuilt from the store, so that nothing is leaked or
+ * wrongly freed, and that the rebuilt one has no pending work. The store must be idle.
  */
 export function compareAllocator(allocator: Allocator, view: ReadView, nowMs: number): void {
   const rebuilt = new Allocator();
@@ -25,7 +24,7 @@ export function compareAllocator(allocator: Allocator, view: ReadView, nowMs: nu
   throw new Violation(guarantee, message);
 }
 
-/** A store in which everybody has what is to be had: at most another reason to wait may be written. */
+/** Returns a store that fails on any write, except an update to a task that is still waiting for allocation. */
 function toFinished(view: ReadView): Batch {
   const read = {
     get: view.get.bind(view),

@@ -1,4 +1,4 @@
-// Everything that is checked while a run goes on, at the moment when it could first be seen to be wrong.
+// The invariants that are checked during a run, each at the earliest point where a violation is visible.
 import type { Message, Snapshot } from "../../../packages/raft/src/index.ts";
 import type { MemoryStorage } from "../../../packages/raft/src/storage.ts";
 import type { Work } from "../../../packages/swarmd/src/core/replica/replica.ts";
@@ -8,7 +8,7 @@ import { LogCheck } from "./log-check.ts";
 import { StoreCheck } from "./store-check.ts";
 import { TaskCheck } from "./task-check.ts";
 
-/** Nobody waits longer for one. */
+/** The longest time that any client waits for a response. */
 const answerMsMax = 60_000;
 
 export class Checks {
@@ -18,7 +18,7 @@ export class Checks {
   readonly #now: () => number;
   readonly #forgettable: { readonly index: number; readonly sinceMs: number }[] = [];
 
-  /** `now` tells the true time. */
+  /** `now` returns the simulation time, without clock skew. */
   constructor(now: () => number) {
     this.#now = now;
     this.store = new StoreCheck(new TaskCheck(now));
@@ -41,7 +41,10 @@ export class Checks {
     this.store.sawCommit(manager, commit);
   }
 
-  /** No manager will read an entry up to this one again; but answers that tell of it may be on their way. */
+  /**
+   * Discards records up to this index, which no manager needs anymore, once responses in flight have had time to
+   * arrive.
+   */
   forget(index: number): void {
     this.#forgettable.push({ index, sinceMs: this.#now() });
     for (;;) {

@@ -1,14 +1,14 @@
-// What nodes know of their networks, beside what they would hear if they asked anew.
+// Compares each node's endpoint map with the one that a new subscription would receive.
 import { EndpointFollowers } from "../../../packages/swarmd/src/core/endpoints/endpoint-followers.ts";
 import { isEqual } from "../../../packages/swarmd/src/core/lib/equal.ts";
 import { EndpointMap } from "../../../packages/swarmd/src/core/network/endpoint-map.ts";
 import type { ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
 import type { SimAgent } from "../machine/agent.ts";
 
-/** Of a manager that has a copy of the store. */
+/** Any nonzero index, which indicates that the manager has a copy of the store. */
 const anyIndex = 1;
 
-/** Undefined when every node's map is the store's. */
+/** Describes the first mismatch, or returns undefined if every node's map matches the store. */
 export function findEndpointTrouble(
   view: ReadView,
   agents: readonly SimAgent[],

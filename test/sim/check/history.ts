@@ -1,4 +1,4 @@
-// What clients did and saw. Beside the full check at the end there is a cheap one at each answer.
+// Records client operations. Each response gets a cheap check, and the full linearizability check runs at the end.
 import {
   checkLinearizability,
   type LinearizabilityResult,
@@ -15,10 +15,10 @@ import type { StoreCheck } from "./store-check.ts";
 
 type Mutable<T> = { -readonly [Key in keyof T]: T[Key] };
 
-/** An operation that is under way. */
+/** An operation in progress. */
 export interface OpenOperation {
   readonly operation: Mutable<StoreOperation>;
-  /** Version of the newest write that was answered before it began. */
+  /** The version of the newest write that was acknowledged before the operation began. */
   readonly floor: number;
 }
 
@@ -26,7 +26,7 @@ export class History {
   readonly operations: StoreOperation[] = [];
   readonly #store: StoreCheck;
   readonly #newest = new Map<string, number>();
-  /** Keys with a removal that may have been done. */
+  /** Keys that may have been removed. */
   readonly #removals = new Set<string>();
 
   constructor(store: StoreCheck) {
@@ -68,13 +68,15 @@ export class History {
     this.#expectCommitted(key, output.version);
   }
 
-  /** Nothing was done, for certain: as if it had never been called. */
+  /** Removes an operation that is known to have had no effect. */
   drop({ operation }: OpenOperation): void {
     const position = this.operations.lastIndexOf(operation);
     if (position >= 0) this.operations.splice(position, 1);
   }
 
-  /** False when that would take too long: what clients saw is then neither right nor wrong. */
+  /**
+   * Checks linearizability and throws on a violation. Returns false if the search exceeds `stepsMax` without a result.
+   */
   judge(stepsMax: number): boolean {
     const result: LinearizabilityResult<StoreInput, StoreOutput> = checkLinearizability(
       createStoreModel(this.operations),

@@ -1,11 +1,11 @@
-// Raft's own guarantees (the extended paper, figure 3), each at the cost of a look-up for each entry:
+// Checks Raft's safety properties (figure 3 of the extended paper) with one lookup per entry:
 //
-// - Election Safety: whoever speaks as the leader of a term is the same all along.
-// - Log Matching: an entry of one index and term is the same everywhere and follows the same one, from
-//   which it follows for all before.
-// - Leader Completeness: a new leader has the newest entry that was ever committed, and by Log Matching all.
-// - Durability: what a member has applied is in its snapshot or its log when it starts again.
-// - State Machine Safety: an index is committed with one term only, and nobody replaces what it committed.
+// - Election Safety: only one member ever acts as leader in a term.
+// - Log Matching: entries with the same index and term are identical and have the same predecessor, so by
+//   induction all earlier entries match.
+// - Leader Completeness: a new leader has the latest committed entry, and by Log Matching all earlier ones.
+// - Durability: after a restart, a member's snapshot or log contains everything that it had applied.
+// - State Machine Safety: an index is committed with only one term, and no member replaces a committed entry.
 import type { Entry, MemoryStorage, Message, Snapshot } from "../../../packages/raft/src/index.ts";
 import type { Work } from "../../../packages/swarmd/src/core/replica/replica.ts";
 import { Violation } from "../engine/world.ts";
@@ -16,24 +16,24 @@ interface KnownEntry {
   readonly entry: Entry;
 }
 
-/** Terms of one run stay far below. */
+/** An upper bound that the terms of a run never approach. */
 const termsMax = 2 ** 20;
 
 export class LogCheck {
-  /** Told of moments at which a crash is worth a try. */
+  /** Called at points where injecting a crash is likely to expose bugs. */
   momentFound: ((moment: BadMoment, raftId: string) => void) | undefined;
   readonly #leaders = new Map<number, string>();
   readonly #entries = new Map<number, KnownEntry>();
   /** Term of the committed entry at each index. */
   readonly #committed = new Map([[0, 0]]);
   #committedIndex = 0;
-  /** What each member committed. */
+  /** The commit index of each member. */
   readonly #commits = new Map<string, number>();
-  /** Index of what each member applied last. */
+  /** The last applied index of each member. */
   readonly #applied = new Map<string, number>();
-  /** Term of the newest message that each member sent as a leader. */
+  /** The term of the latest message that each member sent as leader. */
   readonly #lastLed = new Map<string, number>();
-  /** The newest work's entries of each member: it may not have saved them yet. */
+  /** The entries in each member's latest batch of work, which may not be persisted yet. */
   readonly #taken = new Map<string, readonly Entry[]>();
 
   get leadersCount(): number {
@@ -44,13 +44,13 @@ export class LogCheck {
     return this.#committedIndex;
   }
 
-  /** Of the entry at `index` itself the term is still asked for. */
+  /** Discards entries before `index`. The term of the entry at `index` is still needed. */
   forget(index: number): void {
     for (const known of this.#committed.keys()) if (known < index) this.#committed.delete(known);
     for (const key of this.#entries.keys()) if (key < index * termsMax) this.#entries.delete(key);
   }
 
-  /** What the disk gave back must still fit the others' logs. */
+  /** Checks that the log recovered from disk is consistent with the other members' logs. */
   sawStart(raftId: string, storage: MemoryStorage): void {
     const first = storage.firstIndex();
     const last = storage.lastIndex();
@@ -83,7 +83,7 @@ export class LogCheck {
         this.momentFound?.("conf-change", raftId);
       }
     }
-    // Only a leader commits by itself; the others have not heard of it yet.
+    // When the leader commits, the followers do not know about the commit yet.
     if (this.#leaders.get(hardState.term) === raftId) this.momentFound?.("commit", raftId);
   }
 
@@ -91,7 +91,7 @@ export class LogCheck {
     this.#applied.set(raftId, index);
   }
 
-  /** Every message, before it is sent; `storage` is what its sender has saved. */
+  /** Called before every message is sent. `storage` is the sender's persisted state. */
   sawSent(raftId: string, storage: MemoryStorage, message: Message): void {
     const { type, term } = message;
     if (type === "vote-response" && message.granted) this.momentFound?.("vote", raftId);
@@ -141,7 +141,7 @@ export class LogCheck {
     this.momentFound?.("install", raftId);
   }
 
-  /** Among the committed entries from `first` to `last`. */
+  /** Whether any committed entry from `first` to `last` is a configuration change. */
   #hasConfChange(first: number, last: number): boolean {
     for (let index = first; index <= last; index += 1) {
       const key = index * termsMax + (this.#committed.get(index) ?? 0);

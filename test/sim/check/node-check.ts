@@ -1,5 +1,5 @@
-// No node is given more than it has: CPUs, memory, counted and named resources, host ports, replicas of one service.
-// Adds up what the tasks of a node have whenever it gets another one.
+// Checks that no node is overcommitted on CPU, memory, discrete or named resources, host ports or replicas per node.
+// Sums the reservations of a node's tasks whenever a task is assigned to it.
 import type { Node, Task } from "../../../packages/proto/gen/types.ts";
 import { compareTaskStates } from "../../../packages/spec/src/index.ts";
 import type { StoreEvent } from "../../../packages/swarmd/src/core/store/types.ts";
@@ -20,10 +20,10 @@ interface Holder {
 
 export class NodeCheck {
   readonly #nodes = new Map<string, Node>();
-  /** Tasks that have something of a node, by node and task id. */
+  /** The tasks that hold resources, by node ID and task ID. */
   readonly #holders = new Map<string, Map<string, Holder>>();
 
-  /** Takes the events of a commit, each commit once. */
+  /** Processes the events of a commit. Must be called once per commit. */
   take(events: readonly StoreEvent[]): void {
     const placed: Task[] = [];
     for (const event of events) {
@@ -33,7 +33,7 @@ export class NodeCheck {
     for (const task of placed) this.#expectRoom(task);
   }
 
-  /** Whether the task has something of a node that it had not before. */
+  /** Updates the reservations and returns whether the task newly holds resources on its node. */
   #count({ kind, object: task }: Extract<StoreEvent, { table: "task" }>): boolean {
     const { id, nodeId } = task;
     if (nodeId === "") return false;
@@ -49,7 +49,9 @@ export class NodeCheck {
     return isNew;
   }
 
-  /** Of what the task itself asks for: a node that has less than before may hold too much of the rest. */
+  /**
+   * Checks only the resources that the task requests, because a node that has shrunk may be overcommitted on others.
+   */
   #expectRoom(task: Task): void {
     const { nodeId, serviceId, spec } = task;
     const node = this.#nodes.get(nodeId);
@@ -59,7 +61,7 @@ export class NodeCheck {
     const gone = holders.flatMap(({ share }) => share.names).filter((name) => !named.has(name));
     for (const [kind, amount] of reservedBy(task)) {
       const total = holders.reduce((sum, { share }) => sum + (share.amounts.get(kind) ?? 0), 0);
-      // A task that holds what the node had once leaves the others what there is.
+      // A named resource that the node no longer has does not count against its current capacity.
       const goneCount = gone.filter((name) => name.startsWith(`${kind} `)).length;
       const limit = (capacity.get(kind) ?? 0) + goneCount;
       if (amount === 0 || total <= limit) continue;

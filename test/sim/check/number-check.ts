@@ -2,12 +2,12 @@ import type { StoreEvent } from "../../../packages/swarmd/src/core/store/types.t
 import { numbersOf } from "../../../packages/swarmd/src/testing/network-numbers.ts";
 import { Violation } from "../engine/world.ts";
 
-/** No address, published port or VXLAN id has two owners after any commit. */
+/** Checks that no IP address, published port or VXLAN ID has two owners after any commit. */
 export class NumberCheck {
   readonly #owners = new Map<string, string>();
   readonly #numbers = new Map<string, readonly string[]>();
 
-  /** Takes the events of a commit, each commit once. */
+  /** Processes the events of a commit. Must be called once per commit. */
   take(events: readonly StoreEvent[]): void {
     const changed = new Map(events.map((event) => [`${event.table} ${event.object.id}`, event]));
     for (const owner of changed.keys()) {

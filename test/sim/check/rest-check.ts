@@ -1,5 +1,5 @@
-// What holds whenever a leader has nothing in flight: its allocator knows what the store says, tasks that wait have been
-// told why, and what an update replaces begins with them.
+// Invariants that hold whenever the leader is idle: its allocator matches the store, pending tasks have a reason, and
+// updates replace pending tasks first.
 
 import type { Task } from "../../../packages/proto/gen/types.ts";
 import { compareTaskStates, isUpdateUnderWay } from "../../../packages/spec/src/index.ts";
@@ -11,16 +11,16 @@ import type { SimManager } from "../machine/manager.ts";
 import { compareAllocator } from "./allocator-check.ts";
 import { isHeldRightly } from "./start-order-check.ts";
 
-/** More than the scheduler takes to explain, or an update to begin, also by a slow clock. */
+/** Longer than the scheduler needs to record a reason or an update needs to start, even with a slow clock. */
 const patienceMs = 2500;
-/** The scheduler waits longer for what nodes say that have come back. */
+/** Longer, because the scheduler waits for status reports from reconnected nodes. */
 const newsPatienceMs = 5000;
 
 interface Expectation {
   readonly guarantee: string;
   readonly message: string;
   readonly patienceMs: number;
-  /** For a task that waits for a node. */
+  /** Called for each pending task. */
   isMet(task: Task, view: ReadView): boolean;
 }
 
@@ -52,19 +52,19 @@ const expectations: readonly Expectation[] = [
 ];
 
 export class RestCheck {
-  /** Since when a task that waits for a node has not been as expected, by leadership. */
+  /** When each pending task first failed an expectation. Reset when leadership changes. */
   #silent: { readonly of: Allocator | undefined; readonly since: ReadonlyMap<string, number> } = {
     of: undefined,
     since: new Map(),
   };
 
-  /** Looks at a manager now and then; answers whether there was anything to see. */
+  /** Called periodically. Returns whether the manager was an idle leader and could be checked. */
   look(manager: SimManager, nowMs: number): boolean {
     const { allocator } = manager;
     const isAwake = manager.isUp && manager.pausedUntilMs + patienceMs < nowMs;
     if (allocator === undefined || !isAwake || !manager.core.isLeading) return false;
     const { core, replica } = manager;
-    // While the lead is handed over, proposals wait outside the log.
+    // During a leadership transfer, proposals are queued outside the log.
     const isAtRest = replica.appliedIndex === replica.lastIndex() && core.store.load.used === 0;
     if (!isAtRest) return false;
     compareAllocator(allocator, manager.view(), manager.now());

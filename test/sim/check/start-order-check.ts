@@ -1,11 +1,11 @@
-// Whether a task that waits for other services cannot but do so. Found out anew from what the objects say, as a user would
-// read them. Which services need which: `test/sim/machine/start-order.ts`.
+// Checks that a task waits for other services only when it must. The condition is recomputed from the store's objects,
+// as a user would read them. The dependencies are defined in `test/sim/machine/start-order.ts`.
 import type { Service, Task } from "../../../packages/proto/gen/types.ts";
 import { isOfThisRun, isWanted } from "../../../packages/spec/src/index.ts";
 import { type AwaitedService, awaitedServicesOf } from "../../../packages/spec/src/stack/index.ts";
 import type { ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
 
-/** True also for a task that waits for something else. */
+/** Also returns true for a task that is waiting for another reason. */
 export function isHeldRightly(view: ReadView, task: Task): boolean {
   const awaited = awaitedServicesOf(task);
   if (awaited.length === 0) return true;

@@ -1,15 +1,15 @@
-// What a change of leaders costs: whoever leads next finds all as it should be, and leaves it so.
+// Checks that a leadership change in a converged swarm does not disturb running tasks.
 import type { Task } from "../../../packages/proto/gen/types.ts";
 import { isUpdateUnderWay, isWanted } from "../../../packages/spec/src/index.ts";
 import type { ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
 
 /**
- * Tasks that ran before the change and were stopped since. Some end by themselves, as the faults have left them. Into
- * their room comes what an update has begun and could not place, and then the update takes its next task: so it would
- * under the old leader.
+ * Returns the tasks that were running before the leadership change and have since been stopped. Ignores tasks that
+ * exited on their own because of earlier faults. Such an exit can free capacity for a blocked update, which then stops
+ * its next task under any leader, so those tasks are ignored too.
  */
 export function findStopped(before: ReadView, after: ReadView): readonly Task[] {
-  // What was told to go before the change goes whoever leads.
+  // Tasks that were already marked for shutdown stop under any leader.
   const running = before.find("task", { by: "task-state", state: "RUNNING" }).filter(isWanted);
   const stateNow = ({ id }: Task): string => after.get("task", id)?.status.state ?? "REMOVE";
   const gone = running.filter((task) => stateNow(task) !== "RUNNING");

@@ -1,6 +1,5 @@
-// The store as managers show it to their watchers: each commit once and in order, the same everywhere, and
-// equal states at equal indexes. What is compared is a state that this check builds from the commits
-// alone, as a watcher would.
+// Checks the commits that managers publish to watchers: each exactly once, in order and identical on all managers, with
+// equal state at equal indexes. Like a watcher, the check builds its state from the commits alone.
 import type { Snapshot } from "../../../packages/raft/src/index.ts";
 import { compareTaskStates } from "../../../packages/spec/src/index.ts";
 import { isEqual } from "../../../packages/swarmd/src/core/lib/equal.ts";
@@ -31,16 +30,16 @@ const tables: readonly TableName[] = [
   "volume",
 ];
 
-/** The first time that a commit was seen, anywhere. */
+/** A commit as first seen on any manager. */
 interface KnownCommit {
   readonly events: readonly StoreEvent[];
-  /** Index of the commit before. */
+  /** The index of the previous commit. */
   readonly previousIndex: number;
-  /** Of the state after it. */
+  /** The hash of the state after the commit. */
   readonly stateHash: number;
 }
 
-/** What a watcher of one manager knows. */
+/** The state of one manager as a watcher sees it. */
 interface Watcher {
   lastIndex: number;
   stateHash: number;
@@ -50,7 +49,7 @@ interface Watcher {
 }
 
 export class StoreCheck {
-  /** Snapshots that one manager installed from another. */
+  /** The number of snapshots that managers have installed from a leader. */
   snapshotsCount = 0;
   readonly #commits = new Map<number, KnownCommit>();
   readonly #watchers = new Map<string, Watcher>();
@@ -64,12 +63,12 @@ export class StoreCheck {
     this.#tasks = tasks;
   }
 
-  /** The events of the commit at `index`, once anybody has shown it. */
+  /** Returns the events of the commit at `index`, if any manager has published it. */
   events(index: number): readonly StoreEvent[] | undefined {
     return this.#commits.get(index)?.events;
   }
 
-  /** A snapshot at `index` is still compared, by the newest commit that is in it. */
+  /** Discards old commits, but keeps the newest one up to `index` for verifying a snapshot at that index. */
   forget(index: number): void {
     const old = [...this.#commits.keys()].filter((known) => known <= index);
     const newest = Math.max(...old);
@@ -85,7 +84,7 @@ export class StoreCheck {
     });
   }
 
-  /** The next commit that it shows is the snapshot's. */
+  /** The manager's next commit will be the restored snapshot. */
   sawSnapshot(manager: SimManager): void {
     this.snapshotsCount += 1;
     this.#watcher(manager).isRestoring = true;
@@ -106,7 +105,7 @@ export class StoreCheck {
     else this.#compare(manager, watcher, commit, previousIndex);
   }
 
-  /** Whether a manager shows what its watchers were told. */
+  /** Checks that a manager's store matches the events that its watchers received. */
   compareView(manager: SimManager, view: ReadView): void {
     const watcher = this.#watcher(manager);
     let count = 0;
@@ -197,7 +196,7 @@ export class StoreCheck {
   }
 }
 
-/** A task goes its way in one direction, and stays on its node. */
+/** Checks that a task's states only move forward and that its node never changes. */
 function expectForward(event: StoreEvent): void {
   if (event.table !== "task" || event.kind !== "update") return;
   const { old, object } = event;
@@ -210,7 +209,7 @@ function expectForward(event: StoreEvent): void {
   throw new Violation("task states", `task ${object.id} goes from ${from} to ${to}`);
 }
 
-/** Followers share decoded objects: what each was found equal to, so that it is compared once. */
+/** Caches equal pairs. Followers share decoded objects, so each needs only one deep comparison. */
 const equals = new WeakMap<object, object>();
 
 function isSameChange(left: readonly StoreEvent[], right: readonly StoreEvent[]): boolean {

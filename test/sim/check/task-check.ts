@@ -1,20 +1,20 @@
-// No two tasks run in one slot, or for a global service on one node, unless the update's order allows
-// it: a task is told to run only when the others there have stopped, or nobody can hear of them, or a
-// minute has passed. What a job has done is not done again. Looks at each commit once.
+// Checks that no two tasks run in the same slot, or on the same node for a global service, unless the update order is
+// start-first. A task may start only once the others have stopped, their node is down, or a minute has passed. Also
+// checks that completed job tasks are not repeated.
 import type { Task } from "../../../packages/proto/gen/types.ts";
 import { compareTaskStates, isTerminal } from "../../../packages/spec/src/index.ts";
 import { fromTimestamp } from "../../../packages/swarmd/src/core/lib/time.ts";
 import type { StoreEvent } from "../../../packages/swarmd/src/core/store/types.ts";
 import { Violation } from "../engine/world.ts";
 
-/** What a leader waits for a task to stop. */
+/** How long a leader waits for a task to stop. */
 const patienceMs = 60_000;
-/** Clocks run up to twice as fast as they should, and not all at the same time of day. */
+/** The same timeout in simulation time. Local clocks are skewed and run up to twice as fast. */
 const patienceInTruthMs = patienceMs / 2;
 
 interface KnownTask {
   readonly task: Task;
-  /** When it was told to stop: by the clock of the leader, and in truth. */
+  /** When the task was marked for shutdown, by the leader's clock and in simulation time. */
   readonly stop?: { readonly byClockMs: number; readonly atMs: number };
 }
 
@@ -26,12 +26,12 @@ export class TaskCheck {
   readonly #globalIds = new Set<string>();
   readonly #startFirstIds = new Set<string>();
 
-  /** `now` tells the true time. */
+  /** `now` returns the simulation time, without clock skew. */
   constructor(now: () => number) {
     this.#now = now;
   }
 
-  /** A commit that nobody has shown before. */
+  /** Called once for each event of a new commit. */
   sawEvent(event: StoreEvent): void {
     if (event.table === "node") this.#sawNode(event);
     else if (event.table === "service") this.#sawService(event);
@@ -85,7 +85,7 @@ export class TaskCheck {
     }
   }
 
-  /** As far as anybody can know. */
+  /** Whether the task may be running, according to the store. */
   #isRunning({ status, nodeId }: Task): boolean {
     if (isTerminal(status.state) || compareTaskStates(status.state, "ASSIGNED") < 0) return false;
     return this.#knownNodes.has(nodeId) && !this.#lostNodes.has(nodeId);
@@ -101,7 +101,7 @@ function mayRun({ desiredState }: Task): boolean {
   return desiredState === "RUNNING" || desiredState === "COMPLETE";
 }
 
-/** When the leader wrote it, by its clock. */
+/** The time of the task's last write, by the leader's clock. */
 function clockOf({ meta }: Task): number {
   return meta.updatedAt === undefined ? 0 : fromTimestamp(meta.updatedAt);
 }

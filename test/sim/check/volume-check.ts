@@ -1,4 +1,4 @@
-// A volume for one task at a time is given to no second one.
+// Checks that a volume that cannot be shared is never assigned to two tasks.
 import type { Task, Volume } from "../../../packages/proto/gen/types.ts";
 import { compareTaskStates, isTerminal } from "../../../packages/spec/src/index.ts";
 import type { StoreEvent } from "../../../packages/swarmd/src/core/store/types.ts";
@@ -6,10 +6,10 @@ import { Violation } from "../engine/world.ts";
 
 export class VolumeCheck {
   readonly #volumes = new Map<string, Volume>();
-  /** Ids of the tasks that have each volume. */
+  /** The IDs of the tasks that use each volume. */
   readonly #users = new Map<string, Set<string>>();
 
-  /** Takes the events of a commit, each commit once. */
+  /** Processes the events of a commit. Must be called once per commit. */
   take(events: readonly StoreEvent[]): void {
     for (const event of events) {
       if (event.table === "volume") this.#note(event.object, event.kind === "remove");

@@ -1,5 +1,5 @@
-// Whether a task that waits for a node or an address is told why, as `swarmctl task why` shows it, and whether that
-// is true. What stands in the way of each node is found out anew from the objects.
+// Checks that a task waiting for a node or an address has a correct reason, as shown by `swarmctl task why`. The reason
+// for each node is recomputed independently from the store's objects.
 import type { Network, Node, Task } from "../../../packages/proto/gen/types.ts";
 import { compareTaskStates, isTerminal } from "../../../packages/spec/src/index.ts";
 import { awaitedServicesOf } from "../../../packages/spec/src/stack/index.ts";
@@ -15,12 +15,12 @@ import {
 import { isHeldRightly } from "./start-order-check.ts";
 
 interface Hindrance {
-  /** The scheduler's words for it. */
+  /** The scheduler's message for this reason. */
   readonly words: string;
   isThere(task: Task, node: Node, others: readonly Task[], view: ReadView): boolean;
 }
 
-/** In the order in which the scheduler asks: it names the first for each node. */
+/** Listed in the order of the scheduler's filters. The scheduler reports the first failure for each node. */
 const hindrances: readonly Hindrance[] = [
   {
     words: "not available for new tasks",
@@ -29,7 +29,7 @@ const hindrances: readonly Hindrance[] = [
   { words: "insufficient resources", isThere: lacksRoom },
   {
     words: "scheduling constraints not satisfied",
-    // The only one in a run.
+    // This is the only constraint that the simulation uses.
     isThere: (_, { role }) => role !== "WORKER",
   },
   {
@@ -68,7 +68,7 @@ const hindrances: readonly Hindrance[] = [
   },
 ];
 
-/** Whether the task waits, and cannot but do so, and says what for. */
+/** Whether the task is waiting, cannot proceed, and reports the correct reason. */
 export function isWaitingForReason(view: ReadView, task: Task): boolean {
   const { state } = task.status;
   const why = explainTask(task, {
@@ -83,7 +83,7 @@ export function isWaitingForReason(view: ReadView, task: Task): boolean {
   if (state !== "PENDING") return false;
   if (awaitedServicesOf(task).length > 0) return isHeldRightly(view, task);
   const found = findHindrances(view, task);
-  // A task that waits for its own node keeps its reason, which is still true, when the node fills up afterwards.
+  // A task that is bound to a node keeps its still valid reason if the node fills up later.
   if (found.length === 1 && told.length === 1 && isStillWithoutAddress(view, task, told[0] ?? ""))
     return true;
   return (
@@ -100,7 +100,7 @@ function isStillWithoutAddress(view: ReadView, task: Task, reason: string): bool
   return isSaid(reason, lack.words, 1) && lack.isThere(task, node, [], view);
 }
 
-/** Of how many nodes each is the first thing that stands in the way; none when a node would do. */
+/** Counts the nodes that are rejected first for each reason. Returns nothing if any node is suitable. */
 function findHindrances(
   view: ReadView,
   task: Task,
@@ -118,7 +118,7 @@ function findHindrances(
   return [...counts].map(([words, count]) => ({ words, count }));
 }
 
-/** The first number in a reason is that of the nodes. */
+/** The first number in a reason is the node count. */
 function isSaid(text: string, words: string, count: number): boolean {
   return text.includes(words) && Number(/\d+/.exec(text)?.[0]) === count;
 }
@@ -131,7 +131,7 @@ function lacksRoom(task: Task, node: Node, others: readonly Task[]): boolean {
   return [...reservedBy(task)].some(([kind, amount]) => amount > (free.get(kind) ?? 0));
 }
 
-/** The one volume that the task wants is not there, not ready, or a volume for one task that another has. */
+/** Whether the task's volume is missing, not ready, or exclusive and in use by another task. */
 function lacksVolume({ spec }: Task, node: Node, view: ReadView): boolean {
   const name = spec.container?.mounts.find(({ type }) => type === "CLUSTER")?.source;
   if (name === undefined) return false;
@@ -147,7 +147,7 @@ function lacksVolume({ spec }: Task, node: Node, view: ReadView): boolean {
   return isElsewhere || users.some(({ volumes }) => volumes.some(({ id }) => id === volume.id));
 }
 
-/** No address is free, but for one that is kept for the node of a pending task. */
+/** Whether no address is free, except for one reserved for the node of a pending task. */
 function isNetworkFull(view: ReadView, reason: string): boolean {
   const name = /^network (\S+) has no free address/.exec(reason)?.[1] ?? "";
   const [network] = view.find("network", { by: "name", name });
@@ -158,7 +158,7 @@ function isNetworkFull(view: ReadView, reason: string): boolean {
   return countFree(view, network) <= (hasPending ? 1 : 0);
 }
 
-/** Of all addresses but the subnet's own and its broadcast address. */
+/** Counts free addresses, excluding the network and broadcast addresses. */
 function countFree(view: ReadView, { id, ipam }: Network): number {
   const [config] = ipam?.configs ?? [];
   if (config === undefined) return Number.POSITIVE_INFINITY;

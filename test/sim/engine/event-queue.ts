@@ -1,15 +1,15 @@
-// The one queue of a run: what happens next is what is due first, and of two that are due at the same time
-// what was put in first. Events are used again, so that a long run leaves little to collect.
+// The simulation's event queue, ordered by due time and then by insertion order. Event objects are reused to reduce
+// garbage collection in long runs.
 
-/** Somebody to whom events happen. */
+/** A recipient of events. */
 export interface EventTarget {
   /** Shown in traces. */
   readonly name: string;
-  /** Grows when it crashes or is replaced: what was under way to it then never arrives. */
+  /** Incremented when the target crashes or is replaced, which discards its pending events. */
   readonly epoch: number;
-  /** Until then it does nothing; what is due waits. */
+  /** Events are deferred until this time. */
   readonly pausedUntilMs: number;
-  /** False when it does not concern it any more. */
+  /** Returns false if the event is no longer relevant. */
   handle(kind: string, first: unknown, second: unknown): boolean;
 }
 

@@ -1,8 +1,8 @@
 import { testEpoch } from "../../../packages/swarmd/src/testing/builders.ts";
 
 /**
- * A machine's clock: off by some span, too quick or too slow, and jumping forward now and then. As with
- * swarmd's own clock it never goes back while a process runs; a restart reads the machine's anew.
+ * A machine's clock, with skew, drift and occasional forward jumps. Like swarmd's clock, it never goes backward while a
+ * process runs. A restarted process reads the machine's clock again.
  */
 export class LocalClock {
   #originMs = 0;
@@ -13,7 +13,7 @@ export class LocalClock {
     this.#localMs = testEpoch + skewMs;
   }
 
-  /** Local milliseconds for each virtual one. */
+  /** Local milliseconds per virtual millisecond. */
   get rate(): number {
     return this.#rate;
   }
@@ -22,7 +22,7 @@ export class LocalClock {
     return this.#localMs + (nowMs - this.#originMs) * this.#rate;
   }
 
-  /** Virtual time until the clock shows `localMs`; 0 when it does already. */
+  /** Returns the virtual time until the clock reaches `localMs`, or 0 if it already has. */
   until(localMs: number, nowMs: number): number {
     return Math.max(0, (localMs - this.read(nowMs)) / this.#rate);
   }

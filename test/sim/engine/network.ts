@@ -1,14 +1,14 @@
-// Links between all pairs of machines, each direction by itself. A message may be lost, late, doubled or
-// overtaken; a cut link takes nothing.
+// Simulates one-way links between all pairs of machines. Messages can be lost, delayed, duplicated or reordered, and a
+// cut link drops everything.
 import type { EventTarget } from "./event-queue.ts";
 import type { Random } from "./random.ts";
 import type { World } from "./world.ts";
 
 export interface NetworkConditions {
-  /** Shares of the messages, 0 to 1. */
+  /** Fractions of all messages, from 0 to 1. */
   readonly lossShare: number;
   readonly doubleShare: number;
-  /** Messages that take up to `lateMsMax` longer, and so are overtaken. */
+  /** The fraction of messages that are delayed by up to `lateMsMax`, which reorders them. */
   readonly lateShare: number;
   readonly lateMsMax: number;
   /** Mean latency. */
@@ -17,7 +17,7 @@ export interface NetworkConditions {
 
 /** A machine on the network. */
 export interface Endpoint extends EventTarget {
-  /** Row and column in the table of links. */
+  /** The machine's row and column in the link matrix. */
   readonly address: number;
 }
 
@@ -35,7 +35,7 @@ export class Network {
   conditions: NetworkConditions = goodNetwork;
   readonly #world: World;
   readonly #random: Random;
-  /** How many faults cut the link from row to column. */
+  /** The number of active faults that cut each link. The row is the sender and the column is the receiver. */
   readonly #cuts = new Uint8Array(endpointsMax * endpointsMax);
 
   constructor(world: World, random: Random) {
@@ -61,7 +61,7 @@ export class Network {
     return this.#cuts[from * endpointsMax + to] !== 0;
   }
 
-  /** Sends a datagram; false when it is lost (which a sender cannot know at once). */
+  /** Sends a datagram. Returns false if it is lost, which a real sender could not know immediately. */
   send(from: Endpoint, to: Endpoint, kind: string, first: unknown, second?: unknown): boolean {
     const { lossShare, doubleShare } = this.conditions;
     if (this.isCut(from.address, to.address) || this.#random.chance(lossShare)) {
@@ -75,7 +75,7 @@ export class Network {
     return true;
   }
 
-  /** One message of a connection: sent again when it is lost, so it arrives once or the connection is cut. */
+  /** Sends a message over a reliable connection: it arrives exactly once unless the connection breaks. */
   deliver(from: Endpoint, to: Endpoint, kind: string, first: unknown, second?: unknown): boolean {
     const arrivalMs = this.streamArrival(from, to, 0);
     if (arrivalMs === undefined) {
@@ -86,9 +86,9 @@ export class Network {
     return true;
   }
 
-  /** Arrival of the next message of a stream, which nothing overtakes; undefined when the stream breaks. */
+  /** Returns the arrival time of a stream's next message, preserving order, or undefined if the stream breaks. */
   streamArrival(from: Endpoint, to: Endpoint, previousMs: number): number | undefined {
-    // A stream sends again what is lost, so it takes many losses to break it.
+    // A stream retransmits lost packets, so only repeated losses break it.
     const { lossShare } = this.conditions;
     if (this.isCut(from.address, to.address) || this.#random.chance(lossShare ** 3)) {
       return undefined;

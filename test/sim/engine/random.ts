@@ -1,10 +1,10 @@
 import { createPrng, type Prng } from "../../../packages/swarmd/src/core/lib/prng.ts";
 
-/** Draws from one stream of random numbers. */
+/** A seeded stream of random numbers. */
 export class Random {
   readonly next: Prng;
 
-  /** Streams of one seed with different names have nothing to do with each other. */
+  /** Streams with the same seed but different names are independent. */
   constructor(seed: number, stream: string) {
     this.next = createPrng((Math.imul(seed, 0x9e3779b1) ^ hashText(stream)) >>> 0);
   }
@@ -13,7 +13,7 @@ export class Random {
     return probability > 0 && this.next() < probability;
   }
 
-  /** A whole number from `low` to `high`, both included. */
+  /** Returns an integer from `low` to `high`, inclusive. */
   whole(low: number, high: number): number {
     return low + Math.floor(this.next() * (high - low + 1));
   }
@@ -22,7 +22,7 @@ export class Random {
     return low + this.next() * (high - low);
   }
 
-  /** Waiting times of events that do not know of each other. */
+  /** Returns an exponentially distributed value, such as the time between independent events. */
   exponential(mean: number): number {
     return -Math.log(1 - this.next()) * mean;
   }

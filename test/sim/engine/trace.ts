@@ -1,4 +1,4 @@
-// What happened last, as cheap tuples: nothing is formatted unless a run fails.
+// A ring buffer of recent events. Nothing is formatted unless a run fails.
 
 export interface TraceLine {
   readonly atMs: number;

@@ -1,11 +1,11 @@
-// Virtual time: one event after the other, each at its instant. Nothing else moves.
+// The discrete-event loop. Virtual time advances only from one event to the next.
 import { EventQueue, type EventTarget } from "./event-queue.ts";
 import { Trace } from "./trace.ts";
 
-/** Lines that a failure shows at most. */
+/** The maximum number of trace lines shown for a failure. */
 const traceLines = 400;
 
-/** A broken guarantee, found by a checker. */
+/** An invariant violation found by a checker. */
 export class Violation extends Error {
   readonly invariant: string;
 
@@ -20,14 +20,14 @@ export class World {
   readonly queue: EventQueue = new EventQueue();
   readonly trace: Trace = new Trace(traceLines);
   nowMs = 0;
-  /** Events that were delivered and meant something. */
+  /** The number of events that were delivered and handled. */
   steps = 0;
-  /** Called for each delivered event and each note; for watching a run. */
+  /** Called for each delivered event and each note, to observe a run. */
   watcher:
     | ((atMs: number, who: string, what: string, first: unknown, second: unknown) => void)
     | undefined;
 
-  /** Something happens to `target` after `delayMs`, unless it crashes before. */
+  /** Delivers an event to `target` after `delayMs`, unless the target crashes first. */
   post(
     delayMs: number,
     target: EventTarget,
@@ -38,7 +38,7 @@ export class World {
     this.queue.push(this.nowMs + delayMs, target, kind, first, second);
   }
 
-  /** As post(), but for whoever `target` is by then: the network does not know of crashes. */
+  /** Like `post`, but also delivers after the target has restarted, as a network would. */
   postAny(
     delayMs: number,
     target: EventTarget,
@@ -54,7 +54,7 @@ export class World {
     this.watcher?.(this.nowMs, who, what, first, second);
   }
 
-  /** Delivers the next event; false when there is none. */
+  /** Delivers the next event. Returns false if the queue is empty. */
   step(): boolean {
     const event = this.queue.pop();
     if (event === undefined) return false;
@@ -71,7 +71,7 @@ export class World {
     return true;
   }
 
-  /** Lets everything happen up to and including `untilMs`, or until `isOver`. */
+  /** Processes events until virtual time reaches `untilMs` or `isOver` returns true. */
   runUntil(untilMs: number, isOver: () => boolean = never): void {
     const end = { name: "end", epoch: 0, pausedUntilMs: 0, handle: (): boolean => false };
     this.queue.push(untilMs, end, "end", undefined, undefined);

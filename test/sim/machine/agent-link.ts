@@ -1,4 +1,4 @@
-// An agent's line to a manager, and its calls and streams over it.
+// An agent's connection to a manager, with its calls and streams.
 import type { AssignmentsMessage, SessionMessage } from "../../../packages/proto/gen/types.ts";
 import type {
   AgentInput,
@@ -20,7 +20,7 @@ export interface AgentLinkOptions {
   readonly agent: Endpoint;
   readonly nodeId: string;
   readonly caller: Caller;
-  /** Managers that the agent may turn to. */
+  /** The managers that the agent can connect to. */
   readonly managers: () => readonly SimManager[];
   readonly feed: (input: AgentInput) => void;
 }
@@ -29,7 +29,7 @@ const callTimeoutMs = 5000;
 
 export class AgentLink {
   readonly #options: AgentLinkOptions;
-  /** Of the connection, or of the attempt at one. */
+  /** Identifies the current connection or connection attempt. */
   #epoch: number | undefined;
   #manager: SimManager | undefined;
   #streams: AgentStream[] = [];
@@ -98,7 +98,7 @@ export class AgentLink {
     }
   }
 
-  /** The managers hear of it, now or when their connection times out. */
+  /** Closes the connection. The manager notices immediately, or after a timeout if it is unreachable. */
   close(): void {
     const { agent, network, random, world } = this.#options;
     for (const stream of this.#streams) {
@@ -129,7 +129,7 @@ export class AgentLink {
     return true;
   }
 
-  /** Asks any manager who leads, and goes on with that one. */
+  /** Finds the leader through a random manager and connects to it. */
   #connect(epoch: number, fail: (failure: CallFailure) => void): void {
     const { caller, feed, random } = this.#options;
     const managers = this.#options.managers();

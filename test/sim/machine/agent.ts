@@ -1,4 +1,4 @@
-// An agent: the real core, with the simulated network, executor and storage around it.
+// A simulated agent: the real agent core with a simulated network, executor and storage.
 
 import type { EndpointsMessage } from "../../../packages/proto/gen/types.ts";
 import {
@@ -35,7 +35,7 @@ export interface SimAgentOptions {
   readonly address: number;
   readonly nodeId: string;
   readonly skewMs: number;
-  /** Managers that the agent may turn to. */
+  /** The managers that the agent can connect to. */
   readonly managers: () => readonly SimManager[];
 }
 
@@ -59,7 +59,7 @@ export class SimAgent implements Endpoint {
   /** Survives crashes. */
   readonly #journal = new Map<string, StoredTask>();
   readonly #calls: TaskCalls;
-  /** The root that its certificate is of; on disk. */
+  /** The root CA that issued the node's certificate. Survives crashes. */
   #root = firstRoot;
   #isRenewing = false;
   #room: Room = "all";
@@ -114,7 +114,7 @@ export class SimAgent implements Endpoint {
     this.endpoints.start();
   }
 
-  /** The process ends, and its tasks go on; or the power fails, and they end. */
+  /** Kills the process. Tasks keep running unless it is a power failure. */
   crash(kind: "killed" | "power"): void {
     if (!this.isUp) return;
     this.#options.world.note(this.name, `is gone (${kind})`);
@@ -131,7 +131,7 @@ export class SimAgent implements Endpoint {
     this.#options.storage.loseMounts(this.name);
   }
 
-  /** The machine has as much as ever, or half of it. */
+  /** Sets the machine's resources to their full amount or to half. */
   setRoom(room: Room): void {
     if (this.#room === room) return;
     this.#room = room;
@@ -213,7 +213,7 @@ export class SimAgent implements Endpoint {
         this.#journal.delete(effect.taskId);
         break;
       case "drain":
-        // Now and then nobody answers.
+        // Sometimes the drain is never confirmed.
         if (this.#random.next() < 0.7) world.post(200, this, "drained", effect.taskId);
         break;
       case "list-traces":
@@ -254,7 +254,7 @@ export class SimAgent implements Endpoint {
     this.#step({ type: "resource-call-finished", kind, id, outcome });
   }
 
-  /** As the node's renewer does: until there is a certificate. */
+  /** Retries until a certificate is issued, like the node's real renewer. */
   #renew(): void {
     const managers = this.#options.managers();
     if (this.#isRenewing || managers.length === 0) return;

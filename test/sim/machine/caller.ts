@@ -1,10 +1,10 @@
-// The calling side of calls to managers: each is answered once, or given up after its time.
+// The client side of calls to managers. Each call either gets one response or times out.
 import type { Endpoint, Network } from "../engine/network.ts";
 import type { World } from "../engine/world.ts";
 import type { Answer, Call, Reply } from "./calls.ts";
 import type { SimManager } from "./manager.ts";
 
-/** Nobody answered in time: it may have been done, or be done yet. */
+/** The call timed out. It may have taken effect, or may still do so. */
 export const timedOut = { ok: false, code: "unavailable", message: "no answer in time" } as const;
 
 export class Caller {
@@ -20,7 +20,7 @@ export class Caller {
     this.#owner = owner;
   }
 
-  /** Calls a manager, which passes it on to the leader. */
+  /** Calls a manager, which forwards the call to the leader. */
   call<T>(
     to: SimManager,
     options: {
@@ -39,7 +39,7 @@ export class Caller {
     this.#network.deliver(this.#owner, to, "call", call);
   }
 
-  /** Whether the event was one of this caller's. */
+  /** Returns whether the event belonged to this client. */
   handle(kind: string, first: unknown): boolean {
     if (kind === "reply") {
       const { call, answer } = first as Reply;

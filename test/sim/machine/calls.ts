@@ -1,10 +1,10 @@
-// Calls to the managers: whoever gets one and does not lead passes it on to the leader, once.
+// Types for calls to managers. A follower forwards a call to the leader, at most once.
 
 import type { ApiCode } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import type { Endpoint } from "../engine/network.ts";
 import type { SimManager } from "./manager.ts";
 
-/** Why a call came to nothing, as the caller learns it. */
+/** The error that the client receives for a failed call. */
 export interface CallFailure {
   readonly ok: false;
   readonly code: ApiCode;
@@ -13,18 +13,18 @@ export interface CallFailure {
 
 export type Answer<T> = { readonly ok: true; readonly value: T } | CallFailure;
 
-/** One call on its way. What it does is a function that runs on the leader. */
+/** A call in flight. `perform` runs on the leader. */
 export interface Call<T = unknown> {
   readonly caller: Endpoint;
-  /** Of the caller's calls. */
+  /** The call's sequence number within its client. */
   readonly number: number;
   readonly label: string;
   readonly perform: (manager: SimManager, respond: (answer: Answer<T>) => void) => void;
-  /** The manager that passed it on. */
+  /** The manager that forwarded the call. */
   readonly via: SimManager | undefined;
 }
 
-/** What comes back. */
+/** The response to a call. */
 export interface Reply {
   readonly call: Call;
   readonly answer: Answer<unknown>;

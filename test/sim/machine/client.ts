@@ -1,4 +1,4 @@
-// A client that writes and reads a few objects, one call at a time, and keeps count of what it was told.
+// A client that reads and writes a few objects, one call at a time, and records the responses.
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import { refuse, succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import type {
@@ -24,13 +24,13 @@ export interface SimClientOptions {
   readonly keys: readonly string[];
   /** Mean pause between two calls. */
   readonly pauseMs: number;
-  /** Size of what it writes. */
+  /** The size of each written value. */
   readonly valueBytes: number;
   readonly managers: () => readonly SimManager[];
 }
 
 const callTimeoutMs = 4000;
-/** Mean pause of a client that has to show that it is served. */
+/** The mean pause after `hurry`, when the client must show that its requests succeed. */
 const hurriedPauseMs = 1000;
 const label = "value";
 
@@ -43,15 +43,15 @@ export class SimClient implements Endpoint {
   readonly #random: Random;
   readonly #caller: Caller;
   readonly #padding: Uint8Array;
-  /** Newest version of each key that it was told of. */
+  /** The latest known version of each key. */
   readonly #versions = new Map<string, number>();
   #count = 0;
   #isStopped = false;
   #pauseMs: number;
-  /** Of the pause that counts; undefined during a call. */
+  /** Identifies the current pause. Undefined during a call. */
   #pauseNumber: number | undefined;
   #pausesCount = 0;
-  /** Writes that were answered as done. */
+  /** The number of acknowledged writes. */
   doneCount = 0;
 
   constructor(options: SimClientOptions) {
@@ -69,14 +69,14 @@ export class SimClient implements Endpoint {
     this.#pause();
   }
 
-  /** A client that calls seldom does so often from now on. */
+  /** Makes a slow client call frequently from now on. */
   hurry(): void {
     if (this.#pauseMs <= hurriedPauseMs) return;
     this.#pauseMs = hurriedPauseMs;
     if (this.#pauseNumber !== undefined) this.#pause();
   }
 
-  /** No further calls; what is under way is still answered. */
+  /** Stops making calls. A call in progress still completes. */
   stop(): void {
     this.#isStopped = true;
   }
@@ -90,7 +90,7 @@ export class SimClient implements Endpoint {
     return true;
   }
 
-  /** One call; `done` is given what it came to, undefined when nobody knows or nothing was done. */
+  /** Makes one call and passes the result to `done`, or undefined if the call failed or its outcome is unknown. */
   run(key: string, input: StoreInput, done: (output: StoreOutput | undefined) => void): void {
     const { history, managers, world } = this.#options;
     const candidates = managers();
@@ -111,7 +111,7 @@ export class SimClient implements Endpoint {
         done(answer.value);
         return;
       }
-      // A read that failed tells nothing; a manager that does not lead has done nothing.
+      // A failed read reveals nothing, and a rejected write had no effect.
       if (answer.code !== "unavailable" || input.kind === "read") history.drop(open);
       done(undefined);
     });

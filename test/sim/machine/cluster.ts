@@ -1,4 +1,4 @@
-// The machines of a run: who there is, who may be asked, and what a swarm is founded of.
+// Creates and tracks the machines of a run, and initializes the swarm.
 import type { ClusterFounding } from "../../../packages/swarmd/src/core/model/new-cluster.ts";
 import type { Checks } from "../check/checks.ts";
 import type { History } from "../check/history.ts";
@@ -55,7 +55,7 @@ export class Cluster {
     this.#makeManager(founding).start();
   }
 
-  /** Everybody on the network. */
+  /** Returns every machine on the network. */
   endpoints(): readonly Endpoint[] {
     return [...this.managers, ...this.agents, ...this.clients, this.operator];
   }
@@ -64,7 +64,7 @@ export class Cluster {
     return this.#byRaftId.get(raftId);
   }
 
-  /** Managers that a client knows: those that were not removed, up or not. */
+  /** Returns the managers that clients know: all that have started and were not removed, even if they are down. */
   known(): readonly SimManager[] {
     return this.managers.filter(({ isRetired, epoch }) => !isRetired && epoch > 0);
   }
@@ -73,7 +73,7 @@ export class Cluster {
     return this.managers.find((manager) => manager.isUp && manager.core.isLeading);
   }
 
-  /** A machine that is to become a manager; it starts once it has asked to join. */
+  /** Adds a machine for a new manager. It starts after it has requested to join. */
   addManager(): SimManager {
     return this.#makeManager(undefined);
   }

@@ -1,5 +1,5 @@
-// The real codec, which decodes each entry and snapshot once: all managers of a run share the bytes, and
-// what is decoded never changes.
+// Wraps the real codec to decode each entry and snapshot only once. All managers in a run share the same bytes, and
+// decoded values are immutable.
 import type {
   ClusterSnapshot,
   InternalRaftRequest,

@@ -1,6 +1,6 @@
-// One manager's disk, record by record as swarmd's log writes them: appended in memory, handed to the
-// kernel, durable. A killed process loses what the kernel does not have; a power failure loses any
-// end of what is not durable. Starting again reads it as shell/manager/raft/raft-log.ts does.
+// A manager's simulated disk. As in swarmd's write-ahead log, each record is first buffered, then written to the
+// kernel, then made durable. A killed process loses buffered records, and a power failure can lose any suffix of the
+// records that are not yet durable. Recovery follows shell/manager/raft/raft-log.ts.
 import {
   type Entry,
   type HardState,
@@ -16,12 +16,12 @@ export type DiskRecord =
   | { readonly kind: "snapshot"; readonly metadata: SnapshotMetadata };
 
 export interface DiskConditions {
-  /** Mean time of an fsync. */
+  /** The mean duration of an fsync. */
   readonly syncMs: number;
-  /** Share of the fsyncs that take up to `stallMsMax` longer. */
+  /** The fraction of fsyncs that take up to `stallMsMax` longer. */
   readonly stallShare: number;
   readonly stallMsMax: number;
-  /** Share of the fsyncs that fail. */
+  /** The fraction of fsyncs that fail. */
   readonly failureShare: number;
   readonly isFull: boolean;
 }
@@ -34,7 +34,7 @@ export const goodDisk: DiskConditions = {
   isFull: false,
 };
 
-/** What a start finds. */
+/** The state recovered at startup. */
 export interface Recovered {
   readonly storage: MemoryStorage;
   readonly snapshot: Snapshot | undefined;
@@ -44,11 +44,11 @@ export class SimDisk {
   conditions: DiskConditions = goodDisk;
   protected records: DiskRecord[] = [];
   protected snapshots: Snapshot[] = [];
-  /** Records that came before those, which no start would need. The counts below include them. */
+  /** The number of compacted records before `records`. The counts below include them. */
   #droppedCount = 0;
-  /** Records that the kernel has, or is being given. */
+  /** Records whose write to the kernel has started. */
   #handedCount = 0;
-  /** Records that the kernel has for certain. */
+  /** Records whose write to the kernel has completed. */
   #writtenCount = 0;
   #durableCount = 0;
   #freeAtMs = 0;
@@ -63,7 +63,7 @@ export class SimDisk {
     return this.#durableCount === 0;
   }
 
-  /** What a start finds begins after this entry. */
+  /** The index of the oldest snapshot. Recovery needs only later entries. */
   get startIndex(): number {
     return this.snapshots[0]?.metadata.index ?? 0;
   }
@@ -81,13 +81,13 @@ export class SimDisk {
     this.records.push({ kind: "snapshot", metadata });
   }
 
-  /** Hands everything to the kernel, and waits for nothing. */
+  /** Writes all records to the kernel without an fsync. */
   flush(): void {
     this.#handedCount = this.#count;
     this.#writtenCount = this.#count;
   }
 
-  /** Begins a write and an fsync; `synced(position)` is to be called when the time has passed. */
+  /** Starts a write and an fsync. Call `synced(position)` at `doneAtMs`. */
   beginSync(nowMs: number): { readonly doneAtMs: number; readonly position: number } {
     this.#handedCount = this.#count;
     const { syncMs, stallShare, stallMsMax } = this.conditions;
@@ -97,7 +97,7 @@ export class SimDisk {
     return { doneAtMs: this.#freeAtMs, position: this.#count };
   }
 
-  /** False when the fsync failed: what is on the disk is unknown then. */
+  /** Returns false if the fsync failed, which leaves the disk contents unknown. */
   synced(position: number): boolean {
     const { failureShare, isFull } = this.conditions;
     if (isFull || this.#random.chance(failureShare)) return false;
@@ -106,17 +106,17 @@ export class SimDisk {
     return true;
   }
 
-  /** A snapshot file and its directory are on disk. */
+  /** Stores a snapshot durably, as after syncing its file and directory. */
   saveSnapshot(snapshot: Snapshot): void {
     this.snapshots.push(snapshot);
   }
 
-  /** Removes with them what only they needed of the log. */
+  /** Removes older snapshots and the log records that only they needed. */
   removeSnapshotsBefore(index: number): void {
     this.snapshots = this.snapshots.filter(({ metadata }) => metadata.index >= index);
     const { startIndex } = this;
     const durable = this.records.slice(0, this.#durableCount - this.#droppedCount);
-    // An entry replaces all that were there from its index on.
+    // An entry supersedes all earlier records with the same or a higher index.
     const first = durable.findLastIndex(
       (record) => record.kind === "entry" && record.entry.index <= startIndex,
     );
@@ -130,10 +130,10 @@ export class SimDisk {
     return this.snapshots.at(-1);
   }
 
-  /** Answers how many records were lost. */
+  /** Returns the number of lost records. */
   crash(kind: "killed" | "power"): number {
     const safeCount = kind === "killed" ? this.#writtenCount : this.#durableCount;
-    // A write that is under way leaves any part of itself; the torn record is dropped at the start.
+    // A write in progress may be partially applied. Recovery drops the torn record.
     const keptCount = this.#random.whole(safeCount, Math.max(safeCount, this.#handedCount));
     const lostCount = this.#count - keptCount;
     this.records.length = keptCount - this.#droppedCount;
@@ -144,7 +144,7 @@ export class SimDisk {
     return lostCount;
   }
 
-  /** Opening the log makes durable what it reads, also what a killed process had only written. */
+  /** Opening the log makes its contents durable, including records that a killed process had not synced. */
   recover(): Recovered {
     this.#durableCount = this.#count;
     const snapshot = this.newestSnapshot();
@@ -160,14 +160,14 @@ export class SimDisk {
     return { storage, snapshot };
   }
 
-  /** As shell/manager/raft/wal/wal-replay.ts, from the snapshot at `start` on. */
+  /** Replays the log from the snapshot at `start`, like shell/manager/raft/wal/wal-replay.ts. */
   protected replay(start: SnapshotMetadata): {
     readonly entries: readonly Entry[];
     readonly hardState: HardState | undefined;
   } {
     const entries: Entry[] = [];
     let hardState: HardState | undefined;
-    /** Of the log's own entry at the snapshot's index. */
+    /** The term of the log's own entry at the snapshot's index. */
     let termAtStart: number | undefined;
     for (const record of this.records) {
       if (record.kind === "state") hardState = record.hardState;
@@ -177,7 +177,7 @@ export class SimDisk {
         entries.length = Math.max(0, Math.min(entries.length, index - start.index - 1));
         if (index > start.index) entries.push(record.entry);
       } else if (record.metadata.index === start.index && termAtStart !== record.metadata.term) {
-        // A leader's snapshot, of another history than the log: what follows in the log is not its own.
+        // The leader's snapshot conflicts with the log, so the entries after it are invalid.
         entries.length = 0;
         termAtStart = record.metadata.term;
       }

@@ -1,4 +1,4 @@
-// Owns the streams of a manager's dispatcher, as the manager's DispatcherApi does, and sends what comes out.
+// Manages the dispatcher's streams and sends its messages, like the real manager's DispatcherApi.
 import type {
   EndpointsMessage,
   NodeDescription,
@@ -19,19 +19,19 @@ import type { SimManager } from "./manager.ts";
 /** A server stream to an agent. Messages arrive in order, or the stream breaks. */
 export interface AgentStream {
   readonly agent: Endpoint;
-  /** Who serves it: the leader at its beginning. */
+  /** The manager that serves the stream: the leader at the time it was opened. */
   manager: Endpoint;
   readonly kind: "session" | "assignments" | "endpoints";
-  /** The agent's number of its session. */
+  /** The agent's session number. */
   readonly sessionEpoch: number;
-  /** The agent's number of an assignments stream. */
+  /** The agent's number for an assignments stream. */
   readonly stream: number;
   id: number;
   lastArrivalMs: number;
   isOver: boolean;
 }
 
-/** What goes along a stream; undefined at its end. */
+/** A message on a stream. Undefined marks the end of the stream. */
 export type StreamMessage =
   | Extract<DispatcherEffect, { readonly message: object }>["message"]
   | EndpointsMessage
@@ -108,9 +108,9 @@ export class DispatcherHost {
     return this.#dispatcher.updateVolumeStatus(call);
   }
 
-  /** The agent, or the network, has ended it. */
+  /** Called when the agent or the network has closed the stream. */
   closeStream(stream: AgentStream): void {
-    // Numbers begin anew with each life of the manager.
+    // Stream IDs are reused after a manager restarts.
     if (this.#streams.get(stream.id) !== stream) return;
     this.#streams.delete(stream.id);
     this.#dispatcher.closeStream(stream.id);

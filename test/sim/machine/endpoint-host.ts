@@ -1,4 +1,4 @@
-// Owns the streams by which nodes follow a manager's endpoints, as the manager's EndpointApi does.
+// Manages the streams that send endpoint updates to nodes, like the real manager's EndpointApi.
 import type { EndpointFollower } from "../../../packages/swarmd/src/core/endpoints/endpoint-follower.ts";
 import { EndpointFollowers } from "../../../packages/swarmd/src/core/endpoints/endpoint-followers.ts";
 import { splitMessage } from "../../../packages/swarmd/src/core/endpoints/split-message.ts";
@@ -6,7 +6,7 @@ import type { Commit } from "../../../packages/swarmd/src/core/store/types.ts";
 import type { AgentStream } from "./dispatcher-host.ts";
 import type { SimManager } from "./manager.ts";
 
-/** What changes meanwhile travels together. */
+/** Changes within this interval are sent in one batch. */
 const gatherMs = 20;
 
 export class EndpointHost {

@@ -1,13 +1,13 @@
-// Containers of one machine: they take their time, fail, and end by themselves now and then.
+// Simulates the containers of one machine, with delays, random failures and spontaneous exits.
 import type { CallOutcome, ControllerCall } from "../../../packages/swarmd/src/core/agent/call.ts";
 import type { Trace } from "../../../packages/swarmd/src/core/agent/worker.ts";
 import type { Random } from "../engine/random.ts";
 
 /** How the containers of a machine behave. */
 export interface ExecutorConduct {
-  /** Share of the calls that fail, 0 to 1. */
+  /** The fraction of calls that fail, from 0 to 1. */
   failureShare: number;
-  /** Mean time until a running task ends by itself; Infinity for never. */
+  /** The mean time until a running task exits on its own. Infinity means never. */
   lifetimeMs: number;
 }
 
@@ -38,19 +38,19 @@ export class SimExecutor {
     return this.#containers.get(taskId)?.state === "running";
   }
 
-  /** How long a call takes; undefined for one that lasts until the task ends. */
+  /** Returns the duration of a call, or undefined if it blocks until the task exits. */
   durationMs(taskId: string, call: ControllerCall): number | undefined {
     if (call === "wait") return this.isRunning(taskId) ? undefined : 1;
     return call === "prepare" || call === "start" ? this.#random.between(5, 400) : 5;
   }
 
-  /** When a task that was started ends by itself. */
+  /** Returns how long a started task runs before it exits on its own, or undefined if it never does. */
   lifetimeMs(): number | undefined {
     const { lifetimeMs } = this.conduct;
     return lifetimeMs === Infinity ? undefined : this.#random.exponential(lifetimeMs);
   }
 
-  /** Does the call; its time has passed. */
+  /** Applies a call after its duration has elapsed. */
   perform(taskId: string, call: ControllerCall): CallOutcome {
     const container = this.#containers.get(taskId);
     const mayFail = call === "prepare" || call === "start";
@@ -82,7 +82,7 @@ export class SimExecutor {
     return { type: "done" };
   }
 
-  /** Its process ends; false when there was none. */
+  /** Makes the task's process exit. Returns false if it was not running. */
   end(taskId: string, exitCode: number): boolean {
     const container = this.#containers.get(taskId);
     if (container?.state !== "running") return false;
@@ -95,7 +95,7 @@ export class SimExecutor {
     this.#containers.delete(taskId);
   }
 
-  /** The machine lost power. */
+  /** Kills all containers, as in a power failure. */
   endAll(): void {
     for (const taskId of this.#containers.keys()) this.end(taskId, killedExitCode);
   }
