@@ -1,29 +1,31 @@
-// What a bug on purpose consists of, and what several of them need.
+// The definition of a deliberately planted bug, and helpers that several bugs share.
 import type { MakeManager } from "./machine/cluster.ts";
 import type { RunConfig } from "./run-config.ts";
 
 export interface PlantedBug {
   /** What the managers or agents do wrong. */
   readonly title: string;
-  /** The guarantees one of which has to be found broken; "assertion" when raft itself contradicts it. */
+  /**
+   * The invariants of which at least one must be reported as violated. "assertion" means a failed assertion in Raft.
+   */
   readonly breaks: readonly string[];
-  /** Seeds among which one has to find it. */
+  /** The bug must be found within this many seeds. */
   readonly seedsMax: number;
-  /** Surroundings in which the bug matters. */
+  /** The conditions under which the bug has an effect. */
   readonly config: Partial<RunConfig>;
   readonly makeManager?: MakeManager;
-  /** Makes the bug matter more often; undone by what it answers. For the runs without the bug as well. */
+  /** Makes the bug more likely to trigger, and returns an undo function. Also applied to the runs without the bug. */
   readonly surround?: () => () => void;
-  /** For what no subclass can reach: spoils a prototype, and answers what undoes that. */
+  /** Patches a prototype where subclassing cannot reach, and returns an undo function. */
   readonly spoil?: () => () => void;
 }
 
 export const noFaults = { faults: {}, badMoments: {}, lossShare: 0, doubleShare: 0, lateShare: 0 };
 
-/** Many services on few nodes, and nothing else goes wrong. */
+/** Many services on few nodes, with no faults. */
 export const crowded: Partial<RunConfig> = { ...noFaults, agentsCount: 2, hasServices: true };
 
-/** Replaces one thing of a prototype, getters included. */
+/** Replaces a method or getter on a prototype, and returns an undo function. */
 export function replace<T extends object>(
   prototype: T,
   name: keyof T,

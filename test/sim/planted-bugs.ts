@@ -1,5 +1,5 @@
-// Bugs on purpose: each makes managers that break one rule of Raft or of the store, to see whether the
-// checkers notice. They are planted from outside; nothing in the product knows of them.
+// Deliberate bugs that each break one rule of Raft or the store, to verify that the checks detect them. They are
+// injected from outside, so the product code contains no hooks for them.
 
 import {
   type Entry,
@@ -31,7 +31,7 @@ import type { RunConfig } from "./run-config.ts";
 import { sendEntriesAlone, spoilCommitRule, tellLeaversAtOnce } from "./spoil-raft.ts";
 import { HastyInstaller, ImpatientMachine, withMachine } from "./spoilt-log-machines.ts";
 
-/** Small and lively: a few managers, many writes, no services. */
+/** A small, busy swarm: a few managers, many writes and no services. */
 const lively: Partial<RunConfig> = {
   agentsCount: 0,
   hasServices: false,
@@ -43,7 +43,7 @@ const lively: Partial<RunConfig> = {
   managersMax: 3,
 };
 
-/** The vote is never written; after a restart another may be given in the same term. */
+/** Never persists the vote, so a restarted member can vote twice in one term. */
 class VoteForgettingDisk extends SimDisk {
   override append(entries: readonly Entry[], hardState: HardState | undefined): void {
     super.append(entries, hardState && { ...hardState, vote: undefined });
@@ -56,7 +56,7 @@ class VoteForgetter extends SimManager {
   }
 }
 
-/** A disk that says at once that it has written what it has only taken. */
+/** Reports an fsync as complete immediately, without making the data durable. */
 class LyingDisk extends SimDisk {
   override beginSync(nowMs: number): { readonly doneAtMs: number; readonly position: number } {
     return { doneAtMs: nowMs, position: super.beginSync(nowMs).position };
@@ -73,7 +73,7 @@ class HastyManager extends SimManager {
   }
 }
 
-/** Takes any append for one that fits its log, and so drops what does not fit. */
+/** Skips the log consistency check for appends, and so overwrites conflicting entries. */
 class CredulousFollower extends SimManager {
   protected override step(message: Message): void {
     const own = message.type === "append" ? this.storage.term(message.previousIndex) : undefined;
@@ -81,7 +81,7 @@ class CredulousFollower extends SimManager {
   }
 }
 
-/** Whoever takes itself for the leader answers reads without asking the others. */
+/** A manager that believes it is the leader serves reads without confirming with a quorum. */
 class StaleReader extends SimManager {
   protected override createCore(founding: ClusterFounding | undefined): ManagerCore {
     const core = super.createCore(founding);
@@ -95,7 +95,7 @@ class StaleReader extends SimManager {
   }
 }
 
-/** Its snapshots say that they hold an entry more than they do. */
+/** Takes snapshots whose data is older than their index claims. */
 class HollowSnapshots extends SimManager {
   #before: (() => Uint8Array) | undefined;
 
@@ -107,7 +107,7 @@ class HollowSnapshots extends SimManager {
   }
 }
 
-/** Does not keep the membership: after a restart it believes that it is alone with the founder. */
+/** Loses the membership on restart and keeps only the first voter. */
 class ForgetfulDisk extends SimDisk {
   override recover(): Recovered {
     const { storage, snapshot } = super.recover();
@@ -130,7 +130,7 @@ class MembershipForgetter extends SimManager {
   }
 }
 
-/** After a restart it starts from its snapshot, and applies entries that are in it once more. */
+/** Applies an entry twice after restarting from a snapshot. */
 class Repeater extends SimManager {
   protected override createReplica(options: ReplicaOptions): Replica {
     const replica = super.createReplica(options);
@@ -147,7 +147,7 @@ class Repeater extends SimManager {
   }
 }
 
-/** Goes on counting, so that only a new leader gives out what is in use. */
+/** Stops recording allocations. The counter keeps advancing, so only a new leader reassigns values in use. */
 function forgetWhatIsHeld(): () => void {
   const { settle } = AllocationPool.prototype;
   AllocationPool.prototype.settle = () => [];
@@ -156,7 +156,7 @@ function forgetWhatIsHeld(): () => void {
   };
 }
 
-/** What nobody has any more is not given out again. */
+/** Never releases allocations that are no longer in use. */
 function keepWhatIsHeld(): () => void {
   const { settle } = AllocationPool.prototype;
   const value: typeof settle = function keep(this: AllocationPool, owner, claims) {
@@ -169,7 +169,7 @@ function makes(Kind: typeof SimManager): MakeManager {
   return (options) => new Kind(options);
 }
 
-/** Starts come when their delay is over, whatever still runs in the slot. */
+/** Starts a task as soon as its delay expires, even if another task still runs in the slot. */
 function spoilWaits(): () => void {
   const { add } = DelayedStarts.prototype;
   DelayedStarts.prototype.add = function (start, now): void {
@@ -180,7 +180,7 @@ function spoilWaits(): () => void {
   };
 }
 
-/** Slots whose tasks have no node are queued like others. */
+/** Queues slots with unassigned tasks like any others, instead of updating them first. */
 function waitWithUnplaced(): () => void {
   const { enqueue } = UpdateSlots.prototype;
   const value: typeof enqueue = function queue(this: UpdateSlots, instance) {

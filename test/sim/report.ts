@@ -1,5 +1,4 @@
-// A failure for those who have to find its cause: what was broken, what happened before, and how to see it
-// again.
+// Formats a failure report: the violated invariant, the preceding events and the command that reproduces the run.
 import type { Entry, Message } from "../../packages/raft/src/index.ts";
 import type { Trace, TraceLine } from "./engine/trace.ts";
 import { Violation } from "./engine/world.ts";
@@ -14,12 +13,12 @@ export interface FailureFacts {
   readonly error: unknown;
 }
 
-/** Trace lines in the message. */
+/** The number of trace lines in the message. */
 const linesShown = 60;
 
 export class RunFailure extends Error {
   readonly seed: number;
-  /** Name of the broken guarantee; "assertion" when the code itself found the contradiction. */
+  /** The name of the violated invariant, or "assertion" if the code under test threw an error. */
   readonly invariant: string;
 
   constructor(facts: FailureFacts) {
@@ -45,7 +44,7 @@ export class RunFailure extends Error {
   }
 }
 
-/** The one command that shows a run again. */
+/** Returns the command that reproduces a run. */
 function commandFor({ seed, forced }: Pick<RunConfig, "seed" | "forced">): string {
   const text = JSON.stringify(forced);
   const config = text === "{}" ? "" : ` --config '${text}'`;

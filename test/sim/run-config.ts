@@ -1,9 +1,9 @@
-// What a run is made of. Each seed draws its own: which faults there are and how often, so that rare
-// combinations are not buried under all faults at once.
+// The parameters of a run. Each seed selects its own subset of faults and their rates, so that rare combinations are
+// not masked by having every fault active at once.
 import { searchStepsMax } from "../lib/linearizability/linearizability.ts";
 import { Random } from "./engine/random.ts";
 
-/** The faults, by name; each has a mean pause between two of its kind. */
+/** The fault names. Each fault has its own mean interval. */
 const faultNames = [
   "partition",
   "isolate",
@@ -26,19 +26,19 @@ const faultNames = [
   "task failures",
 ] as const;
 
-/** What befalls the nodes on which tasks run: they are drained or paused, or have less than before, or no storage. */
+/** Faults on worker nodes: draining or pausing, reduced resources and storage failures. */
 const nodeFaultNames = ["availability", "less room", "storage failures"] as const;
 
 export type FaultName = (typeof faultNames)[number] | (typeof nodeFaultNames)[number];
 
-/** When it hurts most to crash or to lose touch with the others. */
+/** The protocol points at which a crash or partition is most dangerous. */
 export type BadMoment = "lead" | "commit" | "conf-change" | "vote" | "append" | "install";
 
 export interface RunConfig {
   readonly seed: number;
-  /** What was not drawn but asked for. */
+  /** Parameters that were set explicitly instead of randomized. */
   readonly forced: Partial<RunConfig>;
-  /** Managers that the run begins with. */
+  /** The initial number of managers. */
   readonly managersCount: number;
   readonly managersMax: number;
   readonly agentsCount: number;
@@ -47,34 +47,34 @@ export interface RunConfig {
   readonly clientPauseMs: number;
   readonly valueBytes: number;
   readonly hasServices: boolean;
-  /** Whether some services need others before they start. */
+  /** Whether some services have start dependencies. */
   readonly hasStartOrder: boolean;
-  /** How often the root certificate is replaced while there are faults. */
+  /** The number of root CA rotations during the fault phase. */
   readonly rotationsCount: number;
   readonly snapshotIntervalEntries: number;
   readonly keptEntries: number;
-  /** How long there are faults. */
+  /** The duration of the fault phase. */
   readonly faultsMs: number;
-  /** Mean pause between two faults of a kind; absent when the run has none of it. */
+  /** The mean interval between faults of each kind. Kinds that are absent do not occur. */
   readonly faults: Partial<Readonly<Record<FaultName, number>>>;
   /**
-   * How often a member crashes or is cut off as it begins to lead, commits, learns that a membership change is
-   * committed, votes, takes an append or has installed a snapshot.
+   * The probability that a member crashes or is isolated when it becomes leader, commits, learns of a committed
+   * membership change, votes, accepts an append or installs a snapshot.
    */
   readonly badMoments: Partial<Readonly<Record<BadMoment, number>>>;
-  /** Mean time that a crashed manager stays away. */
+  /** The mean downtime of a crashed manager. */
   readonly restartMs: number;
-  /** Mean time that a cut, bad network, disk or clock lasts. */
+  /** The mean duration of a partition or of a network, disk or clock fault. */
   readonly faultLastsMs: number;
   readonly lossShare: number;
   readonly doubleShare: number;
   readonly lateShare: number;
   readonly latencyMs: number;
-  /** Steps for the history of one key, after which the run is not judged by it. */
+  /** The linearizability check's step limit per key. Beyond it, the result is inconclusive. */
   readonly historyStepsMax: number;
 }
 
-/** Time within which all must work again after the last fault. */
+/** The swarm must recover within this time after the last fault. */
 export const healingMsMax = 120_000;
 
 export function drawConfig(seed: number, forced: Partial<RunConfig> = {}): RunConfig {
@@ -92,7 +92,7 @@ export function drawConfig(seed: number, forced: Partial<RunConfig> = {}): RunCo
   const changeRandom = new Random(seed, "membership changes");
   const confChangeShare = changeRandom.chance(0.4) ? changeRandom.pick([0.1, 0.3, 0.6]) : 0;
   if (confChangeShare > 0) {
-    // Where nobody comes or goes there is no such moment.
+    // This point is reached only if the membership changes.
     faults.join ??= 6000;
     faults.demote ??= 4000;
   }

@@ -1,4 +1,4 @@
-// What the command line asks of each run, in a form that can be sent to a worker thread.
+// The command-line options for each run, in a form that can be sent to a worker thread.
 import { plantedBugs } from "./planted-bugs.ts";
 import type { RunConfig } from "./run-config.ts";
 import type { RunOptions } from "./simulation.ts";

@@ -1,18 +1,18 @@
-// Many runs one after the other, and what they came to.
+// Runs a range of seeds sequentially and summarizes the results.
 import { RunFailure } from "./report.ts";
 import { type RunOptions, type RunResult, runSimulation } from "./simulation.ts";
 
 export interface SeedsResult {
   readonly results: readonly RunResult[];
   readonly failures: readonly RunFailure[];
-  /** In words: count, simulated hours, steps, wall time. */
+  /** A readable summary of the run count, simulated hours, steps and wall-clock time. */
   readonly summary: string;
 }
 
 export function runSeeds(options: {
   readonly from: number;
   readonly count: number;
-  /** Real milliseconds. */
+  /** Returns the wall-clock time in milliseconds. */
   readonly wallNow: () => number;
   readonly run?: RunOptions;
 }): SeedsResult {

@@ -1,5 +1,5 @@
-// One run from one seed: a swarm is founded, things go wrong for a while, all faults end, and then all has to
-// work again. Whatever is broken on the way ends the run with a RunFailure.
+// One run from one seed: initializes a swarm, injects faults for a while, ends them and checks that the swarm recovers.
+// Any invariant violation ends the run with a RunFailure.
 import type { Task } from "../../packages/proto/gen/types.ts";
 import { compareTaskStates } from "../../packages/spec/src/index.ts";
 import { Checks } from "./check/checks.ts";
@@ -22,11 +22,11 @@ export interface RunOptions {
   readonly config?: Partial<RunConfig>;
   /** For planted bugs. */
   readonly makeManager?: MakeManager;
-  /** Told of all that happens. */
+  /** Called for every event. */
   readonly watcher?: World["watcher"];
 }
 
-/** What a run amounted to. */
+/** The statistics of a run. */
 export interface RunResult {
   readonly seed: number;
   readonly steps: number;
@@ -34,25 +34,28 @@ export interface RunResult {
   readonly faultsCount: number;
   readonly leadersCount: number;
   readonly committedCount: number;
-  /** Snapshots that one manager installed from another. */
+  /** The number of snapshots that managers installed from a leader. */
   readonly snapshotsCount: number;
   readonly operationsCount: number;
   readonly answeredCount: number;
-  /** From the end of the faults until all worked again. */
+  /** The time from the end of the faults until recovery. */
   readonly healingMs: number;
-  /** False when it would have taken too long to find out whether the clients' histories are linearizable. */
+  /** False if the linearizability check hit its step limit without a result. */
   readonly isJudged: boolean;
 }
 
-/** Longest wait for the first managers and agents, when nothing goes wrong meanwhile. */
+/** The timeout for the initial managers and agents to join when there are no faults. */
 const foundingMsMax = 60_000;
 const serviceChangeMs = 3000;
 const probeMs = 250;
 const lastReadsMsMax = 10_000;
-/** Tasks that do not stop are waited for. */
+/** Allows for tasks that are slow to stop. */
 const removalMsMax = 60_000;
 const restMsMax = 10_000;
-/** From when all else is well until every node knows its networks. A broken stream is noticed after 8 s, and replaced 3 s later. */
+/**
+ * The time after recovery within which every node must have its endpoints. A broken stream is detected within 8 s and
+ * replaced 3 s later.
+ */
 const endpointsMsMax = 15_000;
 
 export function runSimulation(seed: number, options: RunOptions = {}): RunResult {
@@ -102,7 +105,7 @@ class Simulation {
     const { operator } = this.#cluster;
     for (let count = 1; count < managersCount; count += 1) operator.joinManager();
     for (let count = 1; count <= agentsCount; count += 1) operator.joinAgent(`agent-${count}`);
-    // Now and then a swarm has a hard youth.
+    // For every fifth seed, faults begin while nodes are still joining.
     if (this.#config.seed % 5 === 0) return;
     this.#world.runUntil(foundingMsMax, () => operator.isContent);
     this.#expect(operator.isContent, "the managers and agents did not come together");
@@ -147,7 +150,7 @@ class Simulation {
     }
   }
 
-  /** Everybody comes to rest, reads all keys once more, and is compared. */
+  /** Lets the swarm become idle, reads every key once more and runs the final checks. */
   #finish(): void {
     const { clients, managers } = this.#cluster;
     for (const client of clients) client.stop();
@@ -170,7 +173,7 @@ class Simulation {
     if (this.#config.hasServices) this.#removeAll();
   }
 
-  /** Whoever leads next finds all as it should be, and leaves it so. */
+  /** Transfers leadership and checks that the new leader leaves running tasks alone. */
   #changeLeader(): void {
     const before = this.#cluster.leader();
     if (before?.core.handOver() !== true) return;
@@ -194,7 +197,7 @@ class Simulation {
     return (view?.find("task", { by: "task-state", state: "RUNNING" }) ?? []).map(({ id }) => id);
   }
 
-  /** What the operator has wished for goes away again, and nothing of it is left. */
+  /** Removes all services, networks and volumes, and checks that nothing remains. */
   #removeAll(): void {
     const { operator } = this.#cluster;
     this.#expectRest();
@@ -223,7 +226,7 @@ class Simulation {
     }
   }
 
-  /** Whatever has happened to nodes, managers and messages. */
+  /** Checks that every node's endpoint map converges, regardless of earlier faults. */
   #expectEndpoints(): void {
     const findTrouble = (): string | undefined => {
       const view = this.#cluster.leader()?.view();
@@ -238,7 +241,7 @@ class Simulation {
     if (trouble !== undefined) throw new Violation("endpoints", trouble);
   }
 
-  /** Some managers do not know yet that they are none any more, and cannot answer. */
+  /** Retries, because a removed manager that does not know of its removal cannot serve the read. */
   #readUntilAnswered(key: string, unread: Set<string>): void {
     this.#cluster.clients[0]?.run(key, { kind: "read" }, (output) => {
       if (output === undefined) this.#readUntilAnswered(key, unread);
@@ -250,7 +253,7 @@ class Simulation {
     if (!condition) throw new Violation("progress", message);
   }
 
-  /** What is not yet as it should be; undefined when all is well. */
+  /** Describes why the swarm has not recovered yet, or returns undefined if it has. */
   #findTrouble(): string | undefined {
     const { operator } = this.#cluster;
     if (!operator.isContent) return "the operator's wishes are not fulfilled";
@@ -276,7 +279,7 @@ class Simulation {
     return this.#findRoleTrouble(leader);
   }
 
-  /** A demoted manager's node is a worker's, whether its machine has heard of it or not. */
+  /** A demoted manager's node must have the worker role, whether or not the machine has learned of the demotion. */
   #findRoleTrouble(leader: SimManager): string | undefined {
     const { managers, operator } = this.#cluster;
     const view = leader.view();

@@ -1,17 +1,17 @@
-// Breaks rules of Raft for all managers at once, where no subclass reaches (see planted-bugs.ts). Each answers
-// what undoes it.
+// Breaks Raft rules for all managers by patching prototypes, where subclassing cannot reach (see planted-bugs.ts). Each
+// function returns an undo function.
 import type { HardState, Message } from "../../packages/raft/src/index.ts";
 import { RaftLog } from "../../packages/raft/src/log.ts";
 import { Raft } from "../../packages/raft/src/raft.ts";
 import { Tracker } from "../../packages/raft/src/tracker/tracker.ts";
 
-/** Commits by counting also what is of an old term (the paper, figure 8). */
+/** Commits entries from earlier terms by counting replicas (figure 8 of the Raft paper). */
 export function spoilCommitRule(): () => void {
   const { step, saved } = Raft.prototype;
   const { committableIndex } = Tracker.prototype;
   const { hasEntry } = RaftLog.prototype;
   let raft: Raft | undefined;
-  /** The index that the leader is asking about, to decide whether to commit it. */
+  /** The index that the leader is currently considering for commit. */
   let counted = 0;
   Raft.prototype.step = function stepSpoilt(this: Raft, message: Message): void {
     raft = this;
@@ -39,7 +39,7 @@ export function spoilCommitRule(): () => void {
   };
 }
 
-/** Each entry travels alone, as large ones do. */
+/** Sends each entry in its own message, as happens with large entries. */
 export function sendEntriesAlone(): () => void {
   const { step } = Raft.prototype;
   Raft.prototype.step = function stepAlone(this: Raft, message: Message): void {
@@ -51,7 +51,7 @@ export function sendEntriesAlone(): () => void {
   };
 }
 
-/** Tells a removed member of its removal when the leader alone may know that the change is committed. */
+/** Notifies a removed member while the leader may still be the only one that knows the change is committed. */
 export function tellLeaversAtOnce(): () => void {
   const { appendAsLeader } = Raft.prototype;
   const append: typeof appendAsLeader = function append(this: Raft, type, data) {

@@ -1,4 +1,4 @@
-// Log machines that spoil the order of saving, sending and applying. For planted-bugs.ts.
+// Log machines for planted-bugs.ts that save, send and apply in the wrong order.
 import {
   type LogEffect,
   type LogInput,
@@ -8,7 +8,7 @@ import {
 import type { MakeManager } from "./machine/cluster.ts";
 import { SimManager } from "./machine/manager.ts";
 
-/** Takes a save for finished when it has only begun: the rest is sent before the disk has said anything. */
+/** Treats a save as finished as soon as it begins, so messages are sent before the data is durable. */
 export class ImpatientMachine extends LogMachine {
   override step(input: LogInput): readonly LogEffect[] {
     if (input.type === "save-finished") return [];
@@ -18,9 +18,9 @@ export class ImpatientMachine extends LogMachine {
   }
 }
 
-/** Takes a leader's snapshot for saved when that has only begun, and so applies it before it is on disk. */
+/** Treats a leader's snapshot as saved as soon as saving begins, so it is applied before it is durable. */
 export class HastyInstaller extends LogMachine {
-  /** What the disk has still to say of the snapshot; nobody waits for it. */
+  /** The number of outstanding disk completions for the snapshot, which are ignored. */
   #lateAnswers = 0;
 
   override step(input: LogInput): readonly LogEffect[] {
@@ -39,7 +39,7 @@ export class HastyInstaller extends LogMachine {
   }
 }
 
-/** Managers that run this log machine instead of the real one. */
+/** Creates managers that run this log machine instead of the real one. */
 export function withMachine(Machine: typeof LogMachine): MakeManager {
   class SpoiltManager extends SimManager {
     protected override createMachine(options: LogMachineOptions): LogMachine {

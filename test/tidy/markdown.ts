@@ -1,21 +1,21 @@
-// The little of Markdown that the tidy tests look at.
+// Minimal Markdown parsing for the tidy tests.
 
-/** The text without fenced blocks, which hold examples and drawings. */
+/** Removes fenced code blocks, which hold examples and diagrams. */
 export function withoutFences(text: string): string {
   return text.replace(/^(```|~~~)[^\n]*\n[\s\S]*?^\1[ \t]*$/gm, "");
 }
 
-/** Targets of the links, as written. */
+/** Returns the link targets, as written. */
 export function findLinks(text: string): readonly string[] {
   return [...withoutFences(text).matchAll(/\]\(([^)\s]+)\)/g)].map(([, target = ""]) => target);
 }
 
-/** What stands between backquotes. */
+/** Returns the contents of inline code spans. */
 export function findCode(text: string): readonly string[] {
   return [...withoutFences(text).matchAll(/`([^`\n]+)`/g)].map(([, code = ""]) => code);
 }
 
-/** Rows of the first table below a heading, as trimmed cells; head and rule are left out. */
+/** Returns the rows of the first table under a heading as trimmed cells, without the header and delimiter rows. */
 export function readTable(text: string, heading: string): readonly (readonly string[])[] {
   const lines = text.split("\n");
   const begin = lines.findIndex((line) => /^#+ /.test(line) && line.endsWith(` ${heading}`));
@@ -27,7 +27,7 @@ export function readTable(text: string, heading: string): readonly (readonly str
   return rows.slice(2);
 }
 
-/** The first piece of code in a cell; the cell itself when it has none. */
+/** Returns the first code span in a cell, or the whole cell if it has none. */
 export function firstCode(cell: string | undefined): string {
   return findCode(cell ?? "")[0] ?? cell ?? "";
 }

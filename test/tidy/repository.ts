@@ -1,9 +1,9 @@
-// The repository's files as the tidy tests see them: what is written by hand, and what is generated and
-// committed; nothing that is installed or built.
+// Lists and reads the repository's files for the tidy tests. Includes handwritten and committed generated files, but
+// not dependencies or build output.
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 
-/** A file by its path from the top, with its text. */
+/** A file's path relative to the repository root, and its contents. */
 export interface SourceFile {
   readonly path: string;
   readonly text: string;
@@ -17,7 +17,7 @@ const passedOver: ReadonlySet<string> = new Set([
   "node_modules",
 ]);
 
-/** Paths of all files below `directory`, in order. */
+/** Returns the sorted paths of all files under `directory`. */
 export function listFiles(directory = "."): readonly string[] {
   return readdirSync(directory, { withFileTypes: true })
     .filter(({ name }) => !passedOver.has(name))
@@ -28,26 +28,25 @@ export function listFiles(directory = "."): readonly string[] {
     .sort();
 }
 
-/** The files whose paths match, with their texts. */
+/** Reads the files whose paths match the pattern. */
 export function readFiles(pattern: RegExp): readonly SourceFile[] {
   return listFiles()
     .filter((path) => pattern.test(path))
     .map((path) => ({ path, text: readFileSync(path, "utf8") }));
 }
 
-/** One file's text. */
 export function readText(path: string): string {
   return readFileSync(path, "utf8");
 }
 
-/** Source text with comments and the content of strings blanked out, line by line as before. */
+/** Replaces comments and string literals with spaces, preserving line numbers. */
 export function stripCommentsAndStrings(source: string): string {
   const pattern =
     /\/\*[\s\S]*?\*\/|\/\/[^\n]*|"(?:\\.|[^"\\\n])*"|'(?:\\.|[^'\\\n])*'|`(?:\\.|[^`\\])*`/g;
   return source.replace(pattern, (found) => found.replace(/[^\n]/g, " "));
 }
 
-/** Every match in a text as `path:line: message`. */
+/** Reports each matching line as `path:line: message`. */
 export function findLines(
   { path, text }: SourceFile,
   pattern: RegExp,

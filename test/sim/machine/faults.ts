@@ -1,4 +1,4 @@
-// What goes wrong, and when: each kind of fault comes by itself, lasts a while, and ends.
+// Injects faults. Each kind occurs independently at random times and lasts for a limited period.
 import type { Endpoint } from "../engine/network.ts";
 import { goodNetwork } from "../engine/network.ts";
 import { Random } from "../engine/random.ts";
@@ -9,7 +9,7 @@ import type { Cluster } from "./cluster.ts";
 import { type DiskConditions, goodDisk } from "./disk.ts";
 import type { SimManager } from "./manager.ts";
 
-/** Managers of one run, those included that were demoted. */
+/** The maximum number of managers in a run, including demoted ones. */
 const machinesMax = 10;
 
 export class Faults implements Endpoint {
@@ -21,7 +21,7 @@ export class Faults implements Endpoint {
   readonly #cluster: Cluster;
   readonly #config: RunConfig;
   readonly #random: Random;
-  /** Faults that happened. */
+  /** The number of faults injected so far. */
   count = 0;
   #isOn = false;
   /** When all faults end. */
@@ -70,7 +70,7 @@ export class Faults implements Endpoint {
     for (const name of Object.keys(this.#config.faults)) this.#scheduleNext(name as FaultName);
   }
 
-  /** All that is wrong ends now: links, disks, clocks; whoever is down starts. */
+  /** Ends all faults: restores links, disks and clocks, and starts every machine that is down. */
   heal(): void {
     this.#isOn = false;
     this.epoch += 1;
@@ -169,7 +169,7 @@ export class Faults implements Endpoint {
     this.#later(this.#lastsMs(), "good network");
   }
 
-  /** Two groups that do not hear each other. */
+  /** Splits the machines into two random groups that cannot reach each other. */
   #partition(): void {
     const groups = new Map<Endpoint, boolean>();
     for (const endpoint of this.#cluster.endpoints())
@@ -177,7 +177,7 @@ export class Faults implements Endpoint {
     this.#cutWhere((from, to) => groups.get(from) !== groups.get(to));
   }
 
-  /** Something happens at a member that it may not live to tell. */
+  /** Called at a critical point in the protocol. May crash or isolate the member. */
   momentFound(moment: BadMoment, raftId: string): void {
     const share = this.#config.badMoments[moment] ?? 0;
     if (!this.#isOn || !this.#random.chance(share)) return;
@@ -185,7 +185,7 @@ export class Faults implements Endpoint {
     if (manager === undefined) return;
     this.count += 1;
     const drawn = this.#random.next();
-    // Crashing within the member's own step would let it go on as if nothing had happened.
+    // Defer the crash, because the member would otherwise finish its current step as if nothing had happened.
     if (drawn < 0.5 && (moment === "lead" || moment === "commit")) this.#isolate(manager);
     else this.#later(0, "crash", manager, drawn < 0.75 ? "killed" : "power");
   }
@@ -195,7 +195,7 @@ export class Faults implements Endpoint {
     this.#isolate((isLeader ? this.#cluster.leader() : undefined) ?? this.#anyManager());
   }
 
-  /** A manager is alone; its clients may still reach it. */
+  /** Isolates a manager from the other managers, and sometimes from clients too. */
   #isolate(alone: SimManager | undefined): void {
     const managers = new Set<Endpoint>(this.#cluster.managers);
     const isTotal = this.#random.chance(0.3);
@@ -242,7 +242,7 @@ export class Faults implements Endpoint {
     manager.disk.conditions = conditions;
     const lastsMs = this.#lastsMs();
     this.#later(lastsMs, "good disk", manager);
-    // A process that its disk has ended is started again, by and by.
+    // If the disk error made the process exit, restart it after the disk recovers.
     this.#later(lastsMs + 100, "start manager", manager);
   }
 
@@ -274,7 +274,7 @@ export class Faults implements Endpoint {
     this.#later(this.#lastsMs(), "good storage");
   }
 
-  /** In order: leadership is handed over first, if anybody takes it. */
+  /** Stops a manager gracefully, attempting a leadership transfer first. */
   #stop(manager: SimManager | undefined): void {
     if (manager?.isUp !== true) return;
     manager.core.handOver();
@@ -296,8 +296,8 @@ export class Faults implements Endpoint {
   }
 
   /**
-   * What comes to the machine meanwhile waits for the end of the standstill. The end never moves: later messages of a
-   * stream would then come before earlier ones.
+   * Pauses a machine and defers its events. A pause is never changed once it has begun, because that would reorder the
+   * messages of a stream.
    */
   #pause(machine: SimManager | SimAgent | undefined): void {
     const { nowMs } = this.#world;

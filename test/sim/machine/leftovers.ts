@@ -1,7 +1,7 @@
 import { isIngress, isPredefined } from "../../../packages/spec/src/index.ts";
 import type { Cluster } from "./cluster.ts";
 
-/** What is still there of services, networks and volumes that were removed; undefined when it is nothing. */
+/** Describes anything that remains of removed services, networks and volumes. Returns undefined if nothing does. */
 export function findLeftover(cluster: Cluster): string | undefined {
   const view = cluster.leader()?.view();
   if (view === undefined) return "nobody leads";

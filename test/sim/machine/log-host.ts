@@ -1,5 +1,5 @@
-// Performs what a manager's log machine says, as shell/manager/raft/raft-driver.ts does: with events in place of
-// promises, and a disk that takes its time.
+// Executes the effects of a manager's log machine like shell/manager/raft/raft-driver.ts, but with simulation events
+// instead of promises and with a simulated disk.
 import type { Snapshot } from "../../../packages/raft/src/index.ts";
 import type {
   LogEffect,
@@ -11,7 +11,7 @@ import type { SimManager } from "./manager.ts";
 export class LogHost {
   readonly #manager: SimManager;
   readonly #machine: LogMachine;
-  /** Encodes the own snapshot that is being taken. */
+  /** Encodes the local snapshot that is being taken. */
   #encode: (() => Uint8Array) | undefined;
 
   constructor(manager: SimManager, machine: LogMachine) {
@@ -19,7 +19,7 @@ export class LogHost {
     this.#machine = machine;
   }
 
-  /** Takes all work there is, or as much as goes without waiting for the disk. */
+  /** Processes pending work until none is left or it must wait for the disk. */
   settle(): void {
     while (this.#manager.isUp && this.#machine.isIdle) if (!this.#step({ type: "wake" })) return;
   }
@@ -28,7 +28,7 @@ export class LogHost {
     this.#step({ type: "tick" });
   }
 
-  /** Has what a snapshot, or a save, waited for. */
+  /** Handles the completion of a snapshot step or a save. */
   handle(kind: string, first: unknown, second: unknown): boolean {
     const manager = this.#manager;
     switch (kind) {
@@ -49,7 +49,7 @@ export class LogHost {
     }
   }
 
-  /** Answers whether there was anything to do. */
+  /** Returns whether the input produced any effects. */
   #step(input: LogInput): boolean {
     const effects = this.#machine.step(input);
     for (const effect of effects) this.#perform(effect);

@@ -1,4 +1,4 @@
-// A manager: the real core around a simulated disk, clock and network.
+// A simulated manager: the real manager core with a simulated disk, clock and network.
 
 import type { RaftMember } from "../../../packages/proto/gen/types.ts";
 import { getCodec } from "../../../packages/proto/src/index.ts";
@@ -75,9 +75,9 @@ export class SimManager implements Endpoint {
   epoch = 0;
   pausedUntilMs = 0;
   isUp = false;
-  /** Of its present or last time as the leader, once it has begun. */
+  /** The allocator of the current or most recent leadership, once it has started. */
   allocator: Allocator | undefined;
-  /** It learnt that it is no member any more, and will not come back. */
+  /** Whether the manager has learned of its removal from the Raft group. It never restarts. */
   isRetired = false;
   #storage: MemoryStorage | undefined;
   #replica: Replica | undefined;
@@ -111,26 +111,26 @@ export class SimManager implements Endpoint {
     return this.#replica;
   }
 
-  /** The saved log as raft reads it. */
+  /** The persisted log, as Raft reads it. */
   get storage(): MemoryStorage {
     if (this.#storage === undefined) throw new Error(`${this.name} is down`);
     return this.#storage;
   }
 
-  /** No entry up to this one will be read here again, in this life or another. */
+  /** This manager will never read entries up to this index again, even after a restart. */
   get forgottenIndex(): number {
     const { startIndex } = this.disk;
     return this.isUp ? Math.min(startIndex, this.storage.firstIndex() - 1) : startIndex;
   }
 
-  /** Unlike those of any other manager and of any other life of this one. */
+  /** Generates IDs that are unique across managers and restarts. */
   readonly ids: IdSource = () => {
     this.#idCount += 1;
     const tail = `${this.raftId}x${this.epoch}x${this.#idCount.toString(36)}`;
     return tail.padStart(25, "0");
   };
 
-  /** How the group knows it. */
+  /** Returns this manager's Raft member record. */
   member(): RaftMember {
     const { raftId, nodeId, name: addr } = this;
     return getCodec("RaftMember").create({ raftId, nodeId, addr });
@@ -144,7 +144,7 @@ export class SimManager implements Endpoint {
     return this.core.store.view();
   }
 
-  // --- life
+  // --- lifecycle
 
   start(): void {
     const { checks, founding, keptEntries, snapshotIntervalEntries } = this.options;
@@ -192,7 +192,7 @@ export class SimManager implements Endpoint {
     this.#end();
   }
 
-  /** Ends in order: who waits for an answer gets one, and all that was written is kept. */
+  /** Shuts down gracefully: pending requests get a response and all written records are kept. */
   stop(): void {
     if (!this.isUp) return;
     this.options.world.note(this.name, "stops");
@@ -202,7 +202,7 @@ export class SimManager implements Endpoint {
     this.#end();
   }
 
-  /** Ends for good: it is no member any more. */
+  /** Stops permanently after removal from the Raft group. */
   retire(): void {
     if (!this.isUp || this.isRetired) return;
     this.isRetired = true;
@@ -211,7 +211,7 @@ export class SimManager implements Endpoint {
     this.#end();
   }
 
-  /** Stands still until then; what arrives waits. */
+  /** Pauses until the given time, deferring incoming events. */
   pause(untilMs: number): void {
     this.pausedUntilMs = untilMs;
   }
@@ -223,12 +223,12 @@ export class SimManager implements Endpoint {
     return isHandled;
   }
 
-  /** Does what there is to do after something was asked of it. */
+  /** Processes pending work. Call it after invoking the core or replica directly. */
   afterStep(): void {
     if (this.isUp) this.#settle();
   }
 
-  // --- what planted bugs replace
+  // --- methods that planted bugs override
 
   protected createDisk(random: Random): SimDisk {
     return new SimDisk(random);
@@ -284,7 +284,7 @@ export class SimManager implements Endpoint {
     });
   }
 
-  /** Holds the state as it is now; what it answers encodes it. */
+  /** Captures the current state and returns a function that encodes it. */
   captureSnapshot(): () => Uint8Array {
     const { core, replica } = this;
     const store = core.store.save();
@@ -306,7 +306,7 @@ export class SimManager implements Endpoint {
     }
   }
 
-  /** Has the disk save what was written; `kind` happens when it is done. */
+  /** Starts an fsync and posts a `kind` event when it completes. */
   sync(kind: string, first: unknown): void {
     const { nowMs } = this.options.world;
     const { doneAtMs, position } = this.disk.beginSync(nowMs);
@@ -327,7 +327,7 @@ export class SimManager implements Endpoint {
     world.postAny(arrivalMs - world.nowMs, stream.agent, "stream", stream, message);
   }
 
-  /** Both sides find out by themselves, each in its time. */
+  /** Each side detects the broken stream independently, after a random delay. */
   #breakStream(stream: AgentStream): void {
     const { world } = this.options;
     stream.isOver = true;
@@ -411,7 +411,7 @@ export class SimManager implements Endpoint {
     return true;
   }
 
-  /** Whether the disk did it; a failed fsync ends the process. */
+  /** Returns whether the fsync succeeded. A failure crashes the process. */
   isSynced(position: unknown): boolean {
     if (this.disk.synced(position as number)) return true;
     this.options.world.note(this.name, "cannot write to its disk");
@@ -419,7 +419,7 @@ export class SimManager implements Endpoint {
     return false;
   }
 
-  /** Does all work there is, then arms timers for what comes next. */
+  /** Processes all pending work, then arms the timers. */
   #settle(): void {
     this.#log?.settle();
     if (!this.isUp) return;
@@ -428,7 +428,7 @@ export class SimManager implements Endpoint {
     this.timers.arm("volumes", this.#volumes.nextDeadline());
   }
 
-  /** A new group's first entry makes its founder a member. */
+  /** Bootstraps a new Raft group with an entry that adds this manager as its first member. */
   #foundLog(): void {
     const context = codec.encodeMember(this.member());
     const change = { id: "0", type: "add-node", nodeId: this.raftId, context } as const;

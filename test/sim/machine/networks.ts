@@ -1,4 +1,4 @@
-// Networks that an operator makes and removes, whether services use them or not.
+// The networks that the operator creates and removes, regardless of whether services use them.
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import type { ControlContext } from "../../../packages/swarmd/src/core/control/context.ts";
 import {
@@ -8,7 +8,7 @@ import {
 import { type Outcome, succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import type { ReadView, WriteTransaction } from "../../../packages/swarmd/src/core/store/types.ts";
 
-/** Subnets by network: one gets the next that is free, the other has six addresses in all. */
+/** Subnets by network name. `wide` gets the next free subnet, and `narrow` has only six addresses. */
 const subnets = { wide: "", narrow: "10.200.0.0/29" } as const;
 
 export const networkNames: readonly string[] = Object.keys(subnets);
@@ -24,7 +24,7 @@ export function createSwarmNetwork(
   return createNetwork(getCodec("CreateNetworkRequest").create({ spec }), tx, context);
 }
 
-/** Refused while somebody uses it. */
+/** Fails while the network is in use. */
 export function removeSwarmNetwork(tx: WriteTransaction, name: string): Outcome<unknown> {
   const networkId = findNetworkId(tx, name);
   return networkId === undefined ? succeed(undefined) : removeNetwork({ networkId, name: "" }, tx);

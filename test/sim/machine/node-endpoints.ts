@@ -1,5 +1,5 @@
-// A node's map of endpoints, and the manager that it hears of them from: any that it may turn to, as its connections go
-// through that one.
+// A node's endpoint map and its subscription to updates. Any manager can serve the subscription, since it uses
+// whichever manager the node is connected to.
 import type { EndpointsMessage } from "../../../packages/proto/gen/types.ts";
 import { EndpointMap } from "../../../packages/swarmd/src/core/network/endpoint-map.ts";
 import type { Endpoint, Network } from "../engine/network.ts";
@@ -16,7 +16,7 @@ export interface NodeEndpointsOptions {
   readonly managers: () => readonly SimManager[];
 }
 
-/** Heartbeats of the session find out so soon that the manager is lost. */
+/** How quickly session heartbeats detect a lost manager. */
 const lookMs = 3000;
 
 interface Following {
@@ -35,13 +35,13 @@ export class NodeEndpoints {
     this.#options = options;
   }
 
-  /** The process begins, and knows nothing. */
+  /** Starts with an empty map, as a new process does. */
   start(): void {
     this.map = new EndpointMap();
     this.look();
   }
 
-  /** Goes on with another manager if this one is lost. */
+  /** Switches to another manager if the current one is lost. */
   look(): void {
     const { agent, world } = this.#options;
     world.post(lookMs, agent, "look-at-endpoints");
@@ -88,7 +88,7 @@ export class NodeEndpoints {
     network.deliver(agent, manager, "follow-endpoints", stream, this.map.index);
   }
 
-  /** Whether a session through this manager would go on. */
+  /** Whether a session through this manager would stay alive. */
   #isCarried({ epoch, isAnswered, manager }: Following): boolean {
     if (!isAnswered || !manager.isUp || manager.epoch !== epoch) return false;
     const { agent, network } = this.#options;

@@ -2,7 +2,7 @@ import type { DeepPartial, Resources } from "../../../packages/proto/gen/types.t
 
 export type Room = "all" | "half";
 
-/** What the machine of an agent has: too little for all that may be wished for, and not the same everywhere. */
+/** Returns an agent's resources. They vary between agents and are too small to fit every possible workload. */
 export function resourcesOf(agentName: string, room: Room): DeepPartial<Resources> {
   const isEven = Number(agentName.slice(-1)) % 2 === 0;
   const units = room === "all" ? 2 : 1;

@@ -1,4 +1,4 @@
-// The storage plug-in of one node, which sees to it that tasks have their volumes as long as they run.
+// A node's storage plugin, which also checks that volumes stay mounted while their tasks run.
 import type { Task } from "../../../packages/proto/gen/types.ts";
 import type {
   ResourceCall,
@@ -27,7 +27,7 @@ export class NodeVolumes {
     return call === "publish" ? { ok: true, path: `/volumes/${volumeId}` } : { ok: true };
   }
 
-  /** To be called when a task has been started. */
+  /** Call this when a task has started. */
   sawStart(task: Task): void {
     for (const { id } of task.volumes) {
       if (!this.#storage.isMounted(id, this.#nodeId)) fail(task, id, "is not mounted");

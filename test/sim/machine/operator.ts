@@ -1,5 +1,5 @@
-// Whoever runs the swarm: makes machines join, demotes managers, creates and changes services. Each wish
-// is repeated until it is known to be done.
+// The simulated operator, who joins nodes, demotes managers, and creates and updates services. Each request is retried
+// until it is acknowledged.
 
 import type { Node } from "../../../packages/proto/gen/types.ts";
 import { applyForMembership } from "../../../packages/swarmd/src/core/ca/admission.ts";
@@ -26,11 +26,11 @@ import { createSwarmVolume, removeSwarmVolume, volumeNames } from "./volumes.ts"
 const callTimeoutMs = 5000;
 const retryMs = 700;
 
-/** A wish that is not fulfilled yet. */
+/** A request that has not succeeded yet. */
 interface Wish {
   readonly label: string;
   readonly perform: Call<unknown>["perform"];
-  /** Told of every answer. */
+  /** Called with the result of every attempt. */
   readonly tried: (answer: Answer<unknown>) => void;
 }
 
@@ -45,13 +45,13 @@ export class Operator implements Endpoint {
   #caller: Caller | undefined;
   readonly #wishes = new Set<Wish>();
   readonly #needs: Readonly<Record<string, string>>;
-  /** Managers that are to be so, by raft id. */
+  /** The Raft IDs of the desired managers. */
   readonly #wanted = new Set<string>(["1"]);
-  /** The root certificate that the swarm is to have. */
+  /** The desired root certificate. */
   wantedRoot: Uint8Array = firstRoot;
-  /** Of nodes that are or were not always ACTIVE. */
+  /** The desired availability of each node whose availability has ever been set. */
   readonly #availability = new Map<string, Node["spec"]["availability"]>();
-  /** Wanted services by name. */
+  /** The desired services, by name. */
   readonly services = new Map<string, WantedService>();
 
   constructor(cluster: Cluster, world: World, config: RunConfig, address: number) {
@@ -62,12 +62,12 @@ export class Operator implements Endpoint {
     this.#needs = config.hasStartOrder ? needs : {};
   }
 
-  /** Whether nothing is asked for any more. */
+  /** Whether all requests have succeeded. */
   get isContent(): boolean {
     return this.#wishes.size === 0;
   }
 
-  /** Raft ids of those who shall be managers. */
+  /** The Raft IDs of the desired managers. */
   get wantedManagers(): ReadonlySet<string> {
     return this.#wanted;
   }
@@ -91,14 +91,14 @@ export class Operator implements Endpoint {
       `join ${manager.name}`,
       (leader, respond) => this.#performJoin(leader, manager, respond),
       (answer) => {
-        // It may be a member already without having heard of it.
+        // After a timeout, the manager may have been added even though no response arrived.
         const isPossible = answer.ok || answer.code === "unavailable";
         if (isPossible && manager.epoch === 0) manager.start();
       },
     );
   }
 
-  /** A worker asks without a token; it is in once it is known to wait, and was accepted. */
+  /** Requests membership for a worker without a token, accepts the pending node, and then starts its agent. */
   joinAgent(nodeId: string): void {
     const ask = (leader: SimManager, tx: WriteTransaction): Outcome<unknown> =>
       applyForMembership(
@@ -126,7 +126,7 @@ export class Operator implements Endpoint {
     );
   }
 
-  /** One manager less; the last stays. */
+  /** Demotes a random manager, but never the last one. */
   demoteManager(): void {
     if (this.#wanted.size < 2 || !this.isContent) return;
     const raftId = this.#random.pick([...this.#wanted]);
@@ -181,7 +181,7 @@ export class Operator implements Endpoint {
     this.#wishService(name);
   }
 
-  /** Makes a network and the volumes, or removes them unless somebody uses them. */
+  /** Creates a network and the volumes, or removes them if they are unused. */
   changeNetworksAndVolumes(): void {
     this.#change(this.#random.pick(networkNames), createSwarmNetwork, removeSwarmNetwork);
     for (const name of volumeNames) this.#change(name, createSwarmVolume, removeSwarmVolume);
@@ -213,7 +213,7 @@ export class Operator implements Endpoint {
     }
   }
 
-  /** Brings the service to what is wanted by the time that a leader hears of it. */
+  /** Applies the service's desired state as of the time when the leader handles the request. */
   #wishService(name: string): void {
     const { size, image, network } = this.services.get(name) ?? {};
     const label = size === undefined ? `no ${name}` : `${name} x ${size} of ${image} on ${network}`;
@@ -252,7 +252,7 @@ export class Operator implements Endpoint {
     });
   }
 
-  /** Managers have no agents here, so somebody else has to renew their certificates and tell of it. */
+  /** Simulated managers have no agents, so the operator renews their certificates and reports the new issuer. */
   #renewManagers(): void {
     const target = this.#random.pick(this.#cluster.known());
     const perform: Call<unknown>["perform"] = (leader, respond) =>
@@ -261,7 +261,7 @@ export class Operator implements Endpoint {
     this.#callerOf().call(target, options, () => this.#world.post(retryMs, this, "renew-managers"));
   }
 
-  /** As the CA and RaftMembership do: the node's object first, then the member. */
+  /** Like the CA and RaftMembership, creates the node object first and then adds the Raft member. */
   #performJoin(
     leader: SimManager,
     manager: SimManager,
@@ -300,7 +300,7 @@ export class Operator implements Endpoint {
     };
   }
 
-  /** Made late, as the network is not there when the cluster makes its operator. */
+  /** Created lazily, so that it does not depend on the order in which the cluster is constructed. */
   #callerOf(): Caller {
     this.#caller ??= new Caller(this.#world, this.#cluster.network, this);
     return this.#caller;
@@ -315,7 +315,7 @@ function addNode(tx: WriteTransaction, id: string, role: Node["role"]): Outcome<
   return made.ok ? succeed(undefined) : refuse("internal", made.message);
 }
 
-/** As an operator does, and then the CA. */
+/** Accepts a pending node as an operator would, then issues its certificate as the CA would. */
 function acceptNode(tx: WriteTransaction, id: string): Outcome<unknown> {
   const node = tx.get("node", id);
   if (node === undefined) return refuse("aborted", `node ${id} does not wait`);

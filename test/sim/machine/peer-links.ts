@@ -1,13 +1,13 @@
-// A manager's way to the others: raft messages may get lost, snapshots are read from disk and confirmed,
-// and who was removed is told so.
+// A manager's Raft transport. Messages can be lost, snapshots are read from disk and acknowledged, and removed members
+// are notified of their removal.
 import type { Message, SnapshotMessage } from "../../../packages/raft/src/index.ts";
 import type { SimManager } from "./manager.ts";
 
-/** Until a snapshot that nobody confirms is given up. */
+/** How long to wait for a snapshot to be acknowledged. */
 const snapshotTimeoutMs = 4000;
 
 interface SnapshotTransfer {
-  /** The sender's life that it belongs to. */
+  /** The sender's epoch when the transfer started. */
   readonly epoch: number;
   readonly raftId: string;
   isOver: boolean;
@@ -16,7 +16,7 @@ interface SnapshotTransfer {
 export class PeerLinks {
   readonly #manager: SimManager;
   readonly #unreachable = new Set<string>();
-  /** To whom a failure is on its way to be told. */
+  /** Peers for which an "unreachable" event is already scheduled. */
   readonly #failing = new Set<string>();
 
   constructor(manager: SimManager) {
@@ -42,7 +42,7 @@ export class PeerLinks {
     this.#transmit(message, undefined);
   }
 
-  /** A message of another manager, unless that is none any more. */
+  /** Delivers a peer's message, or notifies the sender if it has been removed from the group. */
   receive(message: Message, transfer: unknown, take: (message: Message) => void): boolean {
     const manager = this.#manager;
     const { findManager, network } = manager.options;

@@ -1,5 +1,5 @@
-// Root certificates of the simulator: each is its own name and key, and whoever has a certificate remembers
-// which root it is of.
+// Simulated root certificates. One byte string serves as a root's certificate, name and key, and each node records
+// which root issued its certificate.
 import type { Node, NodeTLSInfo } from "../../../packages/proto/gen/types.ts";
 import { type Outcome, refuse, succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import {
@@ -8,19 +8,19 @@ import {
 } from "../../../packages/swarmd/src/core/model/root-certificate.ts";
 import type { ReadView, WriteTransaction } from "../../../packages/swarmd/src/core/store/types.ts";
 
-/** Of the swarm when it is founded. */
+/** The swarm's initial root certificate. */
 export const firstRoot: Uint8Array = new Uint8Array([1]);
 
 export function readRoot(root: Uint8Array): RootFacts {
   return { subject: root, publicKey: root, digest: root };
 }
 
-/** What a node with a certificate of this root says of it. */
+/** Returns the TLS information that a node reports for a certificate issued by this root. */
 export function describeIssuer(root: Uint8Array): NodeTLSInfo {
   return { trustRoot: root, certIssuerSubject: root, certIssuerPublicKey: root };
 }
 
-/** A node asks for a new certificate, and the leader signs; the answer is the root that it is of. */
+/** Renews a node's certificate and returns the issuing root. */
 export function renewCertificate(tx: WriteTransaction, nodeId: string): Outcome<Uint8Array> {
   const [cluster] = tx.find("cluster", { by: "all" });
   const node = tx.get("node", nodeId);
@@ -30,7 +30,7 @@ export function renewCertificate(tx: WriteTransaction, nodeId: string): Outcome<
   return made.ok ? succeed(signingRootOf(cluster.rootCa)) : refuse("aborted", made.message);
 }
 
-/** Begins a rotation to another root, in the midst of one or not. */
+/** Starts a rotation to a new root, even if another rotation is in progress. */
 export function rotateTo(tx: WriteTransaction, caCert: Uint8Array): Outcome<void> {
   const [cluster] = tx.find("cluster", { by: "all" });
   if (cluster === undefined) return refuse("not-found", "there is no cluster yet");
@@ -40,7 +40,7 @@ export function rotateTo(tx: WriteTransaction, caCert: Uint8Array): Outcome<void
   return made.ok ? succeed(undefined) : refuse("aborted", made.message);
 }
 
-/** What keeps a rotation from being over; undefined when it is. */
+/** Describes why the rotation is incomplete, or returns undefined if it has finished. */
 export function findRootTrouble(view: ReadView, wanted: Uint8Array): string | undefined {
   const rootCa = view.find("cluster", { by: "all" })[0]?.rootCa;
   if (rootCa?.rootRotation === undefined && rootCa?.caCert[0] === wanted[0]) return undefined;

@@ -1,4 +1,4 @@
-// The services that an operator wishes for, one of each kind and more, and whether a swarm has them.
+// The services that the operator deploys, covering every mode, and a check that the swarm has converged to them.
 import type {
   DeepPartial,
   ServiceSpec,
@@ -19,15 +19,15 @@ import { aService } from "../../../packages/swarmd/src/testing/builders.ts";
 import { isWaitingForReason } from "../check/waiting-check.ts";
 import { findNetworkId, networkNames } from "./networks.ts";
 
-/** What is wanted of a service. */
+/** The desired state of a service. */
 export interface WantedService {
-  /** Replicas, or completions of a job; a global service is everywhere. */
+  /** The number of replicas or job completions. Ignored for global services. */
   readonly size: number;
-  /** Another one replaces all tasks. */
+  /** Changing the image replaces all tasks. */
   readonly image: string;
-  /** Name of a network that it joins if that is there. */
+  /** The network to attach to, if it exists. */
   readonly network: string;
-  /** Services that it needs first, as its label has them. */
+  /** The service's start dependencies, in the format of the label. */
   readonly needs: string;
 }
 
@@ -37,7 +37,7 @@ type Kind = (wanted: WantedService) => DeepPartial<ServiceSpec>;
 
 const replicated: Kind = ({ size }) => ({ replicated: { replicas: size } });
 
-/** What is particular to each, by name; a service keeps its mode. */
+/** The settings specific to each service, by name. A service never changes its mode. */
 const kinds = {
   "service-1": replicated,
   "service-2": (wanted) => ({ ...replicated(wanted), task: { placement: { maxReplicas: 2 } } }),
@@ -64,12 +64,15 @@ const kinds = {
   sweep: () => ({ globalJob: {} }),
 } as const satisfies Record<string, Kind>;
 
-/** Volumes that services have, where the tasks of one share it or take turns. */
+/** The volume that each service mounts. Its tasks either share the volume or use it one at a time. */
 const volumes: Readonly<Record<string, string>> = { database: "disk", library: "share" };
 
 export const serviceNames: readonly string[] = Object.keys(kinds);
 
-/** The networks that a service may join: where work has to be done, or updates do not wait, none that may be full. */
+/**
+ * Returns the networks that a service may use. Jobs and start-first services avoid the network that can run out of
+ * addresses.
+ */
 export function networksFor(name: string): readonly string[] {
   const isPatient = !["start-first", "batch", "sweep"].includes(name);
   return isPatient ? ["", ...networkNames] : ["", "wide"];
@@ -81,7 +84,7 @@ function reserving(
   return { resources: { reservations } };
 }
 
-/** Brings a service to what is wanted, whatever it is like; undefined removes it. */
+/** Creates or updates a service to match `wanted`, or removes it if `wanted` is undefined. */
 export function setService(
   tx: WriteTransaction,
   { name, wanted }: { readonly name: string; readonly wanted: WantedService | undefined },
@@ -110,7 +113,7 @@ function toSpec(view: ReadView, name: string, wanted: WantedService): ServiceSpe
         name,
         labels: wanted.needs === "" ? {} : { [dependenciesLabel]: wanted.needs },
       },
-      // So each needs a port and an address, and each task and node an address.
+      // An ingress port makes each service need a port and a VIP, and each task and node need an address.
       endpoint: { ports: [{ targetPort: 80, publishMode: "INGRESS" }] },
       ...own,
       task: {
@@ -123,14 +126,14 @@ function toSpec(view: ReadView, name: string, wanted: WantedService): ServiceSpe
         restart: { condition: "ANY", delay: { seconds: 1, nanos: 0 } },
         networks: target === undefined ? [] : [{ target }],
         ...own.task,
-        // The managers of a run have no agents.
+        // Simulated managers have no agents.
         placement: { constraints: ["node.role==worker"], ...own.task?.placement },
       },
     },
   }).spec;
 }
 
-/** What a service lacks, or has too much of; undefined when it is as wanted, as far as there is room. */
+/** Describes a service's missing or surplus tasks. Returns undefined if it has converged as far as capacity allows. */
 export function findServiceTrouble(
   view: ReadView,
   name: string,
@@ -141,11 +144,11 @@ export function findServiceTrouble(
   if (service === undefined) return `${name} is not there`;
   const { spec, jobStatus } = service;
   const isGlobal = (spec.global ?? spec.globalJob) !== undefined;
-  // A manager that was demoted is a worker that nobody has heard of: tasks wait for it.
+  // Ignore tasks on demoted managers, which have no agent and never run them.
   const tasks = view
     .find("task", { by: "service", serviceId: service.id })
     .filter(({ nodeId }) => !isGlobal || agents.includes(nodeId));
-  // A rollback brings the old number of replicas back, too.
+  // A rollback also restores the previous replica count.
   const isRolledBack = service.updateStatus?.state.startsWith("ROLLBACK") === true;
   const size = isRolledBack ? (spec.replicated?.replicas ?? 0) : wanted.size;
   const isGood = (task: Task): boolean =>

@@ -1,8 +1,8 @@
-// Which services of a run need which, where they do.
+// The start dependencies between services, in runs that use them.
 
 /**
- * As their labels say. Two need each other, and one needs somebody who is not there. What has to get its work done needs
- * nobody who may find no room.
+ * The dependency label of each service. Includes a cycle and a dependency on a missing service. Services that must make
+ * progress never depend on one that may be unschedulable.
  */
 export const needs: Readonly<Record<string, string>> = {
   "service-1": "database=healthy",

@@ -1,5 +1,5 @@
-// Storage that all machines reach, as its plug-ins show it: disks are made, attached to nodes, and mounted there. It
-// has the truth, and notices when a disk goes from under somebody who uses it.
+// Simulated shared storage behind the CSI plugins: disks are created, attached to nodes and mounted. It holds the
+// actual state and reports a violation if a disk is detached or deleted while in use.
 
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import type { VolumeCall } from "../../../packages/swarmd/src/core/csi/volume-manager.ts";
@@ -9,14 +9,14 @@ import type { EventTarget } from "../engine/event-queue.ts";
 import type { Random } from "../engine/random.ts";
 import { Violation, type World } from "../engine/world.ts";
 
-/** What the plug-ins call themselves. */
+/** The plugin name. */
 export const storageDriver = "disks";
 
-/** A call on its way from a leader to its plug-in. */
+/** A call in flight from a leader to its plugin. */
 export interface StorageCall {
   readonly caller: EventTarget;
   readonly call: VolumeCall;
-  /** The leader does not wait for it any more. */
+  /** Whether the leader has canceled the call. */
   isGivenUp: boolean;
 }
 
@@ -32,11 +32,11 @@ export class Storage implements EventTarget {
   readonly name = "storage";
   readonly epoch = 0;
   readonly pausedUntilMs = 0;
-  /** Share of the calls that fail, 0 to 1; half of those do what they were asked all the same. */
+  /** The fraction of calls that fail, from 0 to 1. Half of the failed controller calls still take effect. */
   failureShare = 0;
   readonly #world: World;
   readonly #random: Random;
-  /** By the swarm's id of the volume. */
+  /** Disks by swarm volume ID. */
   readonly #disks = new Map<string, Disk>();
 
   constructor(world: World, random: Random) {
@@ -44,7 +44,7 @@ export class Storage implements EventTarget {
     this.#random = random;
   }
 
-  /** The caller gets a "storage-answered" with the call and a JobResult. */
+  /** Responds with a "storage-answered" event that carries the call and a JobResult. */
   ask(call: StorageCall): void {
     this.#world.post(this.#random.between(1, 400), this, "call", call);
   }
@@ -56,7 +56,7 @@ export class Storage implements EventTarget {
     return true;
   }
 
-  /** What a node's plug-in does takes this long. */
+  /** Returns the duration of a node plugin call. */
   mountMs(): number {
     return this.#random.between(1, 200);
   }
@@ -79,12 +79,12 @@ export class Storage implements EventTarget {
     return this.#disks.get(volumeId)?.mounted.has(nodeId) === true;
   }
 
-  /** The node has lost power: nothing is mounted there. */
+  /** Drops all of a node's mounts after a power failure. */
   loseMounts(nodeId: string): void {
     for (const { mounted } of this.#disks.values()) mounted.delete(nodeId);
   }
 
-  /** A disk that nobody has deleted. */
+  /** Returns the volume ID of any disk that still exists. */
   findDisk(): string | undefined {
     return [...this.#disks.keys()][0];
   }

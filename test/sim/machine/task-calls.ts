@@ -1,4 +1,4 @@
-// The calls of an agent's tasks to its executor: each takes its time, and may be given up before.
+// Simulates an agent's executor calls, each of which takes time and can be canceled.
 import type { Task } from "../../../packages/proto/gen/types.ts";
 import type { CallOutcome, ControllerCall } from "../../../packages/swarmd/src/core/agent/call.ts";
 import type { EventTarget } from "../engine/event-queue.ts";
@@ -6,7 +6,7 @@ import type { Random } from "../engine/random.ts";
 import type { World } from "../engine/world.ts";
 import type { SimExecutor } from "./executor.ts";
 
-/** Mean time that the work of a job's task takes. */
+/** The mean run time of a job task. */
 const workMs = 300;
 
 export interface RunningCall {
@@ -17,18 +17,18 @@ export interface RunningCall {
 
 export interface TaskCallsOptions {
   readonly world: World;
-  /** Gets a "call-finished" with the call and its outcome, and what handle() takes. */
+  /** Receives a "call-finished" event with each call and its outcome, and the events to pass to `handle`. */
   readonly agent: EventTarget;
   readonly executor: SimExecutor;
   readonly random: Random;
   readonly findTask: (taskId: string) => Task | undefined;
-  /** The task runs from now on. */
+  /** Called when a task starts running. */
   readonly started: (task: Task) => void;
 }
 
 export class TaskCalls {
   readonly #options: TaskCallsOptions;
-  /** By task, which has one at a time. */
+  /** Calls by task ID. A task has at most one call in progress. */
   readonly #running = new Map<string, RunningCall>();
 
   constructor(options: TaskCallsOptions) {
@@ -41,7 +41,7 @@ export class TaskCalls {
     this.#running.set(taskId, running);
     const durationMs = executor.durationMs(taskId, call);
     if (durationMs !== undefined) world.post(durationMs, agent, "call-done", running);
-    // A job's task does what it has to do, also while its agent is away and comes back.
+    // A job task runs to completion, even if its agent restarts in the meantime.
     else if (this.#isJob(taskId))
       world.post(random.exponential(workMs), agent, "task-ends", taskId);
   }
@@ -51,13 +51,13 @@ export class TaskCalls {
     if (running?.isOver === false) this.#finish(running, { type: "cancelled" });
   }
 
-  /** The agent has learnt of its end. */
+  /** Called when the agent receives the call's result. */
   take(call: RunningCall): RunningCall {
     if (this.#running.get(call.taskId) === call) this.#running.delete(call.taskId);
     return call;
   }
 
-  /** The agent's process is gone. */
+  /** Called when the agent's process exits. */
   clear(): void {
     this.#running.clear();
   }
@@ -67,7 +67,7 @@ export class TaskCalls {
     if (kind !== "task-ends") return false;
     const taskId = first as string;
     const { executor } = this.#options;
-    // It was to end during the faults: those who come to rest are not surprised by it.
+    // Ignore an exit that was scheduled during the faults if they have since ended, so that the swarm can converge.
     if (executor.conduct.lifetimeMs === Infinity && !this.#isJob(taskId)) return false;
     if (!executor.end(taskId, this.#exitCodeOf(taskId))) return false;
     const running = this.#running.get(taskId);
@@ -96,14 +96,14 @@ export class TaskCalls {
     return this.#options.findTask(taskId)?.jobIteration !== undefined;
   }
 
-  /** A job's task fails as often as everything else does. */
+  /** Job tasks fail at the executor's general failure rate. */
   #exitCodeOf(taskId: string): number {
     const { executor, random } = this.#options;
     if (!this.#isJob(taskId)) return random.whole(0, 1);
     return random.chance(executor.conduct.failureShare) ? 1 : 0;
   }
 
-  /** Never from within the worker's own step. */
+  /** Delivers the result as a separate event, never during the worker's own step. */
   #finish(running: RunningCall, outcome: CallOutcome): void {
     running.isOver = true;
     this.#options.world.post(0, this.#options.agent, "call-finished", running, outcome);

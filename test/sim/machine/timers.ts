@@ -1,11 +1,11 @@
-// A machine's timers, on its own clock: armed again when the clock changes its pace.
+// A machine's timers, which follow its local clock and are rearmed when the clock jumps or changes rate.
 import type { EventTarget } from "../engine/event-queue.ts";
 import type { LocalClock } from "../engine/local-clock.ts";
 import type { World } from "../engine/world.ts";
 
 interface Slot {
   atMs: number;
-  /** Tells the armed timer from those that were replaced. */
+  /** Distinguishes the current timer from earlier ones with the same name. */
   armed: number;
 }
 
@@ -27,7 +27,7 @@ export class Timers {
     return this.#clock.read(this.#world.nowMs);
   }
 
-  /** At `atMs` local time the target gets a "timer" event of this name; undefined disarms. */
+  /** Sends the target a "timer" event with this name at local time `atMs`. Undefined cancels the timer. */
   arm(name: string, atMs: number | undefined): void {
     const slot = this.#slots.get(name);
     if (slot?.atMs === atMs) return;
@@ -35,7 +35,7 @@ export class Timers {
     else this.#post(name, atMs);
   }
 
-  /** Whether this event is the timer's last arming; disarms it. */
+  /** Returns whether the event belongs to the current timer, and if so clears the timer. */
   take(name: unknown, armed: unknown): boolean {
     const slot = this.#slots.get(name as string);
     if (slot?.armed !== armed) return false;
@@ -43,7 +43,7 @@ export class Timers {
     return true;
   }
 
-  /** The clock was changed. */
+  /** Reschedules all timers after a clock change. */
   rearm(): void {
     for (const [name, { atMs }] of [...this.#slots]) this.#post(name, atMs);
   }

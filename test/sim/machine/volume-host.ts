@@ -1,4 +1,4 @@
-// Makes the calls to storage plug-ins that a leader's volumes ask for, as the manager's VolumeService does.
+// Makes the leader's storage plugin calls, like the real manager's VolumeService.
 import { LeaderVolumes } from "../../../packages/swarmd/src/core/csi/leader-volumes.ts";
 import type { VolumeCall } from "../../../packages/swarmd/src/core/csi/volume-manager.ts";
 import type { JobResult } from "../../../packages/swarmd/src/core/csi/volume-results.ts";
@@ -27,7 +27,7 @@ export class VolumeHost {
     this.#make(this.#volumes.start(this.#manager.now()));
   }
 
-  /** Its calls are given up: some have been heard already. */
+  /** Cancels all pending calls. Some may already have taken effect. */
   stop(): void {
     this.#volumes.stop();
     for (const call of this.#calls) call.isGivenUp = true;

@@ -1,4 +1,4 @@
-// Volumes of the cluster that an operator makes and removes, whether services use them or not.
+// The cluster volumes that the operator creates and removes, regardless of whether services use them.
 import type { DeepPartial, VolumeSpec } from "../../../packages/proto/gen/types.ts";
 import { getCodec } from "../../../packages/proto/src/index.ts";
 import type { ControlContext } from "../../../packages/swarmd/src/core/control/context.ts";
@@ -7,7 +7,7 @@ import { type Outcome, succeed } from "../../../packages/swarmd/src/core/lib/out
 import type { ReadView, WriteTransaction } from "../../../packages/swarmd/src/core/store/types.ts";
 import { storageDriver } from "./storage.ts";
 
-/** One task may have the one at a time, all nodes the other. */
+/** `disk` is exclusive to one task, and `share` is available to all nodes. */
 const accessModes: Readonly<Record<string, DeepPartial<VolumeSpec>["accessMode"]>> = {
   disk: { scope: "SINGLE_NODE", sharing: "NONE", mount: {} },
   share: { scope: "MULTI_NODE", sharing: "ALL", mount: {} },
@@ -29,14 +29,14 @@ export function createSwarmVolume(
   return createVolume(getCodec("CreateVolumeRequest").create({ spec }), tx, context);
 }
 
-/** Refused while a node has it. */
+/** Fails while the volume is published on a node. */
 export function removeSwarmVolume(tx: WriteTransaction, name: string): Outcome<unknown> {
   const volume = findVolume(tx, name);
   if (volume === undefined) return succeed(undefined);
   return removeVolume({ volumeId: volume.id, force: false }, tx);
 }
 
-/** What is still to be done for a volume; undefined when all are where they should be. */
+/** Describes a pending volume operation, or returns undefined if there is none. */
 export function findVolumeTrouble(view: ReadView): string | undefined {
   for (const { spec, volumeInfo, pendingDelete, publishStatus } of view.find("volume", {
     by: "all",

@@ -1,4 +1,4 @@
-// The real replica, with the checks looking on.
+// The real replica, instrumented to report to the invariant checks.
 import { Replica, type Work } from "../../../packages/swarmd/src/core/replica/replica.ts";
 import type { SimManager } from "./manager.ts";
 

@@ -1,5 +1,5 @@
-// The real swarmctl against a real leader, in one process and in virtual time. A seeded scheduler decides whose request
-// is answered next, so concurrent and interrupted commands are reproducible.
+// Runs the real swarmctl against a real leader, in one process and in virtual time. A seeded scheduler chooses which
+// request is served next, so concurrent and interrupted commands are reproducible.
 
 import type {
   CheckChangesRequest,
@@ -28,23 +28,23 @@ import { SwarmWorld } from "../../../packages/swarmd/src/testing/swarm-world.ts"
 
 export interface Command {
   readonly line: string;
-  /** By name, in the project's directory. */
+  /** The contents of files in the project directory, by name. */
   readonly files?: Readonly<Record<string, string>>;
-  /** The process is killed when this returns true, which is asked before each request. */
+  /** Called before each request. Returning true kills the process. */
   readonly isKilled?: (writes: readonly string[], requests: number) => boolean;
   /** Called before each request is answered. */
   readonly observe?: () => void;
-  /** The manager is Docker's or an older one. */
+  /** Simulates a Docker manager or an older release, which has no dry-run API. */
   readonly lacksDryRun?: boolean;
   readonly startsAfterMs?: number;
-  /** What `docker login` has stored, by registry. */
+  /** The credentials stored by `docker login`, by registry. */
   readonly logins?: Readonly<Record<string, string>>;
 }
 
 export interface Result extends Pick<Run, "stdout" | "stderr"> {
-  /** Undefined when it was killed. */
+  /** Undefined if the command was killed. */
   readonly exitCode: number | undefined;
-  /** The requests that changed the store, by method. */
+  /** The method names of the requests that changed the store. */
   readonly writes: readonly string[];
   readonly elapsedMs: number;
 }
@@ -56,7 +56,7 @@ interface Process {
   result: Result | undefined;
 }
 
-/** A task with this command runs for a moment, and exits with an error. */
+/** A task with this command runs briefly and then exits with an error. */
 export const crashingCommand = "false";
 const stepMs = 1000;
 const commandMsMax = 3_600_000;
@@ -65,7 +65,7 @@ export class DeployWorld {
   readonly swarm: SwarmWorld;
   /** While true, tasks with the crashing command keep running. */
   isCauseFixed = false;
-  /** Called each time the clock moves on. */
+  /** Called each time the clock advances. */
   onStep: () => void = () => undefined;
   readonly #prng: Prng;
   readonly #watchers = new Set<(commit: Commit) => void>();
@@ -116,7 +116,7 @@ export class DeployWorld {
     return result;
   }
 
-  /** Time passes only when no request is waiting. */
+  /** Runs commands concurrently. Time advances only when no request is pending. */
   async runTogether(commands: readonly Command[]): Promise<readonly Result[]> {
     const processes = commands.map((command) => this.#start(command));
     const endMs = this.swarm.now + commandMsMax;
@@ -124,7 +124,7 @@ export class DeployWorld {
       await new Promise(setImmediate);
       const live = processes.filter(({ result }) => result === undefined);
       if (live.length === 0) break;
-      // A command that waits for neither is loading its modules.
+      // A command with no pending request or timer is still loading its modules.
       if (live.some(({ requests, timers }) => requests.length + timers.size === 0)) continue;
       const asking = live.filter(({ requests }) => requests.length > 0);
       const next = asking[Math.floor(this.#prng() * asking.length)];

@@ -1,10 +1,10 @@
-// Compose files as small values, and what a swarm must look like to match one. It uses none of swarmctl's planning.
+// A simple model of Compose files and of the swarm state that each should produce, independent of swarmctl's planner.
 import fc from "fast-check";
 import type { Service } from "../../../packages/proto/gen/types.ts";
 import type { ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
 import { crashingCommand } from "./deploy-world.ts";
 
-/** What a typo adds to a service. Each is valid YAML and valid Compose. */
+/** Mistakes that can be added to a service. Each is still valid YAML and valid Compose. */
 const typos = {
   constraint: { deploy: { placement: { constraints: ["node.role = manager"] } } },
   template: { environment: { NAME: "backup.{{ .Extension }}" } },
@@ -25,7 +25,7 @@ export interface ServiceModel {
 
 export interface FileModel {
   readonly services: Readonly<Record<string, ServiceModel>>;
-  /** Of the network `back`. */
+  /** Whether the network `back` is internal. */
   readonly isInternal: boolean;
   readonly password: string;
   /** `web` starts after `db`, and restarts with it. */
@@ -92,7 +92,7 @@ export function toFiles(file: FileModel): Readonly<Record<string, string>> {
   return { "compose.yaml": JSON.stringify(compose, undefined, 1), password: file.password };
 }
 
-/** Whether the file must be refused, given what the swarm has. */
+/** Whether the file must be rejected, given the swarm's current state. */
 export function isInvalid(file: FileModel, view: ReadView): boolean {
   const services = Object.values(file.services);
   const present = listServices(view);
@@ -116,7 +116,7 @@ export function isBroken({ services }: FileModel): boolean {
   return Object.values(services).some(({ crashes }) => crashes);
 }
 
-/** How the swarm differs from the file; empty when it matches and all tasks run. */
+/** Lists the differences between the swarm and the file. Empty if they match and all tasks are running. */
 export function findMismatches(file: FileModel, view: ReadView): readonly string[] {
   const present = listServices(view);
   const extra = file.prunes ? [...present.keys()].filter((key) => !(key in file.services)) : [];
@@ -164,7 +164,7 @@ function portOf({ spec }: Service): number | undefined {
   return spec.endpoint?.ports[0]?.publishedPort;
 }
 
-/** By their keys in the file. */
+/** Returns the stack's services, keyed by their names in the Compose file. */
 function listServices(view: ReadView): ReadonlyMap<string, Service> {
   const services = view.find("service", { by: "name-prefix", prefix: "shop_" });
   return new Map(services.map((one) => [one.spec.annotations.name.slice("shop_".length), one]));
