@@ -1,4 +1,4 @@
-// Two machines that are one node, since one has a copy of the other's state directory.
+// Tests two machines with the same node identity, because one has a copy of the other's state directory.
 import { cpSync } from "node:fs";
 import { expect, test } from "vitest";
 import { endWithTest } from "../lib/swarm/own-world.ts";

@@ -1,5 +1,5 @@
-// A raft log that was damaged while swarmd was down: swarmd starts with all that it has acknowledged,
-// or it refuses, names the file, and changes nothing.
+// Tests a Raft log that was corrupted while swarmd was down. swarmd must either start with every acknowledged write, or
+// exit with an error that names the file and change nothing.
 import {
   closeSync,
   openSync,

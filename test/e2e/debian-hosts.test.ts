@@ -1,4 +1,4 @@
-// The Debian hosts that other tests install on: they boot, answer by ssh, survive a power cut, and leave nothing behind.
+// Tests the Debian hosts that other tests use: they boot, accept SSH connections, survive a power failure and clean up.
 import { readdirSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// A release's Debian package on bare hosts: what a new user does first, with the unit that it brings along.
+// Installs a release's Debian package on fresh hosts and follows a new user's first steps with its systemd unit.
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { runOrThrow, waitUntil } from "../../scripts/lib/base/run.ts";

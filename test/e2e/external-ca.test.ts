@@ -1,4 +1,4 @@
-// An external authority signs for a swarm that has never had its root's key.
+// Tests an external CA that signs certificates for a swarm that never has the root key.
 import { createPublicKey } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,5 +1,5 @@
-// A host on which everything goes wrong that can, and then comes to run what it should. Minutes say more than CI's
-// seconds: SWARMKIT_TEST_CHAOS_MS=600000.
+// Injects random faults on one host and checks that it converges to the desired tasks. For a more thorough run than in
+// CI, set SWARMKIT_TEST_CHAOS_MS=600000.
 import { expect, test } from "vitest";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { HostChaos } from "../lib/chaos/host-chaos.ts";

@@ -1,5 +1,5 @@
-// The container image as the README deploys it: the engine's socket and the place of tasks' files mounted, the
-// port published.
+// Tests the container image as the README deploys it, with the engine socket and the task files directory mounted and
+// the port published.
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

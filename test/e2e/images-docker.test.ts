@@ -1,4 +1,5 @@
-// A service whose image is in a registry with a password, and whose tag moves. The registry and the engine are real.
+// Tests a service whose image is in a password-protected registry and whose tag changes. Uses a real registry and
+// engine.
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// Nodes that leave their swarm at the word of their own machine.
+// Tests nodes that leave their swarm through a command on the node itself.
 import { existsSync } from "node:fs";
 import { expect, test } from "vitest";
 import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";

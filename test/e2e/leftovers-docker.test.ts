@@ -1,4 +1,4 @@
-// Containers of nodes that came back under another identity, on the engine that they had before.
+// Tests orphaned containers of nodes that rejoin with a new identity on the same engine.
 
 import { rmSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// What managers say of each other while one of them is away and when it is back.
+// Tests the manager statuses that are reported while one manager is down and after it returns.
 import { expect, test } from "vitest";
 import type { LocalNode } from "../../scripts/lib/swarm/local-swarm.ts";
 import { startManagers } from "../lib/swarm/own-world.ts";

@@ -1,4 +1,4 @@
-// Managers that are started wrongly, killed at the worst moment, or stopped when the others are frozen.
+// Tests managers that are misconfigured, killed at critical moments, or stopped while the others are suspended.
 import { rmSync } from "node:fs";
 import { expect, test } from "vitest";
 import { silentLogger } from "../../packages/swarmd/src/shell/base/log.ts";

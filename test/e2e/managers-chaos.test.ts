@@ -1,4 +1,4 @@
-// Real managers, each in a network of its own, under random faults: what clients are told stays true.
+// Checks linearizability under random faults, with real managers in separate network namespaces.
 import { describe, expect, test } from "vitest";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { ChaosRun } from "../lib/chaos/chaos-run.ts";

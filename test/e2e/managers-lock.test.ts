@@ -1,4 +1,4 @@
-// Locked managers as real processes: what their disks hold, and what they need to start again.
+// Tests autolock with real manager processes: what is stored on disk and what a restart requires.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

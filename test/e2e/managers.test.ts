@@ -1,4 +1,4 @@
-// Several managers as real processes: what each may go through without the swarm losing anything.
+// Tests that a swarm of several real manager processes survives manager failures without losing data.
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

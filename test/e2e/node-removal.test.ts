@@ -1,4 +1,4 @@
-// Nodes that their swarm has removed, or does not know: what becomes of their tasks.
+// Tests what happens to the tasks of nodes that were removed from the swarm or are unknown to it.
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

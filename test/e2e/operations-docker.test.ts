@@ -1,9 +1,9 @@
-// How a swarm moves from Docker's swarm mode to swarmd and back, as docs/how-to/migrate-from-docker.md has it: stock dockerds and
-// our managers in one Raft group, with writes all the time and tasks that must not notice. Logs are kept short and
-// the store is larger than a message may be, so that who joins gets a snapshot in pieces.
+// Tests migrating from Docker's swarm mode to swarmd and back, following docs/how-to/migrate-from-docker.md. Stock
+// dockerd and swarmd managers share one Raft group under continuous writes, and tasks must be unaffected. The Raft log
+// is kept short and the store exceeds the message size limit, so joining managers receive a chunked snapshot.
 //
-// Left out: what is reached through a service's virtual address or published port, as that needs IPVS in
-// the kernel. That such services keep their allocations and tasks is looked at.
+// Traffic to VIPs and published ports is not tested, because it requires IPVS in the kernel. The tests do check that
+// such services keep their allocations and tasks.
 import { expect, test } from "vitest";
 import type { Config } from "../../packages/proto/gen/types.ts";
 import {

@@ -1,4 +1,4 @@
-// The command that a newcomer types first.
+// Tests the quickstart, the first command that a new user runs.
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type RunResult, run } from "../../scripts/lib/base/run.ts";

@@ -1,4 +1,4 @@
-// What a release installs on a host, unpacked and run from there on its own Node.
+// Unpacks a release and runs its programs on the bundled Node.js.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readdirSync, readFileSync, readlinkSync, symlinkSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// The root certificate is replaced while services run, and the leader is killed in the midst of it.
+// Rotates the root certificate while services run, and kills the leader during the rotation.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect } from "node:tls";

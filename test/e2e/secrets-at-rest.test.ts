@@ -1,5 +1,4 @@
-// Everything that a swarm keeps secret, looked for in everything that it leaves behind: its files, its
-// logs, what its commands print, and its processes as others see them.
+// Checks that no secret leaks into a swarm's files, logs, command output or publicly visible process information.
 import { createPrivateKey } from "node:crypto";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";

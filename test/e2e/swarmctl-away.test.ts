@@ -1,4 +1,4 @@
-// Commands that follow the swarm, while its only manager is killed and started again.
+// Tests commands that watch the swarm while its only manager is killed and restarted.
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { once } from "node:events";
 import { resolve } from "node:path";

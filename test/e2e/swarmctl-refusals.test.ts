@@ -1,4 +1,5 @@
-// What swarmctl and the manager refuse: one line on stderr, an exit code, and nothing changed.
+// Tests requests that swarmctl or the manager rejects. Each prints one line to stderr, sets an exit code and changes
+// nothing.
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,4 +1,4 @@
-// swarmctl on one machine, the manager on another: a real ssh and sshd between them.
+// Tests swarmctl connecting to a remote manager through a real ssh and sshd.
 
 import { spawn } from "node:child_process";
 import { mkdirSync, readdirSync } from "node:fs";

@@ -1,4 +1,4 @@
-// Nodes that join without a token: an operator knows them by their fingerprint, and accepts or rejects them.
+// Tests nodes that join without a token. An operator verifies the fingerprint and accepts or rejects the node.
 import { existsSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Cluster, Node } from "../../packages/proto/gen/types.ts";

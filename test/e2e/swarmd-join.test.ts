@@ -1,4 +1,4 @@
-// Joins that a manager or the node itself refuses: each leaves no certificate behind.
+// Tests join attempts that the manager or the node rejects. None may leave a certificate behind.
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,4 +1,4 @@
-// The built program loads what it needs for metrics and profiles only when it is asked to.
+// Tests that the built swarmd loads its metrics and profiling code only on demand.
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";

@@ -1,4 +1,4 @@
-// What keeps a swarmd from starting: each time one line that says what, why and what to do.
+// Tests swarmd's startup errors. Each is one line that says what failed, why, and what to do.
 import {
   chmodSync,
   existsSync,

@@ -1,4 +1,4 @@
-// Nodes that change their roles while tasks run on them, and managers that come back without their log.
+// Tests role changes on nodes with running tasks, and managers that restart without their Raft log.
 import { X509Certificate } from "node:crypto";
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-// `swarmctl up` changes a swarm that is in use: Debian hosts with systemd, sshd and an engine, whose logins differ.
+// Tests `swarmctl up` changing a live swarm of Debian hosts with systemd, sshd, an engine and different login setups.
 import { once } from "node:events";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

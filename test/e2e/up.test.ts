@@ -1,5 +1,5 @@
-// `swarmctl up` and `down` on Debian hosts that have nothing of ours: SWARMKIT_TEST_HOSTS says on how many, and
-// SWARMKIT_TEST_RELEASE, the folder of an unpacked archive, which release they have before the upgrade.
+// Tests `swarmctl up` and `down` on fresh Debian hosts. SWARMKIT_TEST_HOSTS sets the number of hosts, and
+// SWARMKIT_TEST_RELEASE names the directory of an unpacked release to install before the upgrade.
 import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { say } from "../../scripts/lib/base/run.ts";

@@ -1,4 +1,4 @@
-// An inventory means to `swarmctl up` what it means to Ansible, or it is refused with its file and line.
+// Checks that `swarmctl up` either interprets an inventory as Ansible does or rejects it with the file and line.
 
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,4 @@
-// An application on three hosts, called without a pause while its swarm is worked on.
+// Tests an application on three hosts under continuous load during swarm maintenance.
 
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";

@@ -1,5 +1,5 @@
-// Every field of a container's specification on a real container, as the engine's inspection shows it. One container
-// has nearly all of them. docs/inside/executors.md lists the fields beside these tests, and a tidy test holds it to that.
+// Checks every container spec field against the engine's inspect output for a real container. One container covers
+// nearly all fields. docs/inside/executors.md maps the fields to these tests, and a tidy test checks that list.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { DeepPartial, TaskSpec } from "../../packages/proto/gen/types.ts";
 import { systemClock } from "../../packages/swarmd/src/shell/base/clock.ts";

@@ -1,5 +1,5 @@
-// Whatever a container's specification says, it runs or is refused with a reason, and the agent lives. For more than CI
-// does: SWARMKIT_TEST_SPECS=2000 and any SWARMKIT_TEST_SEED.
+// Fuzzes container specs. Each must run or fail with a reason, and the agent must survive. For a more thorough run than
+// in CI, set SWARMKIT_TEST_SPECS=2000 and any SWARMKIT_TEST_SEED.
 import { expect, test } from "vitest";
 import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
 import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";

@@ -1,5 +1,5 @@
-// The control socket as Go's clients use it: TLS without verification, and the socket's own path as
-// `:authority`, which Node's HTTP/2 refuses by itself.
+// Tests the control socket as Go clients use it: TLS without verification, and the socket path as `:authority`, which
+// Node.js's HTTP/2 server normally rejects.
 import { type ClientHttp2Session, connect } from "node:http2";
 import { connect as connectTls } from "node:tls";
 import { afterAll, beforeAll, expect, test } from "vitest";

@@ -1,4 +1,4 @@
-// DNS while swarmd is stopped, killed and started again, on real kernels and engines.
+// Tests DNS while swarmd is stopped, killed and restarted, with real kernel networking and engines.
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -1,4 +1,4 @@
-// A swarm as one engine: Docker's own client at a manager's socket, and containers that are on other hosts.
+// Tests the swarm as a single engine: the Docker CLI connects to a manager and works with containers on other hosts.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";

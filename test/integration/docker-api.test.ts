@@ -1,4 +1,4 @@
-// Docker's own client at our Docker API and at a stock dockerd: here a part, all of it by `pnpm compare-docker-api`.
+// Compares the Docker CLI's results on our Docker API and a stock dockerd. `pnpm compare-docker-api` runs the full set.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";

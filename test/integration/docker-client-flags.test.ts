@@ -1,4 +1,4 @@
-// Where Docker's client is installed, its own help says which flags swarmctl must have.
+// If the Docker CLI is installed, checks that swarmctl supports the flags in its help output.
 
 import { spawnSync } from "node:child_process";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-// What Docker's manual shows, typed at Docker's client and at swarmctl: here a part, all of it by `pnpm compare-commands`.
+// Runs some examples from Docker's manual with both docker and swarmctl. `pnpm compare-commands` runs the full set.
 
 import { spawnSync } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

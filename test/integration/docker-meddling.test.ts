@@ -1,5 +1,5 @@
-// What people and the kernel do to tasks' containers behind the agent's back, on a real engine. The agent is whole, and
-// only its manager is a fake one.
+// Tests changes that users and the kernel make to task containers without the agent's knowledge. The engine and the
+// agent are real, and only the manager is a fake.
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import type { DeepPartial, TaskSpec } from "../../packages/proto/gen/types.ts";
 import { waitUntil } from "../../scripts/lib/base/run.ts";

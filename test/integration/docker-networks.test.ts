@@ -1,5 +1,5 @@
-// The nodes' own networks on a real engine: made once, whoever needs them at once, mended when somebody has removed
-// them, and gone with the last container.
+// Tests node-local networks on a real engine. Each is created once even under concurrent use, recreated if it was
+// removed, and deleted with its last container.
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import type { Task } from "../../packages/proto/gen/types.ts";
 import { taskName } from "../../packages/spec/src/index.ts";

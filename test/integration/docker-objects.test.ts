@@ -1,5 +1,5 @@
-// What we make of a swarm's objects for Docker's API, beside what dockerd answers for the same ones. The services have
-// nearly every field of their specification, each with a value that is not the usual one.
+// Compares our Docker API representation of swarm objects with dockerd's. The services set nearly every spec field to a
+// non-default value.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { DeepPartial, ServiceSpec, TaskSpec } from "../../packages/proto/gen/types.ts";
 import {

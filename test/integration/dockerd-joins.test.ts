@@ -1,5 +1,5 @@
-// Docker's own swarm mode is SwarmKit: a stock dockerd joins our manager as a worker, by Docker's own command
-// line, and does as it is told. Both have machines of their own in a network lab.
+// Tests interoperability with Go SwarmKit: a stock dockerd joins our manager as a worker through the Docker CLI and
+// runs its assigned tasks. Each runs on its own NetworkLab machine.
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import type { Node, NodeStatusState, Task } from "../../packages/proto/gen/types.ts";
 import { callEngine } from "../../scripts/lib/engine/engine-api.ts";

@@ -1,7 +1,7 @@
-// What our managers decide about networks, in use: two stock dockerds join as workers and carry an overlay between
-// them. Subnet, addresses and VXLAN id are ours, and so is the engines' way to each other.
+// Tests our managers' network allocation with two stock dockerd workers that share an overlay network. Our manager
+// provides the subnet, the addresses, the VXLAN ID and the information that the engines use to find each other.
 //
-// By a task's name and not by the service's, which stands for its virtual address and needs IPVS in the kernel.
+// The tests connect by task name, because a service name resolves to a VIP, which requires IPVS in the kernel.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Task } from "../../packages/proto/gen/types.ts";
 import { GoEngine, hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";

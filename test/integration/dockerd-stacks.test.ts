@@ -1,5 +1,5 @@
-// A stack of a stock Docker manager, which `docker stack` and `swarmctl stack` deploy in turns: either goes on with what
-// the other has made, and what runs stays.
+// Deploys a stack to a stock Docker manager alternately with `docker stack` and `swarmctl stack`. Each tool must pick
+// up the other's deployment without restarting tasks.
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

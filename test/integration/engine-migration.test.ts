@@ -1,5 +1,5 @@
-// A swarm of Docker's moves to ours, node by node, and back (docs/how-to/migrate-from-docker.md), while its containers call each other.
-// Services have no addresses of their own, as Docker's nodes need IPVS for these.
+// Migrates a Docker swarm to swarmd node by node and back (docs/how-to/migrate-from-docker.md) while its containers
+// exchange requests. The services have no VIPs, because Docker nodes need IPVS for them.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";

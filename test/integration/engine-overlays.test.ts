@@ -1,5 +1,5 @@
-// Containers on Docker's own nodes and on ours share overlays, whoever manages the swarm. Docker's nodes need IPVS for the
-// addresses of services and for the mesh, and ESP for encrypted networks: `pnpm kernel-host` has both.
+// Tests overlay networks shared by Docker and swarmd nodes, with either kind of manager. Docker nodes need IPVS for
+// VIPs and the routing mesh, and ESP for encrypted networks. `pnpm kernel-host` provides both.
 
 import { existsSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

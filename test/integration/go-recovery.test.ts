@@ -1,5 +1,5 @@
-// What the recovery procedures leave behind is a state directory like any other: Go's implementation (dockerd's
-// swarm mode) goes on with it, and a swarm of Go's is recovered as one of ours is.
+// Tests that recovery is compatible with Go SwarmKit (dockerd's swarm mode): dockerd can use a recovered state
+// directory, and the same procedures recover a swarm that dockerd created.
 import { writeFileSync } from "node:fs";
 import { cp, readdir, rename, rm } from "node:fs/promises";
 import { join } from "node:path";

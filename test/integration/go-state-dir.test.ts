@@ -1,6 +1,6 @@
-// A state directory goes from Go's implementation (dockerd's swarm mode) to ours and back: either side reads
-// the other's log and snapshots, and nothing is lost. Needs root and a dockerd, named by an environment
-// variable, because it starts an engine of its own in a private network and mount namespace.
+// Moves a state directory from Go SwarmKit (dockerd's swarm mode) to swarmd and back. Each must read the other's log
+// and snapshots without losing data. Requires root and SWARMKIT_TEST_ENGINE_BINARY, because it starts its own engine in
+// private network and mount namespaces.
 import { readdirSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import {

@@ -1,4 +1,5 @@
-// The routing mesh next to the administrator's firewall and routing rules. The hosts start on the previous release.
+// Tests the routing mesh alongside an administrator's firewall and routing rules. The hosts start on the previous
+// release.
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";

@@ -1,4 +1,4 @@
-// swarmd's units and a Docker engine under a real systemd: the engine never waits for a network driver that is stopped.
+// Tests swarmd's units and Docker Engine under real systemd. The engine must never wait for a stopped network driver.
 import { beforeAll, describe, expect, test } from "vitest";
 import { waitUntil } from "../../scripts/lib/base/run.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";

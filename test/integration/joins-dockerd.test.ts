@@ -1,5 +1,4 @@
-// The other way round: our swarmd joins a swarm that `docker swarm init` made, and Docker's command line drives
-// its tasks.
+// Tests swarmd joining a swarm created by `docker swarm init`, with its tasks managed through the Docker CLI.
 import { readFileSync } from "node:fs";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 import { version } from "../../packages/swarmd/src/shell/base/version.ts";

@@ -1,4 +1,5 @@
-// A differential test of DNS: the same services run on a stock Docker swarm and on ours, and every asker looks up every name.
+// A differential test of DNS: the same services run on a Docker swarm and on ours, and every client looks up every
+// name.
 
 import { isDeepStrictEqual } from "node:util";
 import { beforeAll, describe, expect, test } from "vitest";

@@ -1,5 +1,5 @@
-// Networks as people ask for them, on real engines: drivers with options, several at once, and what they hear when
-// something keeps their hosts from each other.
+// Tests networks on real engines: driver options, multiple networks, and the errors that users see when hosts cannot
+// reach each other.
 import { beforeAll, describe, expect, test } from "vitest";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";

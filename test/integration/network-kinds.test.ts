@@ -1,4 +1,4 @@
-// Overlay networks with IPv6, and encrypted ones, between two hosts.
+// Tests IPv6 and encrypted overlay networks between two hosts.
 import { beforeAll, describe, expect, test } from "vitest";
 import { buildImage } from "../../scripts/build-image.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";

@@ -1,4 +1,5 @@
-// Overlay networks over a second interface of two hosts, by IPv4 and by IPv6, and subnets that are full or taken.
+// Tests overlay networks over a second host interface with IPv4 and IPv6, and subnets that are exhausted or already in
+// use.
 import { beforeAll, describe, expect, test } from "vitest";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";

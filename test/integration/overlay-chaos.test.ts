@@ -1,5 +1,4 @@
-// Overlay networks on hosts on which everything goes wrong that can. Minutes say more than CI's seconds:
-// SWARMKIT_TEST_CHAOS_MS=600000.
+// Tests overlay networks under random faults. For a more thorough run than in CI, set SWARMKIT_TEST_CHAOS_MS=600000.
 import { expect, test } from "vitest";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";

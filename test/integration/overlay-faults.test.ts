@@ -1,4 +1,4 @@
-// Overlay networks while things break on their hosts, on real kernels and engines.
+// Tests overlay networks during host faults, with real kernel networking and engines.
 import { beforeAll, describe, expect, test } from "vitest";
 import { runOrThrow } from "../../scripts/lib/base/run.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";

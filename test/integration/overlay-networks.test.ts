@@ -1,4 +1,4 @@
-// Overlay networks between hosts, on real kernels and engines.
+// Tests overlay networks between hosts, with real kernel networking and engines.
 import { spawn } from "node:child_process";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";

@@ -1,4 +1,4 @@
-// What tasks that run as processes do to each other and to their host, seen on real ones.
+// Tests how tasks of the process executor affect each other and their host, using real processes.
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";

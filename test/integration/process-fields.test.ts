@@ -1,5 +1,5 @@
-// Every field of a container's specification as a process of this host has it, or is refused. docs/inside/executors.md lists
-// the fields beside these tests, and a tidy test holds it to that.
+// Checks that the process executor applies or rejects every container spec field. docs/inside/executors.md maps the
+// fields to these tests, and a tidy test checks that list.
 
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

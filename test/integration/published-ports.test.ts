@@ -1,4 +1,4 @@
-// Published ports on hosts that have programs and addresses of their own, on real kernels and engines.
+// Tests published ports on hosts with other programs and IP addresses, with real kernel networking and engines.
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";

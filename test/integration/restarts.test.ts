@@ -1,4 +1,4 @@
-// What containers and the engine see when swarmd or the host restarts, on a real engine.
+// Tests how swarmd and host restarts affect containers on a real engine.
 import { beforeAll, describe, expect, test } from "vitest";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";

@@ -1,4 +1,4 @@
-// Tab and Enter in real shells: a name from the swarm arrives as one argument, and nothing in it is run.
+// Tests completion in real shells. A name from the swarm must arrive as one argument and never be executed.
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";

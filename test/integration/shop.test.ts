@@ -1,5 +1,6 @@
-// The reference application of examples/shop on three hosts, from the previous release on. The tests run in order, and
-// each leaves the application running for the next. The commands that manage the application come from docs/tutorial.md.
+// Tests the reference application in examples/shop on three hosts, starting from the previous release. The tests run in
+// order, and each leaves the application running for the next. The commands that manage the application come from
+// docs/tutorial.md.
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { say } from "../../scripts/lib/base/run.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";

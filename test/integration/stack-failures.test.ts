@@ -1,4 +1,4 @@
-// Deployments that go wrong, on two hosts with real engines: nothing is lost, and the exit code tells the truth.
+// Tests failing deployments on two hosts with real engines. Nothing may be lost, and the exit code must be accurate.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";

@@ -1,4 +1,4 @@
-// Applications as people deploy them: a Compose file each, on three hosts.
+// Deploys realistic applications to three hosts, each from a Compose file.
 
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";

@@ -1,4 +1,4 @@
-// Clients call without a pause while tasks come and go, and none of them notices.
+// Checks that no request fails under continuous load while tasks start and stop.
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";

@@ -1,4 +1,4 @@
-// Commands in containers of other hosts, over real engines.
+// Tests running commands in containers on other hosts, with real engines.
 import { spawn } from "node:child_process";
 import { createHash, randomBytes } from "node:crypto";
 import { once } from "node:events";

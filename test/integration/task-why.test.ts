@@ -1,4 +1,4 @@
-// What `task why` advises, and which task a slot's name means, after real failures.
+// Tests the advice of `task why`, and which task a slot name refers to, after real failures.
 import { beforeAll, describe, expect, test } from "vitest";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";

@@ -1,4 +1,4 @@
-// UDP clients that keep one socket, as syslog and statsd clients do, while their service changes.
+// Tests UDP clients that reuse one socket, as syslog and statsd clients do, while their service changes.
 import { type ChildProcess, spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { beforeAll, describe, expect, test } from "vitest";
