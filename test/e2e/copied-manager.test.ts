@@ -46,5 +46,7 @@ test("a manager whose copy has taken part in its place hears that its log is out
   // Its own log says that the others know where it is, but they look for it where the copy was.
   original.start();
   await original.waitUntilEnded();
-  expect(original.logOfThisRun()).toMatch(/acknowledged are gone: .* rejoin \[wal-corrupt\]$/m);
+  expect(original.logOfThisRun()).toMatch(
+    /acknowledged entries were lost: .* rejoin \[wal-corrupt\]$/m,
+  );
 }, 120_000);

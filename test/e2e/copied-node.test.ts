@@ -21,7 +21,7 @@ test("of two machines with one state directory one runs the tasks, and managers 
   );
   const { stdout } = await swarm.ctl("node", "ls");
   expect(stdout).toMatch(
-    /(worker-1|copy) \(127\.0\.0\.1\) is a clone of this node and will get no tasks/,
+    /(worker-1|copy) \(127\.0\.0\.1\) is a clone of this node and will receive no tasks/,
   );
 
   const name = "node.role==worker";

@@ -92,7 +92,7 @@ test("a log that is gone is refused, and no new swarm takes its place", async ()
   const certificate = join(node.stateDirectory, "certificates", "swarm-node.crt");
   const before = readFileSync(certificate, "utf8");
   const line =
-    `this manager was a member of a swarm, but the Raft log ${directory} is missing; start it with ` +
+    `this manager was a member of a swarm, but the Raft log ${directory} is missing; start swarmd with ` +
     "--join-addr set to another manager's host:port, or restore the state directory from a backup " +
     "[wal-corrupt]";
   expect(await runSwarmd(...node.flags)).toEqual(swarmdRefusal(1, line));

@@ -151,7 +151,7 @@ test("a damaged snapshot is put aside, and a lost log is fetched from the others
   flipBit(join(snapshots, snapshot), 0.5);
   node.start();
   await swarm.local.waitUntilServing(node);
-  expect(node.logOfThisRun()).toContain("set aside a corrupt snapshot");
+  expect(node.logOfThisRun()).toContain("moved a corrupt snapshot aside");
   expect(await swarm.names(node)).toEqual([...names].sort());
 
   await node.stop();

@@ -82,7 +82,7 @@ test("a node that is rejected says so and ends, now and when it is started again
   await joiner.waitUntilEnded();
   const refusal =
     `the manager at ${swarm.managerAddress} rejected this node: node ${id} was rejected by an operator; ` +
-    "to apply again, start it with an empty --state-dir [join-refused]";
+    "to request to join again, start swarmd with an empty --state-dir [join-refused]";
   expect(joiner.logOfThisRun()).toContain(refusal);
   expect(await listed(id)).toBeUndefined();
   expect((await runSwarmd(...joiner.flags)).stderr).toContain(refusal);

@@ -114,7 +114,7 @@ test("a worker that starts again with --manager is refused", async () => {
   expect(await runSwarmd(...node.flags, "--manager")).toEqual(
     swarmdRefusal(
       1,
-      "--manager is set, but this node is a worker; start it without --manager, " +
+      "--manager is set, but this node is a worker; start swarmd without --manager, " +
         "or join with the manager token [role-mismatch]",
     ),
   );

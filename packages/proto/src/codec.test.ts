@@ -297,6 +297,6 @@ test("many parts of one message are merged in time proportional to their number"
 });
 
 test("a name that the protocol does not have is refused", () => {
-  expect(() => getCodec("Nothing" as "Task")).toThrow("the protocol has no message Nothing");
+  expect(() => getCodec("Nothing" as "Task")).toThrow("unknown protocol message Nothing");
   expect(() => getCodec("constructor" as "Task")).toThrow(RangeError);
 });

@@ -108,7 +108,7 @@ function copyOut(bytes: Uint8Array): Uint8Array {
 }
 
 function decodeWith(name: string, compiled: Compiled, bytes: Uint8Array): PlainMessage {
-  if (!(bytes instanceof Uint8Array)) throw new TypeError(`${name}: decode takes a Uint8Array`);
+  if (!(bytes instanceof Uint8Array)) throw new TypeError(`${name}: decode requires a Uint8Array`);
   const reader: Reader = createReader(bytes);
   try {
     return compiled.decode(reader, undefined);

@@ -38,7 +38,7 @@ export function getLayout(name: string): MessageLayout {
   const known = layouts.get(name);
   if (known !== undefined) return known;
   const text = Object.hasOwn(messages, name) ? messages[name] : undefined;
-  if (text === undefined) throw new RangeError(`the protocol has no message ${name}`);
+  if (text === undefined) throw new RangeError(`unknown protocol message ${name}`);
   const [fullName = name, ...fields] = text.split("\n");
   const layout = { name, fullName, fields: fields.map((line) => parseField(name, line)) };
   layouts.set(name, layout);

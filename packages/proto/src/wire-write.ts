@@ -122,7 +122,7 @@ export function toEnumNumber(
     }
   }
   const names = Object.keys(numbers).join(", ");
-  throw new EncodeError(place, `one of ${names}, or # and a number`, value);
+  throw new EncodeError(place, `one of ${names}, or # followed by a number`, value);
 }
 
 function isIntegerWithin(value: unknown, min: number, max: number): value is number {

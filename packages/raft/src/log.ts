@@ -139,7 +139,7 @@ export class RaftLog {
     const lastIndex = this.lastIndex();
     if (index > lastIndex) {
       const ends = `the group committed entry ${index}, but this log ends at ${lastIndex}`;
-      throw new LostEntriesError(`${ends}: entries that were acknowledged are gone`);
+      throw new LostEntriesError(`${ends}: acknowledged entries were lost`);
     }
     this.committed = index;
   }

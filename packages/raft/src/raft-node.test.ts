@@ -85,7 +85,7 @@ test("only one Ready is out at a time, and advance needs one", () => {
   member.node.propose(encodeText("a"));
   const ready = member.node.ready();
   expect(() => member.node.ready()).toThrow("before advance()");
-  expect(() => member.node.advance({ ...ready })).toThrow("another Ready");
+  expect(() => member.node.advance({ ...ready })).toThrow("the wrong Ready");
 });
 
 test("only entries, votes and snapshots need the disk; a new commit index alone does not", () => {
@@ -135,7 +135,9 @@ test("a follower that hears of a commit beyond its log stops rather than guess (
     term: 1,
     context: new Uint8Array(),
   } as const;
-  expect(() => member.node.step({ ...heartbeat, commit: 5 })).toThrow("are gone");
+  expect(() => member.node.step({ ...heartbeat, commit: 5 })).toThrow(
+    "acknowledged entries were lost",
+  );
 });
 
 test("a heartbeat's context comes back unchanged", () => {

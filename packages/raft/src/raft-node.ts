@@ -132,7 +132,10 @@ export class RawNode {
   advance(ready?: Ready): void {
     const { outstanding } = this;
     assert(outstanding !== undefined, "advance() was called without a Ready");
-    assert(ready === undefined || ready === outstanding, "advance() was given another Ready");
+    assert(
+      ready === undefined || ready === outstanding,
+      "advance() was called with the wrong Ready",
+    );
     this.outstanding = undefined;
     this.savedTerm = this.handed.hardState.term;
     finishReady(this.raft, outstanding, this.handed.hardState);

@@ -132,7 +132,7 @@ export class Raft {
    * candidate that cannot win could keep raising the term and block one that can.
    */
   becomeFollower(term: number, leader: RaftId | undefined): void {
-    assert(term >= this.term, `the term went back from ${this.term} to ${term}`);
+    assert(term >= this.term, `the term decreased from ${this.term} to ${term}`);
     // A leader uses the timer for its quorum check, so restart it when stepping down.
     if (this.role === "leader") this.resetElectionTimer();
     this.reset(term);
@@ -205,7 +205,7 @@ export class Raft {
       if (this.role !== "leader" || entry.term !== this.term) continue;
       this.uncommittedBytes -= entryBytes(entry.data);
     }
-    assert(this.uncommittedBytes >= 0, "more was applied than was proposed");
+    assert(this.uncommittedBytes >= 0, "more bytes were applied than were proposed");
     maybeLeaveJoint(this);
   }
 

@@ -70,7 +70,7 @@ describe("a spec that the managers would refuse", () => {
     [
       "a spec that is too large for the log",
       `    labels: {note: ${"x".repeat(1_600_000)}}`,
-      /services\.web is invalid: .* is \d+ bytes including its previous spec, and the limit is 1572864/,
+      /services\.web is invalid: .* is \d+ bytes including its previous spec; the limit is 1572864/,
     ],
   ])("%s", async (_, lines, message) => {
     expect(await refusalOf(new DeployWorld(), deploy(`${web}${lines}`))).toMatch(message);

@@ -125,7 +125,7 @@ export class TaskMachine {
 
   /** Ignores updates that change nothing or that move the desired state backward. */
   #onUpdate(task: Task): void {
-    assert(task.id === this.#task.id, "a task machine must receive updates for its own task only");
+    assert(task.id === this.#task.id, "a task machine received an update for a different task");
     const before = this.#task;
     if (this.isRemoving) return;
     if (compareTaskStates(task.desiredState, before.desiredState) < 0) return;

@@ -39,7 +39,7 @@ export function pickAddress(
     const address = held.pickNext(space, usableRange(subnet, range));
     if (address !== undefined) return allocated(toText(address, subnet));
   }
-  const why = `network ${name} has no free address: stop tasks on it, or use one with a larger subnet`;
+  const why = `network ${name} has no free address: stop some of its tasks, or use a network with a larger subnet`;
   return waitFor(why, addressKey(network.id));
 }
 

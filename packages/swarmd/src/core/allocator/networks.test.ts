@@ -242,7 +242,7 @@ describe("an address", () => {
     const states = () => harness.view.find("task", { by: "all" }).map(({ status }) => status.state);
     expect(states()).toEqual(["PENDING", "PENDING", "PENDING", "NEW", "NEW"]);
     expect(statusOf(harness, "4")[1]).toBe(
-      "network tiny has no free address: stop tasks on it, or use one with a larger subnet",
+      "network tiny has no free address: stop some of its tasks, or use a network with a larger subnet",
     );
     const { status } = harness.get("task", "2");
     harness.patch("task", "2", { status: { ...status, state: "FAILED" } });

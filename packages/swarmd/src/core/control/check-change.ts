@@ -126,7 +126,7 @@ function checkSize(
   const bytes = service === undefined ? 0 : measure(service);
   if (bytes < transactionBytesMax) return outcome;
   const size = `the service is ${bytes} bytes including its previous spec`;
-  return refuse("invalid-argument", `${size}, and the limit is ${transactionBytesMax}`);
+  return refuse("invalid-argument", `${size}; the limit is ${transactionBytesMax}`);
 }
 
 function versionOf(view: ReadView, table: TableName, id: string): Version {

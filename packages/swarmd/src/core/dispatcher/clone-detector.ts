@@ -164,7 +164,7 @@ export class CloneDetector {
     const [first, ...others] = machines;
     const who =
       others.length === 0 ? `${first} is a clone` : `${first} and ${others.length} more are clones`;
-    return `${who} of this node and will get no tasks: empty the state directory on each clone and join it again`;
+    return `${who} of this node and will receive no tasks: on each clone, empty the state directory and rejoin the swarm`;
   }
 
   #suspect(

@@ -99,7 +99,9 @@ describe("of two machines that are one node", () => {
     const [original] = clone();
     const { description, status } = world.node("node-1");
     expect([description?.hostname, status.addr, status.state]).toEqual(["one", "at one", "READY"]);
-    expect(status.message).toMatch(/^two \(at two\) is a clone of this node and will get no tasks/);
+    expect(status.message).toMatch(
+      /^two \(at two\) is a clone of this node and will receive no tasks/,
+    );
     for (let round = 0; round < 5; round += 1) {
       world.harness.advance(5000);
       original.beat();

@@ -23,7 +23,7 @@ export const tooManySessions: Refusal = refuse(
 
 export const tooManySpares: Refusal = refuse(
   "resource-exhausted",
-  `this node already has ${sparesMax} clones: empty their state directories and join them again`,
+  `this node already has ${sparesMax} clones: empty their state directories and rejoin them to the swarm`,
 );
 
 export function tooManyRegistrations(nodeId: string): Refusal {

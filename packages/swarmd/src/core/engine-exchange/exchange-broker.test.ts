@@ -94,7 +94,7 @@ describe("an exchange", () => {
     open();
     harness.advance(connectMsMax);
     expect(events).toEqual([
-      "end-exchange: node host-n1 (n1) is not connected to the leader for engine requests: " +
+      "end-exchange: node host-n1 (n1) has no connection to the leader for proxying engine requests: " +
         "try again, and if the error persists, upgrade swarmd on that node and on all managers",
     ]);
   });

@@ -73,7 +73,7 @@ export function doesNotListen(node: Node): Refusal {
     "try again, and if the error persists, upgrade swarmd on that node and on all managers";
   return refuse(
     "unavailable",
-    `${name} is not connected to the leader for engine requests: ${remedy}`,
+    `${name} has no connection to the leader for proxying engine requests: ${remedy}`,
   );
 }
 

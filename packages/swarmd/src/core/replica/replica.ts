@@ -304,10 +304,7 @@ export class Replica {
   }
 
   #readyOf(work: Work): Ready {
-    assert(
-      this.#taken?.work === work,
-      "the work that was applied or saved is not the work in progress",
-    );
+    assert(this.#taken?.work === work, "the completed work does not match the work in progress");
     return this.#taken.ready;
   }
 

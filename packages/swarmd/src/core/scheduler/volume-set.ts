@@ -155,7 +155,7 @@ function isBetter(
 }
 
 function explain(source: string, obstacles: ReadonlySet<string>): string {
-  const title = isGroup(source) ? `volume of ${source}` : `volume ${source}`;
+  const title = isGroup(source) ? `volume in ${source}` : `volume ${source}`;
   const [first] = obstacles;
   if (first === undefined) return `there is no ${title}`;
   const reason = obstacles.size === 1 ? first : "is in use or not accessible";

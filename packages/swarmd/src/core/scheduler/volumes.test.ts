@@ -160,10 +160,10 @@ test("tasks are spread over a group, and its free volumes are enough for all mou
   expect(harness.get("task", "t1").volumes.map(({ id }) => id)).toEqual(["2", "1"]);
   expect(
     place(harness, "t2", [{ ...mount("group:fast"), target: "/x" }, mount("group:fast")]),
-  ).toBe(blocked("2 because each volume of group:fast is in use"));
+  ).toBe(blocked("2 because each volume in group:fast is in use"));
   expect(place(harness, "t3", [mount("group:fast")])).toBe("b");
   expect(place(harness, "t4", [mount("group:slow")])).toBe(
-    blocked("2 because there is no volume of group:slow"),
+    blocked("2 because there is no volume in group:slow"),
   );
 });
 

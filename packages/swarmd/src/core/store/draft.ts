@@ -126,12 +126,12 @@ export class Draft implements WriteTransaction {
     const isThere = old !== undefined;
     assert(
       isThere === (kind !== "create"),
-      `a committed entry has a ${kind} of ${table} ${object.id}, which ${isThere ? "exists" : "does not exist"}`,
+      `a committed entry tries to ${kind} ${table} ${object.id}, which ${isThere ? "exists" : "does not exist"}`,
     );
     const refusal = kind === "remove" ? undefined : this.#checkObject(table, object, !isThere);
     assert(
       refusal === undefined,
-      `a committed entry has an invalid ${kind} of ${table} ${object.id}: ${refusal}`,
+      `a committed entry cannot ${kind} ${table} ${object.id}: ${refusal}`,
     );
     this.#write(table, kind, kind === "remove" && old !== undefined ? old : object);
   }

@@ -267,7 +267,7 @@ describe("entries of others", () => {
     const store = aStore();
     const remove = { action: "STORE_ACTION_REMOVE", task: aTask() } as const;
     expect(() => store.apply({ index: 1, actions: [remove] })).toThrow(
-      "a committed entry has a remove of task task-1, which does not exist",
+      "a committed entry tries to remove task task-1, which does not exist",
     );
     expect(() => store.apply({ index: 1, actions: [{ action: "STORE_ACTION_CREATE" }] })).toThrow(
       "a store action refers to a table that this version does not support",

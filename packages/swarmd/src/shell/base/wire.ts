@@ -113,7 +113,7 @@ export function toId(field: WireField): string {
 
 /** Returns the field's bytes as a view into the message, without copying. */
 export function toBytes(field: WireField): Uint8Array {
-  if (field.bytes === undefined) throw new WireError(`field ${field.field} is not bytes`);
+  if (field.bytes === undefined) throw new WireError(`field ${field.field} is not a byte string`);
   return field.bytes;
 }
 

@@ -175,7 +175,7 @@ export class SwarmGossip {
       } catch (error) {
         const reason = error instanceof Error ? error.message : String(error);
         const why =
-          "cannot listen on the gossip port; overlay networks do not reach Docker Engine nodes until it is available";
+          "cannot listen on the gossip port; overlay networks cannot reach Docker Engine nodes until the port is available";
         log.warn(why, { port: gossipPort, reason });
         await pause(clock, reopenMs, signal);
       }

@@ -52,7 +52,7 @@ export class IdentityKeeper {
       if (rootPem === identity.rootPem) return;
       if (!isIssuedUnder(identity.certificatePem, rootPem)) {
         log.warn(
-          "ignoring a CA certificate from a manager: this node's certificate is not valid under it",
+          "ignoring a CA certificate from a manager: this node's certificate does not chain to it",
         );
         return;
       }

@@ -35,7 +35,7 @@ export function toNodeIdentity(files: ServerIdentity, source: string): NodeIdent
   );
   const [nodeId, role, organization] = [fields.get("CN"), fields.get("OU"), fields.get("O")];
   if (nodeId === undefined || organization === undefined) {
-    throw damaged(source, "its subject lacks a node ID or a swarm ID");
+    throw damaged(source, "its subject is missing a node ID or a swarm ID");
   }
   if (role !== "swarm-manager" && role !== "swarm-worker") {
     throw damaged(source, `its role "${role ?? ""}" is unknown`);

@@ -145,7 +145,7 @@ function defineNodeFlags(command: Command): void {
     .option("-d, --state-dir <path>", "directory for this node's state", "/var/lib/swarmd")
     .option(
       "--join-addr <address>",
-      "host:port of a manager of the swarm to join; separate several with commas",
+      "host:port of a manager in the swarm to join; separate multiple addresses with commas",
       "",
     )
     .option(
@@ -166,7 +166,7 @@ function defineNodeFlags(command: Command): void {
     .addOption(
       new Option(
         "--executor <kind>",
-        "how to run tasks; auto uses the executor selected earlier, or else docker",
+        "how to run tasks; auto reuses the previous executor and defaults to docker",
       )
         .choices(["auto", "docker", "process", "fake"])
         .default("auto"),

@@ -23,7 +23,7 @@ export function resolveDataPath(
   if (isAddress && !unreachable.test(text) && !text.includes("%")) return text;
   if (isAddress || !interfaceName.test(text)) {
     const remedy =
-      "use an interface name, or an IP address without a port that other nodes can reach";
+      "use an interface name, or an IP address (without a port) that other nodes can reach";
     throw new SwarmdError("flag-invalid", `${flag} is invalid: ${remedy}`);
   }
   const address = chooseReachable(Object.hasOwn(interfaces, text) ? interfaces[text] : []);

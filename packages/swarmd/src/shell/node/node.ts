@@ -304,6 +304,6 @@ export class SwarmNode {
 
 function refusal(why: (StartPlan & { kind: "refuse" })["why"], paths: StatePaths): SwarmdError {
   if (why === "lost-log") return lostLogError(paths, "is missing");
-  const remedy = "start it without --manager, or join with the manager token";
+  const remedy = "start swarmd without --manager, or join with the manager token";
   return new SwarmdError("role-mismatch", `--manager is set, but this node is a worker; ${remedy}`);
 }

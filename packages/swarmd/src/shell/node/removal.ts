@@ -60,7 +60,8 @@ export class Removal {
       node: nodeId,
     });
     await endTasks();
-    const remedy = "to rejoin, start it with an empty --state-dir, --join-addr and --join-token";
+    const remedy =
+      "to rejoin, start swarmd with --join-addr, --join-token and an empty --state-dir";
     const message = `this node (${nodeId}) was removed from the swarm, and its tasks have been stopped; ${remedy}`;
     fatal(new SwarmdError("node-removed", message));
   }

@@ -34,7 +34,8 @@ export async function recoverRoot(
 }
 
 function foreignSwarm(address: string): SwarmdError {
-  const why = "it belongs to another swarm, or the CA was rotated while this node was down";
+  const why =
+    "the manager belongs to another swarm, or the CA was rotated while this node was down";
   const remedy = "start with an empty --state-dir to join that swarm, or use another --join-addr";
   const message = `the manager at ${address} did not issue this node's certificate: ${why}; ${remedy}`;
   return new SwarmdError("root-mismatch", message);

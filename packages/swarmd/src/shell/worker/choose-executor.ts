@@ -81,7 +81,7 @@ async function select(
   }
   if (!isFirst && !hasRunProcesses) {
     log.warn(
-      `the Docker Engine is not responding: tasks will run on this node once it does; ${processRemedy}`,
+      `the Docker Engine is not responding: this node will run tasks once the engine is available; ${processRemedy}`,
       {
         reason,
       },

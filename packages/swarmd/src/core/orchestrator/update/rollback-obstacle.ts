@@ -51,7 +51,7 @@ function findMissingVolume(view: ReadView, spec: TaskSpec): string | undefined {
   const sources = new Set(volumes.flatMap(sourcesOf));
   const source = clusterMounts({ spec }).find((mount) => !sources.has(mount.source))?.source;
   if (source === undefined) return undefined;
-  return isGroup(source) ? `every volume of ${source}` : `volume ${source}`;
+  return isGroup(source) ? `every volume in ${source}` : `volume ${source}`;
 }
 
 function findMissingNode(view: ReadView, { placement }: TaskSpec): string | undefined {

@@ -295,7 +295,7 @@ test.each([
   ["data", undefined, "volume data has been removed"],
   ["data", { pendingDelete: true }, "volume data has been removed"],
   ["data", { spec: { annotations: { name: "other" } } }, "volume data has been removed"],
-  ["group:fast", { spec: { group: "slow" } }, "every volume of group:fast has been removed"],
+  ["group:fast", { spec: { group: "slow" } }, "every volume in group:fast has been removed"],
   ["data", {}, undefined],
   ["data", { spec: { availability: "DRAIN" } }, undefined],
   ["group:fast", { spec: { group: "fast" } }, undefined],

@@ -4,7 +4,7 @@ import type { Route } from "../http/route.ts";
 
 const images = "a swarm cannot build images; build on an engine and push to a registry";
 const archives =
-  "a swarm gets its images from a registry; push the image there, or use each node's engine directly";
+  "a swarm pulls its images from a registry; push the image there, or use each node's engine directly";
 const login =
   "a swarm cannot log in to a registry; log in through an engine, and your client will use those credentials here too";
 const networks =

@@ -14,7 +14,7 @@ export function readPorts(bindings: Bindings | null | undefined): Outcome<readon
     for (const { HostIp: address = "", HostPort: published = "" } of places ?? []) {
       if (!everywhere.has(address)) {
         const why =
-          "the container can be scheduled on any node, and publishing on all addresses would expose more than you asked for";
+          "the container can be scheduled on any node, and publishing on all addresses would expose the port more widely than requested";
         return refuse(
           "invalid-argument",
           `cannot publish port ${published} on ${address} only: ${why}`,

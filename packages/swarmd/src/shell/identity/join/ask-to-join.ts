@@ -183,7 +183,7 @@ class Applicant {
 
 function toRefusal(error: RpcError, address: string): SwarmdError {
   if (error.code === "permission-denied") {
-    const remedy = "to apply again, start it with an empty --state-dir";
+    const remedy = "to request to join again, start swarmd with an empty --state-dir";
     return refused(address, `${error.message} by an operator; ${remedy}`);
   }
   if (error.code !== "unimplemented") return joinError(error, address);

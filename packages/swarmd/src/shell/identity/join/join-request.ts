@@ -33,7 +33,7 @@ export async function loadJoinRequest(paths: StatePaths): Promise<JoinRequest | 
   if (bytes === undefined) return undefined;
   const request = parse(Buffer.from(bytes).toString("utf8"));
   if (request !== undefined) return request;
-  const message = `cannot use ${paths.joinRequest}: it is not a valid join request; remove it to apply again`;
+  const message = `cannot use ${paths.joinRequest}: it is not a valid join request; remove it to send a new request`;
   throw new SwarmdError("identity-invalid", message);
 }
 

@@ -62,7 +62,7 @@ function isUnknownToSwarm(error: unknown): boolean {
 }
 
 function removedError(nodeId: string, cause: unknown): SwarmdError {
-  const remedy = "to rejoin, start it with an empty --state-dir, --join-addr and --join-token";
+  const remedy = "to rejoin, start swarmd with --join-addr, --join-token and an empty --state-dir";
   const message = `this node (${nodeId}) was removed from the swarm, or the swarm was restored from a backup taken before the node joined; ${remedy}`;
   return new SwarmdError("node-removed", message, { cause });
 }

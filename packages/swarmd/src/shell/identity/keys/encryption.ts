@@ -95,11 +95,13 @@ export function checkSealed({ algorithm, data, nonce }: SealedRecord, what: stri
   if (algorithm === sealAlgorithms.none) return false;
   if (algorithm !== sealAlgorithms.secretbox) {
     const name =
-      algorithm === sealAlgorithms.fernet ? "Fernet (a FIPS node)" : `number ${algorithm}`;
+      algorithm === sealAlgorithms.fernet
+        ? "Fernet (used by FIPS nodes)"
+        : `algorithm ${algorithm}`;
     throw new SwarmdError(
       "wal-unsupported",
-      `${what} is encrypted with algorithm ${name}, which this version does not support: ` +
-        "run the program that wrote it, or remove the node and rejoin it",
+      `${what} is encrypted with ${name}, which this version does not support: ` +
+        "use the Docker Engine or swarmd version that wrote it, or remove the node and rejoin it",
     );
   }
   if (nonce.length !== nonceBytes) throw new WireError("the nonce has the wrong length");

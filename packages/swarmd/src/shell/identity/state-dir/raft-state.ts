@@ -73,7 +73,7 @@ export async function becomeWorker(paths: StatePaths, keys: KeyStore): Promise<v
 /** Initializing a new swarm instead would hide the data loss and discard the node's identity. */
 export function lostLogError(paths: StatePaths, what: string): SwarmdError {
   const remedy =
-    "start it with --join-addr set to another manager's host:port, or restore the state directory from a backup";
+    "start swarmd with --join-addr set to another manager's host:port, or restore the state directory from a backup";
   const message = `this manager was a member of a swarm, but the Raft log ${paths.wal} ${what}; ${remedy}`;
   return new SwarmdError("wal-corrupt", message);
 }

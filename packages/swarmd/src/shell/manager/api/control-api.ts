@@ -69,7 +69,7 @@ export class ControlApi {
   async checkChanges({ changes }: CheckChangesRequest): Promise<Outcome<CheckChangesResponse>> {
     if (changes.length > plannedChangesMax) {
       const limit = `at most ${plannedChangesMax} can be checked at once`;
-      return refuse("invalid-argument", `the request has ${changes.length} changes, and ${limit}`);
+      return refuse("invalid-argument", `the request has ${changes.length} changes, but ${limit}`);
     }
     const scratch = await this.#options.store.scratch();
     if (!scratch.ok) return scratch;

@@ -223,7 +223,7 @@ export class DispatcherApi {
     const what =
       "two hosts have the same node identity, probably because a state directory was copied";
     const remedy =
-      "one of them receives no tasks; empty the state directory of the copy and rejoin it";
+      "one of them receives no tasks; on the copy, empty the state directory and rejoin the swarm";
     this.#options.log.warn(`${what}: ${remedy}`, {
       node,
       withTasks: original.hostname,

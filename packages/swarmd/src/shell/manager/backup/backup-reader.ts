@@ -87,12 +87,12 @@ class BackupReader {
     const seal = await this.#take(await this.#readLengthUpTo(recordBytesMax));
     await this.#checkDigest("its end");
     if ((await this.#readSome(1)).length > 0)
-      throw invalid(this.#path, "there is extra data after its end");
+      throw invalid(this.#path, "it has unexpected trailing data");
     // Try the key only after the checksums pass, so that corruption is not reported as a wrong key.
     const dataKey = openDataKey(header, unlockKey, this.#path);
     const sealed = openRecord(seal, dataKey, this.#path);
     if (Buffer.compare(sealed, contentDigest) !== 0) {
-      throw invalid(this.#path, "its seal does not match its content");
+      throw invalid(this.#path, "its encrypted digest does not match its content");
     }
     const storeBytes = await this.#decrypt(records, dataKey);
     const { dataKeyRecord: _, ...shown } = header;
@@ -199,7 +199,7 @@ function openRecord(record: Uint8Array, dataKey: Uint8Array, path: string): Uint
     return unseal(record, [dataKey], "a part of the backup");
   } catch (error) {
     if (!(error instanceof SwarmdError) || error.code !== "raft-key-wrong") throw error;
-    throw invalid(path, "one of its records does not belong to it");
+    throw invalid(path, "one of its records cannot be decrypted with the backup's key");
   }
 }
 

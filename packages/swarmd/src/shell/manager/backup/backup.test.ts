@@ -130,7 +130,7 @@ test("a part that was left out is found, although the checksum is right", async 
   await writeFile(path, Buffer.concat([rest, createHash("sha256").update(rest).digest()]));
   await expect(readBackup(path, undefined)).rejects.toMatchObject({
     code: "backup-invalid",
-    message: expect.stringContaining("its seal"),
+    message: expect.stringContaining("its encrypted digest"),
   });
 });
 

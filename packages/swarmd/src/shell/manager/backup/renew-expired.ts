@@ -56,7 +56,7 @@ export async function issueFromOwnLog(options: {
 export function cannotIssue({ nodeId }: NodeIdentity): SwarmdError {
   return new SwarmdError(
     "certificate-expired",
-    `the certificate of this node (${nodeId}) has expired, and its log has no CA key to issue a new one ` +
+    `the certificate of this node (${nodeId}) has expired, and its Raft log has no CA key with which to issue a new one ` +
       "because the swarm uses an external CA: have that CA issue a certificate, or restore a " +
       "backup on a node of another swarm",
   );
@@ -68,6 +68,6 @@ function isManagerStill(identity: NodeIdentity, state: ReadView, now: Millis): b
   const judged = judgeExpired(old, state, { now, readCertificate: readCertificateDetails });
   if (judged.ok) return judged.value.role === "MANAGER";
   if (judged.code !== "failed-precondition") return false;
-  const remedy = "if no manager remains that could renew it, start one with --force-new-cluster";
+  const remedy = "if no other manager can renew it, start a manager with --force-new-cluster";
   throw expiredError(identity.nodeId, `${judged.message}; ${remedy}`);
 }

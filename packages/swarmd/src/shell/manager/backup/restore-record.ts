@@ -32,7 +32,7 @@ export async function readRestoreRecord(paths: StatePaths): Promise<RestoreRecor
   throw new SwarmdError(
     "restore-refused",
     `${path}, which records whether a restore completed, is corrupt: remove it if swarmd has already run ` +
-      "with this directory, or else restore into an empty directory",
+      "with this directory; otherwise restore into an empty directory",
   );
 }
 

@@ -118,7 +118,7 @@ test("it is refused only if all refuse", async () => {
   answer = (_, response, path) => response.end(path === "/odd" ? "odd" : refusal);
   expect(await ask("/a", "/b")).toEqual({
     kind: "refused",
-    reason: 'the external CA refused to sign [{"code":1,"message":"never"}]',
+    reason: 'the external CA rejected the signing request [{"code":1,"message":"never"}]',
   });
   expect((await ask("/a", "/odd")).kind).toBe("unavailable");
   expect((await ask("/odd", "/a")).kind).toBe("unavailable");

@@ -110,7 +110,10 @@ function readAnswer(text: string): SignatureOutcome {
     return { kind: "signed", certificatePem };
   }
   const reasons = Array.isArray(answer?.errors) ? JSON.stringify(answer.errors).slice(0, 500) : "";
-  return { kind: "refused", reason: `the external CA refused to sign ${reasons}`.trim() };
+  return {
+    kind: "refused",
+    reason: `the external CA rejected the signing request ${reasons}`.trim(),
+  };
 }
 
 function parseJson(text: string): unknown {

@@ -18,7 +18,7 @@ export function tellAutoAccept(options: {
   if (isOn && !wasOn) {
     const meaning =
       "any host that can reach a manager can join as a worker without a token or approval, and " +
-      "receives tasks and all data in them";
+      "then receive tasks and any data that they contain";
     log.warn(
       `workers are accepted automatically: ${meaning}; to disable this, run ${command} none\``,
     );

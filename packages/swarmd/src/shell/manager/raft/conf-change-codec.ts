@@ -72,6 +72,6 @@ function translate<Ours extends string>(
   throw new SwarmdError(
     "wal-unsupported",
     `entry ${entry.index} of the Raft log is a membership change (${entry.type}, ${theirs}) ` +
-      "that this version does not support: run the program that wrote it",
+      "that this version does not support: use the Docker Engine or swarmd version that wrote it",
   );
 }

@@ -98,7 +98,7 @@ async function refuseOldFormats(options: RaftLogOptions): Promise<void> {
     throw new SwarmdError(
       "wal-unsupported",
       `${join(parent, name)} contains a log from an early SwarmKit release, which this version cannot read: ` +
-        "run Docker Engine 17.06 or later on it once to upgrade it",
+        "to upgrade the log, start Docker Engine 17.06 or later once with this data",
     );
   }
 }

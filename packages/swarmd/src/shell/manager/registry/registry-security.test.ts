@@ -101,7 +101,7 @@ describe("a registry that has answered over HTTPS", () => {
   test("cannot redirect to plain HTTP", async () => {
     const plain = await serve(() => image);
     const registry = await serve((request) => redirectTo(`http://${plain.host}`, request), tls);
-    await expect(lookUp(registry.host, account)).rejects.toThrow("a location without HTTPS");
+    await expect(lookUp(registry.host, account)).rejects.toThrow("a non-HTTPS URL");
     expect(plain.connectionCount()).toBe(0);
   });
 

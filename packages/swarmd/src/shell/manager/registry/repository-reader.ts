@@ -110,7 +110,7 @@ function findRedirect(from: URL, location: string, count: number): URL {
   const next = URL.parse(location, from.href);
   if (count > redirectsMax) throw new RefusalError("unavailable", "too many redirects");
   if (next?.protocol === "https:" || next?.protocol === from.protocol) return next;
-  throw new RefusalError("unavailable", "redirected to a location without HTTPS");
+  throw new RefusalError("unavailable", "redirected to a non-HTTPS URL");
 }
 
 /** A reverse proxy whose registry is down may return 404, which says nothing about the image. */

@@ -117,7 +117,7 @@ describe("a manager", () => {
     );
     const volume = aVolume({ spec: { driver: { name: "tapes" } } });
     await expect(callController({ ...publish, volume }, plugins, signal)).rejects.toThrow(
-      `plugin not found on this host: start it with its socket at ${join(home, "csi/tapes.sock")}`,
+      `plugin not found on this host: start it and have it listen on ${join(home, "csi/tapes.sock")}`,
     );
   });
 });

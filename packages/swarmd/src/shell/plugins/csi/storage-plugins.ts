@@ -41,7 +41,7 @@ export class StoragePlugins {
     const plugin = (await this.list(role)).find((candidate) => isPluginNamed(candidate.name, name));
     if (plugin !== undefined) return plugin;
     const socketPath = join(this.#options.socketFolder, `${name}${socketEnding}`);
-    throw new Error(`plugin not found on this host: start it with its socket at ${socketPath}`);
+    throw new Error(`plugin not found on this host: start it and have it listen on ${socketPath}`);
   }
 
   async #ofFolder(): Promise<readonly StoragePlugin[]> {

@@ -114,7 +114,7 @@ export class LeftoverSweeper {
       this.#named.add(nodeId);
       const what = "this host is running tasks of a node that is not in this swarm";
       const remedy =
-        "unless another swarmd or dockerd is that node, stop them with this command (it deletes nothing)";
+        "unless that node is another swarmd or dockerd on this host, stop the tasks with this command (it deletes nothing)";
       const facts = { node: nodeId, tasks: running.length, command: host.stopCommand(nodeId) };
       log.warn(`${what}; ${remedy}`, facts);
     }

@@ -30,7 +30,7 @@ export function budgetPorts(
   }
   const [first] = excess;
   const problem = first && {
-    why: `swarmd's limit of ${host.descriptorsMax} open files is too low for ${ports.length} published ports: ${excess.size} of them, from ${first.published}/${first.protocol} up, work over IPv4 only and are not reserved on the host`,
+    why: `swarmd's limit of ${host.descriptorsMax} open files is too low for ${ports.length} published ports: ${excess.size} of them, starting at ${first.published}/${first.protocol}, work over IPv4 only and are not reserved on the host`,
     remedy: `raise the limit to at least ${needed / descriptorShare} (LimitNOFILE in systemd, or 'ulimit -Hn') and restart swarmd, or publish fewer ports`,
     affectsPaths: false,
   };

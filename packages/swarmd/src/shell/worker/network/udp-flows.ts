@@ -17,8 +17,8 @@ import {
 
 /** Only conntrack's netlink interface can delete an entry: nftables cannot, and Node has no netlink sockets. */
 export const noConntrack: NetworkProblem = {
-  why: "conntrack is not installed: UDP clients that keep their socket do not reach a service after its tasks change",
-  remedy: "install the package conntrack (conntrack-tools on Fedora and RHEL), then restart swarmd",
+  why: "conntrack is not installed: UDP clients that reuse a socket cannot reach a service after its tasks change",
+  remedy: "install the conntrack package (conntrack-tools on Fedora and RHEL), then restart swarmd",
   affectsPaths: false,
 };
 

@@ -46,12 +46,12 @@ export async function waitForNetwork(
 function whyMissing(networkId: string, { endpoints, kernel }: WaitOptions): string {
   const network = endpoints.map.networks.get(networkId);
   if (network === undefined) {
-    return "this node has no address on the task's network: the network is full, or no manager has answered yet";
+    return "this node has no address on the task's network: the network is full, or no manager has responded yet";
   }
   const { name } = network;
   const isPlanned = endpoints.plans().some(({ id }) => id === networkId);
   if (!isPlanned) {
-    const remedy = "stop tasks on it, or use one with a larger subnet";
+    const remedy = "stop some of its tasks, or use a network with a larger subnet";
     return `network ${name} has no free address for this node: ${remedy}`;
   }
   const reason = kernel.failures.get(name) ?? "configuring the kernel is taking too long";

@@ -305,7 +305,7 @@ export class ProcessController implements Controller {
 async function untilStarted(child: ChildProcess): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<void>();
   const fail = (reason: string): void =>
-    reject(new ExecutorError("failed", `starting the process failed: ${reason}`));
+    reject(new ExecutorError("failed", `cannot start the process: ${reason}`));
   // Attach this handler first, because an unhandled error event would crash swarmd.
   child.on("error", (error) => fail(error.message));
   // The pipe is missing if swarmd has run out of file descriptors.

@@ -129,10 +129,12 @@ export class ProcessExecutor implements Executor {
       const { signal } = this.#closing;
       const ended = await endForgotten(directory, { clock, graceMs: forgottenGraceMs, signal });
       if (ended.length > 0) {
-        log.warn("stopped orphaned tasks of an earlier node in this state directory", { ended });
+        log.warn("stopped orphaned tasks left by a previous node that used this state directory", {
+          ended,
+        });
       }
     } catch (error) {
-      log.warn("cannot stop orphaned tasks of earlier nodes", { error: String(error) });
+      log.warn("cannot stop orphaned tasks left by previous nodes", { error: String(error) });
     }
   }
 

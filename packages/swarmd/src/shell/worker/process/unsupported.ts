@@ -71,7 +71,7 @@ export function findUnsupported(task: Task): string | undefined {
   if (attachment !== undefined) return "attaching containers to networks is not supported";
   if (container === undefined) return "the task does not specify what to run";
   if (generic !== undefined && !isFileName(generic.kind)) {
-    return `invalid task kind "${generic.kind}": it must be usable as a program name`;
+    return `invalid task kind "${generic.kind}": it must be a valid program name`;
   }
   if (commandOf(container).length === 0) {
     return (

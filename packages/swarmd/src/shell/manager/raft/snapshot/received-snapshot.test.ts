@@ -161,7 +161,7 @@ test("a member that has lost what it acknowledged ends, and gives nobody a vote 
   driver.step({ type: "heartbeat", ...envelope, commit: 9, context: new Uint8Array() });
   expect(host.failure).toMatchObject({
     code: "wal-corrupt",
-    message: expect.stringMatching(/entries that were acknowledged are gone: .* rejoin$/),
+    message: expect.stringMatching(/acknowledged entries were lost: .* rejoin$/),
   });
   const candidate = { from: "3", to: "2", term: 9, lastIndex: 9, lastTerm: 2 };
   driver.step({ type: "vote", ...candidate });

@@ -38,7 +38,7 @@ export function splitSnapshotData(data: Uint8Array, what: string): SnapshotParts
     throw unsupported(what, `it is not a valid swarm snapshot; ${advice}`, cause);
   }
   if (parts.version !== 0) {
-    const why = `it has format version ${parts.version}; run the program version that wrote it`;
+    const why = `it has format version ${parts.version}; use the Docker Engine or swarmd version that wrote it`;
     throw unsupported(what, why);
   }
   return parts;

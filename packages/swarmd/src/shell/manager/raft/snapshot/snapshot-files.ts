@@ -97,7 +97,7 @@ export class SnapshotFiles {
   /** Renames corrupt files, as etcd does. */
   async putAside(brokenPaths: readonly string[], log: Logger): Promise<void> {
     for (const path of brokenPaths) {
-      log.warn("set aside a corrupt snapshot; recovering from an older state and the log", {
+      log.warn("moved a corrupt snapshot aside; recovering from an older state and the log", {
         path,
       });
       await this.#files.rename(path, `${path}${brokenSuffix}`);

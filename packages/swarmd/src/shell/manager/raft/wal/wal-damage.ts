@@ -41,12 +41,12 @@ export interface DamageSite {
 
 /** Returns why the damage cannot be a torn write, or undefined if it can be. */
 export function findCorruption(segment: Segment, site: DamageSite): string | undefined {
-  if (!site.isLastSegment) return "a later segment follows, so this one was complete";
-  if (!site.isPastHead) return "a segment's header is synced before the segment is used";
+  if (!site.isLastSegment) return "a later segment exists";
+  if (!site.isPastHead) return "the damage is in the segment's header";
   if (segment.fileBytes < site.segmentBytes)
     return "the file is shorter than its preallocated size";
   const next = findLaterWrite(segment.content, site.offset);
-  if (next !== undefined) return `a later write begins at offset ${next}, so this one was complete`;
+  if (next !== undefined) return `a later write begins at offset ${next}`;
   return findUntornReason(segment, site.offset);
 }
 
@@ -82,7 +82,7 @@ function findUntornReason(segment: Segment, offset: number): string | undefined 
   if (word === undefined) return "the record's length is not valid";
   const declaredBytes = findDeclaredBytes(readIntactHeader(segment, start, sectorEnd));
   if (declaredBytes !== undefined && declaredBytes !== word.recordBytes) {
-    return "the record's two lengths disagree";
+    return "the record's two length fields do not match";
   }
   const end = start + word.recordBytes + word.paddingBytes;
   const isUnfinished = segment.content.length <= start + word.recordBytes - zeroTailBytesMin;
@@ -90,7 +90,7 @@ function findUntornReason(segment: Segment, offset: number): string | undefined 
   for (let sector = sectorEnd; sector < end; sector += sectorBytes) {
     if (segment.isZero(sector, sector + sectorBytes)) return undefined;
   }
-  return "its content is wrong although none of its sectors is missing";
+  return "the record's content is invalid although all of its sectors were written";
 }
 
 /** Returns the first bytes of the record that were definitely written. */

@@ -99,7 +99,9 @@ export function decodeRecord(payload: Uint8Array): StoredRecord {
   if (!isRecordType(type)) throw new WireError(`unknown record type ${type}`);
   if (crc > 0xffffffff) throw new WireError("a checksum has more than 32 bits");
   if ((data === undefined) !== (type === recordTypes.crc)) {
-    throw new WireError(`a record of type ${type} ${data === undefined ? "lacks" : "has"} data`);
+    throw new WireError(
+      `a record of type ${type} ${data === undefined ? "has no" : "has unexpected"} data`,
+    );
   }
   return { type, crc, data };
 }

@@ -87,7 +87,7 @@ async function selectSegments(request: ReplayRequest): Promise<readonly SegmentN
   const names = await listSegments(files, directory);
   const start = names.findLastIndex((name) => name.firstIndex <= snapshot.index);
   if (start < 0) {
-    throw corrupt(directory, `no segment goes back to entry ${snapshot.index + 1}`);
+    throw corrupt(directory, `no segment contains entry ${snapshot.index + 1}`);
   }
   const selected = names.slice(start);
   for (const [position, name] of selected.entries()) {
@@ -132,7 +132,8 @@ class LogReplay {
       const frame = readFrame(segment, offset, this.#crc ?? 0, recordCount === 0);
       if (typeof frame === "string") {
         const reason = findCorruption(segment, site);
-        if (reason !== undefined) throw corrupt(path, `${frame}, and ${reason}`, offset);
+        if (reason !== undefined)
+          throw corrupt(path, `${frame} (not an interrupted write, because ${reason})`, offset);
         this.#torn = { path, offset };
         break;
       }
@@ -272,7 +273,7 @@ class LogReplay {
     if (found.index !== snapshot.index) return;
     if (found.term !== snapshot.term) {
       const detail = `the snapshot at entry ${found.index} has term ${snapshot.term}`;
-      throw corrupt(path, `${detail}, but the log says ${found.term}`, offset);
+      throw corrupt(path, `${detail}, but the log records term ${found.term}`, offset);
     }
     this.#isSnapshotFound = true;
     // The leader's snapshot covers entries that this log did not have, so the existing entries are obsolete.

@@ -179,9 +179,11 @@ test("a log without its snapshot's segments or records is refused", async () => 
       keys: new LogKeys({ current: testKey }),
       segmentBytes: 512,
     });
-  await expect(refusal(origin)).rejects.toThrow("no segment goes back to entry 1");
+  await expect(refusal(origin)).rejects.toThrow("no segment contains entry 1");
   await expect(refusal({ index: 21, term: 1 })).rejects.toThrow("no record of the snapshot at");
-  await expect(refusal({ index: 20, term: 2 })).rejects.toThrow("has term 2, but the log says 1");
+  await expect(refusal({ index: 20, term: 2 })).rejects.toThrow(
+    "has term 2, but the log records term 1",
+  );
   const gap = disk.copy();
   const names = await gap.list("/wal");
   await gap.remove(`/wal/${names.at(-2)}`);

@@ -68,7 +68,7 @@ export class DnsProblems {
     this.#report(
       "dns.namespaces",
       `swarmd cannot enter the containers' network namespaces in ${directory}, so the engine's resolver answers first: ` +
-        "standalone containers and tasks with 'ndots' cannot resolve services, and no name resolves while swarmd is stopped",
+        "standalone containers and tasks with 'ndots' cannot resolve services, and all DNS lookups fail while swarmd is stopped",
       `if swarmd runs in a container, add '-v ${directory}:${directory}:rslave'; then replace the node's tasks`,
     );
   }
