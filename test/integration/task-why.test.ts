@@ -39,7 +39,9 @@ describe.runIf(isPossible)("task why", { timeout: 90_000 }, () => {
     const text = await hosts.until("db to wait", () => ctl("task", "why", "db"), /two is DOWN\)/);
     expect(text.match(/(?<=What to do +: ).*/g)).toEqual([
       expect.stringMatching(/^wait for two to come back/),
-      expect.stringMatching(/^keep the constraints: .* \(volume data\), which stays on two;/),
+      expect.stringMatching(
+        /^keep the constraints: .* \(volume data\) is stored on two and does not move with it to another node;/,
+      ),
     ]);
   });
 });

@@ -38,7 +38,7 @@ export function explainCommanderError(error: CommanderError, about: Complained):
     case "commander.excessArguments":
       return usageError(
         complaint.replace(/\. Expected.*$/, ""),
-        "the extra arguments are not accepted",
+        "the command does not accept the extra arguments",
         help,
       );
     default:

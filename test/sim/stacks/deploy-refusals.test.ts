@@ -203,7 +203,7 @@ describe("a constraint that no node meets", () => {
     const app =
       "\n  app: {image: box, depends_on: {web: {condition: service_completed_successfully}}}";
     const message = await refusalOf(new DeployWorld(), deploy(`${web}${typo("global-job")}${app}`));
-    expect(message).toContain("it would count as completed without running");
+    expect(message).toContain("it would be considered complete without ever running");
   });
 
   test("is a warning for a new global service", async () => {

@@ -21,7 +21,7 @@ function checkKind(spec: NetworkSpec): SpecRefusal | undefined {
     return refuse("invalid-argument", "ingress network cannot be attachable");
   }
   if (isPredefined(spec)) {
-    const why = "its label is reserved for predefined networks";
+    const why = "it has a label that is reserved for predefined networks";
     return refuse(
       "permission-denied",
       `network ${spec.annotations.name} cannot be created: ${why}`,
@@ -62,7 +62,7 @@ function checkIpam(spec: NetworkSpec): SpecRefusal | undefined {
     const remedy = "remove the subnets, or refer to a config-only network that exists on each node";
     return refuse(
       "invalid-argument",
-      `each node assigns the addresses of a ${driverOf(spec)} network itself: ${remedy}`,
+      `addresses on a ${driverOf(spec)} network are assigned by each node, not by the swarm: ${remedy}`,
     );
   }
   for (const config of configs) {

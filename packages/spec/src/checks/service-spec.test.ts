@@ -217,7 +217,7 @@ describe("containers", () => {
   test("ask for numbers of generic resources, as the scheduler chooses which", () => {
     const ask = (generic: DeepPartial<GenericResource>) =>
       checkTask({ resources: { reservations: { generic: [generic] } } });
-    const why = "invalid argument for resource gpu: request a count";
+    const why = "invalid argument for resource gpu: specify a non-negative count";
     expect([
       ask({ discreteResourceSpec: { kind: "gpu", value: 2 } }),
       ask({ discreteResourceSpec: { kind: "gpu", value: -1 } }),

@@ -50,7 +50,7 @@ function checkGenericResources(resources: readonly GenericResource[]): SpecRefus
   for (const { discreteResourceSpec: discrete, namedResourceSpec: named } of resources) {
     if (discrete !== undefined && discrete.value >= 0) continue;
     const kind = discrete?.kind ?? named?.kind ?? "";
-    const remedy = "request a count";
+    const remedy = "specify a non-negative count";
     return refuse("invalid-argument", `invalid argument for resource ${kind}: ${remedy}`);
   }
   return undefined;

@@ -19,7 +19,7 @@ test("nothing gives nothing", () => {
 test.each([
   ["gpu", '"gpu" is not in the form kind=value'],
   ["gpu=1,", '"" is not in the form kind=value'],
-  ["gpu=1,gpu=UUID1", '"gpu" has several values, so none of them may be a number'],
+  ["gpu=1,gpu=UUID1", '"gpu" is listed more than once, so its values must be names, not counts'],
   ["gpu=-1", '"gpu" has a negative count'],
   ["gpu=99999999999999999999", '"gpu" has a count that is too large'],
 ])("%s is refused", (text, message) => {

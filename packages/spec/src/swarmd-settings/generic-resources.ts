@@ -25,7 +25,7 @@ export function parseGenericResources(text: string): GenericResourcesResult {
       continue;
     }
     if (list.length > 1)
-      return refuse(`"${kind}" has several values, so none of them may be a number`);
+      return refuse(`"${kind}" is listed more than once, so its values must be names, not counts`);
     const count = Number(counts[0]);
     if (count < 0) return refuse(`"${kind}" has a negative count`);
     if (!Number.isSafeInteger(count)) return refuse(`"${kind}" has a count that is too large`);

@@ -33,7 +33,8 @@ export function parseDuration(text: string): Parsed<Duration> {
     nanoseconds += BigInt(whole) * scale;
     nanoseconds += (BigInt(fraction) * scale) / 10n ** BigInt(fraction.length);
   }
-  if (nanoseconds > nanosecondsMax) return refuse("it is too long", "use less than 290 years");
+  if (nanoseconds > nanosecondsMax)
+    return refuse("it is too long", "use a duration shorter than 290 years");
   return accept({
     seconds: Number(nanoseconds / 1_000_000_000n),
     nanos: Number(nanoseconds % 1_000_000_000n),

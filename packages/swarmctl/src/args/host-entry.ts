@@ -13,7 +13,7 @@ interface HostEntry {
 /** Converts an entry to a line of a hosts file: the address, then the name. */
 export function parseHostEntry(text: string): Parsed<string> {
   if (/^(?:ssh|unix):\/\//i.test(text)) {
-    const why = "after this command, the flag adds an /etc/hosts entry to containers";
+    const why = "when it follows the command name, --host adds an /etc/hosts entry to containers";
     return refuse(why, "to select a manager, put --host before the command, as in Docker");
   }
   const { host, address } = splitEntry(text);

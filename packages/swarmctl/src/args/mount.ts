@@ -9,7 +9,7 @@ const npipeRemedy = "use SOURCE:TARGET, for example \\\\.\\pipe\\a:\\\\.\\pipe\\
 
 /** Warns about anonymous volumes, because users have stored databases in them. */
 const namelessNote =
-  "without a name creates an anonymous volume, which is removed with its task; use NAME:PATH to keep the data";
+  "has no volume name, so it creates an anonymous volume that is removed with its task; use NAME:PATH to keep the data";
 
 /** Parses a bind mount, `SOURCE:TARGET[:OPTIONS]`. */
 export function parseBind(text: string): Parsed<Mount> {
@@ -46,7 +46,7 @@ export function parseVolume(text: string): Parsed<Mount> {
   }
   if (isAbsolute(source) && !source.startsWith("{{")) return parseBind(text);
   if (!isVolumeName(source)) {
-    const remedy = `${volumeRemedy}; a name has at least two characters: letters, digits, "_", "." and "-"`;
+    const remedy = `${volumeRemedy}; a name must be at least two characters long and contain only letters, digits, "_", "." and "-"`;
     return refuse(`"${source}" is not a valid volume name`, remedy);
   }
   return parseRest(newMount("VOLUME", source, target), { options, extra, remedy: volumeRemedy });

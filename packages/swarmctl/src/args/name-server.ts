@@ -7,7 +7,7 @@ export function parseNameServer(text: string): Parsed<string> {
   if (parseAddress(address) !== undefined) return accept(address);
   return refuse(
     "it is not a valid IP address",
-    "use an address such as 10.0.0.53, and repeat the flag for more",
+    "use an address such as 10.0.0.53, and repeat the flag for each server",
   );
 }
 
@@ -17,6 +17,6 @@ export function parseDomain(text: string): Parsed<string> {
   if (/^(?:\.|\.?[\p{L}\p{N}_-]+(?:\.[\p{L}\p{N}_-]+)*\.?)$/u.test(domain)) return accept(domain);
   return refuse(
     "it is not a valid domain",
-    "use a domain such as example.com, and repeat the flag for more",
+    "use a domain such as example.com, and repeat the flag for each domain",
   );
 }

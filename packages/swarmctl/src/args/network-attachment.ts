@@ -43,7 +43,10 @@ function addPart(network: WantedNetwork, item: string): Parsed<WantedNetwork> {
       if (parseAddress(value) === undefined)
         return refuse(`"${value}" is not a valid IP address`, remedy);
       if (network.addresses.length > 0) {
-        return refuse("it has two addresses", "specify only one: managers assign the other");
+        return refuse(
+          "it has two addresses",
+          "specify only one; the swarm assigns the address for the other IP version",
+        );
       }
       return accept({ ...network, addresses: [value] });
     case "driver-opt": {

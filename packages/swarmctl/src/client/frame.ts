@@ -70,7 +70,7 @@ function decode(
     if (messageBytes !== undefined) {
       throw new RpcError("RESOURCE_EXHAUSTED", tellTooLarge(messageBytes));
     }
-    throw new RpcError("INTERNAL", "the response is compressed, which was not requested");
+    throw new RpcError("INTERNAL", "the response is compressed, but compression was not requested");
   }
 }
 

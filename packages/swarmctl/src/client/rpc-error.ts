@@ -63,7 +63,7 @@ const outOfSequence: Meaning = {
 /** For a name conflict with an immutable object. */
 const takenForGood: Meaning = {
   kind: "conflict",
-  remedy: "choose another name, or remove the existing object first, because it cannot be updated",
+  remedy: "the existing object cannot be updated, so remove it first or choose another name",
 };
 const noLeader: Meaning = {
   kind: "unavailable",
@@ -85,7 +85,7 @@ const meanings: Readonly<Record<GrpcStatus, Meaning>> = {
     remedy: "choose another name, or update the existing object",
   },
   PERMISSION_DENIED: noTrust,
-  RESOURCE_EXHAUSTED: { kind: "failed", remedy: "request less, or try again later" },
+  RESOURCE_EXHAUSTED: { kind: "failed", remedy: "make a smaller request, or try again later" },
   FAILED_PRECONDITION: { kind: "failed", remedy: "resolve this first, then try again" },
   ABORTED: outOfSequence,
   OUT_OF_RANGE: invalid,

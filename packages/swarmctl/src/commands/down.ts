@@ -112,7 +112,10 @@ async function askFirst({ confirm }: CommandContext, question: string): Promise<
   if (confirm !== undefined && (await confirm(question))) return;
   throw new CliError("failed", {
     what: "nothing was changed",
-    why: confirm === undefined ? "there is no terminal to confirm on" : "you did not confirm",
+    why:
+      confirm === undefined
+        ? "cannot prompt for confirmation without a terminal"
+        : "you did not confirm",
     remedy: "use --yes to skip the confirmation",
   });
 }

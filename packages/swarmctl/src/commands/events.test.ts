@@ -136,6 +136,9 @@ test.each(["10m", "1h30m", "2026-01-02", "2026-01-02T15:04:05Z", "1767366245.5",
     }
     const handlers = { ...fakeCluster({}), watch };
     const { exitCode, stderr } = await runSwarmctl(`events --since ${since}`, { handlers });
-    expect([exitCode, stderr]).toEqual([2, expect.stringContaining("a version, not a time")]);
+    expect([exitCode, stderr]).toEqual([
+      2,
+      expect.stringContaining("a version number, not a time"),
+    ]);
   },
 );

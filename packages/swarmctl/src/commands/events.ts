@@ -49,7 +49,7 @@ function words<T>(
   return { kind: "list", placeholder, summary, choices: Object.keys(choices), parse };
 }
 
-const timeRefusal = "it takes a version, not a time or duration";
+const timeRefusal = "the flag takes a version number, not a time or duration";
 const sinceRemedy =
   "use the version number that 'swarmctl events --format json' prints with each event; " +
   "for task history, use 'swarmctl service ps SERVICE'";
@@ -95,7 +95,7 @@ const flags: FlagRecords<Flags> = {
   since: {
     kind: "value",
     placeholder: "version",
-    summary: "start after this version, which --format json prints with each event",
+    summary: "show events after this version number (see --format json for each event's version)",
     parse: parseVersion,
   },
   format: {
@@ -113,7 +113,7 @@ export const eventsCommand: AnyCommand = defineCommand<Flags>({
   async run(context, { flags: given }) {
     const entries = await toEntries(context, given);
     if (entries.length === 0) {
-      const why = "--service and --node select only that object and its tasks";
+      const why = "--kind excludes both the selected service or node and its tasks";
       throw usageError("no events can match", why, "omit --kind");
     }
     const nodeNames = given.format === "json" ? new Map() : await loadNodeNames(context);

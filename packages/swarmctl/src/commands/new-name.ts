@@ -24,7 +24,7 @@ export function findNewName({ more, flags }: CommandInput<NameFlags>): string {
   }
   if (flags.name === undefined || flags.name === word) return word;
   throw usageError(
-    `two names: ${word} and ${flags.name}`,
+    `two names were given: ${word} and ${flags.name}`,
     "only one is allowed",
     "omit one of them",
   );

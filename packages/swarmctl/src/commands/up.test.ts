@@ -31,7 +31,7 @@ describe("invalid settings", () => {
     ["'hostname=a\nrestore = /x'", "more than one line"],
     ["unlock-key=SWMKEY-1-secret", "unlock-key must be a complete key"],
     ["join-token=SWMTKN-1-secret", "'swarmctl up' sets join-token itself"],
-    ["log-level=info --setting-rm log-level", "--setting sets log-level"],
+    ["log-level=info --setting-rm log-level", "log-level is also specified with --setting"],
   ])("--setting %j is refused before any host is contacted", async (item, text) => {
     const { exitCode, stderr } = await runSwarmctl(`up h --setting ${item}`, {
       hosts: untouchable,

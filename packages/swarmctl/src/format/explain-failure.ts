@@ -10,7 +10,7 @@ const recoveredMs = 10 * 60_000;
 const remedies: readonly (readonly [RegExp, string])[] = [
   [
     /no space left on device|disk quota exceeded/i,
-    "the node's disk is full: run 'swarmctl node df' to see what uses the space, and 'docker image prune --all' on that node to remove unused images",
+    "the node's disk is full: run 'swarmctl node df' to see what is using the space, and 'docker image prune --all' on that node to remove unused images",
   ],
   [
     /failed to mount local volume|mount device url/,
@@ -50,7 +50,7 @@ const remedies: readonly (readonly [RegExp, string])[] = [
   ],
   [
     /port is already allocated|address already in use|ports are not available/i,
-    "another process on the node uses the port: stop it, or publish another port ('UPDATE --publish-rm' and '--publish-add')",
+    "another process on the node is using the port: stop it, or publish another port ('UPDATE --publish-rm' and '--publish-add')",
   ],
   [
     /bind source path does not exist|invalid mount config/i,
@@ -117,12 +117,12 @@ function describeFailures(failures: Failures, nowMs: number): string {
 }
 
 /**
- * For example `has failed at least 6 times in 2 minutes, last with exit code 3`. The count is a lower bound, because
+ * For example `has failed at least 6 times in 2 minutes, most recently with exit code 3`. The count is a lower bound, because
  * task history is limited.
  */
 export function describeLoop({ count, first, last }: Failures, nowMs: number): string {
   const span = formatSpan(nowMs - endedMs(first)) || "1 second";
-  return `has failed at least ${count} times in ${span}, last${describeEnd(last)}`;
+  return `has failed at least ${count} times in ${span}, most recently${describeEnd(last)}`;
 }
 
 /** A failure is relevant only if the task had the same spec. */

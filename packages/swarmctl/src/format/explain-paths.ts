@@ -80,7 +80,8 @@ function explainPath(pair: Pair, { kind, networkId }: PathFault): Reason {
 function adviseOnSilence(pair: Pair, network: Network | undefined): string {
   for (const node of pair) {
     const cause = networkProblemsOf(node.description?.engine).find((each) => each.affectsPaths);
-    if (cause !== undefined) return `first fix what ${nodeName(node)} reports: ${cause.why}`;
+    if (cause !== undefined)
+      return `first fix the problem that ${nodeName(node)} reports: ${cause.why}`;
   }
   const options = network?.spec.driverConfig?.options ?? {};
   const port = overlayPort(options, pair[0].VXLANUDPPort || defaultPort);

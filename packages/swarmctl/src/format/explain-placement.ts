@@ -163,7 +163,7 @@ function adviseOnUnavailable({ nodes }: Home): string {
 }
 
 function explainPredecessor({ task, what, isStopping }: Predecessor, update: string): Reason {
-  const why = `task ${task.id}, which it replaces, still holds ${what}`;
+  const why = `the task being replaced, ${task.id}, still holds ${what}`;
   if (isStopping) return { why, remedy: "wait for that task to finish stopping" };
   return {
     why: `${why}, and stops only after this task starts`,
@@ -185,7 +185,7 @@ function adviseOnResources(update: string, task: Task, part: string): string {
   const [first = "--reserve-memory", ...more] = flags;
   const less = [`'${update} ${first}'`, ...more.map((flag) => `'${flag}'`)].join(" or ");
   const node = lacking.length === 0 ? "a node" : `a node that has ${lacking.join(" and ")}`;
-  return `reserve less (${less}), or add ${node}`;
+  return `lower the reservations (${less}), or add ${node}`;
 }
 
 /**

@@ -165,7 +165,7 @@ function explainWaiting(task: Task, { service, siblings }: TaskFacts): Reason {
       siblings.some((other) => isWanted(other) && other.status.state === "RUNNING");
     const remedy = isStartFirst
       ? `stop the old task first: 'swarmctl service update ${serviceAnnotations.name} --update-order stop-first'`
-      : `run 'swarmctl network inspect ${full}' to see what uses the addresses`;
+      : `run 'swarmctl network inspect ${full}' to see what is using the addresses`;
     return { why: status.err, remedy };
   }
   const isNetwork = status.state === "NEW" && (status.err !== "" || networks.length > 0);

@@ -27,7 +27,7 @@ export function findLocalData(
 
 export function warnOfMove({ node, what }: LocalData): string {
   const place = node === undefined ? "the node where it ran" : nodeName(node);
-  return `on any other node the task starts without its data (${what}), which stays on ${place}`;
+  return `the task's data (${what}) is stored on ${place} and does not move with it to another node`;
 }
 
 function keepsLocalData({ readonly: isReadOnly, source, type, volumeOptions }: Mount): boolean {

@@ -91,7 +91,8 @@ function explainNode(node: Node): readonly Reason[] {
   const reason = networkHindranceOf(node.description?.engine);
   const why = `${name} does not support overlay networks`;
   if (reason === "") {
-    const remedy = "upgrade its swarmd if it runs containers; overlay networks require containers";
+    const remedy =
+      "if the node runs containers, upgrade swarmd on it; only containers can use overlay networks";
     return [{ why: `${why}, and reports no reason`, remedy }];
   }
   return [

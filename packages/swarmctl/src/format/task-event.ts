@@ -78,5 +78,5 @@ export function describeTaskProblem(task: Task, places: readonly Task[]): string
   // A node that is down never reports that its task has stopped.
   if (isStopping) return /\bdown\b/.test(err) ? err : "";
   const update = `swarmctl service update ${task.serviceAnnotations.name} --update-order stop-first`;
-  return `the task that it replaces still holds ${what}, and stops only after this task starts; run '${update}' to stop the old task first`;
+  return `the task being replaced still holds ${what}, and stops only after this task starts; run '${update}' to stop the old task first`;
 }

@@ -149,7 +149,7 @@ function checkCertificate(facts: HostFacts): readonly Finding[] {
   }
   const subject = "certificate";
   const why =
-    "a running node that can reach a manager renews its certificate well before it expires";
+    "it should have been renewed automatically, so the node may have been offline or unable to reach a manager";
   const remedy = asRoot(facts, "systemctl restart swarmd");
   if (clockMs >= endsMs) {
     const what = `the node's certificate expired on ${formatDay(endsMs)}`;
@@ -244,7 +244,7 @@ function checkKernel(facts: HostFacts): readonly Finding[] {
       what: `kernel modules are blocked from loading: ${blockedModules.join(", ")}`,
       why,
       remedy:
-        "remove their `install` lines from /etc/modprobe.d; with kernel.modules_disabled, list them in /etc/modules-load.d and reboot",
+        "remove their `install` lines from /etc/modprobe.d; if kernel.modules_disabled is set, list the modules in /etc/modules-load.d and reboot",
     });
   }
   return findings;

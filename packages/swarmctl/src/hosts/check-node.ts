@@ -97,7 +97,7 @@ function checkSession({ facts, managers, status, swarm }: NodeSnapshot): readonl
       subject,
       weight: "blocks",
       what: "this node has no session with a manager",
-      why: "the swarm has marked it DOWN, or soon will, and reschedules its tasks on other nodes",
+      why: "the swarm marks a node without a session as DOWN and reschedules its tasks on other nodes",
       remedy: isWorker
         ? `swarmctl doctor   # on a manager (${hosts}), as there may be no leader`
         : showLog(facts),
@@ -206,7 +206,7 @@ function checkManagers(nodes: readonly Node[]): readonly Finding[] {
       subject,
       weight: "note",
       what: `there are ${managers.length} managers`,
-      why: "an even number of managers tolerates no more failures than one manager fewer",
+      why: "an even number of managers is no more fault tolerant than the odd number below it",
       remedy: "swarmctl node promote NAME   # or demote one",
     },
   ];

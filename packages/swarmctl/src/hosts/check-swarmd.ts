@@ -12,7 +12,7 @@ export function checkSwarmd(facts: HostFacts): readonly Finding[] {
   const { swarmdFailure, swarmdState, swarmdVersion } = facts;
   if (swarmdState === "active") return checkBoot(facts);
   if (swarmdVersion === undefined) {
-    const why = "a host needs swarmd to be a node";
+    const why = "every node in a swarm must run swarmd";
     return [blocking("swarmd is not installed", why, installPackage)];
   }
   const what = "swarmd is not running";

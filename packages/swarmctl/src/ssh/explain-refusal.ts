@@ -55,7 +55,7 @@ export function explainSocket(
     },
     unknown: {
       why: "the socket does not respond",
-      remedy: `log in with '${command}', and check that swarmd is running and that you may use its socket`,
+      remedy: `log in with '${command}', and check that swarmd is running and that you have permission to use its socket`,
     },
   }[state];
   const kind = state === "denied" || state === "heard" ? "auth" : "unavailable";

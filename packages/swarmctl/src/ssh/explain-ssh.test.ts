@@ -17,10 +17,10 @@ test.each([
     "me@manager: Permission denied (publickey).\r\n",
     "check that you can log in with 'ssh -p 2222 -l me manager'",
   ],
-  ["Host key verification failed.\r\n", "its host key is unknown to ssh"],
+  ["Host key verification failed.\r\n", "its host key is not in known_hosts"],
   [
     "@ WARNING: REMOTE HOST IDENTIFICATION HAS CHANGED! @\r\nHost key verification failed.\r\n",
-    "'ssh-keygen -R manager' removes the old key",
+    "remove the old key with 'ssh-keygen -R manager'",
   ],
   ["ssh: not found\n", "ssh is not installed on this machine"],
   ["Bad configuration option: x\r\n", "Bad configuration option: x; check whether 'ssh -p 2222"],

@@ -17,12 +17,12 @@ const reasons: readonly Reason[] = [
     sign: /REMOTE HOST IDENTIFICATION HAS CHANGED/,
     kind: "auth",
     why: "its host key has changed: the host was reinstalled, or it is a different host",
-    remedy: "find out why; 'ssh-keygen -R HOST' removes the old key",
+    remedy: "verify that the change is expected, then remove the old key with 'ssh-keygen -R HOST'",
   },
   {
     sign: /Host key verification failed/,
     kind: "auth",
-    why: "its host key is unknown to ssh",
+    why: "its host key is not in known_hosts",
     remedy: "run 'SSH' once, and verify the key that it shows",
   },
   {

@@ -16,7 +16,7 @@ test.each([
 test.each([
   ["host", "the host is missing"],
   ["ssh://", "the host is missing"],
-  ["ssh://me:secret@host", "it contains a password, which ssh must prompt for instead"],
+  ["ssh://me:secret@host", "passwords are not allowed in the URL"],
   ["ssh://host?a=b", "it contains a query or fragment"],
   ["ssh://-oProxyCommand=x/", '"-oProxyCommand=x" is not a valid hostname'],
   ["ssh://%2Dl@host", '"-l" is not a valid user name'],

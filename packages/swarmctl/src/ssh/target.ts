@@ -13,8 +13,7 @@ const remedy = "use ssh://[USER@]HOST[:PORT]";
 export function parseSshUrl(text: string): Parsed<SshTarget & { readonly path: string }> {
   const url = /^ssh:\/\//i.test(text) ? URL.parse(text) : null;
   if (url === null || url.hostname === "") return refuse("the host is missing", remedy);
-  if (url.password !== "")
-    return refuse("it contains a password, which ssh must prompt for instead", remedy);
+  if (url.password !== "") return refuse("passwords are not allowed in the URL", remedy);
   if (url.search !== "" || url.hash !== "")
     return refuse("it contains a query or fragment", remedy);
   const target = parseSshTarget(decodeURIComponent(url.username), url.hostname, url.port);

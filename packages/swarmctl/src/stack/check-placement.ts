@@ -31,7 +31,7 @@ export function checkPlacement(
     if (stopsTasks || (isAwaited && isGlobal(spec))) {
       const result = stopsTasks
         ? "its running tasks would stop"
-        : "it would count as completed without running";
+        : "it would be considered complete without ever running";
       problems.cannot(at, {
         what,
         why: `${none}, so ${result}`,

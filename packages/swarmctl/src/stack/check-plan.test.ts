@@ -61,7 +61,7 @@ test("data under a name of the user's own cannot change", () => {
   const plan = planStack(aPlanInput(stack, present, { data }));
   expect(told((problems) => checkPlan(plan, stack, present, problems))).toEqual([
     "error in line 7: config site cannot be changed: it already exists with different data, and a config's data is immutable; " +
-      "remove its name key, so that each version gets a generated name",
+      "remove its 'name' field, so that each version gets a generated name",
   ]);
 });
 

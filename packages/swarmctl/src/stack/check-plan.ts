@@ -44,15 +44,15 @@ export function checkPlan(
       if (step.kind === "compare") {
         problems.warn(place, {
           what: `secret ${name} may have changed`,
-          why: "this manager can compare its data only during a deployment",
-          remedy: "the deployment creates a new version if it differs",
+          why: "this manager can check the secret's data for changes only during a deployment",
+          remedy: "deploying creates a new version if the data has changed",
         });
       }
       if (step.kind !== "conflict") continue;
       problems.refuse(place, {
         what: `${kind} ${name} cannot be changed`,
         why: `it already exists with different data, and a ${kind}'s data is immutable`,
-        remedy: "remove its name key, so that each version gets a generated name",
+        remedy: "remove its 'name' field, so that each version gets a generated name",
       });
     }
   }
@@ -63,7 +63,7 @@ function refuseNetwork(
   stack: string,
   problems: Noting,
 ): void {
-  const rename = `give it a new name ('name: ${wanted.name}-2'), which moves the services with a rolling update`;
+  const rename = `give it a new name ('name: ${wanted.name}-2'), which moves the services to the new network in a rolling update`;
   const remove = `run 'swarmctl stack rm ${stack}' first, which keeps the volumes`;
   problems.refuse(wanted.place, {
     what: `networks.${wanted.key} cannot be changed`,
@@ -204,7 +204,7 @@ async function findRemedy(
 ): Promise<string> {
   const found = await context.findFile(path);
   if (found.ok) {
-    return `use a config: 'configs: {site: {file: ${written}}}', and 'configs: [{source: site, target: …}]' at the service`;
+    return `use a config: 'configs: {site: {file: ${written}}}', and 'configs: [{source: site, target: …}]' in the service definition`;
   }
   return "use a volume or a config, or pin the service to one node: deploy.placement.constraints: [node.hostname == …]";
 }

@@ -69,7 +69,7 @@ function checkLocal(
   if (fields.some((field) => !field.startsWith("labels."))) problems.refuse(volume.place, text);
   else {
     const remedy =
-      "an existing volume keeps its labels: use --lenient to accept that, or rename it to create a new volume";
+      "the labels of an existing volume cannot be changed: use --lenient to keep the old labels, or use a new name to create a new volume";
     problems.cannot(volume.place, { ...text, remedy });
   }
 }
@@ -124,7 +124,7 @@ function cannotChange(
   return {
     what: `volumes.${key} cannot be changed`,
     why: `volume ${name} was deployed with different settings (${fields.join(", ")})`,
-    remedy: `give it a new name to use a new volume, or, if its data may be deleted, ${remove}`,
+    remedy: `use a new name to create a new volume or, if you no longer need the data, ${remove}`,
   };
 }
 

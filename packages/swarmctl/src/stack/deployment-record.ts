@@ -48,7 +48,9 @@ export class DeploymentRecord {
     if (record?.annotations.labels[digestLabel] === this.#digest) return;
     throw new CliError("conflict", {
       what: `the deployment of stack ${this.#stack} was stopped`,
-      why: record ? "another deployment of different files superseded it" : "the stack was removed",
+      why: record
+        ? "it was superseded by another deployment with different files"
+        : "the stack was removed",
       remedy: "deploy again to apply your files",
     });
   }

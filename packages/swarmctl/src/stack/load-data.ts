@@ -50,7 +50,7 @@ async function readSource(
   const name = source.kind === "file" ? source.path : "its content";
   if (!found.ok) return refuse(`${name} cannot be read: ${found.why}`, "specify a readable file");
   const { length } = found.bytes;
-  if (length === 0) return refuse(`${name} is empty`, "provide some data");
+  if (length === 0) return refuse(`${name} is empty`, "add content to it");
   const limit = limits[kind];
   return length < limit
     ? found.bytes

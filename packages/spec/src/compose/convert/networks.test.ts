@@ -125,7 +125,7 @@ networks: {front: , back: , node: {external: true, name: host}}
     [
       "networks: {front: {mac_address: '02:42:ac:11:00:02'}}",
       "networks.front.mac_address",
-      "managers assign the network settings of tasks",
+      "the swarm assigns each task's network settings automatically",
     ],
   ])("%s is refused", (lines, key, why) => {
     const { messages } = convertService(lines, "  proxy: {image: proxy}\nnetworks: {front: }\n");

@@ -164,7 +164,7 @@ function reportAttachment(
 ): void {
   for (const key of ["mac_address", "interface_name", "gw_priority", "link_local_ips"] as const) {
     if (attachment[key] === undefined) continue;
-    const why = "managers assign the network settings of tasks";
+    const why = "the swarm assigns each task's network settings automatically";
     report.cannot(`networks.${name}.${key}`, [why, "remove it"], placeOf(attachment, key));
   }
 }

@@ -35,7 +35,8 @@ function findUnsupportedReason({
 }: ComposePort): readonly [string, string] | undefined {
   if (host_ip !== undefined && !["0.0.0.0", "::"].includes(host_ip)) {
     const why = `the port would be published on every address of the nodes, not only on ${host_ip}`;
-    const inside = "remove the port, since services reach each other by name without it";
+    const inside =
+      "remove the port, since services do not need published ports to reach each other";
     return [
       why,
       `${inside}; for external clients, use mode: host and restrict access with a firewall`,

@@ -72,7 +72,7 @@ test.each([
 ])("%s is no number of GPUs", (lines, key) => {
   expect(convertService(lines).messages).toEqual([
     `unsupported: compose.yaml:4:5: services.web.${key} cannot be used: ` +
-      "swarm tasks can only request a number of the GPUs that nodes advertise; " +
+      "swarm tasks can request GPUs only by count, from those that nodes advertise; " +
       "use count: 1, and start the nodes with --generic-node-resources gpu=…",
   ]);
 });

@@ -75,7 +75,7 @@ function findGpus(
   return requests.flatMap(([key, request]) => {
     const count = countGpus(request);
     if (count !== undefined) return [{ discreteResourceSpec: { kind: "gpu", value: count } }];
-    const why = "swarm tasks can only request a number of the GPUs that nodes advertise";
+    const why = "swarm tasks can request GPUs only by count, from those that nodes advertise";
     report.cannot(key, [
       why,
       "use count: 1, and start the nodes with --generic-node-resources gpu=…",

@@ -81,7 +81,7 @@ describe("is told", () => {
     [
       "labels: {a: b, traefik.enable: 'true'}",
       "warning: compose.yaml:4:20: services.web.labels has traefik.enable: " +
-        "these are container labels, but in a swarm, proxies read service labels",
+        "these labels are set on containers, but reverse proxies in a swarm read service labels",
     ],
     [
       "pull_policy: never",

@@ -136,7 +136,8 @@ function checkLabels({ labels = new Map(), deploy }: ComposeService, report: Ser
   const isProxys = (label: string): boolean => /^(?:traefik|caddy)(?:\.|$|_)/.test(label);
   const own = [...labels.keys()].find(isProxys);
   if (own === undefined || [...(deploy?.labels?.keys() ?? [])].some(isProxys)) return;
-  const why = "these are container labels, but in a swarm, proxies read service labels";
+  const why =
+    "these labels are set on containers, but reverse proxies in a swarm read service labels";
   report.warn("labels", `has ${own}`, [why, "move the labels under deploy"], placeOf(labels, own));
 }
 

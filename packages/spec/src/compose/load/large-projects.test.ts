@@ -152,7 +152,7 @@ describe("input is refused when it grows too large", () => {
     "lists that includes double": [{ ...Object.fromEntries(ladder), a30: "x-list: []" }, values],
     files: [
       { a: `include: [${range(500)}]`, ...Object.fromEntries(range(500).map((at) => [at, ""])) },
-      "including 499, it has more than 500 files",
+      "with 499, the project has more than 500 files",
     ],
     documents: [
       { a: `include: [${directories}]`, b: "x-a: 1" },

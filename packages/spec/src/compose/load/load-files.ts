@@ -68,7 +68,10 @@ export class FileLoader {
     const { problems } = this.#options;
     const name = this.#nameOf(path);
     if (this.#documents.size >= filesMax) {
-      throw new LimitExceeded(undefined, `including ${name}, it has more than ${filesMax} files`);
+      throw new LimitExceeded(
+        undefined,
+        `with ${name}, the project has more than ${filesMax} files`,
+      );
     }
     const text = yield* readNeeded(path, { problems, what: `${name} cannot be read` });
     const read = text === undefined ? [] : readYaml({ name, text }, problems);

@@ -30,7 +30,7 @@ export function finishExternal<T extends object>(
     problems.warn(placeOf(value, other), {
       what: `${path}.${other} is ignored`,
       why: `${path} is external, so it keeps its existing settings`,
-      remedy: "remove one of the two",
+      remedy: "remove this setting, or remove external",
     });
   }
   if (given === true) return value as T & MaybeExternal;

@@ -54,7 +54,7 @@ export const file: Shape<ComposeFile> = record<ComposeFile>(
     hints: {
       apiVersion: "this is a Kubernetes manifest: specify a Compose file",
       kind: "this is a Kubernetes manifest: specify a Compose file",
-      Services: "this is a bundle: give it the extension .dab",
+      Services: "this is a bundle file: rename it with a .dab extension",
       service: 'did you mean "services"?',
     },
   },

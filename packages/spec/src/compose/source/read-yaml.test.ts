@@ -43,7 +43,7 @@ describe("a file of YAML", () => {
     ["a:\n\tb: 1\n", "2:1 a line is indented with a tab"],
     ["a: *.example.com\n", "1:4 there is no anchor &.example.com before it"],
     ["a: @home\n", "1:4 a value starts with a character that YAML reserves"],
-    ["a: &a [*a]\n", "1:8 it refers to a value that contains it"],
+    ["a: &a [*a]\n", "1:8 the alias is inside the value that it refers to"],
     ['a: "C:\\x"\n', "1:7 unknown escape sequence in double quotes"],
     ["a: &a {}\nb:\n  <<: *a\n  <<: *a\n", "4:3 each key may appear only once in a mapping"],
     ["a:\n  b: [c\n  d: e\nf: g\n", "2:6 this [ is not closed"],

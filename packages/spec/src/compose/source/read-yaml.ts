@@ -130,7 +130,7 @@ class TreeReader {
         why:
           target === undefined
             ? `there is no anchor &${alias.source} before it`
-            : "it refers to a value that contains it",
+            : "the alias is inside the value that it refers to",
         remedy: `quote "*${alias.source}" if it is a string`,
       });
       return { kind: "nothing", place };

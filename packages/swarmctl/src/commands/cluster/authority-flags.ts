@@ -19,7 +19,7 @@ export const authorityFlags: FlagRecords<AuthorityFlags> = {
   caCert: { ...file, summary: "PEM file with the new root CA certificate" },
   caKey: {
     ...file,
-    summary: "PEM file with the new root CA key; omit it only if an external CA signs",
+    summary: "PEM file with the new root CA key; required unless an external CA signs certificates",
   },
   externalCa: {
     kind: "list",
@@ -39,7 +39,7 @@ export async function applyAuthorityFlags(
   const { caCert, caKey, externalCa, rotateCa } = flags;
   if (caKey !== undefined && caCert === undefined) {
     const why = "a key alone does not identify the root CA";
-    throw usageError("--ca-key requires --ca-cert", why, "pass the key's certificate too");
+    throw usageError("--ca-key requires --ca-cert", why, "also specify the matching certificate");
   }
   if (rotateCa === true && caCert !== undefined) {
     const why = "--rotate-ca generates a root CA and --ca-cert supplies one";

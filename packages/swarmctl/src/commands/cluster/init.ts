@@ -71,7 +71,7 @@ export const clusterInit: AnyCommand = defineCommand<Flags>({
       settings.length === 0 ? [] : [["swarmctl", "swarm", "update", ...settings]];
     runElsewhere(context, [swarmd, ...update, ...toNodeLines(flags, "self")], {
       what: "swarmctl cannot initialize a swarm",
-      why: "swarmd, the node's daemon, does that when it starts",
+      why: "the swarmd daemon initializes the swarm when it starts",
       remedy: "run the commands above as root",
     });
   },

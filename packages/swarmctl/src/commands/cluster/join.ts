@@ -21,7 +21,7 @@ export const clusterJoin: AnyCommand = defineCommand<Flags>({
     ...nodeFlags,
     token: passedOn(
       "token",
-      "token from 'swarmctl swarm join-token'; without one, the node must be accepted",
+      "token from 'swarmctl swarm join-token'; without one, the node waits for approval",
     ),
   },
   async run(context, { names: [manager], flags }) {
@@ -35,7 +35,7 @@ export const clusterJoin: AnyCommand = defineCommand<Flags>({
     ];
     runElsewhere(context, [swarmd, ...toNodeLines(flags, "NODE")], {
       what: "swarmctl cannot join a swarm",
-      why: "swarmd, the node's daemon, does that when it starts",
+      why: "the swarmd daemon joins the swarm when it starts",
       remedy: "run the swarmd command above as root, and any other command on a manager",
     });
   },

@@ -53,7 +53,7 @@ const specFlags: FlagRecords<SpecFlags> = {
   autoAccept: {
     kind: "value",
     placeholder: "role",
-    summary: "worker accepts any host that can reach a manager as a worker; none turns this off",
+    summary: "set to worker to let any host join as a worker without a token, or none to disable",
     choices: ["worker", "none"],
     parse: parseChoice({ worker: "worker", none: "none" }),
   },
@@ -65,7 +65,7 @@ const specFlags: FlagRecords<SpecFlags> = {
   },
   certExpiryGrace: {
     ...duration,
-    summary: "how long an expired certificate can still be renewed, for nodes that were offline",
+    summary: "how long after expiry a node that was offline can still renew its certificate",
     otherNames: ["certexpiryGrace"],
   },
   dispatcherHeartbeat: {

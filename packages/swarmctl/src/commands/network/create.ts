@@ -55,7 +55,7 @@ const flagRecords: FlagRecords<Flags> = {
   configFrom: {
     kind: "value",
     placeholder: "network",
-    summary: "use the configuration of this network, created on each node with --config-only",
+    summary: "network to copy the configuration from; create it on each node with --config-only",
     parse: parseName,
   },
   ipv4: { kind: "switch", summary: "enable IPv4 (the default)", isHidden: true },

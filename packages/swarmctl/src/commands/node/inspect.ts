@@ -20,7 +20,7 @@ interface Flags extends InspectFlags, PrettyFlag {
 }
 
 export const nodeInspect: AnyCommand = defineCommand<Flags>({
-  summary: "Show details of nodes and their tasks; use self for the connected node",
+  summary: "Show details of nodes and their tasks; use self for the node you are connected to",
   argument: { name: "node", completes: "node", isVariadic: true },
   flags: { ...inspectFlags, ...prettyFlag, all: allTasksFlag },
   run: (context, input) =>

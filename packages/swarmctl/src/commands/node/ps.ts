@@ -3,7 +3,7 @@ import { findNode } from "../find-object.ts";
 import { listTasks, type TaskListFlags, taskListFlags } from "../list-tasks.ts";
 
 export const nodePs: AnyCommand = defineCommand<TaskListFlags>({
-  summary: "List the tasks on nodes and their errors (default: the connected node)",
+  summary: "List the tasks on nodes and their errors (default: the node you are connected to)",
   moreArguments: [{ name: "node", completes: "node", isVariadic: true }],
   flags: taskListFlags,
   async run(context, { more, flags }) {

@@ -81,6 +81,6 @@ export function explainInterruptedWait(error: unknown, name: string): unknown {
     return new CliError("interrupted", { what: "stopped waiting", why, remedy }, { cause: error });
   }
   if (known.kind !== "unavailable" && !(error instanceof RpcError)) return error;
-  const what = `cannot watch service ${name}, whose update continues in the background`;
+  const what = `cannot watch service ${name} (the update continues in the background)`;
   return new CliError(known.kind, { what, why: known.parts.why, remedy }, { cause: error });
 }

@@ -56,5 +56,9 @@ function resize(spec: ServiceSpec, replicas: number): ServiceSpec {
     return { ...spec, replicatedJob: { ...replicatedJob, totalCompletions: replicas } };
   }
   const what = `cannot scale service ${spec.annotations.name}`;
-  throw usageError(what, "a global service runs one task per node", "omit it");
+  throw usageError(
+    what,
+    "a global service runs one task per node",
+    "scale only replicated services",
+  );
 }

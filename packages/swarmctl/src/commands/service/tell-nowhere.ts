@@ -19,7 +19,7 @@ export async function tellNowhere(context: CommandContext, { spec }: Service): P
     allowed.length === 0 && constraints.length > 0
       ? `no node meets its constraints (${constraints.join(", ")}); label nodes with ` +
         `'swarmctl node update NODE --label-add KEY=VALUE', or fix the constraints with ` +
-        `--constraint-rm and --constraint-add of 'swarmctl service update ${name}'`
+        `'swarmctl service update ${name} --constraint-rm' and '--constraint-add'`
       : "all eligible nodes are down or drained; run 'swarmctl node ls' to check them";
   context.tell(
     `Note: service ${toPrintable(name)} is not running on any node: ${toPrintable(why)}\n`,

@@ -15,7 +15,7 @@ const flagRecords: FlagRecords<Flags> = {
 };
 
 export const stackConfig: AnyCommand = defineCommand<Flags>({
-  summary: "Print the merged Compose files, or export a deployed stack as one",
+  summary: "Print the merged Compose files, or export a deployed stack as a Compose file",
   moreArguments: [{ name: "stack" }],
   flags: flagRecords,
   async run(context, { more: [name], flags }) {

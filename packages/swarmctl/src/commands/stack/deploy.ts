@@ -49,7 +49,7 @@ function warnOfUnorderedUpdates({ tell }: CommandContext, { services }: StackPla
       ([other, { condition }]) => condition !== "started" && changed.has(other),
     );
     if (awaited === undefined) continue;
-    const remedy = "omit --detach to keep the order of depends_on";
+    const remedy = "omit --detach to update services in depends_on order";
     tell(`Warning: ${name} is updated without waiting for ${awaited[0]}; ${remedy}\n`);
   }
 }

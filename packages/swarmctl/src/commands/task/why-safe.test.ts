@@ -37,12 +37,17 @@ async function adviseOnDatabase(
 test.each<readonly [string, DeepPartial<Node>, string, RegExp]>([
   ["down", { status: { state: "DOWN" } }, unavailable, /^wait for a to come back/],
   ["drained", { spec: { availability: "DRAIN" } }, unavailable, /^run 'swarmctl node activate a'/],
-  ["full", {}, `${unmet}; insufficient resources on 1 node`, /^reserve less.*without its data/],
+  [
+    "full",
+    {},
+    `${unmet}; insufficient resources on 1 node`,
+    /^lower the reservations.*does not move with it/,
+  ],
 ])("a pinned database whose node is %s keeps its constraint", async (_, home, reasons, first) => {
   expect(await adviseOnDatabase(home, reasons)).toEqual([
     expect.stringMatching(first),
     expect.stringMatching(
-      /^keep the constraints: .* without its data \(volume pgdata\), which stays on a;/,
+      /^keep the constraints: .* data \(volume pgdata\) is stored on a and does not move with it to another node;/,
     ),
   ]);
 });
@@ -69,7 +74,7 @@ test.each<readonly [DeepPartial<Mount>, boolean]>([
 test.each([
   ["failed to register layer: write /usr/bin/x: no space left on device", /disk is full/],
   ["failed to mount local volume: no such file or directory", /check the volume's options/],
-  ["assigned node no longer meets constraints", /^make that node meet .* without its data/],
+  ["assigned node no longer meets constraints", /^make that node meet .* does not move with it/],
 ])("advice for %j", async (err, remedy) => {
   const spec = { container: { mounts: [volume] } };
   const tasks = [aTask("db", 1, { spec, status: { state: "REJECTED", err } })];

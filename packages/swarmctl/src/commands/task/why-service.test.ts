@@ -130,8 +130,8 @@ test("service ps says beside the rows which services fail again and again", asyn
   const handlers = fakeCluster({ nodes: [aNode("a")], services, tasks });
   const { stderr } = await runSwarmctl("service ps exits memory port well mended", { handlers });
   expect(stderr).toBe(
-    "exits.1 has failed at least 6 times in 2 minutes, last with exit code 3: run 'swarmctl task why exits' for details\n" +
-      "port.1 has failed at least 2 times in 40 seconds, last: port is already allocated: run 'swarmctl task why port' for details\n",
+    "exits.1 has failed at least 6 times in 2 minutes, most recently with exit code 3: run 'swarmctl task why exits' for details\n" +
+      "port.1 has failed at least 2 times in 40 seconds, most recently: port is already allocated: run 'swarmctl task why port' for details\n",
   );
   for (const flag of ["-q", "--format json"]) {
     expect((await runSwarmctl(`service ps exits ${flag}`, { handlers })).stderr).toBe("");

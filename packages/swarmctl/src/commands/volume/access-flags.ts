@@ -51,7 +51,7 @@ export function toAccessMode(flags: FlagValues<AccessFlags>): DeepPartial<Volume
   const { scope = "SINGLE_NODE", sharing = "NONE", type, fsType = "", mountFlags = [] } = flags;
   if (type !== "block") return { scope, sharing, mount: { fsType, mountFlags } };
   if (fsType !== "" || mountFlags.length > 0) {
-    const why = "a block device is not mounted";
+    const why = "they apply only to filesystem volumes, not to raw block volumes";
     throw usageError("--fs-type and --mount-flags cannot be used", why, "omit them");
   }
   return { scope, sharing, block: {} };

@@ -27,7 +27,7 @@ export const volumeUpdate: AnyCommand = defineCommand<AvailabilityFlags & LabelF
     if (isSame) {
       throw new CliError("failed", {
         what: `no change for volume ${wanted}`,
-        why: "there is nothing to change",
+        why: "it already has these settings",
         remedy: `run 'swarmctl volume inspect ${wanted}' to see its settings`,
       });
     }

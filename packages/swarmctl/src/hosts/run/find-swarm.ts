@@ -44,7 +44,8 @@ export async function findSwarm(
       host: first.wanted.name,
       what: "it cannot be demoted",
       why: "none of these hosts would remain a manager",
-      remedy: "use the context of another manager, or run 'swarmctl node demote' on that manager",
+      remedy:
+        "switch to a context for another manager, or run 'swarmctl node demote' on another manager",
     };
     return { nodes: [], obstacles: [obstacle] };
   }

@@ -91,7 +91,7 @@ function toAccess(runner: HostRunner, { hosts }: UpPlan): SwarmAccess {
     .filter((plan) => weigh(plan) > 0)
     .toSorted((left, right) => weigh(right) - weigh(left))
     .map(({ host }) => host.wanted);
-  if (first === undefined) throw new Error("a plan without a manager");
+  if (first === undefined) throw new Error("the plan has no manager");
   return new ManagerHosts(runner, first, others);
 }
 

@@ -43,7 +43,7 @@ export function checkInterruption({ signal }: Pick<CommandContext, "signal">): v
   if (!signal.aborted) return;
   throw new CliError("interrupted", {
     what: "interrupted",
-    why: "some hosts may have changed and others not; a host that was restarting completes or rolls back its change on its own",
+    why: "the changes may have been applied to only some hosts; a host that was restarting completes or rolls back its change on its own",
     remedy: "run the same command again to finish the remaining steps",
   });
 }

@@ -98,7 +98,7 @@ export function findSettingObstacles(
   if (managerCount > 1 && future.get("force-new-cluster")?.[0]?.toLowerCase() === "true") {
     faults.push({
       what: "its settings would contain force-new-cluster",
-      why: "every start with that setting removes the other managers from the swarm",
+      why: "with that setting, swarmd removes the other managers from the swarm every time it starts",
       remedy: "use it on a single manager only, then remove it: --setting-rm force-new-cluster",
     });
   }
@@ -149,7 +149,11 @@ function findConflicts({ facts, settings }: SurveyedHost, future: Settings): rea
   const why = findSettingsConflict(future);
   if (why !== undefined) {
     return [
-      { what: "invalid settings", why, remedy: "change one, or remove it with --setting-rm" },
+      {
+        what: "invalid settings",
+        why,
+        remedy: "change one of the settings, or remove it with --setting-rm",
+      },
     ];
   }
   const [before, after] = [readSettings(settings), future].map((all) =>
@@ -170,7 +174,7 @@ function findLock({ isLocked }: SurveyedHost, future: Settings): readonly Fault[
   return [
     {
       what: "swarmd cannot be restarted",
-      why: "this manager is locked, and its settings would have no unlock key",
+      why: "this manager is locked, and the new settings do not include an unlock key",
       remedy: "put the key in a file on that host, and add --setting unlock-key-file=PATH",
     },
   ];

@@ -51,7 +51,7 @@ function findOwn(host: SurveyedHost): readonly Obstacle[] {
   if (host.hasOwnUnit && host.facts.certificate === undefined) {
     const what = "its swarmd.service unit does not read /etc/swarmkit/swarmd.conf";
     const why = "the unit sets its own flags, so swarmd would start without the requested settings";
-    const remedy = "remove that unit; 'systemctl cat swarmd' shows its file";
+    const remedy = "remove that unit; run 'systemctl cat swarmd' to find the unit file";
     return [...obstacles, { host: name, what, why, remedy }];
   }
   if (host.facts.systemdVersion !== undefined) return obstacles;
@@ -96,7 +96,7 @@ function findDuplicates(hosts: readonly SurveyedHost[]): readonly Obstacle[] {
         what: `it has the same node ID as ${other}, ${nodeId}`,
         why: "either they are the same host, or one is a clone of the other",
         remedy:
-          "list each host once; only if it is a separate, cloned machine, stop swarmd and empty /var/lib/swarmd",
+          "list each host once; if you are sure that this host is a clone, stop swarmd on it and empty /var/lib/swarmd",
       }),
     },
   ];

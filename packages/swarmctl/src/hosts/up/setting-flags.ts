@@ -10,9 +10,9 @@ export function readSettingFlags(items: readonly string[], removals: readonly st
   for (const name of removals.map((word) => word.replace(/^--/, ""))) {
     const what = "invalid --setting-rm";
     if (!/^[\w-]+$/.test(name))
-      throw usageError(what, "it takes no value", "specify just the name");
+      throw usageError(what, "it takes a setting name without a value", "specify just the name");
     if (parsed.value.has(name))
-      throw usageError(what, `--setting sets ${name}`, "use only one of the two");
+      throw usageError(what, `${name} is also specified with --setting`, "use only one of the two");
     settings.set(name, []);
   }
   return settings;

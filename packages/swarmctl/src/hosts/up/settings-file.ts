@@ -110,7 +110,8 @@ export function formatJoinSettings({ addresses, token }: JoinSettings): string {
 
 /** Parses NAME=VALUE items. A boolean setting can be given by its name alone. */
 export function parseSettings(items: readonly string[]): Parsed<Settings> {
-  const remedy = "use a long flag of swarmd, such as executor=process; 'swarmd --help' lists them";
+  const remedy =
+    "use a swarmd flag name and value, such as executor=process; 'swarmd --help' lists the flags";
   const settings = new Map<string, readonly string[]>();
   for (const item of items) {
     const equals = item.indexOf("=");

@@ -165,7 +165,7 @@ umask 077
 new=${settingsFile}.new
 trap 'rm -f $new' EXIT
 cat >$new
-[ "$(wc -c <$new)" -eq ${bytes} ] || fail "the new settings arrived incomplete"
+[ "$(wc -c <$new)" -eq ${bytes} ] || fail "the new settings were truncated in transit"
 digest=
 [ ! -e ${settingsFile} ] || digest=$(sha256sum <${settingsFile})
 [ "$digest" = ${quoteWord(replacedDigest)} ] || fail "${settingsFile} was changed while this command ran"

@@ -91,7 +91,7 @@ test.each([
       driverConfig: { name: "bridge" },
     },
     "invalid-argument",
-    "each node assigns the addresses of a bridge network itself",
+    "addresses on a bridge network are assigned by each node, not by the swarm",
   ],
   [
     aSpec({ annotations: { name: "x", labels: { "com.docker.swarm.predefined": "true" } } }),

@@ -27,14 +27,22 @@ export const capabilities: Setting = {
     }),
     ...spell(
       "addCapability",
-      list("capability", "like --cap-add, but also adds a dropped capability", parseTexts),
+      list(
+        "capability",
+        "like --cap-add, but adds the capability even if it was dropped",
+        parseTexts,
+      ),
       {
         uses: ["update"],
       },
     ).map((spelling) => ({ ...spelling, isSwarmkits: true })),
     ...spell(
       "rmCapability",
-      list("capability", "like --cap-drop, but also drops an added capability", parseTexts),
+      list(
+        "capability",
+        "like --cap-drop, but drops the capability even if it was added",
+        parseTexts,
+      ),
       {
         uses: ["update"],
       },

@@ -37,7 +37,9 @@ const words: ListWords<Variable, Variable> = {
 function tellMissing({ tell }: CommandContext, variables: readonly Variable[]): void {
   const missing = variables.filter((variable) => !variable.includes("="));
   if (missing.length === 0) return;
-  tell(`Note: not set in your shell, so not passed to the container: ${missing.join(", ")}\n`);
+  tell(
+    `Note: these variables are not set in your shell and are not passed to the container: ${missing.join(", ")}\n`,
+  );
 }
 
 /** The older comma-separated form, kept for existing scripts. Bare names are passed through unchanged. */

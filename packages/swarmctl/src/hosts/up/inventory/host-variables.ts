@@ -28,7 +28,7 @@ const knownAnsible: readonly string[] = Object.values(ansibleNames).flat();
 const ignored: readonly (readonly [pattern: RegExp, why: string, remedy: string])[] = [
   [
     /^ansible_(?:ssh_|paramiko_)?(?:private_key(?:_file)?|pass(?:word)?|host_key_checking|proxy_command|pkcs11_provider)$|^ansible_ssh_(?:(?:common_|extra_)?args|executable)$|^ansible_paramiko_(?:host|port|user)$/,
-    "swarmctl uses only ssh's own configuration",
+    "swarmctl takes this setting only from your SSH configuration",
     "set it in ~/.ssh/config",
   ],
   [

@@ -69,7 +69,7 @@ web:
       "w1 admin@w1: - web - disk=ssd",
     ]);
     expect(problems).toEqual([
-      "warning: ansible_ssh_private_key_file of w1 is ignored: swarmctl uses only ssh's own configuration",
+      "warning: ansible_ssh_private_key_file of w1 is ignored: swarmctl takes this setting only from your SSH configuration",
     ]);
   });
 

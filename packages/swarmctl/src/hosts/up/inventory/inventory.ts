@@ -108,7 +108,7 @@ export class Inventory {
     if (first.port === undefined) {
       this.#problems.warn(place, {
         what: `port ${port} of ${name} is ignored`,
-        why: `Ansible uses only the port of a host's first mention, and line ${line} has none`,
+        why: `Ansible reads the port only from a host's first entry, and the entry on line ${line} has no port`,
         remedy: "set ansible_port",
       });
     } else {

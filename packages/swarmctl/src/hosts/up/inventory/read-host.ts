@@ -86,8 +86,7 @@ class VariableReader {
     const settings = new Map<string, readonly string[]>();
     for (const [setting, pair] of readPairs(trees, context)) {
       const why = pair.values.map((value) => findSettingFault(setting, value)).find(Boolean);
-      const remedy =
-        "use a long flag of swarmd without its leading dashes, such as executor: process";
+      const remedy = "use a swarmd flag name without the leading dashes, such as executor: process";
       if (why !== undefined) refuseValue(pair, context, { why, remedy });
       settings.set(setting, pair.values);
     }

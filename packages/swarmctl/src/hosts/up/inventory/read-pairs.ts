@@ -46,7 +46,7 @@ function readTree(tree: Tree, context: ValueContext): Pairs {
       pairs.set(name, { place, values: [...(pairs.get(name)?.values ?? []), ...values] });
     } else {
       const why = "a name is empty, or contains a space, quote, bracket or =";
-      const remedy = `use a mapping, or in INI "NAME=VALUE,NAME=VALUE" or "{'NAME': 'VALUE'}"`;
+      const remedy = `use a mapping; in an INI file, use "NAME=VALUE,NAME=VALUE" or "{'NAME': 'VALUE'}"`;
       refuseValue({ place }, context, { why, remedy });
     }
   };

@@ -19,7 +19,7 @@ export function readTree(tree: Tree, problems: Problems): Inventory | undefined 
     const why =
       dynamic === plugin
         ? "inventory plugins are not run"
-        : "it is the JSON of an inventory script";
+        : "it is the JSON output of an inventory script";
     const what = "the inventory cannot be read";
     problems.refuse(dynamic.place, { what, why, remedy: exportRemedy });
     return undefined;

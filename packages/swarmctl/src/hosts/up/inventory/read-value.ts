@@ -63,5 +63,5 @@ function parseText(node: TextNode, { isOwn, takesBooleans }: ValueContext): Pars
   const printsAsTyped = /^(?:0|-?[1-9]\d*)(?:\.0)?$/.test(text) || String(Number(text)) === text;
   if (!isNumber || printsAsTyped) return accept(text);
   const remedy = `quote it: "${text}", or "'${text}'" on an INI host line`;
-  return refuse(`Ansible reads ${text} as a number and changes how it is written`, remedy);
+  return refuse(`Ansible reads ${text} as a number and reformats it`, remedy);
 }
