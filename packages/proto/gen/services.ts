@@ -31,130 +31,145 @@ export interface Services {
      */
     readonly SaveSnapshot: Method<"SaveSnapshotRequest", "SnapshotChunk">;
   };
-  /** What anybody needs to know before joining, and managers right after. */
+  /** Serves the root CA certificate to joining nodes and the unlock key to managers. */
   readonly CA: {
-    /** The certificate to trust. The caller checks it against the digest in its join token. */
+    /** Returns the root CA certificate. The client verifies it against the digest in its join token. */
     readonly GetRootCACertificate: Method<"GetRootCACertificateRequest", "GetRootCACertificateResponse">;
-    /** The key that a manager encrypts its own keys with; empty unless the cluster locks its managers. */
+    /**
+     * Returns the key with which a manager encrypts its own keys. The key is empty unless autolock is
+     * enabled.
+     */
     readonly GetUnlockKey: Method<"GetUnlockKeyRequest", "GetUnlockKeyResponse">;
   };
   /**
-   * Everything that users do with the cluster. On the socket a manager forwards to the leader; over
-   * TCP a manager answers from its own store, and only the leader can write.
+   * Manages the swarm and its objects. A manager forwards requests from its control socket to the
+   * leader. It serves TCP requests from its local store, and only the leader accepts writes.
    */
   readonly Control: {
-    /** One node, with its part in the Raft group. */
+    /** Returns a node, including its Raft membership status. */
     readonly GetNode: Method<"GetNodeRequest", "GetNodeResponse">;
-    /** All nodes that match, each with its part in the Raft group. */
+    /** Lists the nodes that match the filters, including their Raft membership status. */
     readonly ListNodes: Method<"ListNodesRequest", "ListNodesResponse">;
-    /** Replaces a node's spec. Refused when it would demote the last manager or cost the quorum. */
+    /**
+     * Replaces a node's spec. Fails if the update would demote the last manager or cause a loss of
+     * quorum.
+     */
     readonly UpdateNode: Method<"UpdateNodeRequest", "UpdateNodeResponse">;
     /**
-     * Removes a node for good: its certificate is refused from now on. A manager must be demoted
-     * first, and a node that is up needs force.
+     * Permanently removes a node and rejects its certificate from then on. A manager must be demoted
+     * first. Removing a node that is still up requires `force`.
      */
     readonly RemoveNode: Method<"RemoveNodeRequest", "RemoveNodeResponse">;
-    /** One task. */
+    /** Returns a task by ID. */
     readonly GetTask: Method<"GetTaskRequest", "GetTaskResponse">;
-    /** All tasks that match. */
+    /** Lists the tasks that match the filters. */
     readonly ListTasks: Method<"ListTasksRequest", "ListTasksResponse">;
-    /** Deletes a task at once, running or not. */
+    /** Deletes a task immediately, even if it is running. */
     readonly RemoveTask: Method<"RemoveTaskRequest", "RemoveTaskResponse">;
-    /** One service. */
+    /** Returns a service by ID. */
     readonly GetService: Method<"GetServiceRequest", "GetServiceResponse">;
-    /** All services that match. */
+    /** Lists the services that match the filters. */
     readonly ListServices: Method<"ListServicesRequest", "ListServicesResponse">;
-    /** Creates a service; its tasks follow. */
+    /** Creates a service. Its tasks are created asynchronously. */
     readonly CreateService: Method<"CreateServiceRequest", "CreateServiceResponse">;
     /**
-     * Replaces a service's spec and keeps the present one for a rollback. Name and mode cannot
-     * change.
+     * Replaces a service's spec and saves the current spec for rollback. The name and mode are
+     * immutable.
      */
     readonly UpdateService: Method<"UpdateServiceRequest", "UpdateServiceResponse">;
-    /** Deletes a service; its tasks follow. */
+    /** Deletes a service. Its tasks are removed asynchronously. */
     readonly RemoveService: Method<"RemoveServiceRequest", "RemoveServiceResponse">;
-    /** How many tasks of each service are wanted, run and are complete. */
+    /** Returns the number of desired, running and completed tasks for each service. */
     readonly ListServiceStatuses: Method<"ListServiceStatusesRequest", "ListServiceStatusesResponse">;
-    /** One network, by id or name. */
+    /** Returns a network by ID or name. */
     readonly GetNetwork: Method<"GetNetworkRequest", "GetNetworkResponse">;
-    /** All networks that match. */
+    /** Lists the networks that match the filters. */
     readonly ListNetworks: Method<"ListNetworksRequest", "ListNetworksResponse">;
-    /** Creates a network. Networks cannot be changed. */
+    /** Creates a network. Networks are immutable. */
     readonly CreateNetwork: Method<"CreateNetworkRequest", "CreateNetworkResponse">;
-    /** Deletes a network that nothing uses. */
+    /** Deletes a network. Fails if the network is in use. */
     readonly RemoveNetwork: Method<"RemoveNetworkRequest", "RemoveNetworkResponse">;
-    /** The cluster object, without its secrets other than the join tokens. */
+    /** Returns the cluster object. Sensitive fields are redacted, except for the join tokens. */
     readonly GetCluster: Method<"GetClusterRequest", "GetClusterResponse">;
-    /** The cluster objects that match, without their secrets other than the join tokens. */
+    /**
+     * Lists the cluster objects that match the filters. Sensitive fields are redacted, except for the
+     * join tokens.
+     */
     readonly ListClusters: Method<"ListClustersRequest", "ListClustersResponse">;
     /**
-     * Replaces the cluster's spec and rotates tokens and keys. A change of the CA's settings can
-     * start a rotation of the root.
+     * Replaces the cluster spec and rotates the requested tokens and keys. Changing the CA
+     * configuration can start a root CA rotation.
      */
     readonly UpdateCluster: Method<"UpdateClusterRequest", "UpdateClusterResponse">;
-    /** One secret, without its data. */
+    /** Returns a secret with its data redacted. */
     readonly GetSecret: Method<"GetSecretRequest", "GetSecretResponse">;
-    /** Changes a secret's labels; anything else is refused. */
+    /** Updates a secret's labels. Any other change is rejected. */
     readonly UpdateSecret: Method<"UpdateSecretRequest", "UpdateSecretResponse">;
-    /** All secrets that match, without their data. */
+    /** Lists the secrets that match the filters, with their data redacted. */
     readonly ListSecrets: Method<"ListSecretsRequest", "ListSecretsResponse">;
-    /** Creates a secret; the answer is without its data. */
+    /** Creates a secret. The response omits the secret's data. */
     readonly CreateSecret: Method<"CreateSecretRequest", "CreateSecretResponse">;
-    /** Deletes a secret that no service uses. */
+    /** Deletes a secret. Fails if a service uses it. */
     readonly RemoveSecret: Method<"RemoveSecretRequest", "RemoveSecretResponse">;
-    /** One config, with its data. */
+    /** Returns a config, including its data. */
     readonly GetConfig: Method<"GetConfigRequest", "GetConfigResponse">;
-    /** Changes a config's labels; anything else is refused. */
+    /** Updates a config's labels. Any other change is rejected. */
     readonly UpdateConfig: Method<"UpdateConfigRequest", "UpdateConfigResponse">;
-    /** All configs that match, with their data. */
+    /** Lists the configs that match the filters, including their data. */
     readonly ListConfigs: Method<"ListConfigsRequest", "ListConfigsResponse">;
     /** Creates a config. */
     readonly CreateConfig: Method<"CreateConfigRequest", "CreateConfigResponse">;
-    /** Deletes a config that no service uses. */
+    /** Deletes a config. Fails if a service uses it. */
     readonly RemoveConfig: Method<"RemoveConfigRequest", "RemoveConfigResponse">;
-    /** One extension. */
+    /** Returns an extension by ID. */
     readonly GetExtension: Method<"GetExtensionRequest", "GetExtensionResponse">;
-    /** Registers a kind of resources. */
+    /** Creates an extension, which registers a resource kind. */
     readonly CreateExtension: Method<"CreateExtensionRequest", "CreateExtensionResponse">;
-    /** Deletes an extension that no resource uses. */
+    /** Deletes an extension. Fails if a resource uses it. */
     readonly RemoveExtension: Method<"RemoveExtensionRequest", "RemoveExtensionResponse">;
-    /** One resource. */
+    /** Returns a resource by ID. */
     readonly GetResource: Method<"GetResourceRequest", "GetResourceResponse">;
-    /** Replaces a resource's annotations or payload; the name stays. */
+    /** Replaces a resource's annotations or payload. The name is immutable. */
     readonly UpdateResource: Method<"UpdateResourceRequest", "UpdateResourceResponse">;
-    /** All resources that match. */
+    /** Lists the resources that match the filters. */
     readonly ListResources: Method<"ListResourcesRequest", "ListResourcesResponse">;
-    /** Creates a resource of a kind that an extension has registered. */
+    /** Creates a resource. An extension must have registered its kind. */
     readonly CreateResource: Method<"CreateResourceRequest", "CreateResourceResponse">;
     /** Deletes a resource. */
     readonly RemoveResource: Method<"RemoveResourceRequest", "RemoveResourceResponse">;
-    /** Creates a volume; its plug-in makes it afterwards. */
+    /** Creates a volume object. The CSI plugin provisions the volume asynchronously. */
     readonly CreateVolume: Method<"CreateVolumeRequest", "CreateVolumeResponse">;
-    /** One volume. */
+    /** Returns a volume by ID. */
     readonly GetVolume: Method<"GetVolumeRequest", "GetVolumeResponse">;
-    /** Changes a volume's labels and availability; anything else is refused. */
+    /** Updates a volume's labels and availability. Any other change is rejected. */
     readonly UpdateVolume: Method<"UpdateVolumeRequest", "UpdateVolumeResponse">;
-    /** All volumes that match. */
+    /** Lists the volumes that match the filters. */
     readonly ListVolumes: Method<"ListVolumesRequest", "ListVolumesResponse">;
-    /** Deletes a volume that no node uses; with force, at once and without its plug-in. */
+    /**
+     * Deletes a volume that no node is using. With `force`, deletes the object immediately without
+     * calling the CSI plugin.
+     */
     readonly RemoveVolume: Method<"RemoveVolumeRequest", "RemoveVolumeResponse">;
   };
-  /** What agents and the leader say to each other. Every call but the first names the session. */
+  /** Connects agents to the leader. Every RPC except Session requires a session ID. */
   readonly Dispatcher: {
     /**
-     * Registers an agent; then sends what it should know about the cluster, all of it each time
-     * something changes. The stream's end ends the session.
+     * Registers an agent and streams the swarm state that the agent needs, resending it in full on
+     * every change. The session is closed when the stream closes.
      */
     readonly Session: Method<"SessionRequest", "SessionMessage">;
-    /** Tells the leader that the node is alive. */
+    /** Reports to the leader that the node is alive. */
     readonly Heartbeat: Method<"HeartbeatRequest", "HeartbeatResponse">;
-    /** Reports tasks' states. A report about another node's task refuses the whole request. */
+    /** Reports task statuses. The whole request is rejected if it includes a task of another node. */
     readonly UpdateTaskStatus: Method<"UpdateTaskStatusRequest", "UpdateTaskStatusResponse">;
-    /** Reports that the node has let go of volumes. */
+    /** Reports that the node has unpublished volumes. */
     readonly UpdateVolumeStatus: Method<"UpdateVolumeStatusRequest", "UpdateVolumeStatusResponse">;
-    /** Sends the node's tasks, the whole list each time. For agents from before Assignments. */
+    /**
+     * Streams the node's full task list in each message. Used by older agents that do not support
+     * Assignments.
+     */
     readonly Tasks: Method<"TasksRequest", "TasksMessage">;
-    /** Sends what the node shall have: once completely, then the changes. */
+    /** Streams the node's assignments: first the complete set, then incremental changes. */
     readonly Assignments: Method<"AssignmentsRequest", "AssignmentsMessage">;
   };
   /**
@@ -216,9 +231,9 @@ export interface Services {
      */
     readonly CallEngine: Method<"EngineRequest", "EngineAnswer">;
   };
-  /** Tells whether a service of a manager serves. */
+  /** Reports whether a manager's service is available. */
   readonly Health: {
-    /** Answers at once. An unknown name is NOT_FOUND. */
+    /** Returns the current status immediately. Fails with NOT_FOUND for an unknown service name. */
     readonly Check: Method<"HealthCheckRequest", "HealthCheckResponse">;
   };
   /** Queries registries on behalf of clients. Every manager serves this locally. */
@@ -256,44 +271,45 @@ export interface Services {
      */
     readonly LeaveSwarm: Method<"LeaveSwarmRequest", "LeaveSwarmResponse">;
   };
-  /** Where agents learn what output is wanted, and send it. */
+  /** Distributes log subscriptions to agents and receives their logs. */
   readonly LogBroker: {
     /**
-     * Sends the subscriptions that concern the node, present and new, and again each one that is
-     * closed.
+     * Streams the existing and new subscriptions that apply to the node. A subscription is sent again
+     * when it is closed.
      */
     readonly ListenSubscriptions: Method<"ListenSubscriptionsRequest", "SubscriptionMessage">;
-    /** Takes output for one subscription. */
+    /** Receives the logs for one subscription. */
     readonly PublishLogs: Method<"PublishLogsMessage", "PublishLogsResponse">;
   };
-  /** Where users get tasks' output from. */
+  /** Serves task logs to clients. */
   readonly Logs: {
     /**
-     * Sends output until all nodes are done, or for ever when following. What could not be had is
-     * told in an error at the end.
+     * Streams logs until all nodes have finished, or indefinitely if `follow` is set. If some logs
+     * could not be retrieved, the stream closes with an error that reports them.
      */
     readonly SubscribeLogs: Method<"SubscribeLogsRequest", "SubscribeLogsMessage">;
   };
-  /** Issues nodes' certificates. */
+  /** Issues node certificates. */
   readonly NodeCA: {
     /**
-     * Takes a request and returns at once; the certificate comes later. The caller's certificate
-     * makes it a renewal, otherwise the token makes it a new node.
+     * Accepts a certificate signing request (CSR) and returns immediately; the certificate is issued
+     * asynchronously. A client that presents a certificate renews it. Otherwise, the join token
+     * admits the client as a new node.
      */
     readonly IssueNodeCertificate: Method<"IssueNodeCertificateRequest", "IssueNodeCertificateResponse">;
-    /** Waits until the certificate has been issued or refused. */
+    /** Blocks until the certificate has been issued or the request has been rejected. */
     readonly NodeCertificateStatus: Method<"NodeCertificateStatusRequest", "NodeCertificateStatusResponse">;
   };
-  /** How members exchange messages. Never forwarded to another manager. */
+  /** Transports Raft messages between members. Requests are never forwarded to another manager. */
   readonly Raft: {
-    /** Takes one message. */
+    /** Receives one Raft message. */
     readonly ProcessRaftMessage: Method<"ProcessRaftMessageRequest", "ProcessRaftMessageResponse">;
     /**
-     * Takes one message that may be cut into pieces, of which only a snapshot's data differ. Peers
-     * open a stream for every message.
+     * Receives one Raft message, which may be split into chunks that differ only in their snapshot
+     * data. Peers open a new stream for each message.
      */
     readonly StreamRaftMessage: Method<"StreamRaftMessageRequest", "StreamRaftMessageResponse">;
-    /** A member's address, for who got a message from a member it does not know. */
+    /** Returns a member's address. Used by a manager that receives a message from an unknown member. */
     readonly ResolveAddress: Method<"ResolveAddressRequest", "ResolveAddressResponse">;
   };
   /** Receives messages from another member. Never forwarded to another manager. */
@@ -306,25 +322,28 @@ export interface Services {
      */
     readonly Link: Method<"RaftLinkRequest", "RaftLinkResponse">;
   };
-  /** How managers join and leave the group. Only the leader can answer. */
+  /** Adds managers to the Raft group and removes them. Only the leader can handle these requests. */
   readonly RaftMembership: {
-    /** Makes the caller a member. Returns once that is committed; from then on the quorum counts it. */
+    /**
+     * Adds the caller as a member and returns once the change is committed. From then on, the member
+     * counts toward the quorum.
+     */
     readonly Join: Method<"JoinRequest", "JoinResponse">;
-    /** Takes a member out, if a quorum remains. */
+    /** Removes a member, provided that the remaining members still have a quorum. */
     readonly Leave: Method<"LeaveRequest", "LeaveResponse">;
   };
-  /** Gives containers that are no tasks a place on a network. */
+  /** Allocates network attachments for standalone containers. */
   readonly ResourceAllocator: {
-    /** Makes an attachment on the caller's node. The network must be attachable. */
+    /** Creates a network attachment on the caller's node. The network must be attachable. */
     readonly AttachNetwork: Method<"AttachNetworkRequest", "AttachNetworkResponse">;
-    /** Ends an attachment of the caller's node. */
+    /** Removes a network attachment from the caller's node. */
     readonly DetachNetwork: Method<"DetachNetworkRequest", "DetachNetworkResponse">;
   };
-  /** Tells about changes to the store. */
+  /** Streams changes to the store. */
   readonly Watch: {
     /**
-     * Sends an empty message when the watch has begun; then one for each transaction with changes
-     * that match.
+     * Sends an empty message once the watch is established, then one message for each transaction
+     * that contains matching changes.
      */
     readonly Watch: Method<"WatchRequest", "WatchMessage">;
   };

@@ -26,17 +26,17 @@ export interface Message {
   readonly $exact?: Readonly<Record<string, string>> | undefined;
 }
 
-/** What to do. For REMOVE the id is enough. */
+/** The action to apply. REMOVE requires only the object's ID. */
 export type AssignmentChangeAssignmentAction =
   | "UPDATE"
   | "REMOVE";
 
-/** Whether this is everything or what changed. */
+/** Whether the message is a complete set or an incremental update. */
 export type AssignmentsMessageType =
   | "COMPLETE"
   | "INCREMENTAL";
 
-/** How a container is kept apart; for Windows. */
+/** The isolation mode of a Windows container. */
 export type ContainerSpecIsolation =
   | "ISOLATION_DEFAULT"
   | "ISOLATION_PROCESS"
@@ -68,11 +68,11 @@ export type CsiVolumeCapabilityAccessModeMode =
   | "MULTI_NODE_SINGLE_WRITER"
   | "MULTI_NODE_MULTI_WRITER";
 
-/** What a key is for. */
+/** The encryption algorithm that the key is used with. */
 export type EncryptionKeyAlgorithm =
   | "AES_128_GCM";
 
-/** What the service's name resolves to: one virtual address, or those of the tasks in turn. */
+/** Whether the service name resolves to a virtual IP (VIP) or to the task IPs (DNS round robin). */
 export type EndpointSpecResolutionMode =
   | "VIP"
   | "DNSRR";
@@ -89,23 +89,23 @@ export type EngineRefusalReason =
   | "NOT_LET_THROUGH"
   | "NODE_BUSY";
 
-/** How to talk to such a server. */
+/** The protocol that the external CA uses. */
 export type ExternalCACAProtocol =
   | "CFSSL";
 
-/** A service's state. */
+/** Whether a service is accepting requests. */
 export type HealthCheckResponseServingStatus =
   | "UNKNOWN"
   | "SERVING"
   | "NOT_SERVING";
 
-/** The numbers are the families' versions. */
+/** The IP address family. Each value equals the IP version number. */
 export type IPAMConfigAddressFamily =
   | "UNKNOWN"
   | "IPV4"
   | "IPV6";
 
-/** The stages of a certificate's issuing. */
+/** The states of certificate issuance. */
 export type IssuanceStatusState =
   | "UNKNOWN"
   | "RENEW"
@@ -114,19 +114,22 @@ export type IssuanceStatusState =
   | "FAILED"
   | "ROTATE";
 
-/** Which of a task's outputs. */
+/** The output stream of a task: stdout or stderr. */
 export type LogStream =
   | "LOG_STREAM_UNKNOWN"
   | "LOG_STREAM_STDOUT"
   | "LOG_STREAM_STDERR";
 
-/** How the data is encrypted, if at all. */
+/** The algorithm with which the data is encrypted, if any. */
 export type MaybeEncryptedRecordAlgorithm =
   | "NONE"
   | "SECRETBOX_SALSA20_POLY1305"
   | "FERNET_AES_128_CBC";
 
-/** Whether mounts made below on one side appear on the other. */
+/**
+ * The mount propagation mode, which controls whether submounts propagate between the host and
+ * the container.
+ */
 export type MountBindOptionsPropagation =
   | "RPRIVATE"
   | "PRIVATE"
@@ -135,14 +138,17 @@ export type MountBindOptionsPropagation =
   | "RSLAVE"
   | "SLAVE";
 
-/** How far host and container may disagree for a while. Only some engines care. */
+/**
+ * The consistency required between the host's and the container's views of a mount. Only some
+ * engines use this setting.
+ */
 export type MountConsistency =
   | "DEFAULT"
   | "CONSISTENT"
   | "CACHED"
   | "DELEGATED";
 
-/** Where a mount comes from. */
+/** The type of the mount source. */
 export type MountType =
   | "BIND"
   | "VOLUME"
@@ -150,55 +156,58 @@ export type MountType =
   | "NPIPE"
   | "CLUSTER";
 
-/** What a node's certificate lets it be. */
+/** The role that a node's certificate grants. */
 export type NodeRole =
   | "WORKER"
   | "MANAGER";
 
-/** Whether a node takes tasks. */
+/** Whether tasks can be scheduled on a node. */
 export type NodeSpecAvailability =
   | "ACTIVE"
   | "PAUSE"
   | "DRAIN";
 
-/** Whether a node has been let in. Join tokens let in at once, so all are ACCEPTED. */
+/**
+ * Whether a node has been admitted to the swarm. A join token admits a node immediately, so every
+ * node is ACCEPTED.
+ */
 export type NodeSpecMembership =
   | "PENDING"
   | "ACCEPTED";
 
-/** A node's state, judged by its heartbeats. */
+/** The state of a node, derived from its heartbeats. */
 export type NodeStatusState =
   | "UNKNOWN"
   | "DOWN"
   | "READY"
   | "DISCONNECTED";
 
-/** The transport protocol of a port. */
+/** The port's transport protocol. */
 export type PortConfigProtocol =
   | "TCP"
   | "UDP"
   | "SCTP";
 
 /**
- * Where a published port is open: on every node through the routing mesh, or only on the task's
- * own host.
+ * Whether a port is published on every node through the routing mesh or only on the node that
+ * runs the task.
  */
 export type PortConfigPublishMode =
   | "INGRESS"
   | "HOST";
 
-/** Which profile to use. */
+/** Selects the AppArmor profile. */
 export type PrivilegesAppArmorOptsAppArmorMode =
   | "DEFAULT"
   | "DISABLED";
 
-/** Which profile to use. */
+/** Selects the seccomp profile. */
 export type PrivilegesSeccompOptsSeccompMode =
   | "DEFAULT"
   | "UNCONFINED"
   | "CUSTOM";
 
-/** Whether messages get through to a manager. */
+/** Whether a manager is reachable by its peers. */
 export type RaftMemberStatusReachability =
   | "UNKNOWN"
   | "UNREACHABLE"
@@ -245,14 +254,14 @@ export type RaftpbMessageType =
   | "MsgPreVote"
   | "MsgPreVoteResp";
 
-/** The kinds of objects that a task may depend on. */
+/** The kinds of objects that a task can depend on. */
 export type ResourceType =
   | "TASK"
   | "SECRET"
   | "CONFIG"
   | "VOLUME";
 
-/** After which ends a task is restarted. A policy that is there but leaves this out means NONE. */
+/** The condition under which a task is restarted. A policy that omits the condition uses NONE. */
 export type RestartPolicyRestartCondition =
   | "NONE"
   | "ON_FAILURE"
@@ -263,11 +272,11 @@ export type ServiceDetail =
   | "SERVICE_OUTLINE"
   | "SERVICE_ID";
 
-/** The form of the content. A reader refuses one that it does not know. */
+/** The snapshot format version. Readers reject unknown versions. */
 export type SnapshotVersion =
   | "V0";
 
-/** What happens to an object of the store. */
+/** The operation to apply to an object in the store. */
 export type StoreActionKind =
   | "UNKNOWN"
   | "STORE_ACTION_CREATE"
@@ -281,9 +290,9 @@ export type TaskDetail =
   | "TASK_ID";
 
 /**
- * How far a task has come. The numbers are ordered and leave gaps; a task never moves to a lower
- * one.
- * Up to ASSIGNED managers move it; from ACCEPTED to FAILED the agent does.
+ * The lifecycle state of a task. The values are ordered, with gaps between them, and a task never
+ * moves to a lower state. Managers set the states up to ASSIGNED; the agent sets the states from
+ * ACCEPTED to FAILED.
  */
 export type TaskState =
   | "NEW"
@@ -301,23 +310,23 @@ export type TaskState =
   | "REMOVE"
   | "ORPHANED";
 
-/** What to do when too many new tasks fail. */
+/** The action to take when too many updated tasks fail. */
 export type UpdateConfigFailureAction =
   | "PAUSE"
   | "CONTINUE"
   | "ROLLBACK";
 
-/** Which goes first: stopping the old task or starting the new one. */
+/** Whether the old task stops before the new task starts, or after. */
 export type UpdateConfigUpdateOrder =
   | "STOP_FIRST"
   | "START_FIRST";
 
-/** Whether to go back to the previous spec instead of taking the one sent. */
+/** Whether to roll back to the previous spec instead of applying the spec in the request. */
 export type UpdateServiceRequestRollback =
   | "NONE"
   | "PREVIOUS";
 
-/** The stages of an update, then those of a rollback. */
+/** The states of an update, followed by the states of a rollback. */
 export type UpdateStatusUpdateState =
   | "UNKNOWN"
   | "UPDATING"
@@ -327,19 +336,19 @@ export type UpdateStatusUpdateState =
   | "ROLLBACK_PAUSED"
   | "ROLLBACK_COMPLETED";
 
-/** On how many nodes at once. */
+/** Whether the volume can be used on one node or on several nodes at a time. */
 export type VolumeAccessModeScope =
   | "SINGLE_NODE"
   | "MULTI_NODE";
 
-/** By how many tasks at once. */
+/** How tasks can share the volume. */
 export type VolumeAccessModeSharing =
   | "NONE"
   | "READ_ONLY"
   | "ONE_WRITER"
   | "ALL";
 
-/** The storage standard's own list. */
+/** The access modes that the CSI specification defines. */
 export type VolumeCapabilityAccessModeMode =
   | "UNKNOWN"
   | "SINGLE_NODE_WRITER"
@@ -348,49 +357,49 @@ export type VolumeCapabilityAccessModeMode =
   | "MULTI_NODE_SINGLE_WRITER"
   | "MULTI_NODE_MULTI_WRITER";
 
-/** First on to the node, then off it again. */
+/** The states of publishing and then unpublishing a volume, in order. */
 export type VolumePublishStatusState =
   | "PENDING_PUBLISH"
   | "PUBLISHED"
   | "PENDING_NODE_UNPUBLISH"
   | "PENDING_UNPUBLISH";
 
-/** Whether tasks may get the volume. */
+/** Whether the volume can be assigned to tasks. */
 export type VolumeSpecVolumeAvailability =
   | "ACTIVE"
   | "PAUSE"
   | "DRAIN";
 
-/** What happened to an object. The values are bits: a request may add several. */
+/** The kind of change to an object. The values are bit flags, which a request can combine. */
 export type WatchActionKind =
   | "WATCH_ACTION_UNKNOWN"
   | "WATCH_ACTION_CREATE"
   | "WATCH_ACTION_UPDATE"
   | "WATCH_ACTION_REMOVE";
 
-/** Left from before join tokens; kept for old peers. */
+/** A legacy admission policy, superseded by join tokens. Kept for compatibility with older peers. */
 export interface AcceptancePolicy extends Message {
   readonly policies: readonly AcceptancePolicyRoleAdmissionPolicy[];
 }
 
-/** Which nodes of a role may join. */
+/** The admission policy for nodes of one role. */
 export interface AcceptancePolicyRoleAdmissionPolicy extends Message {
   readonly role: NodeRole;
   readonly autoaccept: boolean;
   readonly secret?: AcceptancePolicyRoleAdmissionPolicySecret | undefined;
 }
 
-/** A hashed secret; `alg` must be bcrypt. */
+/** A hashed secret. `alg` must be bcrypt. */
 export interface AcceptancePolicyRoleAdmissionPolicySecret extends Message {
   readonly data: Uint8Array;
   readonly alg: string;
 }
 
-/** An object's name and what users attach to it. */
+/** The name and user-defined metadata of an object. */
 export interface Annotations extends Message {
   readonly name: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** Filled by extensions for lookups of their own; users leave it empty. */
+  /** Custom index entries that extensions set for their own lookups. Users leave this field empty. */
   readonly indices: readonly IndexEntry[];
 }
 
@@ -415,7 +424,7 @@ export interface ApplyResponse extends Message {
   readonly nodeId: string;
 }
 
-/** Something for a node: a task, or what a task needs. */
+/** An object assigned to a node: a task or one of its dependencies. */
 export interface Assignment extends Message {
   /** At most one of `item` is set. */
   readonly task?: Task | undefined;
@@ -427,33 +436,36 @@ export interface Assignment extends Message {
   readonly volume?: VolumeAssignment | undefined;
 }
 
-/** One thing that the node shall have, or have no longer. */
+/** Adds, updates or removes one assignment. */
 export interface AssignmentChange extends Message {
   readonly assignment?: Assignment | undefined;
   readonly action: AssignmentChangeAssignmentAction;
 }
 
-/** A set of changes, or everything. */
+/** The complete set of assignments, or a batch of changes to it. */
 export interface AssignmentsMessage extends Message {
   readonly type: AssignmentsMessageType;
-  /** The `results_in` of the message before. If it is another, one was lost: start over. */
+  /**
+   * The `results_in` value of the previous message. A mismatch means that a message was lost and
+   * the agent must reopen the stream.
+   */
   readonly appliesTo: string;
   readonly resultsIn: string;
   readonly changes: readonly AssignmentChange[];
 }
 
-/** Names the session. */
+/** Opens the assignment stream for a session. */
 export interface AssignmentsRequest extends Message {
   readonly sessionId: string;
 }
 
-/** Which network, and for which container. */
+/** Identifies the network and the container to attach. */
 export interface AttachNetworkRequest extends Message {
   readonly config?: NetworkAttachmentConfig | undefined;
   readonly containerId: string;
 }
 
-/** The attachment's id, which is that of the task that stands for it. */
+/** Returns the attachment ID, which is the ID of the task that represents the attachment. */
 export interface AttachNetworkResponse extends Message {
   readonly attachmentId: string;
 }
@@ -466,7 +478,7 @@ export interface AwaitDrainedRequest extends Message {
 /** Empty. */
 export interface AwaitDrainedResponse extends Message {}
 
-/** A certificate of a removed node, refused until it expires. */
+/** The certificate of a removed node, which is rejected until it expires. */
 export interface BlacklistedCertificate extends Message {
   readonly expiry?: Timestamp | undefined;
 }
@@ -476,20 +488,23 @@ export interface BoolValue extends Message {
   readonly value: boolean;
 }
 
-/** How the cluster issues certificates. */
+/** The configuration of the swarm's CA. */
 export interface CAConfig extends Message {
-  /** How long a node's certificate is valid; at least an hour. */
+  /** The validity period of node certificates. The minimum is one hour. */
   readonly nodeCertExpiry?: Duration | undefined;
   readonly externalCas: readonly ExternalCA[];
-  /** The root wished for, in PEM; differs from the present one to start a rotation. */
+  /**
+   * The desired root CA certificate in PEM format. A certificate that differs from the current root
+   * starts a rotation.
+   */
   readonly signingCaCert: Uint8Array;
-  /** Secret: answers to users leave it out. */
+  /** The private key of the desired root CA. Sensitive; API responses omit it. */
   readonly signingCaKey: Uint8Array;
-  /** Another number than the last one starts a rotation to a root that the managers make. */
+  /** Changing this counter starts a rotation to a new root CA that the managers generate. */
   readonly forceRotate: number;
 }
 
-/** How large a volume must and may be. */
+/** The minimum and maximum size of a volume. */
 export interface CapacityRange extends Message {
   readonly requiredBytes: number;
   readonly limitBytes: number;
@@ -563,15 +578,15 @@ export interface CarriedSubnet extends Message {
   readonly vxlanId: number;
 }
 
-/** A node's certificate, its request, and how far it is. */
+/** A node's certificate, with its CSR and issuance status. */
 export interface Certificate extends Message {
   readonly role: NodeRole;
-  /** The request, in PEM. */
+  /** The certificate signing request (CSR) in PEM format. */
   readonly csr: Uint8Array;
   readonly status: IssuanceStatus;
-  /** PEM; with the intermediates, if there are any. */
+  /** The certificate in PEM format, including any intermediate certificates. */
   readonly certificate: Uint8Array;
-  /** The node's id. */
+  /** The common name, which is the node ID. */
   readonly cn: string;
 }
 
@@ -585,48 +600,51 @@ export interface CheckChangesResponse extends Message {
   readonly refusals: readonly RefusedChange[];
 }
 
-/** The cluster's own object; there is one, called `default`. */
+/** Swarm-wide configuration and state. There is exactly one cluster object, named `default`. */
 export interface Cluster extends Message {
-  /** The organisation in every certificate. */
+  /** The swarm ID, which is also the organization (O) in every certificate. */
   readonly id: string;
   readonly meta: Meta;
   readonly spec: ClusterSpec;
   readonly rootCa: RootCA;
-  /** Keys for the nodes' networking. Secret. */
+  /** The encryption keys for networking between nodes. Sensitive. */
   readonly networkBootstrapKeys: readonly EncryptionKey[];
   /**
-   * The time of the newest of those keys.
+   * The Lamport time of the newest network encryption key.
    * A 64-bit integer as a decimal string.
    */
   readonly encryptionKeyLamportClock: string;
-  /** Certificates of removed nodes, by node id. */
+  /** The certificates of removed nodes, keyed by node ID. */
   readonly blacklistedCertificates: Readonly<Record<string, BlacklistedCertificate>>;
-  /** Keys that managers encrypt their own keys with. Secret. */
+  /** The keys with which managers encrypt their own keys. Sensitive. */
   readonly unlockKeys: readonly EncryptionKey[];
   readonly fips: boolean;
-  /** Ranges to cut new networks' subnets from; set when the cluster is made. */
+  /**
+   * The address pools from which subnets are allocated for new networks. Set when the swarm is
+   * initialized.
+   */
   readonly defaultAddressPool: readonly string[];
-  /** The prefix length of such a subnet; 0: 24. */
+  /** The prefix length of subnets allocated from the default pools. 0 selects the default, 24. */
   readonly subnetSize: number;
-  /** The port for overlay traffic; 0: 4789. */
+  /** The UDP port for overlay network traffic. 0 selects the default, 4789. */
   readonly VXLANUDPPort: number;
 }
 
-/** The members of the group. */
+/** The membership of the Raft group. */
 export interface ClusterSnapshot extends Message {
   readonly members: readonly RaftMember[];
   /**
-   * Ids of former members, which must not come back.
+   * The Raft IDs of removed members, which must not be reused.
    * A 64-bit integer as a decimal string.
    */
   readonly removed: readonly string[];
 }
 
-/** What users decide about the cluster as a whole. Its name is `default` and stays so. */
+/** The user-configurable settings of the swarm. The name is always `default`. */
 export interface ClusterSpec extends Message {
   readonly annotations: Annotations;
   /**
-   * Left from before join tokens.
+   * A legacy setting, superseded by join tokens.
    * @deprecated
    */
   readonly acceptancePolicy: AcceptancePolicy;
@@ -638,14 +656,14 @@ export interface ClusterSpec extends Message {
   readonly encryptionConfig: EncryptionConfig;
 }
 
-/** A config. */
+/** A stored config. */
 export interface Config extends Message {
   readonly id: string;
   readonly meta: Meta;
   readonly spec: ConfigSpec;
 }
 
-/** A config that a container uses. Id and name are both needed. */
+/** A reference to a config that a container uses. Both the ID and the name are required. */
 export interface ConfigReference extends Message {
   readonly configId: string;
   readonly configName: string;
@@ -655,29 +673,32 @@ export interface ConfigReference extends Message {
   readonly runtime?: RuntimeTarget | undefined;
 }
 
-/** A config: data for containers that is not secret. Only its labels can be changed. */
+/**
+ * The definition of a config, which holds non-sensitive data for containers. Only its labels can be
+ * updated.
+ */
 export interface ConfigSpec extends Message {
   readonly annotations: Annotations;
-  /** Below 1000 KiB. */
+  /** The payload, which must be smaller than 1000 KiB. */
   readonly data: Uint8Array;
-  /** A driver named `golang` expands the data as a template on the node. */
+  /** If the driver name is `golang`, the node renders the data as a template. */
   readonly templating?: Driver | undefined;
 }
 
-/** A container. */
+/** The configuration of a task's container. */
 export interface ContainerSpec extends Message {
   readonly image: string;
   readonly labels: Readonly<Record<string, string>>;
-  /** Replaces the image's entry point. */
+  /** Overrides the image's entrypoint. */
   readonly command: readonly string[];
-  /** Replaces the image's arguments. */
+  /** Overrides the image's default arguments. */
   readonly args: readonly string[];
-  /** Each of the form NAME=value. */
+  /** Environment variables in the form NAME=value. */
   readonly env: readonly string[];
   readonly dir: string;
   readonly user: string;
   readonly mounts: readonly Mount[];
-  /** Between being told to stop and being killed. Absent: 10 s. */
+  /** How long to wait after the stop signal before killing the container. Defaults to 10 seconds. */
   readonly stopGracePeriod?: Duration | undefined;
   readonly pullOptions?: ContainerSpecPullOptions | undefined;
   readonly groups: readonly string[];
@@ -686,48 +707,51 @@ export interface ContainerSpec extends Message {
   readonly hostname: string;
   readonly dnsConfig?: ContainerSpecDNSConfig | undefined;
   readonly healthcheck?: HealthConfig | undefined;
-  /** Lines of the hosts file: an address, then names. */
+  /** Entries for the container's hosts file, each an IP address followed by hostnames. */
   readonly hosts: readonly string[];
   readonly openStdin: boolean;
   readonly readOnly: boolean;
   readonly stopSignal: string;
   readonly configs: readonly ConfigReference[];
   readonly privileges?: Privileges | undefined;
-  /** Whether a small init runs as process 1. Absent: as the engine is set up. */
+  /** Whether to run a minimal init process as PID 1. If unset, the engine's default applies. */
   readonly init?: BoolValue | undefined;
   readonly isolation: ContainerSpecIsolation;
-  /** 0: without limit. */
+  /** The maximum number of processes. 0 means unlimited. */
   readonly pidsLimit: number;
   readonly sysctls: Readonly<Record<string, string>>;
   readonly capabilityAdd: readonly string[];
   readonly capabilityDrop: readonly string[];
   readonly ulimits: readonly ContainerSpecUlimit[];
-  /** Who is killed first when memory runs out: from -1000, never, to 1000. Since Docker 27. */
+  /**
+   * The OOM score adjustment, from -1000 (never killed) to 1000 (killed first). Available since
+   * Docker 27.
+   */
   readonly oomScoreAdj: number;
 }
 
-/** What goes into the container's resolver configuration. */
+/** The container's DNS resolver configuration. */
 export interface ContainerSpecDNSConfig extends Message {
   readonly nameservers: readonly string[];
   readonly search: readonly string[];
   readonly options: readonly string[];
 }
 
-/** What the engine needs in order to fetch the image. */
+/** The options that the engine needs to pull the image. */
 export interface ContainerSpecPullOptions extends Message {
-  /** Credentials in the engine's own encoding. Secret. */
+  /** Registry credentials in the engine's encoding. Sensitive. */
   readonly registryAuth: string;
 }
 
-/** A limit on a resource of the process. */
+/** A resource limit (ulimit) for the container's process. */
 export interface ContainerSpecUlimit extends Message {
   readonly name: string;
-  /** -1: without limit. */
+  /** The soft limit. -1 means unlimited. */
   readonly soft: number;
   readonly hard: number;
 }
 
-/** What the engine says about a task's container. */
+/** The status of a task's container, as reported by the engine. */
 export interface ContainerStatus extends Message {
   readonly containerId: string;
   readonly pid: number;
@@ -742,75 +766,75 @@ export interface CountTasksResponse extends Message {
   readonly counts: readonly ServiceTaskCounts[];
 }
 
-/** Describes a config to create. */
+/** Specifies the config to create. */
 export interface CreateConfigRequest extends Message {
   readonly spec?: ConfigSpec | undefined;
 }
 
-/** The config as stored. */
+/** Returns the created config. */
 export interface CreateConfigResponse extends Message {
   readonly config?: Config | undefined;
 }
 
-/** Describes an extension to create. */
+/** Specifies the extension to create. */
 export interface CreateExtensionRequest extends Message {
   readonly annotations?: Annotations | undefined;
   readonly description: string;
 }
 
-/** The extension as stored. */
+/** Returns the created extension. */
 export interface CreateExtensionResponse extends Message {
   readonly extension?: Extension | undefined;
 }
 
-/** Describes a network to create. */
+/** Specifies the network to create. */
 export interface CreateNetworkRequest extends Message {
   readonly spec?: NetworkSpec | undefined;
 }
 
-/** The network as stored. */
+/** Returns the created network. */
 export interface CreateNetworkResponse extends Message {
   readonly network?: Network | undefined;
 }
 
-/** Describes a resource to create. */
+/** Specifies the resource to create. */
 export interface CreateResourceRequest extends Message {
   readonly annotations?: Annotations | undefined;
   readonly kind: string;
   readonly payload?: Any | undefined;
 }
 
-/** The resource as stored. */
+/** Returns the created resource. */
 export interface CreateResourceResponse extends Message {
   readonly resource?: Resource | undefined;
 }
 
-/** Describes a secret to create. */
+/** Specifies the secret to create. */
 export interface CreateSecretRequest extends Message {
   readonly spec?: SecretSpec | undefined;
 }
 
-/** The secret as stored. */
+/** Returns the created secret. */
 export interface CreateSecretResponse extends Message {
   readonly secret?: Secret | undefined;
 }
 
-/** Describes a service to create. */
+/** Specifies the service to create. */
 export interface CreateServiceRequest extends Message {
   readonly spec?: ServiceSpec | undefined;
 }
 
-/** The service as stored. */
+/** Returns the created service. */
 export interface CreateServiceResponse extends Message {
   readonly service?: Service | undefined;
 }
 
-/** Describes a volume to create. */
+/** Specifies the volume to create. */
 export interface CreateVolumeRequest extends Message {
   readonly spec?: VolumeSpec | undefined;
 }
 
-/** The volume as stored. */
+/** Returns the created volume. */
 export interface CreateVolumeResponse extends Message {
   readonly volume?: Volume | undefined;
 }
@@ -1042,27 +1066,27 @@ export interface CsiVolumeCapabilityMountVolume extends Message {
   readonly mountFlags: readonly string[];
 }
 
-/** Which attachment. */
+/** Identifies the attachment to remove. */
 export interface DetachNetworkRequest extends Message {
   readonly attachmentId: string;
 }
 
-/** Has no content. */
+/** An empty response. */
 export interface DetachNetworkResponse extends Message {}
 
-/** An amount of something without names for the single units. */
+/** A quantity of a resource whose units have no individual names. */
 export interface DiscreteGenericResource extends Message {
   readonly kind: string;
   readonly value: number;
 }
 
-/** How agents are kept in touch. */
+/** The dispatcher's settings for agent sessions. */
 export interface DispatcherConfig extends Message {
-  /** An agent that is silent for three of these is down. */
+  /** The heartbeat period. A node is marked as down after three periods without a heartbeat. */
   readonly heartbeatPeriod?: Duration | undefined;
 }
 
-/** A plug-in by name, with options for it. */
+/** The name and options of a driver plugin. */
 export interface Driver extends Message {
   readonly name: string;
   readonly options: Readonly<Record<string, string>>;
@@ -1074,42 +1098,46 @@ export interface Duration extends Message {
   readonly nanos: number;
 }
 
-/** How managers protect what they keep on disk. */
+/** The settings for encrypting manager data at rest. */
 export interface EncryptionConfig extends Message {
-  /** A manager that restarts needs a key from its user before it can read its own disk. */
+  /**
+   * Enables autolock: a restarted manager needs the unlock key from the user before it can decrypt
+   * its data.
+   */
   readonly autoLockManagers: boolean;
 }
 
-/** A key that nodes or managers share. Secret. */
+/** An encryption key shared by nodes or managers. Sensitive. */
 export interface EncryptionKey extends Message {
-  /** Who uses the key, for example `networking:gossip` or `swarm-manager`. */
+  /** The subsystem that uses the key, for example `networking:gossip` or `swarm-manager`. */
   readonly subsystem: string;
   readonly algorithm: EncryptionKeyAlgorithm;
   readonly key: Uint8Array;
   /**
-   * Grows with each key, so that all nodes agree which is newest.
+   * A logical timestamp that increases with each key, so that all nodes agree on which key is
+   * newest.
    * A 64-bit integer as a decimal string.
    */
   readonly lamportTime: string;
 }
 
-/** A service's ports and addresses, as allocated. */
+/** The ports and virtual IPs allocated to a service. */
 export interface Endpoint extends Message {
   readonly spec?: EndpointSpec | undefined;
   readonly ports: readonly PortConfig[];
   readonly virtualIps: readonly EndpointVirtualIP[];
 }
 
-/** How a service is reached. */
+/** Defines how clients reach a service. */
 export interface EndpointSpec extends Message {
   readonly mode: EndpointSpecResolutionMode;
   readonly ports: readonly PortConfig[];
 }
 
-/** A service's address on one network. */
+/** A service's virtual IP (VIP) on one network. */
 export interface EndpointVirtualIP extends Message {
   readonly networkId: string;
-  /** With its prefix length. */
+  /** The address in CIDR notation. */
   readonly addr: string;
 }
 
@@ -1161,7 +1189,7 @@ export interface EngineAnswerHead extends Message {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** The container engine of a node, as it describes itself. */
+/** Information that a node's container engine reports about itself. */
 export interface EngineDescription extends Message {
   readonly engineVersion: string;
   readonly labels: Readonly<Record<string, string>>;
@@ -1210,7 +1238,7 @@ export interface ExchangeNotice extends Message {
   readonly isOver: boolean;
 }
 
-/** Registers a kind of objects that only its users understand. */
+/** Registers a custom resource kind whose payload is opaque to the swarm. */
 export interface Extension extends Message {
   readonly id: string;
   readonly meta: Meta;
@@ -1218,21 +1246,24 @@ export interface Extension extends Message {
   readonly description: string;
 }
 
-/** A server outside the cluster that signs certificates for it. */
+/** An external server that signs certificates for the swarm. */
 export interface ExternalCA extends Message {
   readonly protocol: ExternalCACAProtocol;
   readonly url: string;
   readonly options: Readonly<Record<string, string>>;
-  /** The root that it signs for, in PEM. Empty: the cluster's present root. */
+  /**
+   * The root CA certificate that this server signs for, in PEM format. If empty, the swarm's
+   * current root is assumed.
+   */
   readonly caCert: Uint8Array;
 }
 
-/** The file in which a container finds a secret or config. */
+/** The file through which a container accesses a secret or config. */
 export interface FileTarget extends Message {
   readonly name: string;
   readonly uid: string;
   readonly gid: string;
-  /** The permission bits; a plain number on the wire. */
+  /** The permission bits, encoded as a plain integer. */
   readonly mode: number;
 }
 
@@ -1242,7 +1273,7 @@ export interface FollowEndpointsRequest extends Message {
   readonly index: number;
 }
 
-/** Something that nodes have and tasks need, of a kind that only users know. */
+/** A user-defined resource that nodes advertise and tasks request. */
 export interface GenericResource extends Message {
   /** At most one of `resource` is set. */
   readonly namedResourceSpec?: NamedGenericResource | undefined;
@@ -1250,139 +1281,142 @@ export interface GenericResource extends Message {
   readonly discreteResourceSpec?: DiscreteGenericResource | undefined;
 }
 
-/** A task for an executor of another kind than containers. */
+/** The runtime spec of a task that is run by a non-container executor. */
 export interface GenericRuntimeSpec extends Message {
-  /** The executor's name; at least three characters. */
+  /** The name of the executor. It must be at least three characters long. */
   readonly kind: string;
   readonly payload?: Any | undefined;
 }
 
-/** Asks for the cluster object. */
+/** Identifies the cluster object to return. */
 export interface GetClusterRequest extends Message {
   readonly clusterId: string;
 }
 
-/** The cluster object. */
+/** Returns the requested cluster object. */
 export interface GetClusterResponse extends Message {
   readonly cluster?: Cluster | undefined;
 }
 
-/** Asks for a config. */
+/** Identifies the config to return. */
 export interface GetConfigRequest extends Message {
   readonly configId: string;
 }
 
-/** The config. */
+/** Returns the requested config. */
 export interface GetConfigResponse extends Message {
   readonly config?: Config | undefined;
 }
 
-/** Asks for an extension. */
+/** Identifies the extension to return. */
 export interface GetExtensionRequest extends Message {
   readonly extensionId: string;
 }
 
-/** The extension. */
+/** Returns the requested extension. */
 export interface GetExtensionResponse extends Message {
   readonly extension?: Extension | undefined;
 }
 
-/** Asks for a network, by id or, without one, by name. */
+/** Identifies the network to return by ID, or by name if the ID is empty. */
 export interface GetNetworkRequest extends Message {
   readonly name: string;
   readonly networkId: string;
 }
 
-/** The network. */
+/** Returns the requested network. */
 export interface GetNetworkResponse extends Message {
   readonly network?: Network | undefined;
 }
 
-/** Asks for a node. */
+/** Identifies the node to return. */
 export interface GetNodeRequest extends Message {
   readonly nodeId: string;
 }
 
-/** The node. */
+/** Returns the requested node. */
 export interface GetNodeResponse extends Message {
   readonly node?: Node | undefined;
 }
 
-/** Asks for a resource. */
+/** Identifies the resource to return. */
 export interface GetResourceRequest extends Message {
   readonly resourceId: string;
 }
 
-/** The resource. */
+/** Returns the requested resource. */
 export interface GetResourceResponse extends Message {
   readonly resource?: Resource | undefined;
 }
 
-/** Has no content. */
+/** An empty request. */
 export interface GetRootCACertificateRequest extends Message {}
 
-/** The root's certificates. */
+/** Returns the root CA certificate bundle. */
 export interface GetRootCACertificateResponse extends Message {
-  /** PEM, byte for byte as the digest was taken. */
+  /** The exact PEM bytes from which the digest was computed. */
   readonly certificate: Uint8Array;
 }
 
-/** Asks for a secret. */
+/** Identifies the secret to return. */
 export interface GetSecretRequest extends Message {
   readonly secretId: string;
 }
 
-/** The secret. */
+/** Returns the requested secret. */
 export interface GetSecretResponse extends Message {
   readonly secret?: Secret | undefined;
 }
 
-/** Asks for a service. */
+/** Identifies the service to return. */
 export interface GetServiceRequest extends Message {
   readonly serviceId: string;
-  /** Fill in what the spec leaves to defaults. */
+  /** Fills unset spec fields with their default values. */
   readonly insertDefaults: boolean;
 }
 
-/** The service. */
+/** Returns the requested service. */
 export interface GetServiceResponse extends Message {
   readonly service?: Service | undefined;
 }
 
-/** Asks for a task. */
+/** Identifies the task to return. */
 export interface GetTaskRequest extends Message {
   readonly taskId: string;
 }
 
-/** The task. */
+/** Returns the requested task. */
 export interface GetTaskResponse extends Message {
   readonly task?: Task | undefined;
 }
 
-/** Has no content. */
+/** An empty request. */
 export interface GetUnlockKeyRequest extends Message {}
 
-/** The key, with the cluster object's version, which tells an older key from a newer. */
+/**
+ * Returns the unlock key and the version of the cluster object, which lets the client determine
+ * which of two keys is newer.
+ */
 export interface GetUnlockKeyResponse extends Message {
-  /** Secret. */
+  /** The unlock key. Sensitive. */
   readonly unlockKey: Uint8Array;
   readonly version: Version;
 }
 
-/** Asks for a volume. */
+/** Identifies the volume to return. */
 export interface GetVolumeRequest extends Message {
   readonly volumeId: string;
 }
 
-/** The volume. */
+/** Returns the requested volume. */
 export interface GetVolumeResponse extends Message {
   readonly volume?: Volume | undefined;
 }
 
-/** One task on every node that will do, run to its end. */
+/** Runs one task to completion on every eligible node. */
 export interface GlobalJob extends Message {}
 
-/** One task on every node that will do. */
+/** Runs one task on every eligible node. */
 export interface GlobalService extends Message {}
 
 /** A member's attachment to a network. */
@@ -1485,68 +1519,71 @@ export interface GossipTableEvent extends Message {
   readonly secondsLeft: number;
 }
 
-/** Which service. */
+/** Identifies the service to check. */
 export interface HealthCheckRequest extends Message {
-  /** `Raft` or `ControlAPI`; empty: the server as such. */
+  /** `Raft` or `ControlAPI`. An empty name checks the server as a whole. */
   readonly service: string;
 }
 
-/** Whether it serves. */
+/** Returns the status of the service. */
 export interface HealthCheckResponse extends Message {
   readonly status: HealthCheckResponseServingStatus;
 }
 
-/** How to tell whether a container is healthy. */
+/** The health check configuration of a container. */
 export interface HealthConfig extends Message {
   /**
-   * Empty: as the image says. `NONE`: do not check. Otherwise `CMD` and a command, or `CMD-SHELL`
-   * and a line.
+   * The check to run: `CMD` followed by a command and its arguments, `CMD-SHELL` followed by a
+   * shell command, or `NONE` to disable the check. An empty list uses the image's health check.
    */
   readonly test: readonly string[];
   readonly interval?: Duration | undefined;
   readonly timeout?: Duration | undefined;
-  /** So many failures in a row make it unhealthy. */
+  /** The number of consecutive failures after which the container is unhealthy. */
   readonly retries: number;
-  /** Failures do not count while it starts. */
+  /** The startup period during which failed checks are not counted. */
   readonly startPeriod?: Duration | undefined;
-  /** The interval while it starts. */
+  /** The interval between checks during the start period. */
   readonly startInterval?: Duration | undefined;
 }
 
-/** A sign of life. */
+/** A heartbeat from an agent. */
 export interface HeartbeatRequest extends Message {
   readonly sessionId: string;
 }
 
-/** When to beat again. */
+/** Specifies when the next heartbeat is due. */
 export interface HeartbeatResponse extends Message {
-  /** With a little jitter; three of these in silence make the node down. */
+  /**
+   * The heartbeat period, with a small jitter. The node is marked as down after three periods
+   * without a heartbeat.
+   */
   readonly period: Duration;
 }
 
-/** One range of addresses of a network. */
+/** One address pool of a network. */
 export interface IPAMConfig extends Message {
   readonly family: IPAMConfigAddressFamily;
   readonly subnet: string;
-  /** The part of the subnet to take addresses from. */
+  /** The range within the subnet from which addresses are allocated. */
   readonly range: string;
   readonly gateway: string;
-  /** Addresses not to give out, and for what they are kept. */
+  /** Addresses that are excluded from allocation, with the purpose of each. */
   readonly reserved: Readonly<Record<string, string>>;
 }
 
-/** How a network's addresses are managed. */
+/** The IP address management (IPAM) settings of a network. */
 export interface IPAMOptions extends Message {
   readonly driver?: Driver | undefined;
   readonly configs: readonly IPAMConfig[];
 }
 
-/** A container image by reference. */
+/** A reference to a container image. */
 export interface Image extends Message {
   readonly reference: string;
 }
 
-/** An extra key under which the store finds an object. */
+/** A custom index key by which the store can look up an object. */
 export interface IndexEntry extends Message {
   readonly key: string;
   readonly val: string;
@@ -1557,70 +1594,70 @@ export interface Int64Value extends Message {
   readonly value: number;
 }
 
-/** One transaction of the store, which is the content of one entry. At most 1.5 MiB. */
+/** One store transaction, which is the payload of one Raft log entry. The maximum size is 1.5 MiB. */
 export interface InternalRaftRequest extends Message {
   /**
-   * Lets the proposer recognise its own request.
+   * Lets the proposer recognize its own request.
    * A 64-bit integer as a decimal string.
    */
   readonly id: string;
   readonly action: readonly StoreAction[];
 }
 
-/** How far the issuing of a certificate is. */
+/** The issuance status of a certificate. */
 export interface IssuanceStatus extends Message {
   readonly state: IssuanceStatusState;
   readonly err: string;
 }
 
-/** A request for a certificate. */
+/** Requests a new or renewed node certificate. */
 export interface IssueNodeCertificateRequest extends Message {
   /**
-   * Ignored: the token, or the node's stored role, decides.
+   * Ignored. The role comes from the join token or from the stored node.
    * @deprecated
    */
   readonly role: NodeRole;
-  /** PEM. Only the public key counts. */
+  /** The CSR in PEM format. Only its public key is used. */
   readonly csr: Uint8Array;
-  /** For a new node only. Secret. */
+  /** The join token, which only new nodes need. Sensitive. */
   readonly token: string;
   readonly availability: NodeSpecAvailability;
 }
 
-/** The node's id, new or known. */
+/** Returns the ID of the new or existing node. */
 export interface IssueNodeCertificateResponse extends Message {
   readonly nodeId: string;
   readonly nodeMembership: NodeSpecMembership;
 }
 
-/** Which run of a job this is. Every update of a job starts the next one. */
+/** The current iteration of a job. Each update of the job starts a new iteration. */
 export interface JobStatus extends Message {
   readonly jobIteration: Version;
   readonly lastExecution?: Timestamp | undefined;
 }
 
-/** Asks to join. */
+/** Requests membership in the Raft group. */
 export interface JoinRequest extends Message {
   /**
-   * Where the caller can be reached. Its host may be unspecified: then the leader puts in the one
-   * that it sees.
+   * The address at which the caller is reachable. If the host is unspecified, the leader
+   * substitutes the source IP of the request.
    */
   readonly addr: string;
 }
 
-/** The new member's id, and who else is there. */
+/** Returns the new member's Raft ID and the member list. */
 export interface JoinResponse extends Message {
   /** A 64-bit integer as a decimal string. */
   readonly raftId: string;
   readonly members: readonly RaftMember[];
   /**
-   * Ids of former members.
+   * The Raft IDs of removed members.
    * A 64-bit integer as a decimal string.
    */
   readonly removedMembers: readonly string[];
 }
 
-/** What a machine must show in order to join in a role. Secret. */
+/** The tokens that a host presents to join as a worker or manager. Sensitive. */
 export interface JoinTokens extends Message {
   readonly worker: string;
   readonly manager: string;
@@ -1638,20 +1675,20 @@ export interface JudgeLeftoversResponse extends Message {
   readonly unknownNodeIds: readonly string[];
 }
 
-/** What to replace by something new. */
+/** Selects the tokens and keys to rotate. */
 export interface KeyRotation extends Message {
   readonly workerJoinToken: boolean;
   readonly managerJoinToken: boolean;
   readonly managerUnlockKey: boolean;
 }
 
-/** Asks for a member to be taken out. */
+/** Requests the removal of a member. */
 export interface LeaveRequest extends Message {
-  /** Only its Raft id counts. */
+  /** The member to remove. Only its Raft ID is used. */
   readonly node?: RaftMember | undefined;
 }
 
-/** Has no content. */
+/** An empty response. */
 export interface LeaveResponse extends Message {}
 
 /** Asks a node to leave. */
@@ -1675,12 +1712,12 @@ export interface Leftover extends Message {
   readonly nodeId: string;
 }
 
-/** Asks for cluster objects. */
+/** Requests a list of cluster objects, optionally filtered. */
 export interface ListClustersRequest extends Message {
   readonly filters?: ListClustersRequestFilters | undefined;
 }
 
-/** Which cluster objects. One of each list must match, and all lists that are not empty. */
+/** Filters the cluster objects. A result must match at least one value in every non-empty list. */
 export interface ListClustersRequestFilters extends Message {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
@@ -1688,17 +1725,20 @@ export interface ListClustersRequestFilters extends Message {
   readonly namePrefixes: readonly string[];
 }
 
-/** The cluster objects. */
+/** Returns the matching cluster objects. */
 export interface ListClustersResponse extends Message {
   readonly clusters: readonly Cluster[];
 }
 
-/** Asks for configs. */
+/** Requests a list of configs, optionally filtered. */
 export interface ListConfigsRequest extends Message {
   readonly filters?: ListConfigsRequestFilters | undefined;
 }
 
-/** Which configs. One of names, prefixes and ids must match, and all labels. */
+/**
+ * Filters the configs. A result must match at least one of the names, name prefixes or ID
+ * prefixes, and all labels.
+ */
 export interface ListConfigsRequestFilters extends Message {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
@@ -1706,17 +1746,17 @@ export interface ListConfigsRequestFilters extends Message {
   readonly namePrefixes: readonly string[];
 }
 
-/** The configs. */
+/** Returns the matching configs. */
 export interface ListConfigsResponse extends Message {
   readonly configs: readonly Config[];
 }
 
-/** Asks for networks. */
+/** Requests a list of networks, optionally filtered. */
 export interface ListNetworksRequest extends Message {
   readonly filters?: ListNetworksRequestFilters | undefined;
 }
 
-/** Which networks. One of each list must match, and all lists that are not empty. */
+/** Filters the networks. A result must match at least one value in every non-empty list. */
 export interface ListNetworksRequestFilters extends Message {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
@@ -1724,41 +1764,44 @@ export interface ListNetworksRequestFilters extends Message {
   readonly namePrefixes: readonly string[];
 }
 
-/** The networks. */
+/** Returns the matching networks. */
 export interface ListNetworksResponse extends Message {
   readonly networks: readonly Network[];
 }
 
-/** Asks for nodes. */
+/** Requests a list of nodes, optionally filtered. */
 export interface ListNodesRequest extends Message {
   readonly filters?: ListNodesRequestFilters | undefined;
 }
 
-/** Which nodes. One of each list must match, and all lists that are not empty. */
+/** Filters the nodes. A result must match at least one value in every non-empty list. */
 export interface ListNodesRequestFilters extends Message {
-  /** Host names. */
+  /** Node hostnames. */
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
-  /** Labels of the engine. An empty value matches any. */
+  /** Engine labels. An empty value matches any value. */
   readonly labels: Readonly<Record<string, string>>;
   readonly memberships: readonly NodeSpecMembership[];
   readonly roles: readonly NodeRole[];
   readonly namePrefixes: readonly string[];
-  /** Labels of the node. An empty value matches any. */
+  /** Node labels. An empty value matches any value. */
   readonly nodeLabels: Readonly<Record<string, string>>;
 }
 
-/** The nodes. */
+/** Returns the matching nodes. */
 export interface ListNodesResponse extends Message {
   readonly nodes: readonly Node[];
 }
 
-/** Asks for resources. */
+/** Requests a list of resources, optionally filtered. */
 export interface ListResourcesRequest extends Message {
   readonly filters?: ListResourcesRequestFilters | undefined;
 }
 
-/** Which resources. One of names, prefixes and ids must match, and all labels. */
+/**
+ * Filters the resources. A result must match at least one of the names, name prefixes or ID
+ * prefixes, and all labels.
+ */
 export interface ListResourcesRequestFilters extends Message {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
@@ -1767,17 +1810,20 @@ export interface ListResourcesRequestFilters extends Message {
   readonly kind: string;
 }
 
-/** The resources. */
+/** Returns the matching resources. */
 export interface ListResourcesResponse extends Message {
   readonly resources: readonly Resource[];
 }
 
-/** Asks for secrets. */
+/** Requests a list of secrets, optionally filtered. */
 export interface ListSecretsRequest extends Message {
   readonly filters?: ListSecretsRequestFilters | undefined;
 }
 
-/** Which secrets. One of names, prefixes and ids must match, and all labels. */
+/**
+ * Filters the secrets. A result must match at least one of the names, name prefixes or ID
+ * prefixes, and all labels.
+ */
 export interface ListSecretsRequestFilters extends Message {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
@@ -1785,23 +1831,23 @@ export interface ListSecretsRequestFilters extends Message {
   readonly namePrefixes: readonly string[];
 }
 
-/** The secrets. */
+/** Returns the matching secrets. */
 export interface ListSecretsResponse extends Message {
   readonly secrets: readonly Secret[];
 }
 
-/** Asks for counts of tasks. */
+/** Requests the task counts of services. */
 export interface ListServiceStatusesRequest extends Message {
-  /** Ids; an unknown one gives zeros. */
+  /** Service IDs. All counts are zero for an unknown ID. */
   readonly services: readonly string[];
 }
 
-/** Counts of tasks, one for each service asked for. */
+/** Returns the task counts of each requested service. */
 export interface ListServiceStatusesResponse extends Message {
   readonly statuses: readonly ListServiceStatusesResponseServiceStatus[];
 }
 
-/** One service's counts. Of a job, only of its present run. */
+/** The task counts of one service. For a job, they cover only the current iteration. */
 export interface ListServiceStatusesResponseServiceStatus extends Message {
   readonly serviceId: string;
   readonly desiredTasks: number;
@@ -1814,22 +1860,22 @@ export interface ListServicesInPagesRequest extends Message {
   readonly detail: ServiceDetail;
 }
 
-/** Asks for services. */
+/** Requests a list of services, optionally filtered. */
 export interface ListServicesRequest extends Message {
   readonly filters?: ListServicesRequestFilters | undefined;
 }
 
-/** Which services. One of each list must match, and all lists that are not empty. */
+/** Filters the services. A result must match at least one value in every non-empty list. */
 export interface ListServicesRequestFilters extends Message {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
   readonly labels: Readonly<Record<string, string>>;
   readonly namePrefixes: readonly string[];
-  /** `container`, `attachment`, or the kind of a generic runtime. */
+  /** Runtime names: `container`, `attachment`, or the `kind` of a generic runtime. */
   readonly runtimes: readonly string[];
 }
 
-/** The services. */
+/** Returns the matching services. */
 export interface ListServicesResponse extends Message {
   readonly services: readonly Service[];
 }
@@ -1841,38 +1887,38 @@ export interface ListTasksInPagesRequest extends Message {
   readonly all: boolean;
 }
 
-/** Asks for tasks. */
+/** Requests a list of tasks, optionally filtered. */
 export interface ListTasksRequest extends Message {
   readonly filters?: ListTasksRequestFilters | undefined;
 }
 
-/** Which tasks. One of each list must match, and all lists that are not empty. */
+/** Filters the tasks. A result must match at least one value in every non-empty list. */
 export interface ListTasksRequestFilters extends Message {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
-  /** Labels of the service. An empty value matches any. */
+  /** Service labels. An empty value matches any value. */
   readonly labels: Readonly<Record<string, string>>;
   readonly serviceIds: readonly string[];
   readonly nodeIds: readonly string[];
   readonly desiredStates: readonly TaskState[];
   readonly namePrefixes: readonly string[];
-  /** Only tasks of their service's present spec. */
+  /** Selects only tasks that match their service's current spec. */
   readonly upToDate: boolean;
-  /** `container`, `attachment`, or the kind of a generic runtime. */
+  /** Runtime names: `container`, `attachment`, or the `kind` of a generic runtime. */
   readonly runtimes: readonly string[];
 }
 
-/** The tasks. */
+/** Returns the matching tasks. */
 export interface ListTasksResponse extends Message {
   readonly tasks: readonly Task[];
 }
 
-/** Asks for volumes. */
+/** Requests a list of volumes, optionally filtered. */
 export interface ListVolumesRequest extends Message {
   readonly filters?: ListVolumesRequestFilters | undefined;
 }
 
-/** Which volumes. One of each list must match, and all lists that are not empty. */
+/** Filters the volumes. A result must match at least one value in every non-empty list. */
 export interface ListVolumesRequestFilters extends Message {
   readonly names: readonly string[];
   readonly idPrefixes: readonly string[];
@@ -1882,7 +1928,7 @@ export interface ListVolumesRequestFilters extends Message {
   readonly drivers: readonly string[];
 }
 
-/** The volumes. */
+/** Returns the matching volumes. */
 export interface ListVolumesResponse extends Message {
   readonly volumes: readonly Volume[];
 }
@@ -1890,24 +1936,24 @@ export interface ListVolumesResponse extends Message {
 /** Empty, because the client certificate identifies the node. */
 export interface ListenExchangesRequest extends Message {}
 
-/** Has no content: the caller's certificate says which node. */
+/** An empty request. The client certificate identifies the node. */
 export interface ListenSubscriptionsRequest extends Message {}
 
-/** A detail that the log driver adds. */
+/** An attribute added by the log driver. */
 export interface LogAttr extends Message {
   readonly key: string;
   readonly value: string;
 }
 
-/** Where a message comes from. */
+/** Identifies the source of a log message. */
 export interface LogContext extends Message {
   readonly serviceId: string;
-  /** Must be the sender's own. */
+  /** Must be the ID of the node that sends the message. */
   readonly nodeId: string;
   readonly taskId: string;
 }
 
-/** A piece of output. */
+/** A chunk of a task's log output. */
 export interface LogMessage extends Message {
   readonly context: LogContext;
   readonly timestamp?: Timestamp | undefined;
@@ -1916,29 +1962,29 @@ export interface LogMessage extends Message {
   readonly attrs: readonly LogAttr[];
 }
 
-/** Whose output: of any of these. At least one must be named. */
+/** Selects the logs of any of the listed services, nodes or tasks. At least one ID is required. */
 export interface LogSelector extends Message {
   readonly serviceIds: readonly string[];
   readonly nodeIds: readonly string[];
   readonly taskIds: readonly string[];
 }
 
-/** Which part of the output. */
+/** Selects which log messages to return. */
 export interface LogSubscriptionOptions extends Message {
-  /** Empty: both. */
+  /** The streams to include. An empty list selects both. */
   readonly streams: readonly LogStream[];
-  /** Go on with what is written from now on. */
+  /** Keeps streaming new log messages as they are written. */
   readonly follow: boolean;
   /**
-   * 0: everything. -1: nothing that is there already. -1-n: the last n lines. Numbers above 0 count
-   * from the start, which the Docker executor cannot do.
+   * 0 returns all lines, -1 skips all existing lines, and -1-n returns the last n lines. A positive
+   * value is an offset from the start of the log, which the Docker executor does not support.
    */
   readonly tail: number;
-  /** Nothing older than this. */
+  /** Excludes messages older than this time. */
   readonly since?: Timestamp | undefined;
 }
 
-/** A node's part in the Raft group, when it is a manager. */
+/** The Raft membership status of a manager node. */
 export interface ManagerStatus extends Message {
   /** A 64-bit integer as a decimal string. */
   readonly raftId: string;
@@ -1947,27 +1993,27 @@ export interface ManagerStatus extends Message {
   readonly reachability: RaftMemberStatusReachability;
 }
 
-/** How log entries and snapshots lie on disk. */
+/** The on-disk format of log entries and snapshots. */
 export interface MaybeEncryptedRecord extends Message {
   readonly algorithm: MaybeEncryptedRecordAlgorithm;
   readonly data: Uint8Array;
-  /** Empty for algorithms that carry it in the data. */
+  /** Empty for algorithms that embed the nonce in the data. */
   readonly nonce: Uint8Array;
 }
 
-/** What the store says about an object. */
+/** Metadata that the store maintains for each object. */
 export interface Meta extends Message {
   readonly version: Version;
-  /** By the leader's clock. */
+  /** The creation time, according to the leader's clock. */
   readonly createdAt?: Timestamp | undefined;
-  /** By the leader's clock. */
+  /** The time of the last update, according to the leader's clock. */
   readonly updatedAt?: Timestamp | undefined;
 }
 
-/** Something to appear in a container's file system. */
+/** A mount in a container's file system. */
 export interface Mount extends Message {
   readonly type: MountType;
-  /** A path on the host, the name of a volume, or `group:` and a group of volumes. */
+  /** A host path, a volume name, or `group:` followed by the name of a volume group. */
   readonly source: string;
   readonly target: string;
   readonly readonly: boolean;
@@ -1977,190 +2023,196 @@ export interface Mount extends Message {
   readonly consistency: MountConsistency;
 }
 
-/** What applies to a path of the host. */
+/** Options for bind mounts. */
 export interface MountBindOptions extends Message {
   readonly propagation: MountBindOptionsPropagation;
-  /** Leave out what is mounted below the path. */
+  /** Excludes submounts of the source path. */
   readonly nonrecursive: boolean;
-  /** Make the path when the host does not have it. */
+  /** Creates the source path if it does not exist on the host. */
   readonly createmountpoint: boolean;
-  /** Read-only, but what is mounted below stays as it is. */
+  /** Applies read-only mode to the top-level mount only, leaving submounts unchanged. */
   readonly readonlynonrecursive: boolean;
-  /** Read-only all the way down, or fail. */
+  /** Makes the mount recursively read-only, and fails if that is not possible. */
   readonly readonlyforcerecursive: boolean;
 }
 
-/** What applies to a file system in memory. */
+/** Options for tmpfs mounts. */
 export interface MountTmpfsOptions extends Message {
-  /** 0: without limit. */
+  /** The size limit. 0 means unlimited. */
   readonly sizeBytes: number;
-  /** The permission bits; a plain number on the wire. */
+  /** The permission bits, encoded as a plain integer. */
   readonly mode: number;
-  /** Further mount options in the words of mount(8), with commas between. */
+  /** Additional comma-separated mount options, in mount(8) syntax. */
   readonly options: string;
 }
 
-/** What applies to a volume of the engine. */
+/** Options for mounts of engine volumes. */
 export interface MountVolumeOptions extends Message {
-  /** Do not fill a new volume with what the image has at the target. */
+  /** Prevents a new volume from being populated with the image's files at the target path. */
   readonly nocopy: boolean;
   readonly labels: Readonly<Record<string, string>>;
   readonly driverConfig?: Driver | undefined;
-  /** A folder of the volume that is mounted in its place. Since Docker 26. */
+  /** A subdirectory of the volume to mount instead of its root. Available since Docker 26. */
   readonly subpath: string;
 }
 
-/** One unit of a countable thing that has a name of its own, such as one GPU by its serial number. */
+/** One individually named unit of a resource, such as a GPU identified by its serial number. */
 export interface NamedGenericResource extends Message {
   readonly kind: string;
   readonly value: string;
 }
 
-/** A network. */
+/** A network, with its spec and allocated state. */
 export interface Network extends Message {
   readonly id: string;
   readonly meta: Meta;
   readonly spec: NetworkSpec;
-  /** The driver and options in use: for overlays with their VXLAN ids. */
+  /** The effective driver and options. For overlay networks, the options include the VXLAN IDs. */
   readonly driverState?: Driver | undefined;
-  /** The pools in use. */
+  /** The address pools in use. */
   readonly ipam?: IPAMOptions | undefined;
-  /** To be deleted once its tasks are gone. */
+  /** Marks the network for deletion once its tasks have been removed. */
   readonly pendingDelete: boolean;
 }
 
-/** A connection to a network, with the addresses on it. */
+/** An attachment to a network, with the addresses allocated on that network. */
 export interface NetworkAttachment extends Message {
-  /** A copy, for agents do not read the store. */
+  /** A copy of the network object, because agents cannot read the store. */
   readonly network?: Network | undefined;
-  /** With their prefix lengths. */
+  /** The addresses in CIDR notation. */
   readonly addresses: readonly string[];
   readonly aliases: readonly string[];
   readonly driverAttachmentOpts: Readonly<Record<string, string>>;
 }
 
-/** A wish to be connected to a network. */
+/** A request to attach to a network. */
 export interface NetworkAttachmentConfig extends Message {
-  /** The network's id or name. */
+  /** The ID or name of the network. */
   readonly target: string;
-  /** Further names under which others on the network find it. */
+  /** Additional DNS names for this attachment on the network. */
   readonly aliases: readonly string[];
-  /** Addresses wished for; only the first is honoured. */
+  /** The requested IP addresses. Only the first is used. */
   readonly addresses: readonly string[];
   readonly driverAttachmentOpts: Readonly<Record<string, string>>;
 }
 
-/** Stands for a container that was started by hand, to hold its addresses on a network. */
+/** Represents a standalone container, so that a task can reserve its addresses on a network. */
 export interface NetworkAttachmentSpec extends Message {
   readonly containerId: string;
 }
 
-/** A network of the cluster. */
+/** The user-configurable settings of a swarm network. */
 export interface NetworkSpec extends Message {
   readonly annotations: Annotations;
   readonly driverConfig?: Driver | undefined;
   readonly ipv6Enabled: boolean;
-  /** Without a way out. */
+  /** Disables external connectivity for the network. */
   readonly internal: boolean;
   readonly ipam?: IPAMOptions | undefined;
-  /** Containers started by hand may use it. */
+  /** Allows standalone containers to attach to the network. */
   readonly attachable: boolean;
-  /** The network of the routing mesh; there is at most one. */
+  /** Marks the ingress network, which the routing mesh uses. A swarm has at most one. */
   readonly ingress: boolean;
   /**
-   * The name of a network on each node that holds the settings.
+   * The name of a local network on each node that provides the configuration.
    * At most one of `config_from` is set.
    */
   readonly network?: string | undefined;
 }
 
-/** A machine of the cluster. */
+/** A host that is a member of the swarm. */
 export interface Node extends Message {
-  /** The common name of its certificate. */
+  /** The node ID, which is also the common name (CN) in the node's certificate. */
   readonly id: string;
   readonly meta: Meta;
   readonly spec: NodeSpec;
   readonly description?: NodeDescription | undefined;
   readonly status: NodeStatus;
-  /** Filled in for answers to users; not stored. */
+  /** Populated in API responses only; never stored. */
   readonly managerStatus?: ManagerStatus | undefined;
   /**
-   * Replaced by `attachments`.
+   * Superseded by `attachments`.
    * @deprecated
    */
   readonly attachment?: NetworkAttachment | undefined;
   readonly certificate: Certificate;
-  /** The role that the next certificate is issued for; follows the spec's when that is safe. */
+  /**
+   * The role for which the next certificate is issued. It is set to the spec's desired role once
+   * the change is safe.
+   */
   readonly role: NodeRole;
-  /** Its own address on every network that its tasks use, for load balancing. */
+  /** The node's load balancer address on each network that its tasks use. */
   readonly attachments: readonly NetworkAttachment[];
-  /** The port for overlay traffic; 0: 4789. */
+  /** The UDP port for overlay network traffic. 0 selects the default, 4789. */
   readonly VXLANUDPPort: number;
 }
 
-/** A node as one storage plug-in knows it. */
+/** Information that one CSI plugin reports about a node. */
 export interface NodeCSIInfo extends Message {
   readonly pluginName: string;
-  /** The plug-in's own name for the node. */
+  /** The ID that the plugin uses for the node. */
   readonly nodeId: string;
   readonly maxVolumesPerNode: number;
   readonly accessibleTopology?: Topology | undefined;
 }
 
-/** Asks for one node's certificate. */
+/** Requests the status of a node's certificate. */
 export interface NodeCertificateStatusRequest extends Message {
   readonly nodeId: string;
 }
 
-/** How far the certificate is. Take it only when its request is one's own. */
+/** The issuance status. The client must use the certificate only if the CSR matches its own. */
 export interface NodeCertificateStatusResponse extends Message {
   readonly status?: IssuanceStatus | undefined;
   readonly certificate?: Certificate | undefined;
 }
 
-/** What a node says about itself when its agent registers. */
+/** Information that a node reports when its agent registers. */
 export interface NodeDescription extends Message {
   readonly hostname: string;
   readonly platform?: Platform | undefined;
   readonly resources?: Resources | undefined;
   readonly engine?: EngineDescription | undefined;
   readonly tlsInfo?: NodeTLSInfo | undefined;
-  /** The node's programs use only approved cryptography. */
+  /** True if the node runs in FIPS mode, which allows only approved cryptography. */
   readonly fips: boolean;
   readonly csiInfo: readonly NodeCSIInfo[];
 }
 
-/** What users decide about a node. */
+/** The user-configurable settings of a node. */
 export interface NodeSpec extends Message {
   readonly annotations: Annotations;
-  /** The node changes once the managers have seen to it; its role is in the object. */
+  /**
+   * The requested role, which the managers apply asynchronously. `Node.role` holds the current
+   * role.
+   */
   readonly desiredRole: NodeRole;
   readonly membership: NodeSpecMembership;
   readonly availability: NodeSpecAvailability;
 }
 
-/** Whether a node is there. */
+/** The liveness status of a node. */
 export interface NodeStatus extends Message {
   readonly state: NodeStatusState;
   readonly message: string;
-  /** The address that the agent was seen to call from. */
+  /** The source IP of the agent's connection. */
   readonly addr: string;
 }
 
 /**
- * Which root a node trusts and who issued its certificate. During a rotation of the root this tells
- * when the node has followed.
+ * The root CA that a node trusts and the issuer of its certificate. During a root CA rotation, this
+ * shows whether the node has switched to the new root.
  */
 export interface NodeTLSInfo extends Message {
-  /** PEM. */
+  /** The trusted root CA certificates in PEM format. */
   readonly trustRoot: Uint8Array;
-  /** The issuer's name in DER, byte for byte. */
+  /** The issuer's subject as raw DER bytes. */
   readonly certIssuerSubject: Uint8Array;
-  /** The issuer's public key information in DER, byte for byte. */
+  /** The issuer's public key info as raw DER bytes. */
   readonly certIssuerPublicKey: Uint8Array;
 }
 
-/** An object of the store. */
+/** A store object of any kind. */
 export interface Object extends Message {
   /** At most one of `Object` is set. */
   readonly node?: Node | undefined;
@@ -2191,30 +2243,30 @@ export interface ObjectCount extends Message {
   readonly count: number;
 }
 
-/** How orchestrators work for the whole cluster. */
+/** Swarm-wide orchestration settings. */
 export interface OrchestrationConfig extends Message {
-  /** How many ended tasks to keep for each slot; below zero: all. */
+  /** The number of terminated tasks to retain per slot. A negative value retains all of them. */
   readonly taskHistoryRetentionLimit: number;
 }
 
-/** A manager that an agent may connect to. */
+/** A manager that an agent can connect to. */
 export interface Peer extends Message {
   readonly nodeId: string;
   readonly addr: string;
 }
 
-/** Where tasks may run, and where they would better run. */
+/** The placement constraints and preferences of a task. */
 export interface Placement extends Message {
-  /** Expressions that a node must all satisfy, for example `node.role==worker`. */
+  /** Constraint expressions, such as `node.role==worker`. A node must satisfy all of them. */
   readonly constraints: readonly string[];
   readonly preferences: readonly PlacementPreference[];
-  /** A node must match one of them; empty: any will do. */
+  /** The supported platforms. A node must match at least one. An empty list allows any platform. */
   readonly platforms: readonly Platform[];
-  /** At most so many tasks of the service on one node; 0: without limit. */
+  /** The maximum number of the service's tasks per node. 0 means unlimited. */
   readonly maxReplicas: number;
 }
 
-/** What to aim at when choosing among nodes that would do. */
+/** A preference that the scheduler applies when choosing among eligible nodes. */
 export interface PlacementPreference extends Message {
   /** At most one of `Preference` is set. */
   readonly spread?: SpreadOver | undefined;
@@ -2248,34 +2300,34 @@ export interface PlannedChange extends Message {
   readonly updateVolume?: UpdateVolumeRequest | undefined;
 }
 
-/** An operating system on an architecture. An empty part matches any. */
+/** An operating system and CPU architecture. An empty field matches any value. */
 export interface Platform extends Message {
   readonly architecture: string;
   readonly os: string;
 }
 
-/** A plug-in of a node's engine: what it is for, and its name. */
+/** The type and name of a plugin in a node's engine. */
 export interface PluginDescription extends Message {
   readonly type: string;
   readonly name: string;
 }
 
-/** A port of a service that is reachable from outside. */
+/** A published port of a service. */
 export interface PortConfig extends Message {
   readonly name: string;
   readonly protocol: PortConfigProtocol;
   readonly targetPort: number;
-  /** 0: the allocator chooses one. */
+  /** The published port. If 0, the allocator assigns one. */
   readonly publishedPort: number;
   readonly publishMode: PortConfigPublishMode;
 }
 
-/** Ports that the engine published for one task on its host. */
+/** The ports that the engine published on the host for one task. */
 export interface PortStatus extends Message {
   readonly ports: readonly PortConfig[];
 }
 
-/** What a container may do beyond, or short of, the usual. */
+/** The security options that extend or restrict a container's privileges. */
 export interface Privileges extends Message {
   readonly credentialSpec?: PrivilegesCredentialSpec | undefined;
   readonly selinuxContext?: PrivilegesSELinuxContext | undefined;
@@ -2284,12 +2336,12 @@ export interface Privileges extends Message {
   readonly noNewPrivileges: boolean;
 }
 
-/** Whether AppArmor confines a container. */
+/** The AppArmor settings of a container. */
 export interface PrivilegesAppArmorOpts extends Message {
   readonly mode: PrivilegesAppArmorOptsAppArmorMode;
 }
 
-/** Where Windows containers find their credentials. */
+/** The source of a Windows container's credential spec. */
 export interface PrivilegesCredentialSpec extends Message {
   /** At most one of `source` is set. */
   readonly file?: string | undefined;
@@ -2299,7 +2351,7 @@ export interface PrivilegesCredentialSpec extends Message {
   readonly config?: string | undefined;
 }
 
-/** The SELinux label of a container. */
+/** The container's SELinux label. */
 export interface PrivilegesSELinuxContext extends Message {
   readonly disable: boolean;
   readonly user: string;
@@ -2308,42 +2360,45 @@ export interface PrivilegesSELinuxContext extends Message {
   readonly level: string;
 }
 
-/** Which system calls a container may make. */
+/** The seccomp settings, which restrict the system calls that a container can make. */
 export interface PrivilegesSeccompOpts extends Message {
   readonly mode: PrivilegesSeccompOptsSeccompMode;
   readonly profile: Uint8Array;
 }
 
-/** A message. */
+/** Carries one Raft message. */
 export interface ProcessRaftMessageRequest extends Message {
   readonly message?: RaftpbMessage | undefined;
 }
 
-/** Has no content: answers travel as messages the other way. */
+/** An empty response. Raft replies are sent as separate messages in the opposite direction. */
 export interface ProcessRaftMessageResponse extends Message {}
 
-/** Output for one subscription. */
+/** A batch of log messages for one subscription. */
 export interface PublishLogsMessage extends Message {
   readonly subscriptionId: string;
   readonly messages: readonly LogMessage[];
-  /** The node has no more; the other fields may be empty. */
+  /** True if the node has no more logs to send. The other fields may then be empty. */
   readonly close: boolean;
 }
 
-/** Has no content. */
+/** An empty response. */
 export interface PublishLogsResponse extends Message {}
 
-/** How managers keep the log. */
+/** The Raft settings of the managers. */
 export interface RaftConfig extends Message {
-  /** Entries between snapshots; 0: never take one. */
+  /** The number of log entries between snapshots. 0 disables snapshots. */
   readonly snapshotInterval: number;
-  /** How many snapshots to keep besides the newest. */
+  /** The number of snapshots to retain in addition to the latest one. */
   readonly keepOldSnapshots: number;
-  /** How many entries to keep after a snapshot, so that a peer that lags needs no snapshot. */
+  /**
+   * The number of log entries to retain after a snapshot, so that a lagging follower can catch up
+   * without a snapshot.
+   */
   readonly logEntriesForSlowFollowers: number;
-  /** In ticks. A running manager does not take a change up. */
+  /** The heartbeat interval in ticks. Changes do not affect a running manager. */
   readonly heartbeatTick: number;
-  /** In ticks. A running manager does not take a change up. */
+  /** The election timeout in ticks. Changes do not affect a running manager. */
   readonly electionTick: number;
 }
 
@@ -2365,20 +2420,20 @@ export interface RaftLinkResponse extends Message {
   readonly processId: string;
 }
 
-/** A manager as a member of the group. */
+/** A manager's membership record in the Raft group. */
 export interface RaftMember extends Message {
   /**
-   * Never 0; an id that was removed never comes back.
+   * The Raft ID. It is never 0, and the ID of a removed member is never reused.
    * A 64-bit integer as a decimal string.
    */
   readonly raftId: string;
-  /** The manager's id as a node. */
+  /** The manager's node ID. */
   readonly nodeId: string;
   readonly addr: string;
   readonly status: RaftMemberStatus;
 }
 
-/** A manager as its peers see it. */
+/** The status of a manager as observed by its peers. */
 export interface RaftMemberStatus extends Message {
   readonly leader: boolean;
   readonly reachability: RaftMemberStatusReachability;
@@ -2497,81 +2552,81 @@ export interface RefusedChange extends Message {
   readonly field: string;
 }
 
-/** Which config to delete. */
+/** Identifies the config to delete. */
 export interface RemoveConfigRequest extends Message {
   readonly configId: string;
 }
 
-/** Has no content. */
+/** An empty response. */
 export interface RemoveConfigResponse extends Message {}
 
-/** Which extension to delete. */
+/** Identifies the extension to delete. */
 export interface RemoveExtensionRequest extends Message {
   readonly extensionId: string;
 }
 
-/** Has no content. */
+/** An empty response. */
 export interface RemoveExtensionResponse extends Message {}
 
-/** Which network to delete, by id or, without one, by name. */
+/** Identifies the network to delete by ID, or by name if the ID is empty. */
 export interface RemoveNetworkRequest extends Message {
   readonly name: string;
   readonly networkId: string;
 }
 
-/** Has no content. */
+/** An empty response. */
 export interface RemoveNetworkResponse extends Message {}
 
-/** Which node to delete. */
+/** Identifies the node to delete. */
 export interface RemoveNodeRequest extends Message {
   readonly nodeId: string;
-  /** Also when the node is up. */
+  /** Removes the node even if it is still up. */
   readonly force: boolean;
 }
 
-/** Has no content. */
+/** An empty response. */
 export interface RemoveNodeResponse extends Message {}
 
-/** Which resource to delete. */
+/** Identifies the resource to delete. */
 export interface RemoveResourceRequest extends Message {
   readonly resourceId: string;
 }
 
-/** Has no content. */
+/** An empty response. */
 export interface RemoveResourceResponse extends Message {}
 
-/** Which secret to delete. */
+/** Identifies the secret to delete. */
 export interface RemoveSecretRequest extends Message {
   readonly secretId: string;
 }
 
-/** Has no content. */
+/** An empty response. */
 export interface RemoveSecretResponse extends Message {}
 
-/** Which service to delete. */
+/** Identifies the service to delete. */
 export interface RemoveServiceRequest extends Message {
   readonly serviceId: string;
 }
 
-/** Has no content. */
+/** An empty response. */
 export interface RemoveServiceResponse extends Message {}
 
-/** Which task to delete. */
+/** Identifies the task to delete. */
 export interface RemoveTaskRequest extends Message {
   readonly taskId: string;
 }
 
-/** Has no content. */
+/** An empty response. */
 export interface RemoveTaskResponse extends Message {}
 
-/** Which volume to delete. */
+/** Identifies the volume to delete. */
 export interface RemoveVolumeRequest extends Message {
   readonly volumeId: string;
-  /** At once; the plug-in is not asked to delete it. */
+  /** Deletes the volume object immediately, without asking the CSI plugin to delete the volume. */
   readonly force: boolean;
 }
 
-/** Has no content. */
+/** An empty response. */
 export interface RemoveVolumeResponse extends Message {}
 
 /** A request to renew an expired certificate. */
@@ -2585,15 +2640,15 @@ export interface RenewExpiredRequest extends Message {
 /** Empty, because the node already knows its ID. */
 export interface RenewExpiredResponse extends Message {}
 
-/** A number of tasks that run to their end. */
+/** Runs a fixed number of tasks to completion. */
 export interface ReplicatedJob extends Message {
-  /** How many may run at once. */
+  /** The maximum number of tasks that run concurrently. */
   readonly maxConcurrent: number;
-  /** How many must end well. */
+  /** The number of tasks that must complete successfully. */
   readonly totalCompletions: number;
 }
 
-/** A given number of tasks, each in a slot of its own. */
+/** Runs a fixed number of tasks, each in its own slot. */
 export interface ReplicatedService extends Message {
   readonly replicas: number;
 }
@@ -2606,13 +2661,13 @@ export interface ReportDrainedRequest extends Message {
 /** Empty. */
 export interface ReportDrainedResponse extends Message {}
 
-/** Asks for a member's address. */
+/** Requests the address of a member. */
 export interface ResolveAddressRequest extends Message {
   /** A 64-bit integer as a decimal string. */
   readonly raftId: string;
 }
 
-/** The address, as host and port. */
+/** Returns the member's address as `host:port`. */
 export interface ResolveAddressResponse extends Message {
   readonly addr: string;
 }
@@ -2632,94 +2687,100 @@ export interface ResolveImageResponse extends Message {
   readonly platforms: readonly Platform[];
 }
 
-/** An object of a kind that an extension has registered. */
+/** A custom object whose kind is registered by an extension. */
 export interface Resource extends Message {
   readonly id: string;
   readonly meta: Meta;
   readonly annotations: Annotations;
-  /** The extension's name. */
+  /** The name of the extension that registered this kind. */
   readonly kind: string;
   readonly payload?: Any | undefined;
 }
 
-/** An object that a task depends on. */
+/** A reference to an object that a task depends on. */
 export interface ResourceReference extends Message {
   readonly resourceId: string;
   readonly resourceType: ResourceType;
 }
 
-/** What a task may use at most, and what a node must have free for it. */
+/** A task's resource limits and reservations. */
 export interface ResourceRequirements extends Message {
   readonly limits?: Resources | undefined;
-  /** Counted by the scheduler; limits are not. */
+  /**
+   * The resources that must be available on the node. The scheduler counts reservations but not
+   * limits.
+   */
   readonly reservations?: Resources | undefined;
-  /** Absent: the engine's default. -1: without limit. */
+  /** The swap limit. -1 means unlimited. If unset, the engine's default applies. */
   readonly swapBytes?: Int64Value | undefined;
-  /** From 0 to 100. Absent: the engine's default. */
+  /** The swappiness, from 0 to 100. If unset, the engine's default applies. */
   readonly memorySwappiness?: Int64Value | undefined;
 }
 
-/** An amount of what a node has or a task takes. */
+/** The resources that a node provides or a task uses. */
 export interface Resources extends Message {
-  /** Processors in billionths: 500,000,000 is half of one. */
+  /** CPU in billionths of a CPU. For example, 500,000,000 is half a CPU. */
   readonly nanoCpus: number;
   readonly memoryBytes: number;
   readonly generic: readonly GenericResource[];
 }
 
-/** Whether and when an ended task gets a successor. */
+/** Controls whether and when a terminated task is replaced. */
 export interface RestartPolicy extends Message {
   readonly condition: RestartPolicyRestartCondition;
-  /** Wait so long before the successor starts. Absent: 5 s. */
+  /** The delay before the replacement task starts. Defaults to 5 seconds. */
   readonly delay?: Duration | undefined;
-  /** 0: without limit. */
+  /** The maximum number of restart attempts. 0 means unlimited. */
   readonly maxAttempts: number;
-  /** Count only attempts this recent. Absent or zero: count all. */
+  /** The time window in which restart attempts are counted. If unset or zero, all attempts count. */
   readonly window?: Duration | undefined;
 }
 
-/** The cluster's root of trust. */
+/** The swarm's root CA. */
 export interface RootCA extends Message {
-  /** PEM; empty when an external CA signs. Secret: answers to users leave it out. */
+  /**
+   * The CA's private key in PEM format. Empty if an external CA signs certificates. Sensitive; API
+   * responses omit it.
+   */
   readonly caKey: Uint8Array;
-  /** PEM, and the bytes that the digest in the join tokens is taken of. */
+  /** The CA certificate in PEM format. The digest in the join tokens is computed from these bytes. */
   readonly caCert: Uint8Array;
-  /** Of the form `sha256:` and hexadecimal digits. */
+  /** The certificate's digest: `sha256:` followed by hexadecimal digits. */
   readonly caCertHash: string;
   readonly joinTokens: JoinTokens;
-  /** Present while the root is being replaced. */
+  /** Set while a root CA rotation is in progress. */
   readonly rootRotation?: RootRotation | undefined;
   readonly lastForcedRotation: number;
 }
 
-/** The root that shall replace the present one. */
+/** The new root CA during a rotation. */
 export interface RootRotation extends Message {
   readonly caCert: Uint8Array;
-  /** Empty when an external CA signs. Secret. */
+  /** The new CA's private key. Empty if an external CA signs certificates. Sensitive. */
   readonly caKey: Uint8Array;
   /**
-   * The new root signed by the old one: goes out as an intermediate until all nodes trust the new
-   * root.
+   * The new root certificate, cross-signed by the old root. It is distributed as an intermediate
+   * until all nodes trust the new root.
    */
   readonly crossSignedCaCert: Uint8Array;
 }
 
-/** Marks a config that the engine uses itself and the container does not see. */
+/** Marks a config that is used by the engine and is not exposed to the container. */
 export interface RuntimeTarget extends Message {}
 
 /** Empty. */
 export interface SaveSnapshotRequest extends Message {}
 
-/** A secret. */
+/** A stored secret. */
 export interface Secret extends Message {
   readonly id: string;
   readonly meta: Meta;
   readonly spec: SecretSpec;
-  /** Made by the managers themselves; lists leave it out. */
+  /** True for secrets that the managers create for internal use. Listings omit them. */
   readonly internal: boolean;
 }
 
-/** A secret that a container uses. Id and name are both needed. */
+/** A reference to a secret that a container uses. Both the ID and the name are required. */
 export interface SecretReference extends Message {
   readonly secretId: string;
   readonly secretName: string;
@@ -2727,18 +2788,24 @@ export interface SecretReference extends Message {
   readonly file?: FileTarget | undefined;
 }
 
-/** A secret. Only its labels can be changed. */
+/** The definition of a secret. Only its labels can be updated. */
 export interface SecretSpec extends Message {
   readonly annotations: Annotations;
-  /** Below 500 KiB; empty when a driver supplies it. Answers to users leave it out. */
+  /**
+   * The payload, which must be smaller than 500 KiB. Empty if a driver provides the value. API
+   * responses omit it.
+   */
   readonly data: Uint8Array;
-  /** A driver named `golang` expands the data as a template on the node. */
+  /** If the driver name is `golang`, the node renders the data as a template. */
   readonly templating?: Driver | undefined;
-  /** Supplies the data for each task, when one is set. */
+  /** An optional secret driver that provides the value for each task. */
   readonly driver?: Driver | undefined;
 }
 
-/** A condition on an object. Refused for a kind of object that does not know it; SwarmKit's managers ignore it then. */
+/**
+ * A filter on objects. A filter that does not apply to the object kind is rejected, whereas Go
+ * SwarmKit managers ignore it.
+ */
 export interface SelectBy extends Message {
   /** At most one of `By` is set. */
   readonly id?: string | undefined;
@@ -2774,35 +2841,35 @@ export interface SelectBy extends Message {
   readonly referencedConfigId?: string | undefined;
 }
 
-/** An index that an extension keeps. */
+/** Selects objects by a custom index that an extension maintains. */
 export interface SelectByCustom extends Message {
   readonly kind: string;
   readonly index: string;
   readonly value: string;
 }
 
-/** A slot of a service. */
+/** Selects objects by service and slot. */
 export interface SelectBySlot extends Message {
   readonly serviceId: string;
   readonly slot: number;
 }
 
-/** A service. */
+/** A service, with its spec and current state. */
 export interface Service extends Message {
   readonly id: string;
   readonly meta: Meta;
   readonly spec: ServiceSpec;
-  /** What the allocator gave it: ports and virtual addresses. */
+  /** The ports and virtual IPs (VIPs) allocated to the service. */
   readonly endpoint?: Endpoint | undefined;
   readonly updateStatus?: UpdateStatus | undefined;
-  /** What a rollback goes back to. */
+  /** The spec that a rollback restores. */
   readonly previousSpec?: ServiceSpec | undefined;
-  /** To be deleted once its tasks are gone. */
+  /** Marks the service for deletion once its tasks have been removed. */
   readonly pendingDelete: boolean;
-  /** The version that brought the present spec; tasks are compared by it. */
+  /** The version at which the current spec was set. Used to check whether a task is up to date. */
   readonly specVersion?: Version | undefined;
   readonly previousSpecVersion?: Version | undefined;
-  /** Present on jobs only. */
+  /** Set only for jobs. */
   readonly jobStatus?: JobStatus | undefined;
 }
 
@@ -2822,7 +2889,7 @@ export interface ServicePlace extends Message {
   readonly aliases: readonly string[];
 }
 
-/** What a service runs, and how many of it. */
+/** The desired state of a service: what to run and how many tasks to run. */
 export interface ServiceSpec extends Message {
   readonly annotations: Annotations;
   readonly task: TaskSpec;
@@ -2830,15 +2897,15 @@ export interface ServiceSpec extends Message {
   readonly replicated?: ReplicatedService | undefined;
   /** At most one of `mode` is set. */
   readonly global?: GlobalService | undefined;
-  /** Absent: the defaults. Not for jobs. */
+  /** The rolling update settings. If unset, the defaults apply. Not supported for jobs. */
   readonly update?: UpdateConfig | undefined;
   /**
-   * Replaced by those of the task; kept for old clients.
+   * Superseded by `TaskSpec.networks`. Kept for compatibility with older clients.
    * @deprecated
    */
   readonly networks: readonly NetworkAttachmentConfig[];
   readonly endpoint?: EndpointSpec | undefined;
-  /** How to go back to the previous spec. */
+  /** The settings for rolling back to the previous spec. */
   readonly rollback?: UpdateConfig | undefined;
   /** At most one of `mode` is set. */
   readonly replicatedJob?: ReplicatedJob | undefined;
@@ -2857,27 +2924,30 @@ export interface ServiceTaskCounts extends Message {
   readonly completed: number;
 }
 
-/** What a node should know about the cluster. Every message has all parts. */
+/** The swarm state that a node needs. Each message contains the full state. */
 export interface SessionMessage extends Message {
   readonly sessionId: string;
-  /** Its own object; tells an agent that its role or certificate shall change. */
+  /**
+   * The agent's own node object, from which the agent detects that its role or certificate must
+   * change.
+   */
   readonly node?: Node | undefined;
-  /** Whom to connect to; those not listed are to be forgotten. */
+  /** The managers to connect to. The agent discards any manager that is not listed. */
   readonly managers: readonly WeightedPeer[];
-  /** Secret. */
+  /** The network encryption keys. Sensitive. */
   readonly networkBootstrapKeys: readonly EncryptionKey[];
-  /** The certificates to trust, in PEM. */
+  /** The trusted root CA certificates in PEM format. */
   readonly RootCA: Uint8Array;
 }
 
-/** Opens a session, or continues one. */
+/** Opens a new session or resumes an existing one. */
 export interface SessionRequest extends Message {
   readonly description?: NodeDescription | undefined;
-  /** The former session's, when there was one. */
+  /** The ID of the previous session, if any. */
   readonly sessionId: string;
 }
 
-/** What a snapshot holds. */
+/** The top-level payload of a snapshot. */
 export interface Snapshot extends Message {
   readonly version: SnapshotVersion;
   readonly membership: ClusterSnapshot;
@@ -2915,13 +2985,13 @@ export interface SnapshotInfo extends Message {
   readonly counts: readonly ObjectCount[];
 }
 
-/** Spread tasks evenly over the values of a label. */
+/** Spreads tasks evenly across the values of a label. */
 export interface SpreadOver extends Message {
-  /** For example `node.labels.zone`. */
+  /** The label to spread over, for example `node.labels.zone`. */
   readonly spreadDescriptor: string;
 }
 
-/** One change to the store. The object is complete; for a removal its id is enough. */
+/** One change to the store. It carries the complete object, although a removal requires only the ID. */
 export interface StoreAction extends Message {
   readonly action: StoreActionKind;
   /** At most one of `target` is set. */
@@ -2946,7 +3016,7 @@ export interface StoreAction extends Message {
   readonly volume?: Volume | undefined;
 }
 
-/** All objects of the store. */
+/** All objects in the store. */
 export interface StoreSnapshot extends Message {
   readonly nodes: readonly Node[];
   readonly services: readonly Service[];
@@ -2960,69 +3030,75 @@ export interface StoreSnapshot extends Message {
   readonly volumes: readonly Volume[];
 }
 
-/** A message, or a piece of one. */
+/** Carries a Raft message or one chunk of it. */
 export interface StreamRaftMessageRequest extends Message {
   readonly message?: RaftpbMessage | undefined;
 }
 
-/** Has no content. */
+/** An empty response. */
 export interface StreamRaftMessageResponse extends Message {}
 
-/** Output. */
+/** A batch of log messages. */
 export interface SubscribeLogsMessage extends Message {
   readonly messages: readonly LogMessage[];
 }
 
-/** What output is wanted. */
+/** Specifies the logs to subscribe to. */
 export interface SubscribeLogsRequest extends Message {
   readonly selector?: LogSelector | undefined;
   readonly options?: LogSubscriptionOptions | undefined;
 }
 
-/** Output that somebody wants from the node. */
+/** A log subscription that the node must serve. */
 export interface SubscriptionMessage extends Message {
   readonly id: string;
   readonly selector?: LogSelector | undefined;
   readonly options?: LogSubscriptionOptions | undefined;
-  /** Nobody wants it any more. */
+  /** True if the subscription has been closed. */
   readonly close: boolean;
 }
 
 /**
- * One run of a service in one slot or on one node. A task is never started again: it gets a
- * successor.
+ * A single execution of a service in one slot or on one node. A task never runs twice; a restart
+ * replaces it with a new task.
  */
 export interface Task extends Message {
   readonly id: string;
   readonly meta: Meta;
-  /** Copied from the service when the task is made. */
+  /** Copied from the service when the task is created. */
   readonly spec: TaskSpec;
   readonly serviceId: string;
-  /** Counts from 1 for replicated services, from 0 for replicated jobs; 0 for global ones. */
+  /**
+   * The slot number. Slots start at 1 for replicated services and at 0 for replicated jobs. Global
+   * tasks always use 0.
+   */
   readonly slot: number;
-  /** Empty until the scheduler has chosen, except for global services. */
+  /** Empty until the scheduler assigns a node. Tasks of global services have a node from the start. */
   readonly nodeId: string;
-  /** The task's own; usually empty. */
+  /** The task's own annotations, which are usually empty. */
   readonly annotations: Annotations;
-  /** The service's when the task was made. */
+  /** The service's annotations at the time the task was created. */
   readonly serviceAnnotations: Annotations;
   readonly status: TaskStatus;
-  /** Where managers want it to be; only ever moves to higher states. */
+  /** The target state set by the managers. It only advances to higher states. */
   readonly desiredState: TaskState;
   readonly networks: readonly NetworkAttachment[];
   readonly endpoint?: Endpoint | undefined;
-  /** The spec's, or the cluster's default when the task was made. */
+  /** The log driver from the spec, or the swarm's default at the time the task was created. */
   readonly logDriver?: Driver | undefined;
-  /** The service's spec version that the task was made from. Absent: compare the specs. */
+  /**
+   * The version of the service spec from which the task was created. If unset, the specs are
+   * compared directly.
+   */
   readonly specVersion?: Version | undefined;
   readonly assignedGenericResources: readonly GenericResource[];
-  /** Which run of a job it belongs to. */
+  /** The job iteration that the task belongs to. */
   readonly jobIteration?: Version | undefined;
-  /** The volumes chosen for its mounts. */
+  /** The volumes selected for the task's mounts. */
   readonly volumes: readonly VolumeAttachment[];
 }
 
-/** What tasks get that do not say otherwise. */
+/** Default values for settings that a task spec omits. */
 export interface TaskDefaults extends Message {
   readonly logDriver?: Driver | undefined;
 }
@@ -3033,50 +3109,53 @@ export interface TaskPage extends Message {
   readonly ids: readonly string[];
 }
 
-/** What a task runs, with what, and where. */
+/** Defines a task's workload, resources and placement. */
 export interface TaskSpec extends Message {
   /** At most one of `runtime` is set. */
   readonly container?: ContainerSpec | undefined;
   readonly resources?: ResourceRequirements | undefined;
-  /** Absent: restart always, after 5 s. */
+  /** If unset, the task is always restarted after a delay of 5 seconds. */
   readonly restart?: RestartPolicy | undefined;
   readonly placement?: Placement | undefined;
-  /** Absent: the cluster's default. */
+  /** If unset, the swarm's default log driver is used. */
   readonly logDriver?: Driver | undefined;
   readonly networks: readonly NetworkAttachmentConfig[];
   /** At most one of `runtime` is set. */
   readonly attachment?: NetworkAttachmentSpec | undefined;
-  /** Another number than before replaces all tasks although nothing else changed. */
+  /** Changing this counter replaces all tasks, even if nothing else has changed. */
   readonly forceUpdate: number;
   /** At most one of `runtime` is set. */
   readonly generic?: GenericRuntimeSpec | undefined;
-  /** What the task needs to get besides what its container names. */
+  /** Objects that the task needs in addition to those that its container spec references. */
   readonly resourceReferences: readonly ResourceReference[];
 }
 
-/** What was last observed of a task. */
+/** The last observed status of a task. */
 export interface TaskStatus extends Message {
-  /** By the clock of whoever observed it. */
+  /** The time of the observation, according to the clock of the node that made it. */
   readonly timestamp?: Timestamp | undefined;
   readonly state: TaskState;
   readonly message: string;
-  /** Why it failed, when it did. */
+  /** The error message, if the task failed. */
   readonly err: string;
   /** At most one of `runtime_status` is set. */
   readonly container?: ContainerStatus | undefined;
   readonly portStatus?: PortStatus | undefined;
-  /** The leader that stored this status. */
+  /** The leader that wrote this status to the store. */
   readonly appliedBy: string;
-  /** By that leader's clock; comparable between tasks, as `timestamp` is not. */
+  /**
+   * The time at which the status was stored, according to the leader's clock. Unlike `timestamp`,
+   * it can be compared across tasks.
+   */
   readonly appliedAt?: Timestamp | undefined;
 }
 
-/** All tasks of the node. */
+/** The full list of the node's tasks. */
 export interface TasksMessage extends Message {
   readonly tasks: readonly Task[];
 }
 
-/** Names the session. */
+/** Opens the task stream for a session. */
 export interface TasksRequest extends Message {
   readonly sessionId: string;
 }
@@ -3087,114 +3166,117 @@ export interface Timestamp extends Message {
   readonly nanos: number;
 }
 
-/** A place, in the words of a storage plug-in: for example a zone and a rack. */
+/** A location in terms defined by the CSI plugin, such as a zone and a rack. */
 export interface Topology extends Message {
   readonly segments: Readonly<Record<string, string>>;
 }
 
-/** Where a volume must, or should rather, be reachable. */
+/** The required and preferred topologies from which a volume is accessible. */
 export interface TopologyRequirement extends Message {
   readonly requisite: readonly Topology[];
   readonly preferred: readonly Topology[];
 }
 
-/** A change of the cluster object. */
+/** Specifies an update to a cluster object. */
 export interface UpdateClusterRequest extends Message {
   readonly clusterId: string;
-  /** The version that the change was made from; any other is refused. */
+  /** The version on which the update is based. The request fails if it is not the current version. */
   readonly clusterVersion?: Version | undefined;
   readonly spec?: ClusterSpec | undefined;
   readonly rotation: KeyRotation;
 }
 
-/** The cluster object as stored. */
+/** Returns the updated cluster object. */
 export interface UpdateClusterResponse extends Message {
   readonly cluster?: Cluster | undefined;
 }
 
-/** How a service moves from one spec to the next. */
+/** The settings for a rolling update or rollback of a service. */
 export interface UpdateConfig extends Message {
-  /** How many slots at a time; 0: all. */
+  /** The number of slots to update at a time. 0 updates all slots at once. */
   readonly parallelism: number;
-  /** The pause between one batch and the next. */
+  /** The delay between batches. */
   readonly delay: Duration;
   readonly failureAction: UpdateConfigFailureAction;
-  /** A task that fails within this time after it started counts as failed. Absent: 5 s. */
+  /**
+   * How long each new task is monitored after it starts. A failure in this period counts against
+   * the update. Defaults to 5 seconds.
+   */
   readonly monitor?: Duration | undefined;
-  /** From 0 to 1; beyond this share of failed tasks the failure action is taken. */
+  /** The tolerated fraction of failed tasks, from 0 to 1. Exceeding it triggers the failure action. */
   readonly maxFailureRatio: number;
   readonly order: UpdateConfigUpdateOrder;
 }
 
-/** A change of a config. */
+/** Specifies an update to a config. */
 export interface UpdateConfigRequest extends Message {
   readonly configId: string;
-  /** The version that the change was made from; any other is refused. */
+  /** The version on which the update is based. The request fails if it is not the current version. */
   readonly configVersion?: Version | undefined;
   readonly spec?: ConfigSpec | undefined;
 }
 
-/** The config as stored. */
+/** Returns the updated config. */
 export interface UpdateConfigResponse extends Message {
   readonly config?: Config | undefined;
 }
 
-/** A change of a node. */
+/** Specifies an update to a node. */
 export interface UpdateNodeRequest extends Message {
   readonly nodeId: string;
-  /** The version that the change was made from; any other is refused. */
+  /** The version on which the update is based. The request fails if it is not the current version. */
   readonly nodeVersion?: Version | undefined;
   readonly spec?: NodeSpec | undefined;
 }
 
-/** The node as stored. */
+/** Returns the updated node. */
 export interface UpdateNodeResponse extends Message {
   readonly node?: Node | undefined;
 }
 
-/** A change of a resource. */
+/** Specifies an update to a resource. */
 export interface UpdateResourceRequest extends Message {
   readonly resourceId: string;
-  /** The version that the change was made from; any other is refused. */
+  /** The version on which the update is based. The request fails if it is not the current version. */
   readonly resourceVersion?: Version | undefined;
   readonly annotations?: Annotations | undefined;
   readonly payload?: Any | undefined;
 }
 
-/** The resource as stored. */
+/** Returns the updated resource. */
 export interface UpdateResourceResponse extends Message {
   readonly resource?: Resource | undefined;
 }
 
-/** A change of a secret. */
+/** Specifies an update to a secret. */
 export interface UpdateSecretRequest extends Message {
   readonly secretId: string;
-  /** The version that the change was made from; any other is refused. */
+  /** The version on which the update is based. The request fails if it is not the current version. */
   readonly secretVersion?: Version | undefined;
   readonly spec?: SecretSpec | undefined;
 }
 
-/** The secret as stored. */
+/** Returns the updated secret. */
 export interface UpdateSecretResponse extends Message {
   readonly secret?: Secret | undefined;
 }
 
-/** A change of a service. */
+/** Specifies an update to a service. */
 export interface UpdateServiceRequest extends Message {
   readonly serviceId: string;
-  /** The version that the change was made from; any other is refused. */
+  /** The version on which the update is based. The request fails if it is not the current version. */
   readonly serviceVersion?: Version | undefined;
-  /** Checked also when a rollback is asked for. */
+  /** The new spec. It is validated even when the request is a rollback. */
   readonly spec?: ServiceSpec | undefined;
   readonly rollback: UpdateServiceRequestRollback;
 }
 
-/** The service as stored. */
+/** Returns the updated service. */
 export interface UpdateServiceResponse extends Message {
   readonly service?: Service | undefined;
 }
 
-/** How far a service's update or rollback is. */
+/** The progress of a service's update or rollback. */
 export interface UpdateStatus extends Message {
   readonly state: UpdateStatusUpdateState;
   readonly startedAt?: Timestamp | undefined;
@@ -3202,70 +3284,73 @@ export interface UpdateStatus extends Message {
   readonly message: string;
 }
 
-/** Tasks' states. */
+/** A batch of task status updates. */
 export interface UpdateTaskStatusRequest extends Message {
   readonly sessionId: string;
   readonly updates: readonly UpdateTaskStatusRequestTaskStatusUpdate[];
 }
 
-/** One task's state. */
+/** The new status of one task. */
 export interface UpdateTaskStatusRequestTaskStatusUpdate extends Message {
   readonly taskId: string;
   readonly status?: TaskStatus | undefined;
 }
 
-/** Comes before the states are stored. */
+/** An empty acknowledgment, sent before the updates are written to the store. */
 export interface UpdateTaskStatusResponse extends Message {}
 
-/** A change of a volume. */
+/** Specifies an update to a volume. */
 export interface UpdateVolumeRequest extends Message {
   readonly volumeId: string;
-  /** The version that the change was made from; any other is refused. */
+  /** The version on which the update is based. The request fails if it is not the current version. */
   readonly volumeVersion?: Version | undefined;
   readonly spec?: VolumeSpec | undefined;
 }
 
-/** The volume as stored. */
+/** Returns the updated volume. */
 export interface UpdateVolumeResponse extends Message {
   readonly volume?: Volume | undefined;
 }
 
-/** Volumes' states on the node. */
+/** A batch of volume status updates from a node. */
 export interface UpdateVolumeStatusRequest extends Message {
   readonly sessionId: string;
   readonly updates: readonly UpdateVolumeStatusRequestVolumeStatusUpdate[];
 }
 
-/** One volume's state. */
+/** The new status of one volume. */
 export interface UpdateVolumeStatusRequestVolumeStatusUpdate extends Message {
   readonly id: string;
-  /** The node does not use it any more. */
+  /** True if the node no longer uses the volume. */
   readonly unpublished: boolean;
 }
 
-/** Comes before the states are stored. */
+/** An empty acknowledgment, sent before the updates are written to the store. */
 export interface UpdateVolumeStatusResponse extends Message {}
 
-/** Which state of an object this is. An update must name the one that it changes. */
+/** The version of an object. An update must specify the version that it modifies. */
 export interface Version extends Message {
-  /** The Raft index at which the transaction began; all objects of one transaction share it. */
+  /**
+   * The Raft index at the start of the transaction. All objects written by one transaction have the
+   * same index.
+   */
   readonly index: number;
 }
 
-/** A volume of the cluster. */
+/** A cluster volume, which a CSI plugin provides. */
 export interface Volume extends Message {
   readonly id: string;
   readonly meta: Meta;
   readonly spec: VolumeSpec;
-  /** One for each node that has it, gets it or gives it back. */
+  /** One entry for each node on which the volume is published, being published or being unpublished. */
   readonly publishStatus: readonly VolumePublishStatus[];
-  /** Absent until the plug-in has made it. */
+  /** Unset until the CSI plugin has created the volume. */
   readonly volumeInfo?: VolumeInfo | undefined;
-  /** To be deleted once the plug-in has deleted it. */
+  /** Marks the object for deletion once the CSI plugin has deleted the volume. */
   readonly pendingDelete: boolean;
 }
 
-/** How a volume of the cluster may be used. */
+/** Defines how a cluster volume can be accessed. */
 export interface VolumeAccessMode extends Message {
   readonly scope: VolumeAccessModeScope;
   readonly sharing: VolumeAccessModeSharing;
@@ -3275,16 +3360,16 @@ export interface VolumeAccessMode extends Message {
   readonly mount?: VolumeAccessModeMountVolume | undefined;
 }
 
-/** Used as a block device. */
+/** Exposes the volume as a block device. */
 export interface VolumeAccessModeBlockVolume extends Message {}
 
-/** Used as a file system. */
+/** Exposes the volume as a mounted file system. */
 export interface VolumeAccessModeMountVolume extends Message {
   readonly fsType: string;
   readonly mountFlags: readonly string[];
 }
 
-/** A volume on its way to an agent, with all that its storage plug-in needs there. */
+/** A volume assigned to an agent, with all the data that the CSI plugin on that node needs. */
 export interface VolumeAssignment extends Message {
   readonly id: string;
   readonly volumeId: string;
@@ -3295,14 +3380,14 @@ export interface VolumeAssignment extends Message {
   readonly secrets: readonly VolumeSecret[];
 }
 
-/** Which volume the scheduler chose for one mount of a task. */
+/** The volume that the scheduler selected for one of a task's mounts. */
 export interface VolumeAttachment extends Message {
   readonly id: string;
   readonly source: string;
   readonly target: string;
 }
 
-/** What a volume can be used as; the storage standard's own form. */
+/** The capability of a volume, in the format that the CSI specification defines. */
 export interface VolumeCapability extends Message {
   /** At most one of `access_type` is set. */
   readonly block?: VolumeCapabilityBlockVolume | undefined;
@@ -3311,49 +3396,49 @@ export interface VolumeCapability extends Message {
   readonly accessMode?: VolumeCapabilityAccessMode | undefined;
 }
 
-/** Who may read and write at once. */
+/** Controls concurrent read and write access to the volume. */
 export interface VolumeCapabilityAccessMode extends Message {
   readonly mode: VolumeCapabilityAccessModeMode;
 }
 
-/** Used as a block device. */
+/** Exposes the volume as a block device. */
 export interface VolumeCapabilityBlockVolume extends Message {}
 
-/** Used as a file system. */
+/** Exposes the volume as a mounted file system. */
 export interface VolumeCapabilityMountVolume extends Message {
   readonly fsType: string;
   readonly mountFlags: readonly string[];
 }
 
-/** A volume as its storage plug-in knows it, once it exists. */
+/** Information that the CSI plugin reports about a volume after creating it. */
 export interface VolumeInfo extends Message {
   readonly capacityBytes: number;
   readonly volumeContext: Readonly<Record<string, string>>;
-  /** The plug-in's own name for the volume; empty until it exists. */
+  /** The ID that the plugin uses for the volume. Empty until the volume is created. */
   readonly volumeId: string;
   readonly accessibleTopology: readonly Topology[];
 }
 
-/** How far a volume is on its way to, or from, one node. */
+/** The publish status of a volume on one node. */
 export interface VolumePublishStatus extends Message {
   readonly nodeId: string;
   readonly state: VolumePublishStatusState;
-  /** What the controller says the node needs; for the plug-in only. */
+  /** Opaque data that the CSI controller returns for the plugin on the node. */
   readonly publishContext: Readonly<Record<string, string>>;
   readonly message: string;
 }
 
-/** A secret that a storage plug-in needs, under the name it expects. */
+/** A secret that is passed to a CSI plugin under the key that the plugin expects. */
 export interface VolumeSecret extends Message {
   readonly key: string;
-  /** The id or name of a secret of the cluster. */
+  /** The ID or name of a swarm secret. */
   readonly secret: string;
 }
 
-/** A volume of the cluster, which a storage plug-in provides. */
+/** The definition of a cluster volume, which a CSI plugin provides. */
 export interface VolumeSpec extends Message {
   readonly annotations: Annotations;
-  /** A mount may name the group instead of a volume. */
+  /** The volume's group. A mount can reference a group instead of a specific volume. */
   readonly group: string;
   readonly driver?: Driver | undefined;
   readonly accessMode?: VolumeAccessMode | undefined;
@@ -3363,43 +3448,52 @@ export interface VolumeSpec extends Message {
   readonly availability: VolumeSpecVolumeAvailability;
 }
 
-/** The changes of one transaction. */
+/** The changes made by one transaction. */
 export interface WatchMessage extends Message {
   readonly events: readonly WatchMessageEvent[];
-  /** Where to resume; absent when it is not known. */
+  /** The version from which to resume the watch. Unset if unknown. */
   readonly version?: Version | undefined;
 }
 
-/** One change. */
+/** A change to one object. */
 export interface WatchMessageEvent extends Message {
   readonly action: WatchActionKind;
   readonly object?: Object | undefined;
-  /** Only for updates, when asked for and not replayed from the log. */
+  /**
+   * The previous state of the object. Set only for updates, only if requested, and never for
+   * events replayed from the log.
+   */
   readonly oldObject?: Object | undefined;
 }
 
-/** What to tell about, and from when. */
+/** Specifies the changes to watch and the version to start from. */
 export interface WatchRequest extends Message {
   readonly entries: readonly WatchRequestWatchEntry[];
-  /** Begin after this version rather than now; refused when the log does not reach back so far. */
+  /**
+   * Starts the watch after this version instead of at the current one. The request fails if the
+   * Raft log no longer contains that version.
+   */
   readonly resumeFrom?: Version | undefined;
-  /** Add to each update what the object was before. */
+  /** Includes the previous state of the object in each update event. */
   readonly includeOldObject: boolean;
 }
 
-/** A kind of object with conditions that must all hold. Of several entries one must match. */
+/**
+ * An object kind and a list of filters, all of which must match. A change is sent if it matches
+ * any entry.
+ */
 export interface WatchRequestWatchEntry extends Message {
   /**
-   * In lower case: `node`, `service`, `task` and so on; any other word means resources of that
-   * kind.
+   * The object kind in lowercase, such as `node`, `service` or `task`. Any name that is not a
+   * built-in kind selects resources of that kind.
    */
   readonly kind: string;
-  /** A set of actions, as the sum of their bits. */
+  /** A bitmask of the actions to watch. */
   readonly action: number;
   readonly filters: readonly SelectBy[];
 }
 
-/** A manager, with how often to choose it among others. */
+/** A manager and its relative weight, which determines how often it is selected. */
 export interface WeightedPeer extends Message {
   readonly peer?: Peer | undefined;
   readonly weight: number;
