@@ -42,7 +42,7 @@ export function formatProject(
   { keepsVariables = false }: OutputOptions = {},
 ): string {
   const data = toPlainProject(project) as { readonly [key: string]: Plain };
-  // Escape $, because whoever loads the output interpolates it again.
+  // Escape $, because the output is interpolated again when it is loaded.
   return writeYaml(data, keepsVariables ? undefined : (text) => text.replaceAll("$", "$$$$"));
 }
 

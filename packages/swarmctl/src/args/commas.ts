@@ -11,7 +11,7 @@ import { splitList } from "./csv.ts";
 export interface Separated {
   readonly values: readonly string[];
   /**
-   * Set if the input was ambiguous: it was read as "several" values but could be one, or as "one" but could be several.
+   * How ambiguous input was parsed: "several" if it was split, "one" if it was kept whole.
    */
   readonly doubt?: "several" | "one";
 }

@@ -46,7 +46,7 @@ export interface Session {
   stream: SessionStream | undefined;
   /** Whether a request has used this session ID, which proves that the agent received it. */
   isUsed: boolean;
-  /** When the session's machine first registered, as far as its session history shows. */
+  /** The earliest known registration time of the machine that holds the session. */
   readonly since: Millis;
 }
 

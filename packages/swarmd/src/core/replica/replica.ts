@@ -74,7 +74,7 @@ export class Replica {
     this.#endIndex = options.storage.lastIndex();
   }
 
-  /** Restores the host from the snapshot. Must be called once, before any other method. */
+  /** Restores the state machine from the snapshot. Must be called once, before any other method. */
   start(): void {
     this.#applier.start();
     this.#campaignAlone();

@@ -148,7 +148,7 @@ export function prepare(index: number, draft: Draft, actions: EncodedActions): P
 }
 
 /**
- * Merges a transaction into the entry of the one that it builds on. Returns undefined if the entry would be too large.
+ * Merges a transaction into the log entry of the earlier transaction that it depends on. Returns undefined if the entry would be too large.
  */
 export function join(first: Prepared, draft: Draft, added: EncodedActions): Prepared | undefined {
   const { index, actions, encodedActions } = first.proposal;

@@ -72,7 +72,7 @@ async function findRealm(realm: string, login: Login): Promise<URL> {
   throw new RefusalError("unavailable", message);
 }
 
-/** Credentials are sent unencrypted only if the registry itself uses plain HTTP, and only to it or an insecure host. */
+/** Credentials go over plain HTTP only if the registry uses it, and the auth server is the registry or is marked insecure. */
 async function allowsPlainHttp(realm: URL, login: Login): Promise<boolean> {
   const { challenger, connection, credentials } = login;
   if (credentials === undefined) return connection.isInsecure;
