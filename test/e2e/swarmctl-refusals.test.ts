@@ -213,7 +213,7 @@ test("without a socket swarmctl says so", async () => {
     stdout: "",
     stderr:
       `Error: cannot reach swarmd at ${socket}: the socket does not exist; ` +
-      "start swarmd, or specify its socket with --socket or $SWARM_SOCKET\n",
+      "start swarmd, specify its socket with --socket or $SWARM_SOCKET, or use --host ssh://MANAGER for a remote swarm\n",
   });
 });
 

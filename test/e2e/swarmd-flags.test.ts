@@ -57,7 +57,7 @@ const misused: readonly (readonly [string, readonly string[], string])[] = [
   [
     "what is no unlock key",
     ["--unlock-key", "SWMKEY-1-x"],
-    "--unlock-key is not a valid unlock key: provide the complete SWMKEY-1-... value [flag-invalid]",
+    "--unlock-key is not a valid unlock key: provide the complete SWMKEY-1-... value and nothing else [flag-invalid]",
   ],
   [
     "a token without an address",

@@ -58,7 +58,7 @@ test("data goes to stdout, errors go to stderr, and the exit code says which", a
     6,
     "",
     `Error: cannot reach swarmd at ${socketPath}: the socket does not exist; ` +
-      "start swarmd, or specify its socket with --socket or $SWARM_SOCKET\n",
+      "start swarmd, specify its socket with --socket or $SWARM_SOCKET, or use --host ssh://MANAGER for a remote swarm\n",
   ]);
 });
 

@@ -89,6 +89,6 @@ const reasons: Readonly<Record<string, readonly [string, string]>> = {
   ENOTSOCK: silent,
   ENOENT: [
     "the socket does not exist",
-    "start swarmd, or specify its socket with --socket or $SWARM_SOCKET",
+    "start swarmd, specify its socket with --socket or $SWARM_SOCKET, or use --host ssh://MANAGER for a remote swarm",
   ],
 };

@@ -244,7 +244,7 @@ describe("no server", () => {
     expect(error).toMatchObject({ kind: "unavailable" });
     expect(error.message).toBe(
       `cannot reach swarmd at ${socketPath}: the socket does not exist; ` +
-        "start swarmd, or specify its socket with --socket or $SWARM_SOCKET",
+        "start swarmd, specify its socket with --socket or $SWARM_SOCKET, or use --host ssh://MANAGER for a remote swarm",
     );
   });
 

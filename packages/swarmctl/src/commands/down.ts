@@ -19,7 +19,7 @@ interface Flags extends InventoryFlag, YesFlag {
 }
 
 export const downCommand: AnyCommand = defineCommand<Flags>({
-  summary: "Remove hosts from the swarm and uninstall swarmkit",
+  summary: "Remove hosts from the swarm and uninstall swarmd",
   moreArguments: [{ name: "host", isVariadic: true }],
   flags: {
     ...inventoryFlag,

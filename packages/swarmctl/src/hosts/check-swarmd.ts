@@ -31,7 +31,7 @@ export function checkSwarmd(facts: HostFacts): readonly Finding[] {
     const remedy = showLog(facts);
     return [{ subject, weight: "limits", what: "swarmd is not ready yet", why, remedy }];
   }
-  return [blocking(what, "it has not been started", startUnit(facts, "swarmd"))];
+  return [blocking(what, "it is stopped", startUnit(facts, "swarmd"))];
 }
 
 /** Whether swarmd failed so recently that it may be between restarts. */

@@ -56,8 +56,8 @@ function listNames(nodes: readonly Node[]): string {
 export function describeDown({ hosts, staying, endsSwarm }: DownPlan): string {
   const names = hosts.map(({ wanted }) => wanted.name).join(", ");
   if (endsSwarm)
-    return `Destroy the swarm and all its services, and uninstall swarmkit from ${names}?`;
+    return `Destroy the swarm and all its services, and uninstall swarmd from ${names}?`;
   const managers = staying?.filter(isManager).length;
   const rest = managers === undefined ? "" : ` (${managers} managers remain)`;
-  return `Remove ${names} from the swarm${rest} and uninstall swarmkit?`;
+  return `Remove ${names} from the swarm${rest} and uninstall swarmd?`;
 }

@@ -36,7 +36,7 @@ test("the unlock key comes from a flag, a file, or else the environment", () => 
 });
 
 test("what is wrong with a key's source is said without the key", () => {
-  const none = "a valid unlock key: provide the complete SWMKEY-1-... value";
+  const none = "a valid unlock key: provide the complete SWMKEY-1-... value and nothing else";
   expect(() => keyOf([], "SWMKEY-1-x")).toThrow(`$SWARMD_UNLOCK_KEY does not contain ${none}`);
   writeFileSync(file, "");
   expect(() => keyOf(["--unlock-key-file", file])).toThrow(

@@ -166,7 +166,7 @@ describe("refusals", () => {
     ],
     [
       ["--unlock-key", "SWMKEY-1-x"],
-      "flag-invalid: --unlock-key is not a valid unlock key: provide the complete SWMKEY-1-... value",
+      "flag-invalid: --unlock-key is not a valid unlock key: provide the complete SWMKEY-1-... value and nothing else",
     ],
     ...(
       [

@@ -79,7 +79,7 @@ export function encodeNodeKeys(keys: NodeKeys): KeyFile {
 export function lockedError(): SwarmdError {
   return new SwarmdError(
     "node-locked",
-    "node is locked, and needs a valid unlock key: start swarmd with --unlock-key; " +
+    "node is locked, and needs a valid unlock key: start swarmd with --unlock-key-file or --unlock-key; " +
       "to get the key, run `swarmctl cluster unlock-key default` on another manager",
   );
 }

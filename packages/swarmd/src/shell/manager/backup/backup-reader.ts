@@ -205,7 +205,7 @@ function openRecord(record: Uint8Array, dataKey: Uint8Array, path: string): Uint
 
 function locked(path: string, isKeyMissing: boolean): SwarmdError {
   const what = isKeyMissing
-    ? "is from a locked swarm: pass the unlock key with --unlock-key"
+    ? "is from a locked swarm: pass the unlock key with --unlock-key-file or --unlock-key"
     : "cannot be decrypted with this --unlock-key: use the key that was active when the backup was taken";
   return new SwarmdError("backup-locked", `the backup ${path} ${what}`);
 }
