@@ -7,7 +7,7 @@ import { SteadyCaller } from "../lib/apps/steady-caller.ts";
 import { DebianHosts, hasDebianHostsFor } from "../lib/hosts/debian-hosts.ts";
 import { Operator } from "../lib/hosts/operator.ts";
 
-const count = Number(process.env["SWARMKIT_TEST_HOSTS"] ?? 6);
+const count = Number(process.env["SWARMKIT_TEST_HOSTS"] ?? 4);
 const timeoutMs = 900_000;
 const names = Array.from({ length: count }, (_, index) => `host-${index + 1}`);
 
