@@ -24,7 +24,7 @@ export class StackHosts {
 
   /** `stacks` names directories in `test/stacks`. */
   static async start(stacks: readonly string[]): Promise<StackHosts> {
-    const hosts = await ContainerHosts.start("s", hostNames);
+    const hosts = await ContainerHosts.start("s", hostNames, { managers: hostNames.length });
     const world = new StackHosts(hosts);
     for (const stack of stacks) {
       const source = join("test/stacks", stack);
