@@ -6,31 +6,31 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { buildPrograms } from "./build.ts";
-import { describeError, run, say } from "./lib/base/run.ts";
+import { describeError, say } from "./lib/base/run.ts";
 import { newerSuites, type UnpackedEngine, unpackEngine } from "./lib/debian/debian-engine.ts";
 import { listEngineTests, testWithEngine } from "./test/engine-tests.ts";
 
 const installed = "installed";
 /** Internal flag: run the tests with the first dockerd in PATH. */
 const here = "--here";
-const backgroundTimeoutMs = 60 * 60_000;
 
 /** The newest engine on which all tests are known to pass. Debian's sid can get a newer one any day. */
 const provenVersion = [28, 5] as const;
 
 /**
- * Runs tests on the newest engine that this machine can start, one file at a time and beside other tests. If they fail
- * on an engine newer than `provenVersion`, the installed engine decides: a Debian upload must not block a landing.
+ * Calls `testAll` with the directories of the newest engine, and then runs `tests` on that engine. An engine newer than
+ * `provenVersion` gets only `tests`, whose failure is then a warning: a Debian upload must not block a landing.
  */
-export function testNewestEngine(tests: readonly string[]): Promise<boolean> {
-  const vitest = ["--no-file-parallelism", ...tests];
+export function testWithNewestEngine(
+  testAll: (enginePath: string | undefined) => Promise<boolean>,
+  tests: readonly string[],
+): Promise<boolean> {
   return withEngine([...newerSuites].reverse(), async (engine) => {
-    if (await testInBackground(engine, vitest)) return true;
-    if (!isUnproven(engine.version)) return false;
-    say(
-      `WARNING: tests fail on Docker ${engine.version}, which is new; using the installed engine.`,
-    );
-    return await testInBackground(undefined, vitest);
+    const isProven = !isUnproven(engine.version);
+    const allPassed = await testAll(isProven ? engine.path : undefined);
+    if (await testOn(engine, tests)) return allPassed;
+    if (!isProven) say(`WARNING: tests fail on Docker ${engine.version}, which is new.`);
+    return allPassed && !isProven;
   });
 }
 
@@ -54,36 +54,17 @@ async function withEngine(
 }
 
 /** PATH selects the engine and is read at startup, so each engine needs its own process. */
-function toChild(
+async function testOn(
   engine: UnpackedEngine | undefined,
-  vitest: readonly string[],
-): { readonly nodeArguments: readonly string[]; readonly environment: NodeJS.ProcessEnv } {
+  tests: readonly string[],
+): Promise<boolean> {
   const prefix = engine === undefined ? "" : `${engine.path}:`;
-  return {
-    nodeArguments: ["--conditions=@swarmkit/source", import.meta.filename, here, ...vitest],
-    environment: { ...process.env, PATH: `${prefix}${process.env["PATH"]}` },
-  };
-}
-
-async function testInForeground(
-  engine: UnpackedEngine | undefined,
-  vitest: readonly string[],
-): Promise<boolean> {
-  const { nodeArguments, environment } = toChild(engine, vitest);
-  const child = spawn(process.execPath, nodeArguments, { stdio: "inherit", env: environment });
-  const [status] = await once(child, "exit");
-  return status === 0;
-}
-
-/** Prints the output in one piece at the end, so that it does not interleave with that of the other tests. */
-async function testInBackground(
-  engine: UnpackedEngine | undefined,
-  vitest: readonly string[],
-): Promise<boolean> {
-  const { nodeArguments, environment } = toChild(engine, vitest);
-  const options = { environment, timeoutMs: backgroundTimeoutMs };
-  const { status, stdout, stderr } = await run(process.execPath, nodeArguments, options);
-  say(`\nTests on Docker ${engine?.version ?? installed}:\n${stdout}${stderr}`);
+  const env = { ...process.env, PATH: `${prefix}${process.env["PATH"]}` };
+  const nodeArguments = ["--conditions=@swarmkit/source", import.meta.filename, here, ...tests];
+  const [status] = await once(
+    spawn(process.execPath, nodeArguments, { stdio: "inherit", env }),
+    "exit",
+  );
   return status === 0;
 }
 
@@ -93,7 +74,7 @@ function isUnproven(version: string): boolean {
   return major > provenMajor || (major === provenMajor && minor > provenMinor);
 }
 
-async function testAll(commandArguments: readonly string[]): Promise<boolean> {
+async function testSuites(commandArguments: readonly string[]): Promise<boolean> {
   const known = [installed, ...newerSuites];
   const chosen = commandArguments.filter((argument) => known.includes(argument));
   const tests = commandArguments.filter((argument) => !known.includes(argument));
@@ -101,8 +82,8 @@ async function testAll(commandArguments: readonly string[]): Promise<boolean> {
   const failed: string[] = [];
   for (const suite of chosen.length > 0 ? chosen : known) {
     const passed = await (suite === installed
-      ? testInForeground(undefined, tests)
-      : withEngine([suite], (engine) => testInForeground(engine, tests)));
+      ? testOn(undefined, tests)
+      : withEngine([suite], (engine) => testOn(engine, tests)));
     if (!passed) failed.push(suite);
   }
   if (failed.length > 0) say(`Tests failed on: ${failed.join(", ")}`);
@@ -114,6 +95,6 @@ if (import.meta.main) {
   const vitest = rest.length > 0 ? rest : listEngineTests();
   const passed = await (first === here
     ? testWithEngine({ vitest, isOptional: false, mayShare: false })
-    : testAll(process.argv.slice(2)));
+    : testSuites(process.argv.slice(2)));
   process.exitCode = passed ? 0 : 1;
 }

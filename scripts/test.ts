@@ -5,14 +5,14 @@ import { setPriority, tmpdir } from "node:os";
 import { join } from "node:path";
 import { buildPrograms } from "./build.ts";
 import { runStaticChecks } from "./check.ts";
-import { testNewestEngine } from "./engines.ts";
+import { testWithNewestEngine } from "./engines.ts";
 import { say } from "./lib/base/run.ts";
 import { skipLogVariable } from "./lib/base/skip.ts";
 import { installPackages } from "./lib/debian/debian-packages.ts";
 import { findMissingPackages, testPrograms } from "./lib/debian/test-programs.ts";
 import { testWithEngine } from "./test/engine-tests.ts";
 import { summarizeSkips } from "./test/skip-summary.ts";
-import { bothEnginesTests, newestEngineOnlyTests } from "./test/test-groups.ts";
+import { bothEnginesTests, newestEnginePathVariable } from "./test/test-groups.ts";
 
 const isCi = process.env["CI"] === "true";
 const mayInstall = process.argv.includes("--install");
@@ -37,13 +37,11 @@ function testOneEngine(): Promise<boolean> {
   return testWithEngine({ vitest, isOptional: !isCi, mayShare: true });
 }
 
-async function testBothEngines(): Promise<boolean> {
-  const excluded = newestEngineOnlyTests.map((path) => `--exclude=${path}`);
-  const results = await Promise.all([
-    testWithEngine({ vitest: excluded, isOptional: false, mayShare: true }),
-    testNewestEngine([...newestEngineOnlyTests, ...bothEnginesTests]),
-  ]);
-  return results.every((passed) => passed);
+function testBothEngines(): Promise<boolean> {
+  return testWithNewestEngine((enginePath) => {
+    if (enginePath !== undefined) process.env[newestEnginePathVariable] = enginePath;
+    return testOneEngine();
+  }, bothEnginesTests);
 }
 
 async function withSkipSummary(test: () => Promise<boolean>): Promise<boolean> {

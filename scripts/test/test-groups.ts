@@ -12,17 +12,19 @@ export const ioTests: readonly string[] = [
 /** Its clients time out as real ones do, so no other swarm may compete with a restarting swarmd for the CPU. */
 export const exclusiveTests: readonly string[] = ["test/integration/shop.test.ts"];
 
-/** CI runs these on the newest engine instead of the installed one: they take minutes, and new engines break them first. */
-export const newestEngineOnlyTests: readonly string[] = [
+/** Names the directories of the engine for `newestEngineTests`. Without it they use the installed engine. */
+export const newestEnginePathVariable = "SWARMKIT_TEST_NEWEST_ENGINE_PATH";
+
+/** CI runs these on the newest engine instead of the installed one. They start their own dockerds. */
+export const newestEngineTests: readonly string[] = [
   "test/integration/application.test.ts",
+  "test/integration/dockerd-joins.test.ts",
   "test/integration/engine-overlays.test.ts",
   "test/integration/name-resolution.test.ts",
 ];
 
-/** CI runs these on both engines. `npm run engines` runs every engine test on every engine. */
+/** These are quick, so CI runs them on both engines. `npm run engines` runs every engine test on every engine. */
 export const bothEnginesTests: readonly string[] = [
   "test/integration/container-fields.test.ts",
   "test/integration/docker-executor.test.ts",
-  "test/integration/dockerd-joins.test.ts",
-  "test/e2e/service-docker.test.ts",
 ];

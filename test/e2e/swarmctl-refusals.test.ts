@@ -159,7 +159,7 @@ const refusals: readonly (readonly [string, readonly string[], number, string])[
     "a format that is none",
     ["node", "ls", "--format", "yaml"],
     2,
-    'invalid value "yaml" for --format: it is not a valid choice; ' +
+    'invalid value "yaml" for --format: it is not a valid format; ' +
       "use table, json, or a template such as '{{.ID}} {{.Name}}'",
   ],
 ];

@@ -1,13 +1,13 @@
 // Real applications on three manager hosts, which they share: first three stacks from Compose files, then one
 // application under continuous load during swarm maintenance.
 
-import { deployTimeoutMs, hostNames, StackHosts } from "../lib/apps/stack-hosts.ts";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import type { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { counterPort, startCounterApp } from "../lib/apps/counter-app.ts";
+import { deployTimeoutMs, hostNames, StackHosts } from "../lib/apps/stack-hosts.ts";
 import { type CallCounts, SteadyCaller } from "../lib/apps/steady-caller.ts";
 import { hasTimeFor } from "../lib/base/long-tests.ts";
 

@@ -47,7 +47,8 @@ export function endOf(
       return new CliError("not-converged", parts);
     }
     case "rolled-back": {
-      const remedy = "it is running its previous configuration; fix the cause, then repeat the update";
+      const remedy =
+        "it is running its previous configuration; fix the cause, then repeat the update";
       const parts = { what: `service ${name} was rolled back`, why: verdict.why, remedy };
       return new CliError("rolled-back", parts);
     }

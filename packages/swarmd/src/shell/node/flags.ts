@@ -393,7 +393,9 @@ function checkUnlockKey(source: string, text: string): Uint8Array {
   const key = parseUnlockKey(text);
   if (key !== undefined) return key;
   const what = source === "--unlock-key" ? "is not" : "does not contain";
-  throw invalid(`${source} ${what} a valid unlock key: provide the complete SWMKEY-1-... value and nothing else`);
+  throw invalid(
+    `${source} ${what} a valid unlock key: provide the complete SWMKEY-1-... value and nothing else`,
+  );
 }
 
 /** Uses SwarmKit's syntax and error messages. */
