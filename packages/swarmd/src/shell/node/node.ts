@@ -1,4 +1,5 @@
 // A swarm node: controls when its agent and, while it has the manager role, its manager start and stop.
+
 import { existsSync } from "node:fs";
 import { rm } from "node:fs/promises";
 import { getCodec } from "@swarmkit/proto";
@@ -16,6 +17,7 @@ import { createSocketDirectory, isRuntimePath } from "../base/unix-socket.ts";
 import type { DockerApi } from "../docker-api/docker-api.ts";
 import { SwarmGossip } from "../gossip/swarm-gossip.ts";
 import { SecurityConfig } from "../identity/security-config.ts";
+import { clearStateDir } from "../identity/state-dir/clear-state-dir.ts";
 import { becomeWorker, hasLog, isJoining, lostLogError } from "../identity/state-dir/raft-state.ts";
 import { openStateDir, type StateDir } from "../identity/state-dir/state-dir.ts";
 import type { StatePaths } from "../identity/state-dir/state-paths.ts";
@@ -240,10 +242,8 @@ export class SwarmNode {
       "the previous start was interrupted before the swarm was initialized; initializing it now",
     );
     // Certificates from an external CA were provided before the first start and must be kept.
-    const isOwn = flags.externalCas.length === 0;
-    for (const path of isOwn ? [paths.certificates, paths.raft] : [paths.raft]) {
-      await rm(path, { recursive: true, force: true });
-    }
+    if (flags.externalCas.length > 0) await rm(paths.raft, { recursive: true, force: true });
+    else await clearStateDir(paths);
     await this.#stateDir?.close();
     this.#stateDir = await openStateDir(flags.stateDir);
     return await this.#enterSwarm(paths);

@@ -1,4 +1,13 @@
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { on } from "node:events";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  rmSync,
+  watch,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -20,4 +29,22 @@ test("nothing of the swarm stays, and what is mounted for the host is left alone
   expect(existsSync(mounted)).toBe(true);
   expect(readdirSync(paths.worker)).toEqual(["volumes"]);
   expect(readdirSync(root).filter((name) => !name.includes("lock"))).toEqual(["worker"]);
+});
+
+test("the log is removed before its key, so that a crash in between leaves no unreadable log", async () => {
+  const root = mkdtempSync(join(tmpdir(), "left-"));
+  onTestFinished(() => rmSync(root, { recursive: true }));
+  const { paths, close } = await openStateDir(root);
+  for (const path of [paths.wal, paths.certificates]) mkdirSync(path, { recursive: true });
+  const watcher = watch(root);
+  onTestFinished(() => watcher.close());
+  const changes = on(watcher, "change");
+  await clearStateDir(paths);
+  await close();
+  const removed: string[] = [];
+  for await (const [, name] of changes) {
+    removed.push(name);
+    if (name === "certificates") break;
+  }
+  expect(removed).toContain("raft");
 });

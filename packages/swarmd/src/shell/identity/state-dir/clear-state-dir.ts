@@ -1,4 +1,4 @@
-// Clears the state directory after the node has left its swarm, so that it can join another.
+// Clears the state directory after the node has left its swarm, or after an interrupted initialization.
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { syncDirectory } from "../../base/atomic-file.ts";
