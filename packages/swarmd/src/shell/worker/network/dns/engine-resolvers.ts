@@ -74,7 +74,7 @@ export class EngineResolvers {
     const forwarded = withId(query, id);
     pending.set(id, { query: forwarded, settle: resolve });
     try {
-      await route.container.settled;
+      await route.container.ready;
       const cancel = this.#sendByUdp(forwarded, route, () => resolve(undefined));
       let response = await promise.finally(cancel);
       // A TCP connection inside a namespace costs a child process, so it is used only where UDP is not enough.
@@ -131,7 +131,7 @@ export class EngineResolvers {
     const queries = this.#queriesOf(container);
     if (this.#clock.now() >= queries.refreshedAt + refreshIntervalMs) {
       queries.refreshedAt = this.#clock.now();
-      container.apply().catch(() => undefined);
+      container.refresh().catch(() => undefined);
     }
     await container.settled;
   }

@@ -44,6 +44,7 @@ export class RedirectedContainer {
   /** DNS queries use the first endpoint. */
   endpoints: readonly ContainerEndpoint[];
   #last: Promise<unknown> = Promise.resolve();
+  #lastRequired: Promise<unknown> = Promise.resolve();
 
   constructor(sandbox: string, endpoints: readonly ContainerEndpoint[], clock: Clock) {
     this.sandbox = sandbox;
@@ -56,14 +57,24 @@ export class RedirectedContainer {
     return this.#last;
   }
 
+  /** Like `settled`, but does not wait for a `refresh`, during which the existing rules keep working. */
+  get ready(): Promise<unknown> {
+    return this.#lastRequired;
+  }
+
+  /** Rewrites rules that may be outdated. */
+  refresh(): Promise<boolean> {
+    return this.#enqueue(() => this.#write());
+  }
+
   /** Writes the rules once. True when they are complete, or when there is nothing left to do. */
   apply(): Promise<boolean> {
-    return this.#inTurn(() => this.#write());
+    return this.#enqueueRequired(() => this.#write());
   }
 
   /** Writes the rules as soon as the namespace exists, and again once the engine's resolver does. */
   complete(): Promise<void> {
-    return this.#inTurn(async () => {
+    return this.#enqueueRequired(async () => {
       const { signal } = this.#closing;
       const endAt = this.#clock.now() + startTimeoutMs;
       await this.#awaitSandbox(endAt);
@@ -111,7 +122,13 @@ export class RedirectedContainer {
     return true;
   }
 
-  #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
+  #enqueueRequired<Result>(work: () => Promise<Result>): Promise<Result> {
+    const result = this.#enqueue(work);
+    this.#lastRequired = this.#last;
+    return result;
+  }
+
+  #enqueue<Result>(work: () => Promise<Result>): Promise<Result> {
     const result = this.#last.then(work);
     this.#last = result.catch(() => undefined);
     return result;
