@@ -1,8 +1,10 @@
 // Tests changes that users and the kernel make to task containers without the agent's knowledge. The engine and the
 // agent are real, and only the manager is a fake.
+
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import type { DeepPartial, TaskSpec } from "../../packages/proto/gen/types.ts";
 import { waitUntil } from "../../scripts/lib/base/run.ts";
+import { packTar } from "../../scripts/lib/base/tar.ts";
 import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
 import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
 import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
@@ -68,7 +70,13 @@ describe.runIf(hasEngineFor(title))(title, () => {
 
   test("that runs out of memory, or cannot run its program, says so", async () => {
     const resources = { limits: { memoryBytes: 2 ** 23 } };
-    agent.assign("greedy", { ...shell("tail /dev/zero"), resources });
+    // containerd watches for OOM kills only once the container has started, so the task waits for a file.
+    const script = "until [ -e /tmp/go ]; do sleep 0.1; done; exec tail /dev/zero";
+    agent.assign("greedy", { ...shell(script), resources });
+    const { container } = await agent.dispatcher.reported("greedy", "RUNNING");
+    const path = `/containers/${container?.containerId}/archive?path=/tmp`;
+    const body = packTar([{ type: "file", path: "go", data: Buffer.alloc(0) }]);
+    await callEngine(testEngine, { method: "PUT", path, body });
     agent.assign("lost", { container: { image, command: ["no-such-program"] } });
     expect((await agent.dispatcher.reported("greedy", "FAILED")).err).toBe(
       "task: non-zero exit (137): out of memory",

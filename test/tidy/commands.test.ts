@@ -18,8 +18,8 @@ async function findUnknown(
 ): Promise<readonly string[]> {
   const unknown: string[] = [];
   for (const [, rest = ""] of text.matchAll(pattern)) {
-    // A comment, an overview of several commands at once, or an ellipsis.
-    const line = rest.replace(/ +#.*/, "").trim();
+    // Ignore comments and redirections, and skip overviews of several commands.
+    const line = rest.replace(/ +(?:#|[<>] ).*/, "").trim();
     if (/[|…]|\.\.\./.test(line)) continue;
     // As in a shell, single quotes keep a value with spaces together.
     const words = line.match(/(?:'[^']*'|\S)+/g) ?? [];

@@ -12,7 +12,7 @@ export type FoundEngine =
   | { readonly ok: false; readonly socketPath: string; readonly reason: string };
 
 export interface EngineRequest {
-  readonly method: "GET" | "POST" | "DELETE";
+  readonly method: "GET" | "POST" | "PUT" | "DELETE";
   readonly path: string;
   /** Sent as JSON, or as a tar archive if it is an array of chunks. */
   readonly body?: object | readonly Uint8Array[];

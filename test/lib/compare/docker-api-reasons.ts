@@ -65,7 +65,7 @@ export const apiReasons: readonly ApiReason[] = [
     what: "Error messages",
     why: "Some use object names instead of IDs and suggest a fix. Messages that clients depend on are the same as Docker's.",
     setting: /^(errors|\.message)$/,
-    ours: /is in use by service|invalid subnet|install it on every manager|is not \{|invalid value for since|at least one of|into Go struct field|illegal base64|name must be provided|config-only networks|^"registry |is not a valid image name/,
+    ours: /is in use by service|invalid subnet|install it on every manager|does not have the form \{|invalid value for since|at least one of|into Go struct field|illegal base64|name must be provided|config-only networks|^"registry |is not a valid image name/,
   },
   {
     what: "Invalid parameters",
