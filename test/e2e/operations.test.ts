@@ -239,7 +239,7 @@ test("a locked manager and a locked backup open with the unlock key only", async
   await swarm.expectSteadyKnown();
 });
 
-test("a swarm without managers is founded anew with its backup", async () => {
+test("a swarm that lost all managers is restored from its backup", async () => {
   const swarm = await startManagers(3);
   const [leader, follower = leader] = await swarm.order();
   const names = await swarm.writeMany(leader, "kept", 20);

@@ -44,7 +44,7 @@ export const globalFlags: FlagRecords<GlobalFlags> = {
   timeout: {
     kind: "value",
     placeholder: "duration",
-    summary: "timeout for a request (default 60s) and for tasks to run (default none)",
+    summary: "how long to wait for a response (default 60s) or for tasks to start (no limit)",
     parse: (text) => {
       const duration = parseDuration(text);
       if (!duration.ok) return duration;

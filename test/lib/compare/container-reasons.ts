@@ -14,7 +14,7 @@ export interface Reason {
 export const reasons: readonly Reason[] = [
   {
     what: "Stop grace period",
-    why: "It is also set on the container, so it applies to `docker stop` and when `swarmd` has lost track of the task.",
+    why: "`swarmd` also sets it as the container's stop timeout. The container therefore gets the same grace period when you run `docker stop` on its host.",
     setting: /^Config\.StopTimeout$/,
   },
   {

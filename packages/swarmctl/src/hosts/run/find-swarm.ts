@@ -1,5 +1,5 @@
-// Chooses the swarm for `up`: that of a manager among the hosts, otherwise that of the current context, otherwise a new
-// one.
+// Decides which swarm `up` adds the hosts to. If one of the hosts is a manager, `up` uses its swarm. Otherwise it uses
+// the swarm of the current context, or initializes a new one.
 import type { Node } from "@swarmkit/proto/types";
 import type { CommandContext } from "../../context.ts";
 import { defaultPlace } from "../../contexts/find-place.ts";

@@ -1,8 +1,8 @@
 // The leader's side of exchanges, which are Docker API requests proxied to a node's engine. The broker admits requests,
 // notifies the target node, and fails requests whose node disconnects. The shell relays the data.
 //
-// An exchange goes through the states waiting, told and open. A node that is up has a limited time to start listening,
-// and then a limited time to open its stream.
+// An exchange is `waiting` until the node has a notification stream, `notified` until the node opens a data stream for
+// it, and then `open`. The first two states time out.
 import { DeadlineQueue } from "../lib/deadline-queue.ts";
 import type { IdSource } from "../lib/ids.ts";
 import type { Load } from "../lib/load.ts";
@@ -43,7 +43,7 @@ interface Exchange {
   readonly nodeId: string;
   /** Used in error messages. */
   readonly nodeName: string;
-  state: "waiting" | "told" | "open";
+  state: "waiting" | "notified" | "open";
 }
 
 export class ExchangeBroker {
@@ -82,14 +82,14 @@ export class ExchangeBroker {
     const exchange = this.#exchanges.get(exchangeId);
     if (exchange === undefined) return this.#take();
     this.#deadlines.set(exchangeId, now + connectMsMax);
-    this.#tell(exchangeId, exchange, now);
+    this.#notify(exchangeId, exchange, now);
     return this.#take();
   }
 
   /** Called when the node opens its stream for an exchange. */
   join(exchangeId: string, nodeId: string): Outcome<void> {
     const exchange = this.#exchanges.get(exchangeId);
-    if (exchange?.nodeId !== nodeId || exchange.state !== "told") return exchangeUnknown;
+    if (exchange?.nodeId !== nodeId || exchange.state !== "notified") return exchangeUnknown;
     exchange.state = "open";
     this.#deadlines.delete(exchangeId);
     return succeed(undefined);
@@ -105,9 +105,9 @@ export class ExchangeBroker {
 
   /** Called when a node starts listening for exchanges. */
   openListener({ listenerId, nodeId }: Listener, now: Millis): ExchangeEffects {
-    this.#hangUp(nodeId, listenerReplaced);
+    this.#disconnect(nodeId, listenerReplaced);
     this.#listeners.set(nodeId, listenerId);
-    for (const [id, exchange] of this.#exchangesOf(nodeId)) this.#tell(id, exchange, now);
+    for (const [id, exchange] of this.#exchangesOf(nodeId)) this.#notify(id, exchange, now);
     return this.#take();
   }
 
@@ -124,7 +124,7 @@ export class ExchangeBroker {
       if (event.kind !== "remove" && status.state !== "DOWN") continue;
       const wasDown = event.kind === "update" && event.old.status.state === "DOWN";
       if (wasDown) continue;
-      this.#hangUp(id, nodeLost);
+      this.#disconnect(id, nodeLost);
       for (const [exchangeId, { nodeName }] of this.#exchangesOf(id)) {
         this.#end(exchangeId, wentAway(nodeName));
       }
@@ -153,15 +153,15 @@ export class ExchangeBroker {
   }
 
   /** Notifies the node of the exchange. Does nothing if the node is not listening. */
-  #tell(exchangeId: string, exchange: Exchange, now: Millis): void {
+  #notify(exchangeId: string, exchange: Exchange, now: Millis): void {
     const listenerId = this.#listeners.get(exchange.nodeId);
     if (listenerId === undefined || exchange.state !== "waiting") return;
-    exchange.state = "told";
+    exchange.state = "notified";
     this.#deadlines.set(exchangeId, now + openMsMax);
     this.#effects.push({ kind: "notify", listenerId, exchangeId, isOver: false });
   }
 
-  #hangUp(nodeId: string, refusal: Refusal): void {
+  #disconnect(nodeId: string, refusal: Refusal): void {
     const listenerId = this.#listeners.get(nodeId);
     if (listenerId === undefined) return;
     this.#effects.push({ kind: "close-listener", listenerId, refusal });
@@ -172,7 +172,7 @@ export class ExchangeBroker {
   #forgetListener(nodeId: string): void {
     this.#listeners.delete(nodeId);
     for (const [, exchange] of this.#exchangesOf(nodeId)) {
-      if (exchange.state === "told") exchange.state = "waiting";
+      if (exchange.state === "notified") exchange.state = "waiting";
     }
   }
 

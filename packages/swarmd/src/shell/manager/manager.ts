@@ -138,7 +138,7 @@ export class Manager {
     } = this.#parts;
     this.#options.meter.showManager(undefined);
     this.#forgetSecurity();
-    // Wake a start that is waiting for the swarm to be initialized. It then sees that the manager has stopped.
+    // `start()` may still be waiting for the swarm to be initialized. Unblock it, so that it sees the shutdown.
     this.#settled.resolve("serving");
     if (this.#transport !== undefined) await leaderTracker.handOver();
     timer.cancel();

@@ -104,7 +104,7 @@ export class Connection implements CallOwner {
       reject(error);
       reached.reject(error);
     };
-    // Registered before the session's own listeners, because its streams read the reason.
+    // These listeners must run before the HTTP/2 session's, so that failing calls can report why the socket closed.
     socket.on("error", (error) => lose(error.message, error));
     socket.on("close", () => lose(`the connection to ${target} was lost`));
     this.#session = connectHttp2("http://localhost", {
