@@ -173,6 +173,13 @@ process.stdout.on("error", (error: NodeJS.ErrnoException) => {
 // Handle only the first Ctrl-C. A second one terminates the process.
 process.once("SIGINT", () => interruption.abort());
 
+// If a command waits for something that can no longer happen, Node would exit with code 0 and no output.
+process.once("beforeExit", () => {
+  if (process.exitCode !== undefined) return;
+  process.stderr.write("Error: the command stopped without a result; please report this bug\n");
+  process.exitCode = 1;
+});
+
 // Load the rest of the program while ssh is connecting.
 void import("./program.ts").then(async ({ runProgram }) => {
   process.exitCode = await runProgram(words, world);
