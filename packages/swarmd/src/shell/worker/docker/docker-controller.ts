@@ -24,13 +24,15 @@ import { driverVolumes } from "./mounts.ts";
 import { orAborted } from "./or-aborted.ts";
 import { toPortStatus } from "./ports.ts";
 import { nameVolumes, removeVolumes } from "./task-volumes.ts";
-import { findUnsupported } from "./unsupported.ts";
+import { findUnsupported, usesSubpath } from "./unsupported.ts";
 import { ensureVolume } from "./volume-conflict.ts";
 
 /** Maximum number of start attempts. A start is retried only after a removed network has been repaired. */
 const startsMax = 5;
 /** Engines with an older API accept only one network when creating a container. */
 const manyNetworksApi = "1.44";
+/** The first API version that can mount a subdirectory of a volume. */
+const subpathApi = "1.45";
 
 export interface DockerControllerOptions {
   readonly engine: Engine;
@@ -62,10 +64,11 @@ export class DockerController implements Controller {
   }
 
   async prepare(signal: AbortSignal, files: readonly TaskFile[] = []): Promise<void> {
-    const { hasOverlays } = this.#options.networks;
-    const unsupported = findUnsupported(this.#task, { hasOverlays });
-    if (unsupported !== undefined) throw new ExecutorError("rejected", unsupported);
     const { engine } = this.#options;
+    const { hasOverlays } = this.#options.networks;
+    const hasSubpaths = usesSubpath(this.#task) && (await engine.hasApi(subpathApi));
+    const unsupported = findUnsupported(this.#task, { hasOverlays, hasSubpaths });
+    if (unsupported !== undefined) throw new ExecutorError("rejected", unsupported);
     for (const volume of driverVolumes(this.#task.spec.container?.mounts ?? [])) {
       const conflict = await ensureVolume(engine, volume, signal);
       // A container that an earlier release has created for this task is adopted as it is.

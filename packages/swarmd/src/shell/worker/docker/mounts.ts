@@ -99,10 +99,11 @@ function toBindOptions(options: NonNullable<Mount["bindOptions"]>): BindOptions 
 function toVolumeOptions(
   options: NonNullable<Mount["volumeOptions"]>,
 ): NonNullable<MountSettings["VolumeOptions"]> {
-  const { nocopy, labels, driverConfig } = options;
+  const { nocopy, labels, driverConfig, subpath } = options;
   return {
     NoCopy: nocopy,
     Labels: { ...labels },
+    ...(subpath !== "" && { Subpath: subpath }),
     // dockerode's types require a driver, but the engine uses its default if there is none.
     ...(driverConfig && {
       DriverConfig: { Name: driverConfig.name, Options: { ...driverConfig.options } },

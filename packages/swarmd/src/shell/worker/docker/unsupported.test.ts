@@ -1,6 +1,7 @@
 import type { DeepPartial, Task } from "@swarmkit/proto/types";
 import { expect, test } from "vitest";
 import { aTask } from "../../../testing/builders.ts";
+import { toMounts } from "./mounts.ts";
 import { findUnsupported } from "./unsupported.ts";
 
 const image = "web:1";
@@ -48,4 +49,13 @@ test("a plain container task is not refused", () => {
 test("the engine's own networks are no overlays", () => {
   const spec = { annotations: { name: "host" }, driverConfig: { name: "host" } };
   expect(findUnsupported(aTask({ networks: [{ network: { spec } }] }))).toBeUndefined();
+});
+
+test("a volume's subdirectory is mounted on an engine that supports it", () => {
+  const mounts = [{ type: "VOLUME", volumeOptions: { subpath: "a" } }] as const;
+  const task = aTask({ spec: { container: { image, mounts } } });
+  expect(findUnsupported(task, { hasSubpaths: true })).toBeUndefined();
+  expect(toMounts(task.spec.container?.mounts ?? [])).toMatchObject([
+    { VolumeOptions: { Subpath: "a" } },
+  ]);
 });

@@ -4,13 +4,24 @@ import { lacksRoutingMesh } from "../executor/host-ports.ts";
 import { hasUnknownSettings, unknownSettings } from "../executor/unknown-settings.ts";
 import { type AttachedNetwork, attachedNetworks } from "./networks.ts";
 
+interface NodeFeatures {
+  readonly hasOverlays: boolean;
+  /** Whether the engine can mount a subdirectory of a volume. */
+  readonly hasSubpaths: boolean;
+}
+
+export function usesSubpath({ spec }: Task): boolean {
+  const mounts = spec.container?.mounts ?? [];
+  return mounts.some(({ volumeOptions }) => (volumeOptions?.subpath ?? "") !== "");
+}
+
 /**
  * Returns the reason why this executor cannot run a task as specified, or undefined. Unsupported settings are rejected
  * rather than ignored, because a task would run incorrectly without its secret or network.
  */
 export function findUnsupported(
   task: Task,
-  { hasOverlays = false }: { readonly hasOverlays?: boolean } = {},
+  { hasOverlays = false, hasSubpaths = false }: Partial<NodeFeatures> = {},
 ): string | undefined {
   const { container, attachment, generic } = task.spec;
   if (attachment !== undefined) return "attaching containers to networks is not supported";
@@ -19,6 +30,10 @@ export function findUnsupported(
   }
   if (container === undefined) return "the task does not specify what to run";
   if (container.image === "") return "the task has no image: specify one with --image";
+  // Older engines would silently mount the whole volume.
+  if (usesSubpath(task) && !hasSubpaths) {
+    return "volume-subpath requires Docker Engine 26 or later: upgrade this node's engine, or run the service on another node";
+  }
   const network = attachedNetworks(task).find(({ isOverlay }) => isOverlay && !hasOverlays);
   return findUnsupportedSetting(container) ?? (network && refuseNetwork(network));
 }
@@ -31,10 +46,6 @@ function findUnsupportedSetting(container: ContainerSpec): string | undefined {
   // Cluster volumes that were assigned to the task have already been converted to bind mounts.
   if (mounts.some(({ type }) => type === "CLUSTER")) {
     return "the manager did not assign a cluster volume to the task: use a volume or bind mount";
-  }
-  // Engines before Docker 26 would silently mount the whole volume.
-  if (mounts.some(({ volumeOptions }) => (volumeOptions?.subpath ?? "") !== "")) {
-    return "mounting a subdirectory of a volume is not supported: remove volume-subpath";
   }
   if (privileges?.credentialSpec !== undefined) {
     return "credential specs require Windows, which is not supported";
