@@ -1,11 +1,12 @@
 // Stand-ins for the images that examples/shop names, because tests reach no registry. They have the same names and the same
 // software, in Debian's versions; Traefik is conda-forge's.
 
-import { existsSync, globSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { runOrThrow, say } from "../../../scripts/lib/base/run.ts";
-import { skip } from "../../../scripts/lib/base/skip.ts";
-import { findKept, isOnPath } from "../../../scripts/lib/debian/debian-packages.ts";
+import {
+  ensureCondaProgram,
+  hasCondaProgramsFor,
+} from "../../../scripts/lib/debian/conda-programs.ts";
 import { hasProgramsFor } from "../../../scripts/lib/debian/test-programs.ts";
 import { collectPrograms, searchPath } from "../../../scripts/lib/images/program-image.ts";
 import type { ImportOptions } from "../../../scripts/lib/images/test-image.ts";
@@ -14,37 +15,19 @@ import { buildDebianImage } from "./debian-image.ts";
 export const webRepository = "registry.example.com/shop-web";
 
 const webSources = "examples/shop/web";
-const traefikPackage = "traefik=3.7";
-const traefikPath = findKept("traefik", [traefikPackage]);
-const installTimeoutMs = 300_000;
 
 /** Whether Traefik can be had. Reports `what` as skipped if not. */
 export function hasTraefikFor(what: string): boolean {
-  if (!hasProgramsFor(what, ["redis-server"])) return false;
-  if (existsSync(traefikPath) || isOnPath("micromamba")) return true;
-  return skip(what, "needs micromamba, to download Traefik from conda-forge");
+  return hasProgramsFor(what, ["redis-server"]) && hasCondaProgramsFor(what, ["traefik"]);
 }
 
 export async function buildTraefikImage(): Promise<ImportOptions> {
-  if (!existsSync(traefikPath)) await installTraefik();
+  const traefikPath = await ensureCondaProgram("traefik");
   return {
     name: "traefik:v3.7",
     entries: await collectPrograms({ programs: { "/usr/bin/traefik": traefikPath } }),
     changes: [`ENV ${searchPath}`, 'ENTRYPOINT ["traefik"]'],
   };
-}
-
-async function installTraefik(): Promise<void> {
-  say("Installing Traefik from conda-forge, once ...");
-  const prefix = `${traefikPath}-${process.pid}`;
-  const channel = ["--override-channels", "--channel", "conda-forge"];
-  const create = ["create", "--yes", "--quiet", "--prefix", prefix, ...channel, traefikPackage];
-  try {
-    await runOrThrow("micromamba", create, { timeoutMs: installTimeoutMs });
-    renameSync(join(prefix, "bin/traefik"), traefikPath);
-  } finally {
-    rmSync(prefix, { recursive: true, force: true });
-  }
 }
 
 /** Takes the packages and settings from the example's Dockerfile, so that the test covers them. */
