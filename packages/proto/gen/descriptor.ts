@@ -335,6 +335,13 @@ export const messages: Readonly<Record<string, string>> = {
 4 changes AssignmentChange repeated`,
   AssignmentsRequest: `docker.swarmkit.v1.AssignmentsRequest
 1 session_id string`,
+  AttachContainerRequest: `swarmkit.extension.v1.AttachContainerRequest
+1 node_id string
+2 container_id string
+3 network_id string
+4 address string`,
+  AttachContainerResponse: `swarmkit.extension.v1.AttachContainerResponse
+1 task_id string`,
   AttachNetworkRequest: `docker.swarmkit.v1.AttachNetworkRequest
 1 config NetworkAttachmentConfig
 2 container_id string`,
@@ -1339,6 +1346,10 @@ export const messages: Readonly<Record<string, string>> = {
 2 total_completions uint64`,
   ReplicatedService: `docker.swarmkit.v1.ReplicatedService
 1 replicas uint64`,
+  ReportContainerNamesRequest: `swarmkit.extension.v1.ReportContainerNamesRequest
+1 task_id string
+2 names string repeated`,
+  ReportContainerNamesResponse: `swarmkit.extension.v1.ReportContainerNamesResponse`,
   ReportDrainedRequest: `swarmkit.extension.v1.ReportDrainedRequest
 1 task_ids string repeated`,
   ReportDrainedResponse: `swarmkit.extension.v1.ReportDrainedResponse`,

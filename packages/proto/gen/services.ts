@@ -41,6 +41,23 @@ export interface Services {
      */
     readonly GetUnlockKey: Method<"GetUnlockKeyRequest", "GetUnlockKeyResponse">;
   };
+  /** Lets a node publish the DNS names of its attached containers. */
+  readonly ContainerNames: {
+    /**
+     * Returns NOT_FOUND unless AttachContainer created the task for the calling node, and INVALID_ARGUMENT for more than
+     * 64 names.
+     */
+    readonly ReportContainerNames: Method<"ReportContainerNamesRequest", "ReportContainerNamesResponse">;
+  };
+  /** A client API, served by the leader. */
+  readonly Containers: {
+    /**
+     * Creates a task without a service that reserves the container's address until the task is removed or the container
+     * no longer exists. The network need not be attachable. Repeating the request returns the same task. Returns
+     * RESOURCE_EXHAUSTED if the node already has 1,000 attachments.
+     */
+    readonly AttachContainer: Method<"AttachContainerRequest", "AttachContainerResponse">;
+  };
   /**
    * Manages the swarm and its objects. A manager forwards requests from its control socket to the
    * leader. It serves TCP requests from its local store, and only the leader accepts writes.
@@ -408,6 +425,34 @@ export const services: Services = {
       path: "/docker.swarmkit.v1.CA/GetUnlockKey",
       request: "GetUnlockKeyRequest",
       response: "GetUnlockKeyResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  ContainerNames: {
+    ReportContainerNames: {
+      path: "/swarmkit.extension.v1.ContainerNames/ReportContainerNames",
+      request: "ReportContainerNamesRequest",
+      response: "ReportContainerNamesResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-worker","swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  Containers: {
+    AttachContainer: {
+      path: "/swarmkit.extension.v1.Containers/AttachContainer",
+      request: "AttachContainerRequest",
+      response: "AttachContainerResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

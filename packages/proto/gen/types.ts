@@ -459,6 +459,21 @@ export interface AssignmentsRequest extends Message {
   readonly sessionId: string;
 }
 
+/** A container, and the network that it joins. */
+export interface AttachContainerRequest extends Message {
+  readonly nodeId: string;
+  /** The full ID of the container on the node's engine. */
+  readonly containerId: string;
+  readonly networkId: string;
+  /** The requested IPv4 address. If empty, the leader picks one. */
+  readonly address: string;
+}
+
+/** The task reaches RUNNING when the container can join the network. */
+export interface AttachContainerResponse extends Message {
+  readonly taskId: string;
+}
+
 /** Identifies the network and the container to attach. */
 export interface AttachNetworkRequest extends Message {
   readonly config?: NetworkAttachmentConfig | undefined;
@@ -2653,6 +2668,16 @@ export interface ReplicatedService extends Message {
   readonly replicas: number;
 }
 
+/** The current names of one container on one network. */
+export interface ReportContainerNamesRequest extends Message {
+  readonly taskId: string;
+  /** The container name comes first. Empty while the container is not running. */
+  readonly names: readonly string[];
+}
+
+/** Confirms that the names are stored. */
+export interface ReportContainerNamesResponse extends Message {}
+
 /** Identifies draining tasks. */
 export interface ReportDrainedRequest extends Message {
   readonly taskIds: readonly string[];
@@ -3512,6 +3537,8 @@ export interface MessageTypes {
   readonly AssignmentChange: AssignmentChange;
   readonly AssignmentsMessage: AssignmentsMessage;
   readonly AssignmentsRequest: AssignmentsRequest;
+  readonly AttachContainerRequest: AttachContainerRequest;
+  readonly AttachContainerResponse: AttachContainerResponse;
   readonly AttachNetworkRequest: AttachNetworkRequest;
   readonly AttachNetworkResponse: AttachNetworkResponse;
   readonly AwaitDrainedRequest: AwaitDrainedRequest;
@@ -3801,6 +3828,8 @@ export interface MessageTypes {
   readonly RenewExpiredResponse: RenewExpiredResponse;
   readonly ReplicatedJob: ReplicatedJob;
   readonly ReplicatedService: ReplicatedService;
+  readonly ReportContainerNamesRequest: ReportContainerNamesRequest;
+  readonly ReportContainerNamesResponse: ReportContainerNamesResponse;
   readonly ReportDrainedRequest: ReportDrainedRequest;
   readonly ReportDrainedResponse: ReportDrainedResponse;
   readonly ResolveAddressRequest: ResolveAddressRequest;

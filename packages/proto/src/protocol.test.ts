@@ -70,7 +70,7 @@ test("a service of our own bears its package's name, and is for managers unless 
     expect(serviceOf(methods)).toBe(`${EXTENSION}.${name}`);
     for (const { authorization } of Object.values(methods)) {
       const isDoor = name === "Admission";
-      const nodes = /^(Drains|Endpoints|EngineExchanges|Leftovers)$/.test(name)
+      const nodes = /^(ContainerNames|Drains|Endpoints|EngineExchanges|Leftovers)$/.test(name)
         ? ["swarm-worker"]
         : [];
       const roles = isDoor ? [] : [...nodes, "swarm-manager"];

@@ -31,6 +31,7 @@ const source = {
   awaitDrained: async (): Promise<void> => undefined,
   attachNetwork: async (): Promise<{ readonly attachmentId: string }> => ({ attachmentId: "" }),
   detachNetwork: async (): Promise<void> => undefined,
+  reportContainerNames: async (): Promise<void> => undefined,
 };
 const log = createLogger({ level: "warn" });
 const networks = new OverlayNetworks({

@@ -2,6 +2,7 @@
 
 import type { DeepPartial, ListTasksRequestFilters } from "@swarmkit/proto/types";
 import { isCurrent } from "@swarmkit/spec";
+import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
 import type { Filters } from "../args/filters.ts";
 import type { CommandContext } from "../context.ts";
 import type { FlagRecords, FlagValues } from "../define-command.ts";
@@ -47,7 +48,7 @@ export async function listTasks(
   ]);
   // Some managers ignore filters, so server-side filtering is only an optimization and this filter is authoritative.
   const shown = filterObjects(taskKeys, wanted, listed.tasks).filter(
-    (task) => !selection.isCurrent || isCurrent(task),
+    (task) => !isContainerAttachment(task) && (!selection.isCurrent || isCurrent(task)),
   );
   const tasks = sortTasks(shown, serviceNames);
   if (selection.hasErrors) tellCrashLoops(context, flags, listed.tasks);

@@ -1,5 +1,6 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { countTasks, type TaskCounts } from "@swarmkit/spec";
+import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
 import { type NamesById, nodeName, serviceName } from "../format/names.ts";
 import { sortNodes } from "../format/node-table.ts";
 import { sortServices } from "../format/service-table.ts";
@@ -32,7 +33,9 @@ export interface Overview {
 }
 
 export function toOverview({ nodes, services, tasks }: Swarm): Overview {
-  const running = tasks.filter(({ status }) => status.state === "RUNNING");
+  const running = tasks.filter(
+    (task) => task.status.state === "RUNNING" && !isContainerAttachment(task),
+  );
   const byNode = Map.groupBy(running, ({ nodeId }) => nodeId);
   const serviceNames = new Map(services.map((service) => [service.id, serviceName(service)]));
   return {

@@ -193,6 +193,8 @@ class FakeConnection implements DispatcherConnection {
 
   async detachNetwork(): Promise<void> {}
 
+  async reportContainerNames(): Promise<void> {}
+
   async reportDrained(): Promise<void> {}
 
   async awaitDrained(): Promise<void> {}

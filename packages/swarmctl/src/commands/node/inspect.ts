@@ -1,4 +1,5 @@
 import type { Node } from "@swarmkit/proto/types";
+import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
 import type { CommandContext } from "../../context.ts";
 import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { formatNode } from "../../format/inspect-node.ts";
@@ -36,7 +37,8 @@ async function formatWithTasks(
   node: Node,
   all: boolean | undefined,
 ): Promise<string> {
-  const { tasks } = await context.client.call("ListTasks", { filters: { nodeIds: [node.id] } });
+  const listed = await context.client.call("ListTasks", { filters: { nodeIds: [node.id] } });
+  const tasks = listed.tasks.filter((task) => !isContainerAttachment(task));
   const nodeNames = new Map(context.resolvesNames ? [[node.id, nodeName(node)]] : []);
   return (
     formatNode(node, fingerprintOf(node)) + formatTasksBelow(context, tasks, { all, nodeNames })

@@ -1,10 +1,16 @@
 import { getCodec } from "@swarmkit/proto";
 import { expect, test } from "vitest";
-import { aTask, testEpoch } from "../../testing/builders.ts";
+import { aNode, aTask, testEpoch } from "../../testing/builders.ts";
 import { ComponentHarness } from "../../testing/component-harness.ts";
 import { type Outcome, refuse } from "../lib/outcome.ts";
 import type { WriteTransaction } from "../store/types.ts";
-import { attachmentsPerNodeMax, attachNetwork, detachNetwork } from "./attachments.ts";
+import {
+  attachContainer,
+  attachmentsPerNodeMax,
+  attachNetwork,
+  detachNetwork,
+  reportContainerNames,
+} from "./attachments.ts";
 import { invalidArgument } from "./refusals.ts";
 
 const aNetwork = (id: string, attachable: boolean) =>
@@ -84,7 +90,7 @@ test("a node cannot fill the store with attachments", () => {
   expect([attach(harness, "open"), attach(harness, "open", ["x".repeat(200)])]).toEqual([
     refuse(
       "resource-exhausted",
-      "this node already has 1000 containers attached to swarm networks: stop some of them, or use a service",
+      "this node already has 1000 containers attached to swarm networks: remove some of them, or use a service",
     ),
     invalidArgument,
   ]);
@@ -103,4 +109,23 @@ test("a node names its own container by repeating the request with aliases", () 
   expect(name("node-2", ["thief"])).toEqual({ ok: true, value: { attachmentId: "another" } });
   expect(name("node-1", Array(65).fill("many"))).toEqual(invalidArgument);
   expect(harness.get("task", "attachment")?.spec.networks[0]?.aliases).toEqual(["tool"]);
+});
+
+test("a manager attaches a container to any network, once, and only its node can name it", () => {
+  const harness = aStore();
+  harness.create("node", aNode({ id: "node-1" }));
+  const request = { nodeId: "node-1", containerId: "c", networkId: "closed-id", address: "" };
+  for (const id of ["first", "second"]) {
+    const context = { now: testEpoch, ids: () => id };
+    const attached = write(harness, (tx) => attachContainer(request, tx, context));
+    expect(attached).toEqual({ ok: true, value: { taskId: "first" } });
+  }
+  const report = (taskId: string, nodeId: string, names: readonly string[]): boolean =>
+    write(harness, (tx) => reportContainerNames({ taskId, names }, tx, nodeId)).ok;
+  expect(report("first", "node-1", ["db"])).toBe(true);
+  expect(report("first", "node-2", ["other"])).toBe(false);
+  expect(report("of-a-service", "node-1", ["other"])).toBe(false);
+  expect(harness.get("task", "first").spec.networks[0]?.aliases).toEqual(["db"]);
+  expect(report("first", "node-1", [])).toBe(true);
+  expect(harness.get("task", "first").spec.networks[0]?.aliases).toEqual([]);
 });

@@ -1,18 +1,31 @@
-// The resource API, through which an engine attaches standalone containers to swarm networks. Each attachment is stored
-// as a task that has no service and is assigned to the engine's node.
+// Attaches standalone containers to swarm networks, for an engine (the resource API) or for the Docker API. Each
+// attachment is stored as a task that has no service and is assigned to the container's node.
+
 import type {
+  AttachContainerRequest,
+  AttachContainerResponse,
   AttachNetworkRequest,
   AttachNetworkResponse,
   DetachNetworkRequest,
   DetachNetworkResponse,
+  ReportContainerNamesRequest,
+  ReportContainerNamesResponse,
   Task,
 } from "@swarmkit/proto/types";
+import { isIngress, isTerminal } from "@swarmkit/spec";
+import {
+  attachedContainerId,
+  attachedNetworkId,
+  containerAttachmentLabel,
+  isContainerAttachment,
+} from "@swarmkit/spec/container-attachment";
 import type { IdSource } from "../lib/ids.ts";
-import { type Outcome, refuse } from "../lib/outcome.ts";
+import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { emptyAnnotations, emptyMeta } from "../model/empty.ts";
 import type { WriteTransaction } from "../store/types.ts";
-import { invalidArgument, toOutcome } from "./refusals.ts";
+import { mapValue } from "./find-objects.ts";
+import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 
 /** Maximum number of attached containers per node. */
 export const attachmentsPerNodeMax = 1000;
@@ -48,31 +61,87 @@ export function attachNetwork(
   if (!network.spec.attachable) {
     return refuse("permission-denied", `network ${target} not manually attachable`);
   }
-  const attached = tx
-    .find("task", { by: "node", nodeId })
-    .filter(({ spec }) => spec.attachment !== undefined);
-  const known = attached.find(
-    ({ spec }) =>
-      spec.attachment?.containerId === containerId && spec.networks[0]?.target === network.id,
-  );
+  const attachment = { containerId, networkId: network.id, addresses, labels: {} };
+  const known = findAttachments(tx, nodeId).find((task) => isSame(task, attachment));
   if (known !== undefined && aliases.length > 0) return setAliases(known, aliases, tx);
-  if (attached.length >= attachmentsPerNodeMax) {
+  return createAttachment(attachment, tx, { now, ids, nodeId });
+}
+
+/** Only managers may call this, so the network need not be attachable. */
+export function attachContainer(
+  { address, containerId, networkId, nodeId }: AttachContainerRequest,
+  tx: WriteTransaction,
+  context: Omit<AttachmentContext, "nodeId">,
+): Outcome<AttachContainerResponse> {
+  const isTooLong = [containerId, address].some(({ length }) => length > textLengthMax);
+  if (containerId === "" || isTooLong) return invalidArgument;
+  if (tx.get("node", nodeId) === undefined) return notFound("node", nodeId);
+  const network = tx.get("network", networkId);
+  if (network === undefined) return notFound("network", networkId);
+  if (isIngress(network)) {
+    return refuse("permission-denied", "containers cannot be connected to the ingress network");
+  }
+  const addresses = address === "" ? [] : [address];
+  const labels = { [containerAttachmentLabel]: "" };
+  const attachment = { containerId, networkId, addresses, labels };
+  const known = findAttachments(tx, nodeId).find(
+    (task) => isSame(task, attachment) && !isTerminal(task.status.state),
+  );
+  if (known !== undefined) return succeed({ taskId: known.id });
+  const created = createAttachment(attachment, tx, { ...context, nodeId });
+  return mapValue(created, ({ attachmentId }) => ({ taskId: attachmentId }));
+}
+
+export function reportContainerNames(
+  { names, taskId }: ReportContainerNamesRequest,
+  tx: WriteTransaction,
+  nodeId: string,
+): Outcome<ReportContainerNamesResponse> {
+  const task = tx.get("task", taskId);
+  if (task?.nodeId !== nodeId || !isContainerAttachment(task)) {
+    return notFound("attachment", taskId);
+  }
+  return mapValue(setAliases(task, names, tx), () => ({}));
+}
+
+interface Attachment {
+  readonly containerId: string;
+  readonly networkId: string;
+  readonly addresses: readonly string[];
+  readonly labels: Readonly<Record<string, string>>;
+}
+
+function findAttachments(tx: WriteTransaction, nodeId: string): readonly Task[] {
+  const tasks = tx.find("task", { by: "node", nodeId });
+  return tasks.filter(({ spec }) => spec.attachment !== undefined);
+}
+
+function isSame(task: Task, { containerId, networkId }: Attachment): boolean {
+  return attachedContainerId(task) === containerId && attachedNetworkId(task) === networkId;
+}
+
+function createAttachment(
+  { addresses, containerId, labels, networkId }: Attachment,
+  tx: WriteTransaction,
+  { now, ids, nodeId }: AttachmentContext,
+): Outcome<AttachNetworkResponse> {
+  if (findAttachments(tx, nodeId).length >= attachmentsPerNodeMax) {
     const why = `this node already has ${attachmentsPerNodeMax} containers attached to swarm networks`;
-    return refuse("resource-exhausted", `${why}: stop some of them, or use a service`);
+    return refuse("resource-exhausted", `${why}: remove some of them, or use a service`);
   }
   const task: Task = {
     id: ids(),
     meta: emptyMeta,
     spec: {
       attachment: { containerId },
-      networks: [{ target: network.id, aliases: [], addresses, driverAttachmentOpts: {} }],
+      networks: [{ target: networkId, aliases: [], addresses, driverAttachmentOpts: {} }],
       forceUpdate: 0,
       resourceReferences: [],
     },
     serviceId: "",
     slot: 0,
     nodeId,
-    annotations: emptyAnnotations,
+    annotations: { ...emptyAnnotations, labels },
     serviceAnnotations: emptyAnnotations,
     status: {
       timestamp: toTimestamp(now),

@@ -1,4 +1,5 @@
 // Control API handlers for networks. Networks cannot be updated, because SwarmKit has no RPC for that.
+
 import type {
   CreateNetworkRequest,
   CreateNetworkResponse,
@@ -19,8 +20,10 @@ import {
   needsIngress,
   wantedNetworks,
 } from "@swarmkit/spec";
+import { attachedContainerId, isContainerAttachment } from "@swarmkit/spec/container-attachment";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { emptyMeta } from "../model/empty.ts";
+import { shortIdLength } from "../model/task-dns-names.ts";
 import { findIngress } from "../store/find-ingress.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
@@ -107,7 +110,10 @@ function checkUnused(network: Network, view: ReadView): Refusal | undefined {
   }
   const task = view.find("task", { by: "all" }).find((candidate) => uses(candidate, network));
   if (task === undefined) return undefined;
-  return refuse("failed-precondition", `network ${name} is in use by task ${task.id}`);
+  const user = isContainerAttachment(task)
+    ? `container ${attachedContainerId(task).slice(0, shortIdLength)}`
+    : `task ${task.id}`;
+  return refuse("failed-precondition", `network ${name} is in use by ${user}`);
 }
 
 /** A task that is shutting down does not block removal. It keeps the network until its node has stopped it. */

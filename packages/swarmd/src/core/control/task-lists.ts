@@ -1,6 +1,8 @@
 // Task listing for the Lists API (see packages/proto/proto/extension/v1/lists.proto).
+
 import type { Task } from "@swarmkit/proto/types";
 import { compareSlots, compareText, isCurrent } from "@swarmkit/spec";
+import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
 import type { ReadView } from "../store/types.ts";
 
 /** Maximum number of objects per page. Preparing a full page takes a few milliseconds. */
@@ -11,7 +13,7 @@ export const pageMax = 500;
  * immediately, and sorted lazily as pages are consumed.
  */
 export function listTasksInOrder(view: ReadView, isAll: boolean): Iterable<readonly Task[]> {
-  const all = view.find("task", { by: "all" });
+  const all = view.find("task", { by: "all" }).filter((task) => !isContainerAttachment(task));
   const found = isAll ? all : all.filter(isCurrent);
   const services = [...Map.groupBy(found, ({ serviceId }) => serviceId)].map(([id, tasks]) => ({
     name: view.get("service", id)?.spec.annotations.name || id,

@@ -1,8 +1,10 @@
 // Deletes tasks that are no longer needed: those marked for removal that have stopped, and the oldest tasks of each
 // slot beyond the task history limit. Deletion is briefly delayed so that many deletions share one Raft entry. Reads
 // tasks, services and the cluster.
+
 import type { Cluster, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
+import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
 import type { Millis } from "../../lib/time.ts";
 import { compareByStatusTime } from "../../model/task-time.ts";
 import type { Component } from "../../store/component.ts";
@@ -87,6 +89,7 @@ export class TaskReaper implements Component {
 function isRemovable(task: Task): boolean {
   const { state } = task.status;
   if (state === "ORPHANED" && task.serviceId === "") return true;
+  if (state === "COMPLETE" && isContainerAttachment(task)) return true;
   if (task.desiredState !== "REMOVE") return false;
   return compareTaskStates(state, "ASSIGNED") < 0 || compareTaskStates(state, "COMPLETE") >= 0;
 }

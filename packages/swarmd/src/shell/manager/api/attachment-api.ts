@@ -1,12 +1,21 @@
-// Attaches standalone containers to overlay networks at the request of their engine.
+// Attaches standalone containers to swarm networks, at the request of their engine or of the Docker API.
 import type {
+  AttachContainerRequest,
+  AttachContainerResponse,
   AttachNetworkRequest,
   AttachNetworkResponse,
   DetachNetworkRequest,
   DetachNetworkResponse,
+  ReportContainerNamesRequest,
+  ReportContainerNamesResponse,
 } from "@swarmkit/proto/types";
 import type { Caller } from "../../../core/ca/authorize.ts";
-import { attachNetwork, detachNetwork } from "../../../core/control/attachments.ts";
+import {
+  attachContainer,
+  attachNetwork,
+  detachNetwork,
+  reportContainerNames,
+} from "../../../core/control/attachments.ts";
 import type { ControlContext } from "../../../core/control/context.ts";
 import type { Outcome } from "../../../core/lib/outcome.ts";
 import type { StoreClient } from "../store/store-client.ts";
@@ -29,6 +38,18 @@ export class AttachmentApi {
   ): Promise<Outcome<AttachNetworkResponse>> {
     const { context, store } = this.#options;
     return store.write((tx) => attachNetwork(request, tx, { ...context(), nodeId }));
+  }
+
+  attachContainer(request: AttachContainerRequest): Promise<Outcome<AttachContainerResponse>> {
+    const { context, store } = this.#options;
+    return store.write((tx) => attachContainer(request, tx, context()));
+  }
+
+  reportNames(
+    request: ReportContainerNamesRequest,
+    { nodeId }: Caller,
+  ): Promise<Outcome<ReportContainerNamesResponse>> {
+    return this.#options.store.write((tx) => reportContainerNames(request, tx, nodeId));
   }
 
   detach(

@@ -1,10 +1,14 @@
-// SwarmKit's ResourceAllocator gRPC service, for network attachments.
+// The gRPC services for network attachments: SwarmKit's ResourceAllocator, and its extensions for the Docker API.
 import type { Server } from "@grpc/grpc-js";
 import type {
+  AttachContainerRequest,
+  AttachContainerResponse,
   AttachNetworkRequest,
   AttachNetworkResponse,
   DetachNetworkRequest,
   DetachNetworkResponse,
+  ReportContainerNamesRequest,
+  ReportContainerNamesResponse,
 } from "@swarmkit/proto/types";
 import type { Logger } from "../../base/log.ts";
 import { unwrap } from "../../base/refusal-error.ts";
@@ -27,4 +31,14 @@ export function addAttachmentService(
     { caller }: CallContext,
   ): Promise<DetachNetworkResponse> => unwrap(await attachments.detach(request, caller));
   addService(server, "ResourceAllocator", { AttachNetwork, DetachNetwork }, options);
+  const AttachContainer = async (
+    request: AttachContainerRequest,
+  ): Promise<AttachContainerResponse> => unwrap(await attachments.attachContainer(request));
+  addService(server, "Containers", { AttachContainer }, options);
+  const ReportContainerNames = async (
+    request: ReportContainerNamesRequest,
+    { caller }: CallContext,
+  ): Promise<ReportContainerNamesResponse> =>
+    unwrap(await attachments.reportNames(request, caller));
+  addService(server, "ContainerNames", { ReportContainerNames }, options);
 }

@@ -34,7 +34,7 @@ const ownRules = Object.values(services)
   .filter(({ path }) => /^\/swarmkit\.extension\.(?!v1\.LocalNode\/)/.test(path))
   .map(({ path }): Rule => {
     const insecure = path.includes(".Admission/");
-    const nodes = /\.(Drains|Endpoints|EngineExchanges|Leftovers)\//.test(path)
+    const nodes = /\.(ContainerNames|Drains|Endpoints|EngineExchanges|Leftovers)\//.test(path)
       ? ["swarm-worker"]
       : [];
     return { path, roles: insecure ? [] : [...nodes, "swarm-manager"], insecure };

@@ -54,6 +54,11 @@ export function dialDispatcher(
     detachNetwork: async (request) => {
       await client.call(ResourceAllocator.DetachNetwork, request, options).catch(rethrow);
     },
+    reportContainerNames: async (request) => {
+      await client
+        .call(services.ContainerNames.ReportContainerNames, request, options)
+        .catch(rethrow);
+    },
     reportDrained: async (request) => {
       await client.call(Drains.ReportDrained, request, options).catch(rethrow);
     },

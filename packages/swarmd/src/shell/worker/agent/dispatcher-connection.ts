@@ -11,6 +11,7 @@ import type {
   HeartbeatResponse,
   JudgeLeftoversRequest,
   JudgeLeftoversResponse,
+  ReportContainerNamesRequest,
   ReportDrainedRequest,
   SessionMessage,
   SessionRequest,
@@ -45,6 +46,8 @@ export interface DispatcherConnection {
   /** Allocates an endpoint for a standalone container. */
   attachNetwork(request: AttachNetworkRequest): Promise<AttachNetworkResponse>;
   detachNetwork(request: DetachNetworkRequest): Promise<void>;
+  /** Publishes the DNS names of a container that was created through the Docker API. */
+  reportContainerNames(request: ReportContainerNamesRequest): Promise<void>;
   /**
    * Reports tasks to which this node no longer routes new connections. Managers without this RPC return
    * `unimplemented`.

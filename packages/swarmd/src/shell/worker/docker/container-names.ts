@@ -1,4 +1,5 @@
 // Container information that DNS needs from the engine.
+import type { ContainerInspectInfo } from "dockerode";
 import { shortIdLength } from "../../../core/model/task-dns-names.ts";
 import type { Engine } from "./engine.ts";
 
@@ -28,13 +29,14 @@ export async function readContainerNames(
   const info = id === undefined ? undefined : await engine.findContainer(id);
   if (info === undefined) return undefined;
   const endpoints = Object.values(info.NetworkSettings.Networks);
-  const aliases: readonly string[] =
-    endpoints.find((own) => own.EndpointID === endpointId)?.Aliases ?? [];
-  const names = [
-    info.Name.slice(1),
-    ...aliases,
-    info.Config.Hostname,
-    info.Id.slice(0, shortIdLength),
-  ];
+  return dnsNamesOf(info, endpoints.find((own) => own.EndpointID === endpointId)?.Aliases);
+}
+
+/** Returns a standalone container's DNS names on a network where it has these aliases. */
+export function dnsNamesOf(
+  { Config, Id, Name }: ContainerInspectInfo,
+  aliases: readonly string[] | null | undefined,
+): readonly string[] {
+  const names = [Name.slice(1), ...(aliases ?? []), Config.Hostname, Id.slice(0, shortIdLength)];
   return [...new Set(names)].filter((name) => name !== "");
 }

@@ -1,5 +1,6 @@
 import type { Node, Task } from "@swarmkit/proto/types";
 import { withMeshCallers } from "@swarmkit/spec";
+import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
 import type { ContainerInfo } from "dockerode";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
@@ -21,7 +22,7 @@ import { listSandboxes, readContainerNames } from "./container-names.ts";
 import { isRunning } from "./container-state.ts";
 import { DockerController } from "./docker-controller.ts";
 import { Engine } from "./engine.ts";
-import { EngineEvents } from "./engine-events.ts";
+import { containerNameEvents, EngineEvents } from "./engine-events.ts";
 import { readHostAddresses } from "./host-addresses.ts";
 import { ImagePuller } from "./image-puller.ts";
 import { LocalNetworks } from "./local-networks.ts";
@@ -29,6 +30,7 @@ import { reconnect } from "./lost-endpoints.ts";
 import { toDescription } from "./node-description.ts";
 import { SharedEngine } from "./shared-engine.ts";
 import { SocketMounts } from "./socket-mounts.ts";
+import { StandaloneController } from "./standalone-controller.ts";
 import { listTasksWithVolumes, removeVolumes } from "./task-volumes.ts";
 
 export interface DockerExecutorOptions {
@@ -48,6 +50,9 @@ export class DockerExecutor implements Executor {
   readonly networks?: OverlayNetworks;
   readonly #engine: Engine;
   readonly #events: EngineEvents;
+  /** Connects to the engine only when the first container is watched. */
+  readonly #standaloneEvents: EngineEvents;
+  readonly #log: Logger;
   readonly #images: ImagePuller;
   readonly #localNetworks: LocalNetworks;
   readonly #socketMounts: SocketMounts;
@@ -57,6 +62,14 @@ export class DockerExecutor implements Executor {
     this.engineSocket = socketPath;
     this.#engine = new Engine(socketPath);
     this.#events = new EngineEvents({ engine: this.#engine, clock, log });
+    this.#standaloneEvents = new EngineEvents({
+      subject: containerNameEvents,
+      // The stream of task events already resets the connection.
+      engine: { events: (...request) => this.#engine.events(...request), connectionLost() {} },
+      clock,
+      log,
+    });
+    this.#log = log;
     this.#images = new ImagePuller(this.#engine);
     this.#socketMounts = new SocketMounts({ engine: this.#engine, clock, log });
     const networks = overlays?.({
@@ -92,6 +105,15 @@ export class DockerExecutor implements Executor {
   }
 
   controller(task: Task): Controller {
+    if (isContainerAttachment(task)) {
+      return new StandaloneController(task, {
+        engine: this.#engine,
+        events: this.#standaloneEvents,
+        networks: this.#localNetworks,
+        overlays: this.networks,
+        log: this.#log,
+      });
+    }
     if (task.spec.attachment !== undefined && this.networks !== undefined) {
       const containers = this.networks.attached;
       return new AttachmentController(task, { containers, networks: this.#localNetworks });
@@ -154,7 +176,7 @@ export class DockerExecutor implements Executor {
   async close(): Promise<void> {
     this.#socketMounts.close();
     await this.networks?.close();
-    await this.#events.close();
+    await Promise.all([this.#events.close(), this.#standaloneEvents.close()]);
     this.#engine.close();
   }
 }

@@ -5,7 +5,7 @@ import { createInterface } from "node:readline";
 import type { CancelTimer, Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { taskLabels } from "./container-config.ts";
-import type { Engine } from "./engine.ts";
+import type { Engine, EventFilters } from "./engine.ts";
 
 /** Delay before retrying a failed inspection, in milliseconds. */
 const lookAgainDelayMs = 2000;
@@ -16,7 +16,30 @@ export const unaskedLookMs = 300_000;
 const reconnectDelayMsMin = 100;
 const reconnectDelayMsMax = 5000;
 
+/** Selects the events to follow, and maps each to the key by which its container is watched. */
+export interface EventSubject {
+  readonly filters: EventFilters;
+  readonly keyOf: (event: EngineEvent) => string | undefined;
+}
+
+/** Task containers, by task ID. */
+const taskContainers: EventSubject = {
+  filters: { type: ["container"], label: [taskLabels.mark] },
+  keyOf: ({ Actor }) => Actor?.Attributes?.[taskLabels.taskId],
+};
+
+/** The events that change a container's DNS names, by container ID. */
+export const containerNameEvents: EventSubject = {
+  filters: {
+    type: ["container", "network"],
+    event: ["start", "die", "rename", "destroy", "connect", "disconnect"],
+  },
+  keyOf: ({ Actor, Type }) => (Type === "network" ? Actor?.Attributes?.["container"] : Actor?.ID),
+};
+
 export interface EngineEventsOptions {
+  /** Task containers by default. */
+  readonly subject?: EventSubject;
   readonly engine: Pick<Engine, "events" | "connectionLost">;
   readonly clock: Clock;
   readonly log: Logger;
@@ -37,16 +60,16 @@ export class EngineEvents {
     this.#options = options;
   }
 
-  /** Follows a task's container until the watch is closed. */
-  watch(taskId: string): ContainerWatch {
-    const watches = this.#watches.get(taskId) ?? new Set();
+  /** Follows a container until the watch is closed. */
+  watch(key: string): ContainerWatch {
+    const watches = this.#watches.get(key) ?? new Set();
     const watch = new ContainerWatch(this.#options.clock, ({ wasStarted }) => {
       watches.delete(watch);
-      if (watches.size === 0) this.#watches.delete(taskId);
+      if (watches.size === 0) this.#watches.delete(key);
       if (wasStarted) this.#startListener?.();
     });
     watches.add(watch);
-    this.#watches.set(taskId, watches);
+    this.#watches.set(key, watches);
     this.#begin();
     return watch;
   }
@@ -61,6 +84,10 @@ export class EngineEvents {
     this.#abort.abort();
     this.#cancelLook?.();
     await this.#following;
+  }
+
+  get #subject(): EventSubject {
+    return this.#options.subject ?? taskContainers;
   }
 
   #begin(): void {
@@ -87,7 +114,7 @@ export class EngineEvents {
     const { signal } = this.#abort;
     while (!signal.aborted) {
       try {
-        await this.#read(await engine.events(taskLabels.mark, signal));
+        await this.#read(await engine.events(this.#subject.filters, signal));
         this.#tellOnce("the Docker Engine closed its event stream; reconnecting");
       } catch (error) {
         if (signal.aborted) return;
@@ -112,9 +139,9 @@ export class EngineEvents {
     this.#hintAll();
     // A chunk can hold part of a line or several lines.
     for await (const line of createInterface({ input: stream })) {
-      const event = parseEvent(line);
+      const event = parseEvent(line, this.#subject);
       if (event === undefined) continue;
-      const watches = this.#watches.get(event.taskId);
+      const watches = this.#watches.get(event.key);
       for (const watch of watches ?? []) watch.hint(event);
       if (watches === undefined && event.isStart) this.#startListener?.();
     }
@@ -201,21 +228,22 @@ export class ContainerWatch {
 
 /** The event fields that are used here. */
 interface EngineEvent {
+  readonly Type?: string;
   readonly Action?: string;
-  readonly Actor?: { readonly Attributes?: Readonly<Record<string, string>> };
+  readonly Actor?: { readonly ID?: string; readonly Attributes?: Readonly<Record<string, string>> };
 }
 
 interface ContainerEvent {
-  readonly taskId: string;
+  readonly key: string;
   readonly isStart: boolean;
 }
 
-/** Parses a line of the event stream. Returns undefined if it is not about a task's container. */
-function parseEvent(line: string): ContainerEvent | undefined {
+/** Parses a line of the event stream. Returns undefined if it is not about a container of the subject. */
+function parseEvent(line: string, { keyOf }: EventSubject): ContainerEvent | undefined {
   try {
     const event: EngineEvent = JSON.parse(line);
-    const taskId = event.Actor?.Attributes?.[taskLabels.taskId];
-    return taskId === undefined ? undefined : { taskId, isStart: event.Action === "start" };
+    const key = keyOf(event);
+    return key === undefined ? undefined : { key, isStart: event.Action === "start" };
   } catch {
     // The stream ended mid-line. The inspection after reconnecting covers the lost event.
     return undefined;

@@ -26,6 +26,9 @@ export interface LogQuery {
   readonly since: Timestamp | undefined;
 }
 
+/** Selects events by type, action or label. */
+export type EventFilters = Readonly<Partial<Record<"type" | "event" | "label", readonly string[]>>>;
+
 export class Engine {
   readonly socketPath: string;
   readonly #api: EngineTransport;
@@ -268,12 +271,9 @@ export class Engine {
     }
   }
 
-  /** Streams new events of containers with this label until the signal aborts. */
-  async events(label: string, signal: AbortSignal): Promise<NodeJS.ReadableStream> {
-    const options = {
-      filters: { type: ["container" as const], label: [label] },
-      abortSignal: signal,
-    };
+  /** Streams new events until the signal aborts. */
+  async events(filters: EventFilters, signal: AbortSignal): Promise<NodeJS.ReadableStream> {
+    const options = { filters: JSON.stringify(filters), abortSignal: signal };
     // This stream stays open while swarmd runs, so it uses a socket outside the bounded pools.
     const docker = createClient({ socketPath: this.socketPath, agent: createAgent() });
     return await docker.getEvents(options);

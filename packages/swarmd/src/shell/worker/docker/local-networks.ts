@@ -39,6 +39,8 @@ export class LocalNetworks {
   readonly #making: Map<string, Promise<string>> = new Map();
 
   readonly #overlays: Overlays | undefined;
+  /** Tasks whose networks must exist although no task container uses them. */
+  readonly #holders = new Set<Task>();
   /** IDs of the networks that the previous `removeUnused` call found unused. */
   #seenUnused: ReadonlySet<string> = new Set();
 
@@ -92,6 +94,12 @@ export class LocalNetworks {
       await this.#engine.connectNetwork(settings.NetworkID ?? name, options, signal);
     }
     return stale.length + missing.length > 0;
+  }
+
+  /** Prevents the removal of a task's networks until the returned function is called. */
+  hold(task: Task): () => void {
+    this.#holders.add(task);
+    return () => this.#holders.delete(task);
   }
 
   /** Removes a task's networks, except those that a container still uses, whether running or not. */
@@ -262,6 +270,8 @@ export class LocalNetworks {
 
   /** Includes stopped containers, which the engine's own check ignores. */
   async #isNeeded(name: string, signal?: AbortSignal): Promise<boolean> {
+    const held = [...this.#holders].flatMap(attachedNetworks);
+    if (held.some((network) => network.name === name)) return true;
     const containers = await this.#engine.listContainers([taskLabels.mark], signal, name);
     // The engine's filter also matches network IDs that start with the name.
     return containers.some(({ NetworkSettings }) => Object.hasOwn(NetworkSettings.Networks, name));

@@ -16,6 +16,7 @@ import type {
   Node,
   NodeDescription,
   PortStatus,
+  ReportContainerNamesRequest,
   ReportDrainedRequest,
   Task,
   Timestamp,
@@ -80,6 +81,8 @@ export interface EndpointSource {
   /** Allocates an endpoint for a standalone container on this node. */
   attachNetwork(request: AttachNetworkRequest): Promise<AttachNetworkResponse>;
   detachNetwork(request: DetachNetworkRequest): Promise<void>;
+  /** Publishes the DNS names of a container that was created through the Docker API. */
+  reportContainerNames(request: ReportContainerNamesRequest): Promise<void>;
   /** Reports that this node no longer routes new connections to these tasks. */
   reportDrained(request: ReportDrainedRequest): Promise<void>;
   /** Resolves when no node routes new connections to a local task. */

@@ -1,5 +1,6 @@
 // Standalone containers on attachable networks. Managers represent each as a task without a service, which reserves its
 // address. The local engine chooses that address, so it may already be in use elsewhere in the swarm.
+import type { ReportContainerNamesRequest } from "@swarmkit/proto/types";
 import type { Clock } from "../../base/clock.ts";
 import type { EndpointSource } from "../executor/port.ts";
 import { AttachedNames } from "./attached-names.ts";
@@ -58,6 +59,12 @@ export class AttachedContainers {
       if (attachmentId !== attachment.attachmentId) await this.giveUp(attachmentId);
     };
     void this.#names.add(attachment.address, { readNames, publish }, signal);
+  }
+
+  /** Publishes the names of a container whose address the Docker API has reserved. */
+  async reportNames(request: ReportContainerNamesRequest): Promise<void> {
+    if (this.#source === undefined) throw new Error("no manager is reachable");
+    await this.#source.reportContainerNames(request);
   }
 
   async #request(attachment: Attachment, aliases: readonly string[]): Promise<string> {

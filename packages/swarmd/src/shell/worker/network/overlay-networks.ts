@@ -49,6 +49,8 @@ export class OverlayNetworks implements HostNetworks {
   readonly #options: OverlayNetworksOptions;
   /** The addresses of local tasks, from before their containers are created until they are removed. */
   readonly #met = new Set<string>();
+  /** Tasks that reserve addresses for standalone containers, which can leave and join any number of times. */
+  readonly #reservations = new Set<Task>();
   readonly #endpoints: NodeEndpoints;
   readonly #host: HostSetup;
   readonly #dns: SwarmDns;
@@ -249,6 +251,17 @@ export class OverlayNetworks implements HostNetworks {
     }
   }
 
+  /** Lets a standalone container use the task's address until the returned function is called. */
+  reserve(task: Task): () => void {
+    this.#reservations.add(task);
+    return () => this.#reservations.delete(task);
+  }
+
+  #isReserved(address: string): boolean {
+    const places = [...this.#reservations].flatMap(({ networks }) => networks);
+    return places.some(({ addresses }) => addresses.map(bare).includes(address));
+  }
+
   async leave(): Promise<void> {
     const { engine } = this.#options;
     // Run this while the driver is still available to the engine. A network is removed only on the second call.
@@ -319,7 +332,7 @@ export class OverlayNetworks implements HostNetworks {
       plans: () => this.#endpoints.plans(),
       attached: this.attached,
       dns: this.#dns,
-      isMet: (address) => this.#met.has(address),
+      isMet: (address) => this.#met.has(address) || this.#isReserved(address),
       left: (address) => {
         this.#met.delete(address);
         this.#meshTasks.forget(address);
