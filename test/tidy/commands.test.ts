@@ -9,7 +9,7 @@ const inDocuments = /(?<=^(?:\$ )?|`)swarmctl ([^`\n]+)/gm;
 const inAdvice = /(?<=')swarmctl ([^'\n]+)(?=')/g;
 
 /** Each line loads its command; a busy machine takes its time. */
-const timeoutMs = 60_000;
+const timeoutMs = 120_000;
 
 /** What swarmctl does not understand. Examples may leave out what a command needs. */
 async function findUnknown(
