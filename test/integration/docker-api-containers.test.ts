@@ -43,7 +43,7 @@ describe.runIf(isPossible)(title, { timeout: 60_000 }, () => {
       "-c",
       `echo $A; ${untilStopped}`,
     );
-    expect(await docker("ps", "--format", "{{.Names}} {{.Image}}")).toBe(`two/db ${image}\n`);
+    expect(await docker("ps", "--no-trunc", "--format", "{{.Names}}")).toBe("db,two/db\n");
     expect(await hosts.engine("two").docker("ps", "--quiet")).not.toBe("");
     expect(await docker("logs", "db")).toBe("1\n");
     expect(await docker("inspect", "--format", "{{.Config.Env}}", "two/db")).not.toContain(
@@ -80,10 +80,10 @@ describe.runIf(isPossible)(title, { timeout: 60_000 }, () => {
     expect(remembered).toMatch(/^(exec_create: true {2}two\n)+$/);
     await docker("volume", "create", "kept");
     await docker("volume", "create");
-    expect((await docker("volume", "ls", "--quiet")).trim().split("\n")).toHaveLength(4);
+    expect((await docker("volume", "ls", "--quiet")).trim().split("\n")).toHaveLength(2);
     // Only those without a name go, whatever the engines are used to.
     await ask(socket, { method: "POST", path: "/v1.51/volumes/prune" });
-    expect(await docker("volume", "ls", "--quiet")).toBe("one/kept\ntwo/kept\n");
+    expect(await docker("volume", "ls", "--quiet")).toBe("kept\n");
     await docker("volume", "rm", "kept");
     expect(await hosts.engine("two").docker("volume", "ls", "--quiet")).toBe("");
   });
@@ -94,23 +94,27 @@ describe.runIf(isPossible)("a container of a swarm", { timeout: 60_000 }, () => 
     await docker("stop", "db");
     expect(await docker("ps", "--all", "--format", "{{.Status}}")).toMatch(/^Exited \(3\)/);
     await docker("start", "db");
-    expect(await docker("ps", "--format", "{{.Names}}")).toBe("two/db\n");
-    await expect(docker("rm", "db")).rejects.toThrow("container is running");
+    expect(await docker("ps", "--format", "{{.Names}}", "--filter", "node=two")).toBe("db\n");
+    await expect(docker("rm", "db")).rejects.toThrow(/container is running|running container/);
     await docker("rm", "--force", "db");
     expect(await docker("ps", "--all", "--quiet")).toBe("");
   });
 
-  test("is made, renamed, started anew and removed by its ids", async () => {
-    await docker("create", "--name", "first", image, "sh", "-c", untilStopped);
-    expect(await docker("inspect", "--format", "{{.State.Status}}", "first")).toBe("created\n");
-    await docker("rename", "first", "app");
+  test("that runs as a service is reachable by its name and all of its IDs", async () => {
+    // Engines reject names of one character, so this takes the path of containers from earlier releases.
+    const serviceId = (
+      await docker("create", "--name", "a", image, "sh", "-c", untilStopped)
+    ).trim();
+    expect(await docker("service", "ls", "--format", "{{.Name}}")).toBe("a\n");
+    expect(await docker("inspect", "--format", "{{.State.Status}}", "a")).toBe("created\n");
+    await docker("rename", "a", "app");
     await expect(docker("create", "--name", "app", image)).rejects.toThrow("already in use");
-    await docker("start", "app");
+    await docker("start", serviceId);
     const [before] = (await docker("ps", "--quiet")).split("\n");
     await docker("restart", "--time", "1", before ?? "");
-    const shown = await docker("ps", "--all", "--format", "{{.ID}} {{.Names}}");
-    expect(shown).toMatch(/^[0-9a-f]{12} (one|two)\/app\n$/);
-    expect(shown).not.toContain(before);
+    const shown = await docker("ps", "--all", "--no-trunc", "--format", "{{.ID}} {{.Names}}");
+    expect(shown).toMatch(/^[0-9a-f]{64} app,(one|two)\/app\n$/);
+    expect(await docker("exec", shown.trim().split(",")[1] ?? "", "echo", "here")).toBe("here\n");
     await docker("kill", "app");
     expect(await docker("container", "prune", "--force")).toContain(shown.slice(0, 12));
     expect(await docker("ps", "--all", "--quiet")).toBe("");

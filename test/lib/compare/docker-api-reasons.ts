@@ -29,7 +29,7 @@ export const apiReasons: readonly ApiReason[] = [
   },
   {
     what: "Containers in `docker network inspect`",
-    why: "Docker lists the containers on the node that serves the request. Use `swarmctl network inspect` to list those on all nodes.",
+    why: "It lists the standalone containers of all nodes, but no tasks. Docker lists both, for the node that serves the request. Use `swarmctl network inspect` to list tasks.",
     line: /^docker network inspect/,
     setting: /\.(Containers|Peers)\b/,
   },

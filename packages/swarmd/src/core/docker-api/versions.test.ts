@@ -15,7 +15,7 @@ test.each([
 test.each([
   [undefined, 51],
   ["1.24", 24],
-  ["1.51", 51],
+  ["1.52", 52],
   ["1.41.2", 41],
 ])("%s is understood", (text, version) => {
   expect(readVersion(text)).toEqual({ ok: true, value: version });
@@ -25,7 +25,7 @@ test.each([
   ["1.23", "old. Minimum supported API version is 1.24"],
   ["0.9", "old. Minimum"],
   ["1", "old. Minimum"],
-  ["1.52", "new. Maximum supported API version is 1.51"],
+  ["1.53", "new. Maximum supported API version is 1.52"],
   ["2.0", "new. Maximum"],
   ["1..40", "old. Minimum"],
   ["...", "old. Minimum"],

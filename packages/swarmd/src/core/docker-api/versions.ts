@@ -2,12 +2,14 @@
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 
 /** Later versions change lists and events, and some clients use the newest version offered. */
-export const newestVersion = 51;
+export const newestVersion = 52;
+/** For requests without a version. Scripts that send them rely on fields that 1.52 removes. */
+const defaultVersion = 51;
 /** Clients that pin an API version use this one. */
 export const oldestVersion = 24;
 
 export interface VersionedPath {
-  /** The requested version, or undefined for the newest. */
+  /** The requested version, if the path has one. */
   readonly version: string | undefined;
   readonly path: string;
 }
@@ -20,7 +22,7 @@ export function splitVersion(path: string): VersionedPath {
 
 /** Clients match on these error messages. */
 export function readVersion(text: string | undefined): Outcome<number> {
-  if (text === undefined) return succeed(newestVersion);
+  if (text === undefined) return succeed(defaultVersion);
   const [major, minor = 0] = text.split(".").map(Number);
   const version = major === 1 ? minor : (major ?? 0) < 1 ? 0 : Infinity;
   const subject = `client version ${text} is too`;

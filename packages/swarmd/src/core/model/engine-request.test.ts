@@ -34,7 +34,7 @@ test.each([
 });
 
 test.each([
-  ["POST", "/containers/create"],
+  ["POST", "/networks/create"],
   ["POST", "/containers/prune"],
   ["POST", "/auth"],
   ["POST", "/v1.41/auth"],

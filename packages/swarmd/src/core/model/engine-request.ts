@@ -60,6 +60,7 @@ const rules: readonly Rule[] = [
       ...["attach", "exec", "start", "stop", "kill", "restart", "pause", "unpause"].map(
         (what) => `containers/*/${what}`,
       ),
+      "containers/create",
       "containers/*/rename",
       "containers/*/update",
       "exec/*/start",
@@ -67,13 +68,15 @@ const rules: readonly Rule[] = [
       "images/load",
       "images/prune",
       "images/**/tag",
+      "networks/*/connect",
+      "networks/*/disconnect",
       "volumes/create",
       "volumes/prune",
     ],
     isChange: true,
   },
   { methods: ["PUT"], paths: ["containers/*/archive"], isChange: true },
-  { methods: ["DELETE"], paths: ["containers/*", "images/**", "volumes/*"], isChange: true },
+  { methods: ["DELETE"], paths: ["containers/**", "images/**", "volumes/*"], isChange: true },
 ];
 
 /** A rule's path, compiled for matching. */

@@ -71,7 +71,7 @@ function filtered(path: string, filters: object): string {
 }
 
 test("Traefik finds addresses, by the version that it has always asked for", async () => {
-  expect(await world.read("/v1.24/version")).toMatchObject({ ApiVersion: "1.51" });
+  expect(await world.read("/v1.24/version")).toMatchObject({ ApiVersion: "1.52" });
   const [service] = (await world.read("/v1.24/services")) as readonly object[];
   expect(service).toMatchObject({
     Spec: { Name: "web", EndpointSpec: { Mode: "vip" }, Networks: [{ Target: "front" }] },

@@ -22,7 +22,6 @@ import { nodeRoutes } from "./swarm/nodes.ts";
 import { configRoutes, secretRoutes } from "./swarm/secrets-and-configs.ts";
 import { serviceRoutes } from "./swarm/services.ts";
 import { swarmRoutes } from "./swarm/swarm.ts";
-import { systemRoutes } from "./swarm/system.ts";
 import { taskRoutes } from "./swarm/tasks.ts";
 
 export interface DockerApiOptions {
@@ -90,7 +89,6 @@ export class DockerApi {
 
 function listRoutes(node: DockerApiNode, feed: EventFeed): readonly Route[] {
   return [
-    ...systemRoutes(node),
     ...swarmRoutes(node),
     ...nodeRoutes(node),
     ...serviceRoutes(node),

@@ -58,8 +58,9 @@ export function createManagerApi(
   services: Omit<ManagerServices, "health">,
   { store }: ManagerParts,
 ): ManagerApi {
-  const { authorization, control, engines, images, leader, leaderServices, watches } = services;
+  const { attachments, authorization, control, engines, images, leader, leaderServices, watches } =
+    services;
   const { ca: certificates, logs } = leaderServices;
-  const parts = { certificates, control, engines, images, logs, watches };
+  const parts = { attachments, certificates, control, engines, images, logs, watches };
   return new ManagerApi({ ...parts, leader, authorization, view: () => store.view() });
 }

@@ -2,6 +2,7 @@ import { hostname } from "node:os";
 import type { NodeDescription } from "@swarmkit/proto/types";
 import { withNodeAddresses } from "@swarmkit/spec/overlay";
 import { withSwarmdVersion } from "@swarmkit/spec/swarmd-version";
+import { standaloneLabel } from "../../core/model/engine-support.ts";
 import { readHostSubnets } from "../base/host-subnets.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
 import { version } from "../base/version.ts";
@@ -37,9 +38,10 @@ export async function describeNode(
       dataPath: flags.dataPathAddress,
       hostSubnets: executor.networks === undefined ? [] : readHostSubnets(),
     });
+  const labels = { ...engine?.labels, [standaloneLabel]: "true" };
   const { genericResources: given } = flags;
   return {
-    ...withSwarmdVersion({ ...description, engine }, version),
+    ...withSwarmdVersion({ ...description, engine: engine && { ...engine, labels } }, version),
     hostname: flags.hostname ?? (description.hostname || hostname()),
     resources: resources && { ...resources, ...(given.length > 0 && { generic: given }) },
     tlsInfo: {

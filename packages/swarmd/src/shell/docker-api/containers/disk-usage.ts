@@ -1,44 +1,45 @@
 // `docker system df`, aggregated over all nodes.
-import { answerPlainJson } from "../http/answer.ts";
+import { type DiskUsage, summarizeDiskUsage } from "../../../core/docker-api/disk-summary.ts";
+import { type Answer, answerPlainJson } from "../http/answer.ts";
+import { isAsked } from "../http/read-request.ts";
 import type { ApiCall, Route } from "../http/route.ts";
-import { type Engines, hostOf } from "./engines.ts";
-import { parserFor, withoutOptions } from "./for-readers.ts";
+import type { Engines } from "./engines.ts";
+import { parserFor } from "./for-readers.ts";
 import { type ListedImage, mergeImages, sum } from "./images.ts";
+import { type LocalVolume, mergeVolumes } from "./volumes.ts";
 
-interface NamedVolume {
-  readonly Name: string;
-}
+/** The API version that introduced totals per object type. */
+const summariesSince = 52;
 
-interface DiskUsage {
+interface EngineUsage {
   readonly LayersSize?: number;
   readonly Images?: readonly ListedImage[] | null;
-  readonly Containers?: readonly unknown[] | null;
-  readonly Volumes?: readonly NamedVolume[] | null;
-  readonly BuildCache?: readonly unknown[] | null;
+  readonly Containers?: DiskUsage["Containers"] | null;
+  readonly Volumes?: readonly LocalVolume[] | null;
+  readonly BuildCache?: DiskUsage["BuildCache"] | null;
 }
 
 export function diskRoutes(open: (call: ApiCall) => Engines): readonly Route[] {
-  return [
-    {
-      method: "GET",
-      path: "/system/df",
-      answer: async (call) => {
-        const path = `/system/df?${call.query}`;
-        const { answers } = await open(call).askAll<DiskUsage>(path, parserFor(call));
-        const parts = answers.map(({ value }) => value);
-        return answerPlainJson({
-          LayersSize: sum(parts.map(({ LayersSize = 0 }) => LayersSize)),
-          Images: mergeImages(parts.flatMap(({ Images }) => Images ?? [])),
-          Containers: parts.flatMap(({ Containers }) => Containers ?? []),
-          Volumes: answers.flatMap(({ node, value }) =>
-            (value.Volumes ?? []).map((volume) => ({
-              ...withoutOptions(volume, call),
-              Name: `${hostOf(node)}/${volume.Name}`,
-            })),
-          ),
-          BuildCache: parts.flatMap(({ BuildCache }) => BuildCache ?? []),
-        });
-      },
-    },
-  ];
+  return [{ method: "GET", path: "/system/df", answer: (call) => measureDisks(open(call)) }];
+}
+
+async function measureDisks(engines: Engines): Promise<Answer> {
+  const { call } = engines;
+  const { answers } = await engines
+    .with({ version: Math.min(call.version, summariesSince - 1) })
+    .askAll<EngineUsage>(`/system/df?${call.query}`, parserFor(call));
+  const parts = answers.map(({ value }) => value);
+  const usage = {
+    LayersSize: sum(parts.map(({ LayersSize = 0 }) => LayersSize)),
+    Images: mergeImages(parts.flatMap(({ Images }) => Images ?? [])),
+    Containers: parts.flatMap(({ Containers }) => Containers ?? []),
+    Volumes: mergeVolumes(
+      parts.flatMap(({ Volumes }) => Volumes ?? []),
+      call,
+    ),
+    BuildCache: parts.flatMap(({ BuildCache }) => BuildCache ?? []),
+  };
+  if (call.version < summariesSince) return answerPlainJson(usage);
+  const isVerbose = isAsked(call, "verbose");
+  return answerPlainJson({ ...(!isVerbose && usage), ...summarizeDiskUsage(usage, isVerbose) });
 }

@@ -1,14 +1,16 @@
 // Follows the event streams of all nodes' engines while at least one client is subscribed.
+
 import type { Node } from "@swarmkit/proto/types";
 import type { ClusterEvent } from "../../../core/docker-api/events.ts";
 import { fromTimestamp, type Millis } from "../../../core/lib/time.ts";
+import { hasEngine, hostOf } from "../../../core/model/engine-support.ts";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
 import type { ManagerApi } from "../../manager/api/manager-api.ts";
 import type { EventSpan } from "../swarm/event-feed.ts";
 import { SwarmClient } from "../swarm/swarm-client.ts";
-import { type Engines, hasEngine, hostOf, parseLines } from "./engines.ts";
+import { type Engines, parseLines } from "./engines.ts";
 
 /** Polling interval for new nodes. */
 const lookAgainMs: Millis = 5000;

@@ -3,8 +3,10 @@ const placesMax = 10_000;
 
 /** Caches facts about the nodes' engines across requests. */
 export class EngineMemory {
-  /** The highest API version of each node's engine: 41 for 1.41. */
-  readonly versions: Map<string, number> = new Map();
+  /** The highest API version of each node's engine, such as 41 for 1.41. It is valid until the engine is upgraded. */
+  readonly versions: Map<string, { readonly release: string; readonly version: number }> =
+    new Map();
+  #lastPlacement: Promise<unknown> = Promise.resolve();
   /** Node IDs by container ID or exec ID. */
   readonly #places = new Map<string, string>();
 
@@ -21,7 +23,10 @@ export class EngineMemory {
     return nodeId;
   }
 
-  forget(id: string): void {
-    this.#places.delete(id);
+  /** Runs placements one at a time. The connection limit bounds the queue. */
+  inOrder<T>(place: () => Promise<T>): Promise<T> {
+    const result = this.#lastPlacement.then(place);
+    this.#lastPlacement = result.catch(() => undefined);
+    return result;
   }
 }

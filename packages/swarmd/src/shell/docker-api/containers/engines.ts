@@ -1,12 +1,17 @@
 // Access to the Docker engines of the swarm's nodes for the duration of one request.
+
 import type { Node } from "@swarmkit/proto/types";
+import { compareText } from "@swarmkit/spec";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { newestVersion } from "../../../core/docker-api/versions.ts";
 import type { Millis } from "../../../core/lib/time.ts";
+import { hasEngine, hostOf } from "../../../core/model/engine-support.ts";
 import type { EngineCall, EngineReply } from "../../manager/api/engine-api.ts";
 import type { Answer } from "../http/answer.ts";
 import { ApiProblem, toProblem } from "../http/api-problem.ts";
 import type { ApiCall } from "../http/route.ts";
+import { type DockerApiNode, openSwarm } from "../swarm/context.ts";
+import { unlessMissing } from "../swarm/find-object.ts";
 import type { SwarmClient } from "../swarm/swarm-client.ts";
 import type { EngineMemory } from "./engine-memory.ts";
 
@@ -16,9 +21,8 @@ const answerMsMax: Millis = 10_000;
 const answerBytesMax = 64 * 1024 * 1024;
 /** Maximum number of nodes that are queried concurrently. */
 const nodesAtOnceMax = 32;
-
-/** Engine versions reported by nodes that have no Docker engine. */
-const engineless: ReadonlySet<string> = new Set(["", "process", "fake"]);
+/** Timeout for a change that continues after its client has disconnected. */
+const detachedMsMax: Millis = 110_000;
 
 export interface NodeAnswer<T> {
   readonly node: Node;
@@ -29,45 +33,84 @@ export class Engines {
   readonly call: ApiCall;
   readonly swarm: SwarmClient;
   readonly memory: EngineMemory;
+  readonly #local: DockerApiNode;
   #nodes: Promise<readonly Node[]> | undefined;
+  #nodesById = new Map<string, Promise<Node | undefined>>();
 
-  constructor(call: ApiCall, swarm: SwarmClient, memory: EngineMemory) {
+  constructor(call: ApiCall, local: DockerApiNode, memory: EngineMemory) {
     this.call = call;
-    this.swarm = swarm;
+    this.swarm = openSwarm(local, call);
     this.memory = memory;
+    this.#local = local;
   }
 
-  /** Lists all nodes of the swarm, once per request. */
+  /** The node that serves the request. */
+  get localNodeId(): string {
+    return this.#local.status().nodeId;
+  }
+
+  /** Returns access for a modified request. */
+  with(changes: Partial<Pick<ApiCall, "query" | "signal" | "version">>): Engines {
+    const engines = new Engines({ ...this.call, ...changes }, this.#local, this.memory);
+    engines.#nodes = this.#nodes;
+    engines.#nodesById = this.#nodesById;
+    return engines;
+  }
+
+  /** Returns access that outlasts the client's connection, for changes of several steps. */
+  detached(): Engines {
+    return this.with({ signal: AbortSignal.timeout(detachedMsMax) });
+  }
+
+  /** Lists all nodes of the swarm by hostname, once per request. */
   nodes(): Promise<readonly Node[]> {
-    this.#nodes ??= this.swarm.call("ListNodes").then(({ nodes }) => nodes);
+    this.#nodes ??= this.swarm
+      .call("ListNodes")
+      .then(({ nodes }) =>
+        nodes.toSorted((left, right) => compareText(hostOf(left), hostOf(right))),
+      );
     return this.#nodes;
   }
 
+  /** Returns undefined if the node has left the swarm. */
+  findNode(nodeId: string): Promise<Node | undefined> {
+    const node =
+      this.#nodesById.get(nodeId) ??
+      unlessMissing(this.swarm.call("GetNode", { nodeId })).then((found) => found?.node);
+    this.#nodesById.set(nodeId, node);
+    return node;
+  }
+
   async node(id: string): Promise<Node> {
-    const found = (await this.nodes()).find((node) => node.id === id);
+    const found = await this.findNode(id);
     if (found !== undefined) return found;
     throw new ApiProblem(404, `node ${id} is no longer in the swarm`);
   }
 
-  /** Sends a GET to every reachable engine. Engines that fail are omitted and listed in `problems`. */
+  /** Sends a GET to every reachable engine, and sorts the answers by hostname. Failures are listed in `problems`. */
   async askAll<T>(
     path: string,
     parse: (text: string) => T = JSON.parse,
-  ): Promise<{ readonly answers: readonly NodeAnswer<T>[]; readonly problems: readonly string[] }> {
+  ): Promise<{
+    readonly answers: readonly NodeAnswer<T>[];
+    readonly problems: readonly ApiProblem[];
+  }> {
     const nodes = (await this.nodes()).filter(hasEngine);
     const answers: NodeAnswer<T>[] = [];
-    const problems: string[] = [];
+    const problems: ApiProblem[] = [];
     const next = nodes[Symbol.iterator]();
     const work = async (): Promise<void> => {
       for (const node of next) {
         try {
           answers.push({ node, value: await this.ask(node, path, parse) });
         } catch (error) {
-          problems.push(`node ${hostOf(node)}: ${toProblem(error).message}`);
+          const { message, status } = toProblem(error);
+          problems.push(new ApiProblem(status, `node ${hostOf(node)}: ${message}`));
         }
       }
     };
     await Promise.all(Array.from({ length: nodesAtOnceMax }, work));
+    answers.sort((left, right) => compareText(hostOf(left.node), hostOf(right.node)));
     return { answers, problems };
   }
 
@@ -170,39 +213,34 @@ export class Engines {
   }
 
   async #exchange(node: Node, call: EngineCall, signal: AbortSignal): Promise<EngineReply> {
-    if (!hasEngine(node)) throw new ApiProblem(501, whyNot(node));
+    if (!hasEngine(node))
+      throw new ApiProblem(node.status.state === "READY" ? 501 : 503, whyNot(node));
     const version = await this.versionOf(node, signal);
     const path = `/v1.${Math.min(this.call.version, version)}${call.path}`;
     return await this.swarm.exchange(node.id, { ...call, path }, signal);
   }
 
   /** Returns the highest API version that the node's engine supports; it rejects newer ones. */
-  async versionOf({ id }: Node, signal: AbortSignal = this.call.signal): Promise<number> {
+  async versionOf(
+    { description, id }: Node,
+    signal: AbortSignal = this.call.signal,
+  ): Promise<number> {
+    const release = description?.engine?.engineVersion ?? "";
     const known = this.memory.versions.get(id);
-    if (known !== undefined) return known;
+    if (known?.release === release) return known.version;
     const call = { method: "GET", path: "/version", headers: {} };
     const reply = await this.swarm.exchange(id, call, signal);
     const { ApiVersion = "" } = JSON.parse(await readText(reply)) as { ApiVersion?: string };
     const version = Number(/^1\.(\d+)$/.exec(ApiVersion)?.[1] ?? newestVersion);
-    this.memory.versions.set(id, version);
+    this.memory.versions.set(id, { release, version });
     return version;
   }
-}
-
-/** Whether requests can be proxied to the node's engine. They cannot if it runs Docker's agent or has no engine. */
-export function hasEngine(node: Node): boolean {
-  const version = node.description?.engine?.engineVersion ?? "";
-  return node.status.state === "READY" && swarmdVersionOf(node) !== "" && !engineless.has(version);
 }
 
 /** Parses newline-delimited JSON. */
 export function parseLines<T>(text: string): readonly T[] {
   const lines = text.split("\n").filter((line) => line.trim() !== "");
   return lines.map((line) => JSON.parse(line) as T);
-}
-
-export function hostOf({ description, id }: Node): string {
-  return description?.hostname || id;
 }
 
 function whyNot(node: Node): string {

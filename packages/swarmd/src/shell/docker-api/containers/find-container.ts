@@ -1,35 +1,56 @@
 // Finds a container on any node by `NAME`, `NODE/NAME`, ID, ID prefix or task name.
-import type { Node, Task } from "@swarmkit/proto/types";
+import type { Service, Task } from "@swarmkit/proto/types";
+import { hostOf } from "../../../core/model/engine-support.ts";
 import { ApiProblem } from "../http/api-problem.ts";
 import { findObject } from "../swarm/find-object.ts";
-import { type Engines, hostOf } from "./engines.ts";
-import { findRun, newestTask } from "./run-services.ts";
+import type { Engines } from "./engines.ts";
+import type { ContainerPlace, InspectedContainer } from "./inspected-container.ts";
+import { findRun, newestTask } from "./runs/run-services.ts";
+import { type ContainerRecord, findRecord } from "./standalone/container-records.ts";
 
-export interface ContainerPlace {
-  readonly node: Node;
-  /** The container's ID or name on the node's engine. */
-  readonly name: string;
+/** A container whose life cycle its engine manages. It has a record if it was created through this API. */
+export interface EngineContainer extends ContainerPlace {
+  readonly record?: ContainerRecord;
 }
+
+export type LocatedContainer = EngineContainer | { readonly run: Service };
 
 const wholeId = /^[0-9a-f]{64}$/;
 
-export async function findContainer(engines: Engines, word: string): Promise<ContainerPlace> {
-  const known = engines.memory.findNode(word);
-  if (known !== undefined) return { node: await engines.node(known), name: word };
-  const [, host, name] = /^\/?([^/]+)\/(.+)$/.exec(word) ?? [];
-  if (host !== undefined && name !== undefined) {
-    const node = await findObject(engines.swarm, "node", host);
-    return (await ofTask(engines, name)) ?? { node, name };
+export async function locateContainer(engines: Engines, word: string): Promise<LocatedContainer> {
+  const [, host, name = word] = /^\/?(?:([^/]+)\/)?(.+)$/s.exec(word) ?? [];
+  const named = host === undefined ? undefined : await findObject(engines.swarm, "node", host);
+  const record = await findRecord(engines, name);
+  if (record !== undefined && (named === undefined || named.id === record.nodeId)) {
+    return { node: await engines.node(record.nodeId), name, record };
   }
-  const bare = word.replace(/^\//, "");
-  return (await ofTask(engines, bare)) ?? (await askEverywhere(engines, bare));
+  const run = await findRun(engines.swarm, name);
+  if (run !== undefined) return { run };
+  const known = engines.memory.findNode(name);
+  if (known !== undefined) return { node: await engines.node(known), name };
+  const place = await placeOfTask(engines, await findTask(engines, name));
+  return (
+    place ?? (named === undefined ? await askEverywhere(engines, name) : { node: named, name })
+  );
 }
 
-/** Looks up the name in the store, among tasks and `docker run` services. */
-async function ofTask(engines: Engines, name: string): Promise<ContainerPlace | undefined> {
-  const { swarm } = engines;
-  const run = await findRun(swarm, name);
-  const task = run === undefined ? await findTask(engines, name) : await newestTask(swarm, run.id);
+/** Like `locateContainer`, but returns the current container of a run. */
+export async function findContainer(engines: Engines, word: string): Promise<EngineContainer> {
+  const located = await locateContainer(engines, word);
+  return "run" in located ? await placeOfRun(engines, located.run) : located;
+}
+
+export async function placeOfRun(engines: Engines, run: Service): Promise<ContainerPlace> {
+  const place = await placeOfTask(engines, await newestTask(engines.swarm, run.id));
+  if (place !== undefined) return place;
+  const why = "it runs as a service, and has no container until it is started";
+  throw new ApiProblem(404, `No such container: ${run.id} (${why})`);
+}
+
+async function placeOfTask(
+  engines: Engines,
+  task: Task | undefined,
+): Promise<ContainerPlace | undefined> {
   const containerId = task === undefined ? "" : await containerIdOf(engines, task);
   if (task === undefined || containerId === "") return undefined;
   return { node: await engines.node(task.nodeId), name: containerId };
@@ -44,7 +65,10 @@ export async function containerIdOf(
   if (known !== "" || status.state !== "STARTING") return known;
   const filters = JSON.stringify({ label: [`com.docker.swarm.task.id=${id}`] });
   const path = `/containers/json?${new URLSearchParams({ all: "1", filters })}`;
-  const [found] = await engines.ask<readonly Inspected[]>(await engines.node(nodeId), path);
+  const [found] = await engines.ask<readonly { readonly Id: string }[]>(
+    await engines.node(nodeId),
+    path,
+  );
   return found?.Id ?? "";
 }
 
@@ -56,19 +80,20 @@ async function findTask({ swarm }: Engines, name: string): Promise<Task | undefi
   return tasks[0];
 }
 
-interface Inspected {
-  readonly Id: string;
-}
-
-async function askEverywhere(engines: Engines, word: string): Promise<ContainerPlace> {
+async function askEverywhere(engines: Engines, word: string): Promise<EngineContainer> {
   const path = `/containers/${encodeURIComponent(word)}/json`;
-  const { answers } = await engines.askAll<Inspected>(path);
-  const [found, ...others] = answers;
+  const { answers } = await engines.askAll<InspectedContainer>(path);
+  // As in Docker, a name takes precedence over an ID prefix.
+  const named = answers.filter(({ value }) => value.Name === `/${word}`);
+  const matches = named.length > 0 ? named : answers;
+  const [found, ...others] = matches;
   if (found === undefined) throw new ApiProblem(404, `No such container: ${word}`);
   if (others.length > 0 && !wholeId.test(word)) {
-    const places = answers.map(({ node }) => `${hostOf(node)}/${word}`).join(", ");
+    const places = matches.map(({ node }) => `${hostOf(node)}/${word}`).join(", ");
     throw new ApiProblem(400, `${word} exists on several nodes; specify one of ${places}`);
   }
-  engines.memory.remember(found.value.Id, found.node.id);
-  return { node: found.node, name: found.value.Id };
+  const { node, value } = found;
+  engines.memory.remember(value.Id, node.id);
+  const record = wholeId.test(word) ? undefined : await findRecord(engines, value.Id);
+  return { node, name: value.Id, ...(record && { record }) };
 }

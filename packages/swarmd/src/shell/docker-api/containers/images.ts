@@ -1,9 +1,11 @@
 // Image routes. Changes apply to all nodes, because a task can be scheduled on any of them.
+
 import type { Node } from "@swarmkit/proto/types";
+import { hasEngine, hostOf } from "../../../core/model/engine-support.ts";
 import { type Answer, answerEmpty, answerPlainJson } from "../http/answer.ts";
 import { ApiProblem, toProblem } from "../http/api-problem.ts";
 import type { ApiCall, Route } from "../http/route.ts";
-import { type Engines, hasEngine, hostOf, type NodeAnswer } from "./engines.ts";
+import type { Engines, NodeAnswer } from "./engines.ts";
 import { closeToReaders } from "./for-readers.ts";
 
 export interface ListedImage {
@@ -88,6 +90,29 @@ async function findImage(
   return [found, ...others];
 }
 
+export async function findImageHolders(
+  engines: Engines,
+  image: string,
+): Promise<readonly NodeAnswer<Pick<ListedImage, "RepoDigests">>[]> {
+  return (await engines.askAll<ListedImage>(`/images/${toPath(image)}/json`)).answers;
+}
+
+/** Pulls an image on one node, with the credentials and the platform of the current request. Returns false on failure. */
+export async function pullImage(engines: Engines, node: Node, image: string): Promise<boolean> {
+  // Without a tag, the engine would pull all tags.
+  const fromImage = /[:@][^/]*$/.test(image) ? image : `${image}:latest`;
+  const query = new URLSearchParams({
+    fromImage,
+    platform: engines.call.query.get("platform") ?? "",
+  });
+  try {
+    const lines = await engines.commandLines<PullLine>(node, "POST", `/images/create?${query}`);
+    return lines.every(({ error }) => error === undefined);
+  } catch {
+    return false;
+  }
+}
+
 /** Escapes an image name but keeps its slashes, which the route accepts. */
 function toPath(name: string): string {
   return name.split("/").map(encodeURIComponent).join("/");
@@ -118,6 +143,12 @@ export async function askable(engines: Engines): Promise<readonly Node[]> {
 
 /** Pulls on all nodes in parallel. The response has already started, so errors are reported as lines in the stream. */
 async function pull(engines: Engines): Promise<Answer> {
+  if (engines.call.query.has("fromSrc")) {
+    throw new ApiProblem(
+      501,
+      "a swarm cannot import images; import on an engine and push to a registry",
+    );
+  }
   const nodes = await askable(engines);
   if (nodes.length === 0)
     throw new ApiProblem(503, "cannot pull the image: no node has a Docker engine");

@@ -4,44 +4,42 @@ import type { Node, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import { hideDigests } from "../../../core/docker-api/content-digests.ts";
 import { type Filters, matchesPart, readFilters } from "../../../core/docker-api/filters.ts";
+import { hasEngine, hostOf } from "../../../core/model/engine-support.ts";
 import { take } from "../http/api-problem.ts";
 import { isAsked } from "../http/read-request.ts";
-import type { ApiCall } from "../http/route.ts";
-import { type Engines, hasEngine, hostOf } from "./engines.ts";
+import type { Engines, NodeAnswer } from "./engines.ts";
+import { findContainer } from "./find-container.ts";
 import { parserFor } from "./for-readers.ts";
+import { inspectContainer, serviceLabel } from "./inspected-container.ts";
 import type { ListedContainer } from "./listed-container.ts";
-import { listRestingRuns } from "./resting-runs.ts";
-import { nameOf } from "./run-names.ts";
-import { containerOf, isOver, listRuns, type Run } from "./run-services.ts";
+import { listRestingRuns } from "./runs/resting-runs.ts";
+import { containerOf, isOver, listRuns, nameOf, type Run } from "./runs/run-services.ts";
+import { findNetworksOf, withSwarmNetworks } from "./swarm-networks.ts";
 
-/** Swarm sets this label on every container that it creates. */
-const serviceLabel = "com.docker.swarm.service.id";
+/** Filters that refer to another container, which only one engine knows. */
+const orderKeys = ["before", "since"];
 
 export async function listContainers(engines: Engines): Promise<readonly ListedContainer[]> {
-  const { call, memory } = engines;
-  const { filters, others } = splitFilters(call);
-  const query = new URLSearchParams(call.query);
-  if (others === "") query.delete("filters");
-  else query.set("filters", others);
-  const { answers } = await engines.askAll<readonly ListedContainer[]>(
-    `/containers/json?${query}`,
-    parserFor(call),
-  );
+  const { call, memory, swarm } = engines;
+  const filters = take(readFilters(call.query.get("filters")));
   const isMeant = (node: Node): boolean => matchesPart(filters, "node", hostOf(node));
-  const listed = answers
-    .filter(({ node }) => isMeant(node))
-    .flatMap(({ node, value }) => value.map((container) => ({ container, node })));
-  for (const { container, node } of listed) memory.remember(container.Id, node.id);
+  const listed = (await listOnEngines(engines, filters)).filter(({ node }) => isMeant(node));
+  for (const { node, value } of listed) memory.remember(value.Id, node.id);
   const silent = (await engines.nodes()).filter((node) => !hasEngine(node) && isMeant(node));
-  const known = others === "" ? await describeTasks(engines, silent) : [];
-  const runs = await listRuns(engines.swarm);
+  const isFiltered = [...filters.keys()].some((key) => key !== "node");
+  const known = isFiltered ? [] : await describeTasks(engines, silent);
+  const runs = await listRuns(swarm);
   const runOf = new Map(runs.map((run) => [run.service.id, run]));
-  const named = listed.flatMap(({ container, node }) => {
+  const networks = await findNetworksOf(
+    swarm,
+    listed.map(({ value }) => value),
+  );
+  const named = listed.flatMap(({ node, value: container }) => {
     const run = runOf.get(container.Labels?.[serviceLabel] ?? "");
     // Hide the containers of earlier starts; to the user, a run is a single container.
     const isShown =
       run === undefined || (!isOver(run) && [undefined, container.Id].includes(containerOf(run)));
-    return isShown ? [nameByNode(container, node, run)] : [];
+    return isShown ? [nameByNode(withSwarmNetworks(container, networks), node, run)] : [];
   });
   const isAll = isAsked(call, "all") && !filters.has("node");
   const all = [...named, ...known, ...(isAll ? listRestingRuns(runs, filters) : [])];
@@ -50,31 +48,82 @@ export async function listContainers(engines: Engines): Promise<readonly ListedC
   return limit > 0 ? sorted.slice(0, limit) : sorted;
 }
 
-/** Separates the `node` filter, which engines do not support, from the others. */
-function splitFilters({ isReadOnly, query }: ApiCall): {
-  readonly filters: Filters;
-  readonly others: string;
-} {
-  const filters = take(readFilters(query.get("filters")));
-  // A path is matched by the engine, which would confirm a guessed digest in it.
-  const hide = (value: string): string =>
-    isReadOnly && value.startsWith("/") ? hideDigests(value) : value;
-  const others = [...filters]
-    .filter(([key]) => key !== "node")
-    .map(([key, values]) => [key, key === "volume" ? values.map(hide) : values]);
-  return { filters, others: others.length === 0 ? "" : JSON.stringify(Object.fromEntries(others)) };
+async function listOnEngines(
+  engines: Engines,
+  filters: Filters,
+): Promise<readonly NodeAnswer<ListedContainer>[]> {
+  const { call } = engines;
+  const query = new URLSearchParams(call.query);
+  query.set("filters", JSON.stringify(await toEngineFilters(engines, filters)));
+  const path = `/containers/json?${query}`;
+  const { answers, problems } = await engines.askAll<readonly ListedContainer[]>(
+    path,
+    parserFor(call),
+  );
+  const invalid = problems.find(({ status }) => status === 400);
+  if (answers.length === 0 && invalid !== undefined) throw invalid;
+  let listed = answers.flatMap(({ node, value }) => value.map((it) => ({ node, value: it })));
+  for (const key of orderKeys) {
+    for (const word of filters.get(key) ?? [])
+      listed = await filterByOrder(engines, listed, key, word);
+  }
+  return listed;
 }
 
-/** Prefixes the names with the node's hostname, and shows wildcard ports with the node's address. */
+async function toEngineFilters({ call, swarm }: Engines, filters: Filters): Promise<object> {
+  const converted = new Map([...filters].filter(([key]) => !["node", ...orderKeys].includes(key)));
+  const [volumes, idPrefixes] = [filters.get("volume"), filters.get("network")];
+  if (volumes !== undefined && call.isReadOnly) {
+    // A path is matched by the engine, which would confirm a guessed digest in it.
+    converted.set(
+      "volume",
+      volumes.map((it) => (it.startsWith("/") ? hideDigests(it) : it)),
+    );
+  }
+  if (idPrefixes !== undefined) {
+    const { networks } = await swarm.call("ListNetworks", { filters: { idPrefixes } });
+    converted.set("network", [...idPrefixes, ...networks.map(({ spec }) => spec.annotations.name)]);
+  }
+  return Object.fromEntries(converted);
+}
+
+/** The container's own engine knows the exact order. Other nodes are compared by the second. */
+async function filterByOrder(
+  engines: Engines,
+  listed: readonly NodeAnswer<ListedContainer>[],
+  key: string,
+  word: string,
+): Promise<NodeAnswer<ListedContainer>[]> {
+  const place = await findContainer(engines, word);
+  const { Created, Id } = await inspectContainer(engines, place);
+  const query = new URLSearchParams({ all: "1", filters: JSON.stringify({ [key]: [Id] }) });
+  const own = await engines.ask<readonly ListedContainer[]>(
+    place.node,
+    `/containers/json?${query}`,
+  );
+  const ids = new Set(own.map((container) => container.Id));
+  const second = Math.floor(Date.parse(Created) / 1000);
+  return listed.filter(({ node, value }) => {
+    if (node.id === place.node.id) return ids.has(value.Id);
+    return key === "before" ? value.Created < second : value.Created >= second;
+  });
+}
+
+/** Adds the name `NODE/NAME`, and shows wildcard ports with the node's address. */
 function nameByNode(container: ListedContainer, node: Node, run: Run | undefined): ListedContainer {
   const names = run === undefined ? container.Names : [`/${nameOf(run.service)}`];
   return {
     ...container,
-    Names: names.map((name) => `/${hostOf(node)}${name}`),
+    Names: [...names, ...names.filter(isOwnName).map((name) => `/${hostOf(node)}${name}`)],
     Ports: (container.Ports ?? []).map((port) =>
       port.IP === "0.0.0.0" ? { ...port, IP: node.status.addr } : port,
     ),
   };
+}
+
+/** The other names of a container are links, in the form `/PARENT/ALIAS`. */
+function isOwnName(name: string): boolean {
+  return name.lastIndexOf("/") === 0;
 }
 
 async function describeTasks(
@@ -85,8 +134,9 @@ async function describeTasks(
   const nodeIds = nodes.map(({ id }) => id);
   const { tasks } = await swarm.call("ListTasks", { filters: { nodeIds } });
   const hosts = new Map(nodes.map((node) => [node.id, hostOf(node)]));
-  const isListed = ({ status }: Task): boolean =>
-    status.state === "RUNNING" || (isAsked(call, "all") && status.container !== undefined);
+  const isListed = ({ spec, status }: Task): boolean =>
+    spec.attachment === undefined &&
+    (status.state === "RUNNING" || (isAsked(call, "all") && status.container !== undefined));
   return tasks.filter(isListed).map((task) => describeTask(task, hosts.get(task.nodeId) ?? ""));
 }
 
@@ -99,7 +149,7 @@ function describeTask(
   const isRunning = status.state === "RUNNING";
   return {
     Id: status.container?.containerId || id,
-    Names: [`/${host}/${taskName(task)}`],
+    Names: [`/${taskName(task)}`, `/${host}/${taskName(task)}`],
     Image: image,
     ImageID: "",
     Command: [...command, ...args].join(" "),

@@ -1,3 +1,5 @@
+import type { NetworkSettings } from "./inspected-container.ts";
+
 /** The fields of the engine's container summary that this module reads. */
 export interface ListedContainer {
   readonly Id: string;
@@ -7,4 +9,6 @@ export interface ListedContainer {
   readonly Created: number;
   readonly Labels?: Readonly<Record<string, string>>;
   readonly Ports?: readonly { readonly IP?: string }[];
+  readonly SizeRw?: number;
+  readonly NetworkSettings?: NetworkSettings;
 }

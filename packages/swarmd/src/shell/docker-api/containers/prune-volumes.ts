@@ -1,15 +1,15 @@
 // `docker volume prune` on one engine. Since API 1.42, named volumes are kept unless `all` is set. Older engines would
 // delete them with their data, so this module emulates the newer behavior.
+
 import type { Node } from "@swarmkit/proto/types";
 import { type Filters, readFilters } from "../../../core/docker-api/filters.ts";
 import { take } from "../http/api-problem.ts";
 import { readPruneRule } from "../swarm/prune-rule.ts";
 import type { Engines } from "./engines.ts";
 import type { PruneReport } from "./prune-report.ts";
+import { anonymousVolumeName } from "./standalone/volume-locations.ts";
 
 const namesStaySince = 42;
-/** Matches the generated names of anonymous volumes. */
-const noName = /^[0-9a-f]{64}$/;
 
 interface UnusedVolume {
   readonly Name: string;
@@ -42,7 +42,9 @@ async function removeUnnamed(
     path,
   );
   const names = (Volumes ?? []).flatMap(({ Labels, Name }) =>
-    noName.test(Name) && isUnwanted({ labels: Labels ?? {}, createdAt: undefined }) ? [Name] : [],
+    anonymousVolumeName.test(Name) && isUnwanted({ labels: Labels ?? {}, createdAt: undefined })
+      ? [Name]
+      : [],
   );
   for (const name of names) await engines.command(node, "DELETE", `/volumes/${name}`);
   return names;

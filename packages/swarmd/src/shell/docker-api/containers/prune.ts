@@ -1,24 +1,20 @@
 // `docker system prune` and the individual prune commands, on all nodes.
 
-import { readFilters } from "../../../core/docker-api/filters.ts";
 import { answerPlainJson } from "../http/answer.ts";
-import { take } from "../http/api-problem.ts";
 import type { ApiCall, Route } from "../http/route.ts";
-import { readPruneRule } from "../swarm/prune-rule.ts";
-import { type Engines, hostOf, type NodeAnswer } from "./engines.ts";
+import type { Engines, NodeAnswer } from "./engines.ts";
 import { sum } from "./images.ts";
+import { pruneContainers } from "./prune-containers.ts";
 import type { PruneReport } from "./prune-report.ts";
 import { pruneVolumes } from "./prune-volumes.ts";
-import { removeRun } from "./remove-run.ts";
-import { containerOf, hasEnded, listRuns } from "./run-services.ts";
+import { forgetVolume } from "./standalone/volume-locations.ts";
 
 export function pruneRoutes(open: (call: ApiCall) => Engines): readonly Route[] {
   return [
     {
       method: "POST",
       path: "/containers/prune",
-      answer: async (call) =>
-        answerPlainJson({ ContainersDeleted: await pruneRuns(open(call)), SpaceReclaimed: 0 }),
+      answer: async (call) => answerPlainJson(await pruneContainers(open(call))),
     },
     {
       method: "POST",
@@ -38,10 +34,14 @@ export function pruneRoutes(open: (call: ApiCall) => Engines): readonly Route[] 
       answer: async (call) => {
         const engines = open(call);
         const reports = await engines.atAll((node) => pruneVolumes(engines, node));
-        const names = reports.flatMap(({ node, value }) =>
-          (value.VolumesDeleted ?? []).map((name) => `${hostOf(node)}/${name}`),
-        );
-        return answerPlainJson({ VolumesDeleted: names, ...sumUp(reports) });
+        const names = new Set<string>();
+        for (const { node, value } of reports) {
+          for (const name of value.VolumesDeleted ?? []) {
+            await forgetVolume(engines.swarm, name, [node.id]);
+            names.add(name);
+          }
+        }
+        return answerPlainJson({ VolumesDeleted: [...names], ...sumUp(reports) });
       },
     },
     {
@@ -51,24 +51,6 @@ export function pruneRoutes(open: (call: ApiCall) => Engines): readonly Route[] 
       answer: () => answerPlainJson({ CachesDeleted: null, SpaceReclaimed: 0 }),
     },
   ];
-}
-
-/** Prunes only `docker run` containers. The swarm removes the containers of services itself. */
-async function pruneRuns(engines: Engines): Promise<readonly string[]> {
-  const filters = take(
-    readFilters(engines.call.query.get("filters"), ["label", "label!", "until"]),
-  );
-  const isUnwanted = take(readPruneRule(filters, Date.now()));
-  const removed: string[] = [];
-  for (const run of await listRuns(engines.swarm)) {
-    const { id, meta, spec } = run.service;
-    const labels = spec.task.container?.labels ?? {};
-    const isRunning = run.tasks.some((task) => !hasEnded(task));
-    if (isRunning || !isUnwanted({ labels, createdAt: meta.createdAt })) continue;
-    await removeRun(engines, id);
-    removed.push(containerOf(run) ?? id);
-  }
-  return removed;
 }
 
 function sumUp(reports: readonly NodeAnswer<PruneReport>[]): Pick<PruneReport, "SpaceReclaimed"> {

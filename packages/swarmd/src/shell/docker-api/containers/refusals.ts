@@ -7,8 +7,6 @@ const archives =
   "a swarm pulls its images from a registry; push the image there, or use each node's engine directly";
 const login =
   "a swarm cannot log in to a registry; log in through an engine, and your client will use those credentials here too";
-const networks =
-  "a swarm container uses its service's networks; use docker service update --network-add";
 const plugins = "plugins are managed per engine; connect to the node's engine directly";
 const sockets = "attach over WebSocket is not supported";
 
@@ -24,8 +22,6 @@ const refusals: readonly (readonly [Route["method"], path: string, reason: strin
   ["POST", "/auth", login],
   ["GET", "/images/search", "a swarm cannot search registries; connect to an engine directly"],
   ["GET", "/containers/{id...}/attach/ws", sockets],
-  ["POST", "/networks/{id}/connect", networks],
-  ["POST", "/networks/{id}/disconnect", networks],
   ["GET", "/plugins", plugins],
   ["POST", "/plugins/{any...}", plugins],
   ["DELETE", "/plugins/{any...}", plugins],

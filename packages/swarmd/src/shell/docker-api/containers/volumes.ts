@@ -1,22 +1,31 @@
-// Volume routes: cluster volumes by name, and local volumes as `NODE/NAME`.
+// Volume routes: a name refers to a cluster volume or to the local volumes of all nodes, and `NODE/NAME` to one node's.
+
+import { randomBytes } from "node:crypto";
 import type { Node } from "@swarmkit/proto/types";
 import { parseJson, readVolumeSpec, toDockerVolume } from "@swarmkit/spec/docker";
 import { writeJson } from "@swarmkit/spec/template";
+import { readFilters } from "../../../core/docker-api/filters.ts";
+import { hasEngine, hostOf } from "../../../core/model/engine-support.ts";
 import { type Answer, answerEmpty, answerJson, answerPlainJson } from "../http/answer.ts";
-import { ApiProblem, toProblem } from "../http/api-problem.ts";
+import { ApiProblem, take, toProblem } from "../http/api-problem.ts";
 import { isAsked, readJsonText, readObjectVersion } from "../http/read-request.ts";
 import type { ApiCall, Route } from "../http/route.ts";
 import { findObject } from "../swarm/find-object.ts";
 import { convertSpec, readSpec } from "../swarm/read-spec.ts";
-import { type Engines, hostOf } from "./engines.ts";
+import type { Engines, NodeAnswer } from "./engines.ts";
 import { withoutOptions } from "./for-readers.ts";
-import { askable } from "./images.ts";
+import { askable, sum } from "./images.ts";
+import { findDataNodes, findVolumeUsers, forgetVolume } from "./standalone/volume-locations.ts";
 
 /** The API version that introduced cluster volumes. */
 const clusterSince = 42;
 
-interface LocalVolume {
+/** The label by which engines recognize the volumes that `volume prune` removes. */
+const anonymousLabel = "com.docker.volume.anonymous";
+
+export interface LocalVolume {
   readonly Name: string;
+  readonly UsageData?: { readonly Size: number; readonly RefCount: number } | null;
 }
 
 export function volumeRoutes(open: (call: ApiCall) => Engines): readonly Route[] {
@@ -43,17 +52,56 @@ export function volumeRoutes(open: (call: ApiCall) => Engines): readonly Route[]
 
 async function listVolumes(engines: Engines): Promise<Answer> {
   const { call, swarm } = engines;
-  const path = `/volumes?${call.query}`;
-  const [{ answers, problems }, { volumes }] = await Promise.all([
-    engines.askAll<{ readonly Volumes: readonly LocalVolume[] | null }>(path),
+  const [{ copies, warnings }, { volumes }] = await Promise.all([
+    listCopies(engines, String(call.query)),
     call.version < clusterSince ? { volumes: [] } : swarm.call("ListVolumes"),
   ]);
-  const local = answers.flatMap(({ node, value }) =>
-    (value.Volumes ?? []).map((volume) => withoutOptions(nameByNode(volume, node), call)),
+  // `volume rm NAME` removes all copies, so a volume that is unused on only some nodes is listed per node.
+  const isByUse = take(readFilters(call.query.get("filters"))).has("dangling");
+  const all = isByUse ? (await listCopies(engines, "")).copies : copies;
+  const [matching, existing] = [copies, all].map((list) =>
+    Map.groupBy(list, ({ value }) => value.Name),
   );
+  const local = copies.map(({ node, value }) => {
+    const isWhole =
+      (matching?.get(value.Name)?.length ?? 0) >= (existing?.get(value.Name)?.length ?? 0);
+    return isWhole ? value : nameByNode(value, node);
+  });
   const shared = volumes.map((volume) => JSON.parse(writeJson(toDockerVolume(volume))) as unknown);
-  const warnings = problems.length === 0 ? null : problems;
-  return answerPlainJson({ Volumes: [...local, ...shared], Warnings: warnings });
+  return answerPlainJson({
+    Volumes: [...mergeVolumes(local, call), ...shared],
+    Warnings: warnings.length === 0 ? null : warnings,
+  });
+}
+
+async function listCopies(
+  engines: Engines,
+  query: string,
+): Promise<{ readonly copies: readonly NodeAnswer<LocalVolume>[]; readonly warnings: string[] }> {
+  type Listed = { readonly Volumes: readonly LocalVolume[] | null };
+  const { answers, problems } = await engines.askAll<Listed>(`/volumes?${query}`);
+  return {
+    copies: answers.flatMap(({ node, value }) =>
+      (value.Volumes ?? []).map((it) => ({ node, value: it })),
+    ),
+    warnings: problems.map(({ message }) => message),
+  };
+}
+
+/** Lists a volume once, even if several nodes have it. */
+export function mergeVolumes(
+  volumes: readonly LocalVolume[],
+  call: ApiCall,
+): readonly LocalVolume[] {
+  return [...Map.groupBy(volumes, ({ Name }) => Name).values()].map((copies) => {
+    const [first] = copies as [LocalVolume];
+    const total = (key: "Size" | "RefCount"): number =>
+      Math.max(-1, sum(copies.map(({ UsageData }) => UsageData?.[key] ?? 0)));
+    const usage = first.UsageData && {
+      UsageData: { Size: total("Size"), RefCount: total("RefCount") },
+    };
+    return withoutOptions({ ...first, ...usage }, call);
+  });
 }
 
 function nameByNode(volume: LocalVolume, node: Node): LocalVolume {
@@ -72,8 +120,22 @@ async function createVolume(engines: Engines): Promise<Answer> {
     const { volume } = await swarm.call("CreateVolume", { spec });
     return volume === undefined ? answerEmpty(201) : answerJson(toDockerVolume(volume), 201);
   }
-  const [first] = await engines.commandAll<LocalVolume>("POST", "/volumes/create", text);
+  const [first] = await engines.commandAll<LocalVolume>("POST", "/volumes/create", withName(text));
   return answerPlainJson(first?.value, 201);
+}
+
+/** Each engine would generate a different name. */
+function withName(text: string): string {
+  const entries = Object.entries(JSON.parse(text) ?? {});
+  const find = (key: string): unknown => entries.find(([it]) => it.toLowerCase() === key)?.[1];
+  if (find("name")) return text;
+  const others = entries.filter(([key]) => !["name", "labels"].includes(key.toLowerCase()));
+  const Labels = { ...(find("labels") as object), [anonymousLabel]: "" };
+  return JSON.stringify({
+    ...Object.fromEntries(others),
+    Name: randomBytes(32).toString("hex"),
+    Labels,
+  });
 }
 
 async function inspectVolume(engines: Engines): Promise<Answer> {
@@ -118,21 +180,42 @@ async function removeVolume(engines: Engines): Promise<Answer> {
   const name = call.parameters["id"] ?? "";
   const { node, volume } = await splitName(engines, name);
   const path = `/volumes/${encodeURIComponent(volume)}?${call.query}`;
+  if (node === undefined) await checkRemovable(engines, volume);
   const problems: ApiProblem[] = [];
-  let removed = 0;
+  const removedIds: string[] = [];
   for (const each of node === undefined ? await askable(engines) : [node]) {
     try {
       await engines.ask(each, `/volumes/${encodeURIComponent(volume)}`);
       await engines.command(each, "DELETE", path);
-      removed += 1;
+      removedIds.push(each.id);
     } catch (error) {
       problems.push(toProblem(error));
     }
   }
+  await forgetVolume(swarm, volume, removedIds);
   const problem = problems.find(({ status }) => status !== 404);
   if (problem !== undefined) throw problem;
-  if (removed > 0) return answerEmpty(204);
-  const { id: volumeId } = await findShared(engines, name);
-  await swarm.call("RemoveVolume", { volumeId, force: isAsked(call, "force") });
+  if (removedIds.length > 0) return answerEmpty(204);
+  const force = isAsked(call, "force");
+  try {
+    await swarm.call("RemoveVolume", { volumeId: (await findShared(engines, name)).id, force });
+  } catch (error) {
+    if (!force || toProblem(error).status !== 404) throw error;
+  }
   return answerEmpty(204);
+}
+
+/** A volume is removed from all nodes or from none. */
+async function checkRemovable(engines: Engines, name: string): Promise<void> {
+  const unavailable = (await findDataNodes(engines, name)).find((node) => !hasEngine(node));
+  if (unavailable !== undefined) {
+    throw new ApiProblem(
+      503,
+      `remove ${name}: its data is on node ${hostOf(unavailable)}, which is unavailable`,
+    );
+  }
+  const [user] = await findVolumeUsers(engines, name);
+  if (user !== undefined) {
+    throw new ApiProblem(409, `remove ${name}: volume is in use - [${user.containerId}]`);
+  }
 }

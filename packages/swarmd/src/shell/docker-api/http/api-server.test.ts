@@ -101,7 +101,7 @@ describe("a request", () => {
     const { headers, status, text } = await typed({ path: "/v1.30/_ping" });
     expect([status, text]).toEqual([200, "OK"]);
     expect(headers).toMatchObject({
-      "api-version": "1.51",
+      "api-version": "1.52",
       ostype: "linux",
       "docker-experimental": "false",
       server: expect.stringMatching(/^swarmd\/\S+ \(linux\)$/),
@@ -110,7 +110,7 @@ describe("a request", () => {
 
   test("for the headers alone is answered without a body", async () => {
     const { headers, status, text } = await typed({ method: "HEAD", path: "/_ping" });
-    expect([status, text, headers["api-version"]]).toEqual([200, "", "1.51"]);
+    expect([status, text, headers["api-version"]]).toEqual([200, "", "1.52"]);
   });
 
   test.each([
@@ -132,12 +132,12 @@ describe("a request", () => {
       "/v1.23/_ping",
       "client version 1.23 is too old. Minimum supported API version is 1.24, please",
     ],
-    ["/v1.99/_ping", "client version 1.99 is too new. Maximum supported API version is 1.51"],
+    ["/v1.99/_ping", "client version 1.99 is too new. Maximum supported API version is 1.52"],
     ["/v1.41/young", "GET /young requires minimum API version 1.42"],
   ])("%s is refused for its version", async (path, reason) => {
     const answer = await typed({ path });
     expect(answer.status).toBe(400);
-    expect(answer.headers["api-version"]).toBe("1.51");
+    expect(answer.headers["api-version"]).toBe("1.52");
     expect(messageOf(answer)).toContain(reason);
   });
 

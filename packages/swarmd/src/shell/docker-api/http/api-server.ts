@@ -122,7 +122,7 @@ export class ApiServer {
       const upgrade = { input: readOn(socket, head) };
       const answer = await this.#answer({ request, response, signal: left.signal, upgrade });
       if (answer.status === 101) {
-        await sendUpgraded(socket, answer);
+        await sendUpgraded(request, socket, answer);
         return;
       }
       response.assignSocket(socket);

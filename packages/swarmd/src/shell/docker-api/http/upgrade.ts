@@ -1,7 +1,16 @@
 // Hijacked connections, which Docker clients use for a container's standard input and output.
+import type { IncomingMessage } from "node:http";
 import type { Socket } from "node:net";
 import { pipeline } from "node:stream/promises";
+import { setTimeout } from "node:timers/promises";
+import type { Millis } from "../../../core/lib/time.ts";
 import type { Answer } from "./answer.ts";
+
+/**
+ * docker-py reads the headers through a buffer and the stream from the raw socket, so it loses output that arrives
+ * together with the headers. An engine sends them apart, but proxying can bring them together.
+ */
+const pythonGapMs: Millis = 50;
 
 /** Yields the client's input, starting with `head`. The socket stays open for output after the input ends. */
 export async function* readOn(
@@ -13,12 +22,14 @@ export async function* readOn(
 }
 
 export async function sendUpgraded(
+  { headers }: IncomingMessage,
   socket: Socket,
   { body = "", contentType }: Answer,
 ): Promise<void> {
   const type = contentType === undefined ? [] : [`Content-Type: ${contentType}`];
   const head = ["HTTP/1.1 101 UPGRADED", ...type, "Connection: Upgrade", "Upgrade: tcp"];
   socket.write(`${head.join("\r\n")}\r\n\r\n`);
+  if (headers["user-agent"]?.startsWith("docker-sdk-python")) await setTimeout(pythonGapMs);
   if (typeof body === "string") socket.end(body);
   else await pipeline(body, socket);
 }

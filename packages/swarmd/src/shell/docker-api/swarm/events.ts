@@ -8,6 +8,11 @@ import type { EventFeed, EventSpan } from "./event-feed.ts";
 /** The longest delay that timers support. A client that listens longer must reconnect. */
 const timerMsMax: Millis = 2 ** 31 - 1;
 
+/** From this API version on, the client can choose the format of the stream. */
+const formatsSince = 52;
+const jsonSequence = "application/json-seq";
+const formats: ReadonlySet<string> = new Set(["application/x-ndjson", jsonSequence]);
+
 export function eventRoutes(
   feed: EventFeed,
   askEngines: (call: ApiCall, span: EventSpan) => Promise<readonly ClusterEvent[]>,
@@ -37,14 +42,23 @@ export function eventRoutes(
           : undefined;
         const signal =
           until === undefined ? call.signal : AbortSignal.any([call.signal, endAt(until)]);
-        return {
-          status: 200,
-          contentType: "application/json",
-          body: feed.read({ filters, isReadOnly: call.isReadOnly }, past, signal),
-        };
+        const lines = feed.read({ filters, isReadOnly: call.isReadOnly }, past, signal);
+        const contentType = chooseContentType(call);
+        const body = contentType === jsonSequence ? toSequence(lines) : lines;
+        return { status: 200, contentType, body };
       },
     },
   ];
+}
+
+function chooseContentType({ request, version }: ApiCall): string {
+  const accepted = version < formatsSince ? [] : (request.headers.accept ?? "").split(/\s*[,;]\s*/);
+  return accepted.find((type) => formats.has(type)) ?? "application/json";
+}
+
+/** RFC 7464 starts each record with a separator character. */
+async function* toSequence(chunks: AsyncIterable<string>): AsyncGenerator<string, void, undefined> {
+  for await (const lines of chunks) yield lines.replaceAll(/[^\n]*\n/g, "\x1e$&");
 }
 
 /** Reads a Unix time in seconds, with an optional fraction. */

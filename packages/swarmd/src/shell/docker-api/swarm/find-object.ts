@@ -84,7 +84,7 @@ export async function openObject<Kind extends keyof Sought>(
   return { swarm, found: await findObject(swarm, kind, call.parameters["id"] ?? "") };
 }
 
-async function unlessMissing<T>(answer: Promise<T>): Promise<T | undefined> {
+export async function unlessMissing<T>(answer: Promise<T>): Promise<T | undefined> {
   try {
     return await answer;
   } catch (error) {

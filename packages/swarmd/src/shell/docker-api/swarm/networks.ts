@@ -1,6 +1,7 @@
 import type { Network, NetworkSpec } from "@swarmkit/proto/types";
 import { driverOf, isPredefined } from "@swarmkit/spec";
 import { readNetworkSpec, toDockerNetwork } from "@swarmkit/spec/docker";
+import type { TemplateValue } from "@swarmkit/spec/template";
 import type { ControlResponse } from "../../../core/control/handlers.ts";
 import {
   type Filters,
@@ -9,8 +10,9 @@ import {
   readFilters,
   readLabels,
 } from "../../../core/docker-api/filters.ts";
+import { measureSubnets } from "../../../core/docker-api/store-usage.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
-import { answerEmpty, answerJson, answerList } from "../http/answer.ts";
+import { type Answer, answerEmpty, answerJson, answerList } from "../http/answer.ts";
 import { ApiProblem, take } from "../http/api-problem.ts";
 import type { ApiCall, Route } from "../http/route.ts";
 import { type DockerApiNode, openSwarm } from "./context.ts";
@@ -21,11 +23,21 @@ import type { SwarmClient } from "./swarm-client.ts";
 
 const filterKeys = ["name", "id", "driver", "scope", "type", "label", "dangling"];
 
-/** `free` runs before a network is removed, to remove exited containers that still reference it. */
-export function networkRoutes(
-  node: DockerApiNode,
-  free: (call: ApiCall, network: Network) => Promise<void>,
-): readonly Route[] {
+/** From this API version on, `inspect` shows how many addresses are in use. */
+const statusSince = 52;
+
+/** What the network routes need to know about containers. */
+export interface NetworkMembers {
+  /** Releases the network from stopped containers before it is removed. */
+  readonly free: (call: ApiCall, network: Network) => Promise<void>;
+  readonly describe: (
+    call: ApiCall,
+    network: Network,
+  ) => Promise<Readonly<Record<string, TemplateValue>>>;
+}
+
+export function networkRoutes(node: DockerApiNode, members: NetworkMembers): readonly Route[] {
+  const { free } = members;
   return [
     {
       method: "GET",
@@ -50,14 +62,7 @@ export function networkRoutes(
         return answerJson({ entries: { Id: network?.id ?? "", Warning: "" } }, 201);
       },
     },
-    {
-      method: "GET",
-      path: "/networks/{id}",
-      answer: async (call) => {
-        const { found } = await openObject(node, call, "network");
-        return answerJson(toDockerNetwork(found));
-      },
-    },
+    { method: "GET", path: "/networks/{id}", answer: (call) => inspect(node, call, members) },
     {
       method: "POST",
       path: "/networks/prune",
@@ -93,6 +98,32 @@ export function networkRoutes(
   ];
 }
 
+async function inspect(
+  node: DockerApiNode,
+  call: ApiCall,
+  members: NetworkMembers,
+): Promise<Answer> {
+  const { found, swarm } = await openObject(node, call, "network");
+  if (!["", "swarm"].includes(call.query.get("scope") ?? "")) {
+    throw new ApiProblem(404, `network ${call.parameters["id"]} not found`);
+  }
+  const { fields, ...layout } = toDockerNetwork(found);
+  const entries = await members.describe(call, found);
+  const containers = Object.keys(entries).length > 0 && { Containers: { entries } };
+  const status = call.version >= statusSince && { Status: describeSubnets(swarm, found) };
+  return answerJson({ ...layout, fields: { ...fields, ...containers, ...status } });
+}
+
+function describeSubnets(swarm: SwarmClient, network: Network): TemplateValue {
+  const subnets = swarm
+    .measure((view) => measureSubnets(view, network))
+    .map(({ freeCount, subnet, usedCount }) => [
+      subnet,
+      { entries: { IPsInUse: usedCount, DynamicIPsAvailable: freeCount } },
+    ]);
+  return { entries: { IPAM: { entries: { Subnets: { entries: Object.fromEntries(subnets) } } } } };
+}
+
 /** Removes the networks that are not in use, and returns their names. */
 async function removeUnused(
   swarm: SwarmClient,
@@ -116,6 +147,9 @@ async function createNetwork(
   swarm: SwarmClient,
   spec: NetworkSpec,
 ): Promise<ControlResponse<"CreateNetwork">> {
+  if (driverOf(spec) === "host") {
+    throw new ApiProblem(403, 'only one instance of "host" network is allowed');
+  }
   try {
     return await swarm.call("CreateNetwork", { spec });
   } catch (error) {

@@ -1,6 +1,7 @@
 // The route handlers' client for the manager. It fills in request defaults and throws on errors.
 import { getCodec, type MessageName } from "@swarmkit/proto";
 import type {
+  AttachContainerRequest,
   Config,
   DeepPartial,
   ResolveImageRequest,
@@ -18,10 +19,11 @@ import type {
 } from "../../../core/control/handlers.ts";
 import type { CommonFilters } from "../../../core/control/select.ts";
 import type { Millis } from "../../../core/lib/time.ts";
+import type { ReadView } from "../../../core/store/types.ts";
 import { unwrap } from "../../base/refusal-error.ts";
 import type { Origin } from "../../grpc/forward/leader-client.ts";
 import type { EngineCall, EngineReply } from "../../manager/api/engine-api.ts";
-import type { ManagerApi, TaskCounts } from "../../manager/api/manager-api.ts";
+import type { ManagerApi } from "../../manager/api/manager-api.ts";
 import type { ImageDescription } from "../../manager/registry/registry-client.ts";
 import { ApiProblem } from "../http/api-problem.ts";
 import { hideSecrets, matchesDataFilters } from "./hide-secrets.ts";
@@ -80,8 +82,14 @@ export class SwarmClient {
     return this.#api.describeImage(request, this.#briefly());
   }
 
-  countTasks(): TaskCounts {
-    return this.#api.countTasks(this.#briefly());
+  /** Returns the ID of the task that connects the container to the network. */
+  async attachContainer(request: AttachContainerRequest): Promise<string> {
+    return unwrap(await this.#api.attachContainer(request, this.#briefly())).taskId;
+  }
+
+  /** `compute` sees the store without redaction, so it must return only statistics. */
+  measure<T>(compute: (view: ReadView) => T): T {
+    return this.#api.measure(compute, this.#briefly());
   }
 
   logs(request: DeepPartial<SubscribeLogsRequest>): AsyncIterable<SubscribeLogsMessage> {

@@ -21,7 +21,7 @@ test("a ping says what the node is", async () => {
 
 test("the version names the engine first", async () => {
   expect(await world.read("/version")).toMatchObject({
-    ApiVersion: "1.51",
+    ApiVersion: "1.52",
     MinAPIVersion: "1.24",
     Components: [{ Name: "Engine" }],
   });

@@ -32,7 +32,17 @@ const limits = {
   KernelMemory: true,
 };
 
-export function systemRoutes(node: DockerApiNode): readonly Route[] {
+export interface SystemCounts {
+  readonly Containers: number;
+  readonly ContainersRunning: number;
+  readonly ContainersPaused: number;
+  readonly ContainersStopped: number;
+  readonly Images: number;
+}
+
+type Count = (call: ApiCall) => Promise<SystemCounts>;
+
+export function systemRoutes(node: DockerApiNode, count: Count): readonly Route[] {
   return [
     { method: "GET", path: "/_ping", answer: () => ping(node, "OK") },
     { method: "HEAD", path: "/_ping", answer: () => ping(node) },
@@ -42,7 +52,7 @@ export function systemRoutes(node: DockerApiNode): readonly Route[] {
     {
       method: "GET",
       path: "/info",
-      answer: async (call) => answerJson({ entries: await describeSystem(node, call) }),
+      answer: async (call) => answerJson({ entries: await describeSystem(node, call, count) }),
     },
   ];
 }
@@ -81,6 +91,7 @@ function describeVersion(): Readonly<Record<string, TemplateValue>> {
 async function describeSystem(
   node: DockerApiNode,
   call: ApiCall,
+  count: Count,
 ): Promise<Readonly<Record<string, TemplateValue>>> {
   const common = {
     ServerVersion: version,
@@ -102,7 +113,6 @@ async function describeSystem(
   const swarm = openSwarm(node, call);
   const [cluster, { nodes }] = await Promise.all([findCluster(swarm), swarm.call("ListNodes")]);
   const own = nodes.find(({ id }) => id === nodeId);
-  const { running, stopped } = swarm.countTasks();
   const remotes = nodes.flatMap(({ id, managerStatus }) =>
     managerStatus === undefined ? [] : [{ entries: { NodeID: id, Addr: managerStatus.addr } }],
   );
@@ -111,11 +121,7 @@ async function describeSystem(
     ID: cluster.id,
     Name: own?.description?.hostname ?? "",
     OperatingSystem: `a swarm of ${nodes.length} ${nodes.length === 1 ? "node" : "nodes"}`,
-    Containers: running + stopped,
-    ContainersRunning: running,
-    ContainersPaused: 0,
-    ContainersStopped: stopped,
-    Images: 0,
+    ...(await count(call)),
     NCPU: sum(nodes, ({ description }) => (description?.resources?.nanoCpus ?? 0) / 1e9),
     MemTotal: sum(nodes, ({ description }) => description?.resources?.memoryBytes ?? 0),
     Plugins: describePlugins(nodes),

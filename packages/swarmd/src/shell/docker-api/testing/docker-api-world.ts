@@ -9,6 +9,7 @@ import type {
 } from "@swarmkit/proto/types";
 import type { ControlMethod, ControlRequest } from "../../../core/control/handlers.ts";
 import { succeed } from "../../../core/lib/outcome.ts";
+import type { ReadView } from "../../../core/store/types.ts";
 import { aCluster, aNode } from "../../../testing/builders.ts";
 import { ControlCaller } from "../../../testing/control-caller.ts";
 import { systemClock } from "../../base/clock.ts";
@@ -149,7 +150,7 @@ export class DockerApiWorld {
     }),
     describeImage: ({ image, registryAuth }: ResolveImageRequest) =>
       this.describeImage(image, registryAuth),
-    countTasks: () => ({ running: 0, stopped: 0 }),
+    measure: <T>(compute: (view: ReadView) => T) => compute(this.control.store.view()),
     logs: () => this.output(),
     watch: () => this.#changes,
   } as unknown as ManagerApi;

@@ -40,7 +40,10 @@ class Parts {
 }
 
 /** Parts that every manager asks for itself. */
-const notAsked = {} as Pick<ManagerApiParts, "certificates" | "engines" | "images" | "view">;
+const notAsked = {} as Pick<
+  ManagerApiParts,
+  "attachments" | "certificates" | "engines" | "images" | "view"
+>;
 const user: Peer = { kind: "local", address: "@" };
 const request = getCodec("SubscribeLogsRequest").create();
 

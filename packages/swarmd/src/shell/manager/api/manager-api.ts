@@ -4,6 +4,8 @@
 // decoding them.
 import { type Method, services } from "@swarmkit/proto";
 import type {
+  AttachContainerRequest,
+  AttachContainerResponse,
   GetUnlockKeyResponse,
   ResolveImageRequest,
   ResolveImageResponse,
@@ -23,6 +25,7 @@ import type { ReadView } from "../../../core/store/types.ts";
 import { identify, LeaderClient, type Origin } from "../../grpc/forward/leader-client.ts";
 import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
 import type { ImageDescription } from "../registry/registry-client.ts";
+import type { AttachmentApi } from "./attachment-api.ts";
 import type { CaApi } from "./ca-api.ts";
 import type { ControlApi } from "./control-api.ts";
 import type { EngineApi, EngineCall, EngineCaller, EngineReply } from "./engine-api.ts";
@@ -31,6 +34,7 @@ import type { LogApi } from "./log-api.ts";
 import type { WatchApi } from "./watch-api.ts";
 
 export interface ManagerApiParts {
+  readonly attachments: Pick<AttachmentApi, "attachContainer">;
   readonly certificates: Pick<CaApi, "getUnlockKey">;
   readonly control: Pick<ControlApi, "call">;
   readonly engines: Pick<EngineApi, "exchange">;
@@ -40,12 +44,6 @@ export interface ManagerApiParts {
   readonly view: () => ReadView;
   readonly leader: LeaderRoute;
   readonly authorization: AuthorizationContext;
-}
-
-/** Counts of task containers. */
-export interface TaskCounts {
-  readonly running: number;
-  readonly stopped: number;
 }
 
 export class ManagerApi {
@@ -65,6 +63,14 @@ export class ManagerApi {
   ): Promise<Outcome<ControlResponse<M>>> {
     const call = { method: services.Control[method], request, origin: caller };
     return this.#leader.call(call, () => this.#parts.control.call(method, request));
+  }
+
+  attachContainer(
+    request: AttachContainerRequest,
+    caller: Origin,
+  ): Promise<Outcome<AttachContainerResponse>> {
+    const call = { method: services.Containers.AttachContainer, request, origin: caller };
+    return this.#leader.call(call, () => this.#parts.attachments.attachContainer(request));
   }
 
   /** Returns the unlock key, which is empty if autolock is disabled. */
@@ -89,13 +95,10 @@ export class ManagerApi {
     return this.#parts.engines.exchange(nodeId, call, caller);
   }
 
-  /** Counts tasks in this manager's own copy of the store. */
-  countTasks(caller: Origin): TaskCounts {
+  /** Computes statistics from this manager's own copy of the store, which may lag behind the leader's. */
+  measure<T>(compute: (view: ReadView) => T, caller: Origin): T {
     this.#identify(services.Control.ListTasks, caller);
-    const tasks = this.#parts.view().find("task", { by: "all" });
-    const made = tasks.filter(({ status }) => status.container !== undefined);
-    const running = made.filter(({ status }) => status.state === "RUNNING").length;
-    return { running, stopped: made.length - running };
+    return compute(this.#parts.view());
   }
 
   /** Streams task logs. Ends with a `RefusalError` if the request is rejected or some logs are missing. */

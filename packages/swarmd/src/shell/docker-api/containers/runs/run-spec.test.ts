@@ -1,14 +1,20 @@
 import { parseJson, readServiceSpec } from "@swarmkit/spec/docker";
 import { describe, expect, test } from "vitest";
-import { newestVersion } from "../../../core/docker-api/versions.ts";
-import type { RunBody } from "./run-body.ts";
+import type { CreateBody } from "../../../../core/docker-api/create-body.ts";
+import { createFields } from "../../../../core/docker-api/create-fields.ts";
+import { readFields } from "../../../../core/docker-api/read-fields.ts";
+import { newestVersion } from "../../../../core/docker-api/versions.ts";
+import { take } from "../../http/api-problem.ts";
 import { toRunService } from "./run-spec.ts";
 
 const place = { constraints: ["node.id==one"], env: ["A=1"], labels: { own: "yes" } };
 
 /** As the swarm gets it. */
-function convert(body: RunBody) {
-  const json = toRunService("db", { Image: "db:1", ...body }, place);
+function convert(body: object) {
+  const request = take(
+    readFields<CreateBody>(JSON.stringify({ Image: "db:1", ...body }), createFields),
+  );
+  const json = toRunService("db", request, place);
   if (!json.ok) return json.message;
   const parsed = parseJson(JSON.stringify(json.value));
   const read = readServiceSpec(parsed.ok ? parsed.value : null, { apiVersion: newestVersion });
@@ -74,11 +80,26 @@ describe("what is said of the host", () => {
       { PortBindings: { "80/tcp": [{ HostIp: "127.0.0.1", HostPort: "80" }] } },
       "port 80 on 127.0.0.1",
     ],
-    [{ Privileged: true }, "--privileged"],
-    [{ Devices: [{ PathOnHost: "/dev/fuse" }] }, "--device"],
+    [{ Privileged: true }, "HostConfig.Privileged"],
+    [{ Devices: [{ PathOnHost: "/dev/fuse" }] }, "HostConfig.Devices"],
+    [{ LogConfig: { Config: { "max-size": "1m" } } }, "HostConfig.LogConfig.Config"],
     [{ NetworkMode: "none" }, "--network none"],
     [{ SecurityOpt: ["systempaths=unconfined"] }, "--security-opt systempaths"],
   ])("%j is refused", (HostConfig, text) => {
     expect(convert({ HostConfig: HostConfig as never })).toContain(text);
   });
+});
+
+test.each([
+  [{ NetworkDisabled: true }, "NetworkDisabled"],
+  [{ Volumes: { "/anon": {} } }, "Volumes"],
+  [{ ExposedPorts: { "80/tcp": {} } }, "ExposedPorts"],
+  [
+    {
+      NetworkingConfig: { EndpointsConfig: { back: { IPAMConfig: { IPv4Address: "10.0.0.7" } } } },
+    },
+    "IPv4Address",
+  ],
+])("%j is rejected rather than dropped", (body, field) => {
+  expect(convert(body)).toContain(`${field} is not supported`);
 });

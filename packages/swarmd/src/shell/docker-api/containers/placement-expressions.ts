@@ -1,15 +1,17 @@
 // Translates classic Swarm's constraint and affinity expressions into placement constraints.
-import type { Node } from "@swarmkit/proto/types";
-import { readWishes, type Wish } from "../../../core/docker-api/run-wishes.ts";
-import { ApiProblem, take } from "../http/api-problem.ts";
-import { type Engines, hostOf } from "./engines.ts";
-import { findContainer } from "./find-container.ts";
-import type { RunBody } from "./run-body.ts";
-import type { RunPlace } from "./run-spec.ts";
 
-export async function choosePlace(
+import type { Node } from "@swarmkit/proto/types";
+import type { CreateBody } from "../../../core/docker-api/create-body.ts";
+import { readWishes, type Wish } from "../../../core/docker-api/run-wishes.ts";
+import { hostOf } from "../../../core/model/engine-support.ts";
+import { ApiProblem, take } from "../http/api-problem.ts";
+import type { Engines } from "./engines.ts";
+import { findContainer } from "./find-container.ts";
+import type { RunPlace } from "./runs/run-spec.ts";
+
+export async function readPlacement(
   engines: Engines,
-  { Env: env, Labels: labels }: RunBody,
+  { Env: env, Labels: labels }: CreateBody,
 ): Promise<{ readonly place: RunPlace; readonly warnings: readonly string[] }> {
   const read = take(readWishes(env ?? [], labels ?? {}));
   const constraints: string[] = [];

@@ -1,45 +1,29 @@
-// Attach and wait for `docker run` without `-d`, where the client connects before the container exists.
+// Attach and wait for runs. With `docker run` in the foreground, the client connects before the container exists.
+
 import type { Service, Task } from "@swarmkit/proto/types";
-import type { Answer } from "../http/answer.ts";
-import { isAsked } from "../http/read-request.ts";
-import type { ApiCall, Route } from "../http/route.ts";
+import type { Answer } from "../../http/answer.ts";
+import { isAsked } from "../../http/read-request.ts";
+import { awaitChange } from "../await-change.ts";
+import type { Engines } from "../engines.ts";
+import { placeOfRun } from "../find-container.ts";
+import { forwardTo } from "../inspected-container.ts";
 import { awaitStart } from "./await-start.ts";
-import type { Engines } from "./engines.ts";
-import { findContainer } from "./find-container.ts";
-import { awaitChange, findRun, hasEnded, newestTask } from "./run-services.ts";
+import { hasEnded, newestTask } from "./run-services.ts";
 
 /** From this API version on, the content type tells the client whether the stream is multiplexed. */
 const typedSince = 42;
 
-export function attachRoutes(open: (call: ApiCall) => Engines): readonly Route[] {
-  return [
-    {
-      method: "POST",
-      path: "/containers/{id...}/attach",
-      isUpgradable: true,
-      answer: (call) => attach(open(call)),
-    },
-    { method: "POST", path: "/containers/{id...}/wait", answer: (call) => wait(open(call)) },
-  ];
-}
-
-async function attach(engines: Engines): Promise<Answer> {
+export async function attachToRun(engines: Engines, run: Service): Promise<Answer> {
   const { call, swarm } = engines;
-  const word = call.parameters["id"] ?? "";
-  const run = await findRun(swarm, word);
-  const task = run && (await newestTask(swarm, run.id));
-  if (run === undefined || (task !== undefined && !hasEnded(task))) {
-    const { node, name } = await findContainer(engines, word);
-    return await engines.forward(
-      node,
-      `/containers/${encodeURIComponent(name)}/attach?${call.query}`,
-    );
+  const task = await newestTask(swarm, run.id);
+  if (task !== undefined && !(hasEnded(task) && isAsked(call, "stream"))) {
+    return await forwardTo(engines, await placeOfRun(engines, run), "attach");
   }
   const isRaw = run.spec.task.container?.tty === true || call.version < typedSince;
   return {
-    status: 101,
+    status: call.upgrade === undefined ? 200 : 101,
     contentType: `application/vnd.docker.${isRaw ? "raw" : "multiplexed"}-stream`,
-    body: attachLater(engines, run, task),
+    body: isAsked(call, "stream") ? attachLater(engines, run, task) : "",
   };
 }
 
@@ -80,17 +64,8 @@ function withLogs(query: URLSearchParams): URLSearchParams {
 }
 
 /** Sends the status line immediately, because `docker run` waits for it before it starts the container. */
-async function wait(engines: Engines): Promise<Answer> {
+export async function waitForRun(engines: Engines, run: Service): Promise<Answer> {
   const { call, swarm } = engines;
-  const word = call.parameters["id"] ?? "";
-  const run = await findRun(swarm, word);
-  if (run === undefined) {
-    const { node, name } = await findContainer(engines, word);
-    return await engines.forward(
-      node,
-      `/containers/${encodeURIComponent(name)}/wait?${call.query}`,
-    );
-  }
   const condition = call.query.get("condition") ?? "";
   const last = await newestTask(swarm, run.id);
   const isNext = condition === "next-exit" || (condition === "removed" && last === undefined);
@@ -108,7 +83,7 @@ async function* awaitEnd(
   before: string | undefined,
 ): AsyncGenerator<string, void, undefined> {
   let last: Task | undefined;
-  const status = await awaitChange(swarm, serviceId, async () => {
+  const status = await awaitChange(swarm, { serviceId }, async () => {
     const task = await newestTask(swarm, serviceId);
     // With --rm, the service is removed when its task exits.
     if (task === undefined) return last?.status;

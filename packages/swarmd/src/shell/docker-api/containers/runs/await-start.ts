@@ -1,7 +1,8 @@
 import type { Task } from "@swarmkit/proto/types";
-import type { Engines } from "./engines.ts";
-import { parseLines } from "./engines.ts";
-import { awaitChange, hasEnded, newestTask } from "./run-services.ts";
+import { awaitChange } from "../await-change.ts";
+import type { Engines } from "../engines.ts";
+import { parseLines } from "../engines.ts";
+import { hasEnded, newestTask } from "./run-services.ts";
 
 /** The result of starting a run: either its container exists, or the task failed before that. */
 export interface BegunRun {
@@ -13,7 +14,7 @@ export interface BegunRun {
 /** Slightly more than the expected clock skew between nodes. */
 const clockSkewS = 60;
 
-/** Resolves when the task that follows `before` has started its container or has terminated. */
+/** Resolves when the task that follows `before` has started its container, has terminated or fits no node. */
 export async function awaitStart(
   engines: Engines,
   serviceId: string,
@@ -21,10 +22,10 @@ export async function awaitStart(
 ): Promise<BegunRun> {
   const { swarm } = engines;
   const lookFor = async (isMeant: (task: Task) => boolean): Promise<BegunRun> => {
-    const task = await awaitChange(swarm, serviceId, async () => {
+    const task = await awaitChange(swarm, { serviceId }, async () => {
       const newest = await newestTask(swarm, serviceId);
       if (newest === undefined || newest.id === before?.id) return undefined;
-      return isMeant(newest) || hasEnded(newest) ? newest : undefined;
+      return isMeant(newest) || hasEnded(newest) || isUnschedulable(newest) ? newest : undefined;
     });
     return { task, containerId: task.status.container?.containerId ?? "" };
   };
@@ -35,6 +36,10 @@ export async function awaitStart(
     findStart(engines, begun.task).then((containerId) => ({ ...begun, containerId })),
     lookFor(({ status }) => status.state === "RUNNING"),
   ]);
+}
+
+export function isUnschedulable({ status }: Task): boolean {
+  return ["NEW", "PENDING"].includes(status.state) && status.err !== "";
 }
 
 async function findStart(engines: Engines, { id, meta, nodeId }: Task): Promise<string> {

@@ -1,8 +1,9 @@
 // Converts the body of `containers/create` to a service spec in Docker's JSON format.
 import { isPropagationMode, splitShortMount } from "@swarmkit/spec/words";
-import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
-import { autoRemoveLabel, runLabel } from "../../../core/model/run-labels.ts";
-import type { RunBody, RunHostConfig } from "./run-body.ts";
+import type { CreateBody, HostConfig } from "../../../../core/docker-api/create-body.ts";
+import type { ReadFields } from "../../../../core/docker-api/read-fields.ts";
+import { type Outcome, refuse, succeed } from "../../../../core/lib/outcome.ts";
+import { autoRemoveLabel, runLabel } from "../../../../core/model/run-labels.ts";
 import { readPorts } from "./run-ports.ts";
 
 export interface RunPlace {
@@ -11,45 +12,29 @@ export interface RunPlace {
   readonly labels: Readonly<Record<string, string>>;
 }
 
-/** Options that services do not support, with the values that are safe to ignore. */
-const impossible: readonly (readonly [
-  field: string,
-  flag: string,
-  harmless: readonly unknown[],
-])[] = [
-  ["Privileged", "--privileged", [false]],
-  ["Devices", "--device", []],
-  ["DeviceRequests", "--gpus", []],
-  ["DeviceCgroupRules", "--device-cgroup-rule", []],
-  ["PidMode", "--pid", [""]],
-  ["IpcMode", "--ipc", ["", "private", "shareable"]],
-  ["UTSMode", "--uts", [""]],
-  ["UsernsMode", "--userns", [""]],
-  ["CgroupParent", "--cgroup-parent", [""]],
-  ["Links", "--link", []],
-  ["VolumesFrom", "--volumes-from", []],
-  ["VolumeDriver", "--volume-driver", [""]],
-  ["PublishAllPorts", "--publish-all", [false]],
-  ["ShmSize", "--shm-size", [0, 67_108_864]],
-  ["Runtime", "--runtime", ["", "runc"]],
-  ["CpuShares", "--cpu-shares", [0]],
-  ["CpuQuota", "--cpu-quota", [0]],
-  ["CpuPeriod", "--cpu-period", [0]],
-  ["CpusetCpus", "--cpuset-cpus", [""]],
-  ["CpusetMems", "--cpuset-mems", [""]],
-  ["MemorySwap", "--memory-swap", [0]],
-  ["MemorySwappiness", "--memory-swappiness", [-1]],
-  ["StorageOpt", "--storage-opt", []],
-  ["CgroupnsMode", "--cgroupns", ["", "private"]],
-  ["BlkioWeight", "--blkio-weight", [0]],
-  ["OomKillDisable", "--oom-kill-disable", [false]],
+export type RunRequest = Pick<ReadFields<CreateBody>, "body" | "used">;
+
+/** The fields that a service can express, each with the fields nested in it. */
+const serviceFields: readonly string[] = [
+  ...["Image", "Cmd", "Entrypoint", "Env", "Labels", "Hostname", "User", "WorkingDir", "Tty"],
+  ...["OpenStdin", "StdinOnce", "StopSignal", "StopTimeout", "Healthcheck"],
+  "NetworkingConfig.EndpointsConfig.Aliases",
+  ...[
+    ...["Binds", "Mounts", "Tmpfs", "PortBindings", "RestartPolicy", "AutoRemove", "NetworkMode"],
+    ...["CapAdd", "CapDrop", "Dns", "DnsOptions", "DnsSearch", "ExtraHosts", "GroupAdd", "Init"],
+    ...["ReadonlyRootfs", "Sysctls", "Ulimits", "OomScoreAdj", "SecurityOpt", "LogConfig"],
+    ...["NanoCpus", "Memory", "MemoryReservation", "PidsLimit"],
+  ].map((field) => `HostConfig.${field}`),
 ];
 
+const unsupported = "is not supported for a container that runs as a service";
+
 /** Returns a service with zero replicas, so that nothing runs until `start`. */
-export function toRunService(name: string, body: RunBody, place: RunPlace): Outcome<object> {
+export function toRunService(name: string, request: RunRequest, place: RunPlace): Outcome<object> {
+  const { body } = request;
   const host = body.HostConfig ?? {};
-  const refusal = findImpossible(host);
-  if (refusal !== undefined) return refuse("invalid-argument", refusal);
+  const field = findUnsupported(request);
+  if (field !== undefined) return refuse("invalid-argument", `${field} ${unsupported}`);
   const ports = readPorts(host.PortBindings);
   if (!ports.ok) return ports;
   const networks = toNetworks(body, host);
@@ -80,18 +65,23 @@ export function toRunService(name: string, body: RunBody, place: RunPlace): Outc
   });
 }
 
-function findImpossible(host: object): string | undefined {
-  for (const [field, flag, harmless] of impossible) {
-    const value: unknown = Reflect.get(host, field);
-    const isEmpty = value == null || (typeof value === "object" && Object.keys(value).length === 0);
-    if (isEmpty || harmless.includes(value)) continue;
-    const remedy = "run the container directly on a node's engine";
-    return `${flag} is not supported for swarm containers; ${remedy}`;
+function findUnsupported({ body, used }: RunRequest): string | undefined {
+  const { Binds = [], LogConfig, PortBindings = {} } = body.HostConfig ?? {};
+  const targets = Binds.map((bind) => splitShortMount(bind, "api").target);
+  // Clients repeat the published ports and the mount points in these fields.
+  const isRepetition: Readonly<Record<string, boolean>> = {
+    ExposedPorts: Object.keys(body.ExposedPorts ?? {}).every((port) => port in PortBindings),
+    Volumes: Object.keys(body.Volumes ?? {}).every((path) => targets.includes(path)),
+  };
+  if (!LogConfig?.Type && used.includes("HostConfig.LogConfig.Config")) {
+    return "HostConfig.LogConfig.Config without a Type";
   }
-  return undefined;
+  const isSupported = (path: string): boolean =>
+    isRepetition[path] ?? serviceFields.some((field) => `${path}.`.startsWith(`${field}.`));
+  return used.find((path) => !isSupported(path));
 }
 
-function toContainer(body: RunBody, host: RunHostConfig): object {
+function toContainer(body: CreateBody, host: HostConfig): object {
   return {
     Image: body.Image ?? "",
     Command: body.Entrypoint ?? [],
@@ -138,7 +128,7 @@ function toBind(text: string): object {
   };
 }
 
-function toMemory(folders: RunHostConfig["Tmpfs"]): readonly object[] {
+function toMemory(folders: HostConfig["Tmpfs"]): readonly object[] {
   return Object.entries(folders ?? {}).map(([target, options]) => ({
     Type: "tmpfs",
     Target: target,
@@ -154,7 +144,7 @@ function toHostsLine(text: string): string {
   return `${text.slice(at + 1)} ${text.slice(0, at)}`;
 }
 
-function toResources({ Memory, MemoryReservation, NanoCpus, PidsLimit }: RunHostConfig): object {
+function toResources({ Memory, MemoryReservation, NanoCpus, PidsLimit }: HostConfig): object {
   return {
     Limits: {
       NanoCPUs: NanoCpus ?? 0,
@@ -165,7 +155,7 @@ function toResources({ Memory, MemoryReservation, NanoCpus, PidsLimit }: RunHost
   };
 }
 
-function toRestartPolicy({ RestartPolicy: policy }: RunHostConfig): object {
+function toRestartPolicy({ RestartPolicy: policy }: HostConfig): object {
   const { MaximumRetryCount: attempts = 0, Name: name = "" } = policy ?? {};
   if (name === "always" || name === "unless-stopped") return { Condition: "any" };
   return name === "on-failure"
@@ -174,11 +164,11 @@ function toRestartPolicy({ RestartPolicy: policy }: RunHostConfig): object {
 }
 
 function toNetworks(
-  body: RunBody,
-  { NetworkMode: mode = "" }: RunHostConfig,
+  body: CreateBody,
+  { NetworkMode: mode = "" }: HostConfig,
 ): Outcome<readonly object[]> {
   if (mode === "none" || mode.startsWith("container:")) {
-    return refuse("invalid-argument", `--network ${mode} is not supported for swarm containers`);
+    return refuse("invalid-argument", `--network ${mode} ${unsupported}`);
   }
   const endpoints = Object.entries(body.NetworkingConfig?.EndpointsConfig ?? {});
   const named = new Map(endpoints.map(([name, endpoint]) => [name, endpoint?.Aliases ?? []]));
@@ -199,11 +189,7 @@ function toPrivileges(options: readonly string[]): Outcome<object> {
     else if (key === "apparmor" && value === "unconfined")
       privileges["AppArmor"] = { Mode: "disabled" };
     else if (key === "seccomp") privileges["Seccomp"] = toSeccomp(value);
-    else
-      return refuse(
-        "invalid-argument",
-        `--security-opt ${key} is not supported for swarm containers`,
-      );
+    else return refuse("invalid-argument", `--security-opt ${key} ${unsupported}`);
   }
   return succeed(privileges);
 }

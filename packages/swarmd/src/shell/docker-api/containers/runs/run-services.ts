@@ -1,10 +1,16 @@
-// Queries for the services that `docker run` creates, and for their tasks.
+// Queries for runs. A run is a single-task service that is presented as a container. Earlier releases created every
+// container that way, and it is still the only way to use a node that does not support standalone containers.
+
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
-import { fromTimestamp } from "../../../core/lib/time.ts";
-import { goesWithItsTask, isRun, runLabel } from "../../../core/model/run-labels.ts";
-import { ApiProblem } from "../http/api-problem.ts";
-import type { SwarmClient } from "../swarm/swarm-client.ts";
+import { fromTimestamp } from "../../../../core/lib/time.ts";
+import { goesWithItsTask, isRun, runLabel, runNameOf } from "../../../../core/model/run-labels.ts";
+import type { SwarmClient } from "../../swarm/swarm-client.ts";
+import { awaitChange } from "../await-change.ts";
+
+export function nameOf({ spec }: Service): string {
+  return runNameOf(spec.annotations.labels) ?? "";
+}
 
 export function hasEnded({ status }: Task): boolean {
   return isTerminal(status.state);
@@ -16,10 +22,14 @@ export interface Run {
   readonly tasks: readonly Task[];
 }
 
-export async function listRuns(swarm: SwarmClient): Promise<readonly Run[]> {
+async function listRunServices(swarm: SwarmClient): Promise<readonly Service[]> {
   const filters = { labels: { [runLabel]: "" } };
   const { services } = await swarm.call("ListServices", { filters });
-  const runs = services.filter(({ spec }) => isRun(spec));
+  return services.filter(({ spec }) => isRun(spec));
+}
+
+export async function listRuns(swarm: SwarmClient): Promise<readonly Run[]> {
+  const runs = await listRunServices(swarm);
   if (runs.length === 0) return [];
   const serviceIds = runs.map(({ id }) => id);
   const { tasks } = await swarm.call("ListTasks", { filters: { serviceIds } });
@@ -39,15 +49,13 @@ export function containerOf({ tasks }: Run): string | undefined {
   return tasks.map(({ status }) => status.container?.containerId ?? "").find((id) => id !== "");
 }
 
-/** Finds a run by name, `NODE/NAME`, service ID or container ID. An ID prefix is enough. */
-export async function findRun(swarm: SwarmClient, word: string): Promise<Service | undefined> {
-  const name = word.replace(/^\/?([^/]+\/)?/, "");
-  for (const filters of [{ labels: { [runLabel]: name } }, { idPrefixes: [name] }]) {
-    const { services } = await swarm.call("ListServices", { filters });
-    const found = services.filter(({ spec }) => isRun(spec));
-    if (found.length === 1) return found[0];
-  }
-  if (!/^[0-9a-f]+$/.test(name)) return undefined;
+/** Finds a run by name, service ID or container ID. An ID prefix is enough. */
+export async function findRun(swarm: SwarmClient, name: string): Promise<Service | undefined> {
+  const services = await listRunServices(swarm);
+  const named = services.filter((service) => nameOf(service) === name);
+  const matches = named.length > 0 ? named : services.filter(({ id }) => id.startsWith(name));
+  if (matches.length === 1) return matches[0];
+  if (services.length === 0 || !/^[0-9a-f]+$/.test(name)) return undefined;
   const isMeant = ({ status }: Task): boolean =>
     status.container?.containerId.startsWith(name) === true;
   const found = (await listRuns(swarm)).filter(({ tasks }) => tasks.some(isMeant));
@@ -67,29 +75,8 @@ function newestFirst(tasks: readonly Task[]): readonly Task[] {
 
 /** Resolves when the service's newest task has terminated. */
 export async function awaitEnded(swarm: SwarmClient, serviceId: string): Promise<void> {
-  await awaitChange(swarm, serviceId, async () => {
+  await awaitChange(swarm, { serviceId }, async () => {
     const task = await newestTask(swarm, serviceId);
     return task === undefined || hasEnded(task) || undefined;
   });
 }
-
-/** Calls `look` now and after each change to the service or its tasks, and returns its first defined result. */
-export async function awaitChange<T>(
-  swarm: SwarmClient,
-  serviceId: string,
-  look: () => Promise<T | undefined>,
-): Promise<T> {
-  const entries = [
-    { kind: "task", action: anyAction, filters: [{ serviceId }] },
-    { kind: "service", action: anyAction, filters: [{ id: serviceId }] },
-  ];
-  // The watch sends its first message immediately, before any change.
-  for await (const _ of swarm.watch({ entries })) {
-    const found = await look();
-    if (found !== undefined) return found;
-  }
-  throw new ApiProblem(503, "this manager is shutting down; retry the request");
-}
-
-/** Bit mask of the create, update and remove actions. */
-const anyAction = 7 as never;

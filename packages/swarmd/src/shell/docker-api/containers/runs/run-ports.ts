@@ -1,13 +1,10 @@
 // Converts `docker run -p` to host-mode ports, which are published on the container's node only.
-import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
-
-type Bindings = Readonly<
-  Record<string, readonly { readonly HostIp?: string; readonly HostPort?: string }[] | null>
->;
+import type { PortBindings } from "../../../../core/docker-api/create-body.ts";
+import { type Outcome, refuse, succeed } from "../../../../core/lib/outcome.ts";
 
 const everywhere: ReadonlySet<string> = new Set(["", "0.0.0.0", "::"]);
 
-export function readPorts(bindings: Bindings | null | undefined): Outcome<readonly object[]> {
+export function readPorts(bindings: PortBindings | undefined): Outcome<readonly object[]> {
   const ports: object[] = [];
   for (const [target, places] of Object.entries(bindings ?? {})) {
     const [number = "", protocol = "tcp"] = target.split("/");

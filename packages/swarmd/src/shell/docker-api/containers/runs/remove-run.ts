@@ -1,7 +1,7 @@
 import type { Task } from "@swarmkit/proto/types";
-import type { Engines } from "./engines.ts";
-import type { ListedContainer } from "./listed-container.ts";
-import { awaitChange } from "./run-services.ts";
+import { awaitChange } from "../await-change.ts";
+import type { Engines } from "../engines.ts";
+import type { ListedContainer } from "../listed-container.ts";
 
 /**
  * Removes a run, and resolves when its containers are gone. `then` runs once the service can create no more containers.
@@ -17,7 +17,9 @@ export async function removeRun(
   const containers = await Promise.all((await list()).map((task) => findContainer(engines, task)));
   await swarm.call("RemoveService", { serviceId });
   await then();
-  await awaitChange(swarm, serviceId, async () => ((await list()).length === 0 ? true : undefined));
+  await awaitChange(swarm, { serviceId }, async () =>
+    (await list()).length === 0 ? true : undefined,
+  );
   // The tasks are no longer in the store, but the nodes may still be removing their containers.
   await Promise.all(containers.map((container) => awaitRemoval(engines, container)));
 }

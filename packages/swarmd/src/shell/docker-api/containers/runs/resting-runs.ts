@@ -1,10 +1,14 @@
-// `docker run` containers that exist on no engine: not started yet, or scaled to zero by `stop`.
-import type { Service } from "@swarmkit/proto/types";
-import type { Filters } from "../../../core/docker-api/filters.ts";
-import { hasLabel, matches, matchesPart, matchesPrefix } from "../../../core/docker-api/filters.ts";
-import type { ListedContainer } from "./listed-container.ts";
-import { nameOf } from "./run-names.ts";
-import type { Run } from "./run-services.ts";
+// Runs that exist on no engine: not started yet, or scaled to zero by `stop`.
+import type { Service, Task } from "@swarmkit/proto/types";
+import type { Filters } from "../../../../core/docker-api/filters.ts";
+import {
+  hasLabel,
+  matches,
+  matchesPart,
+  matchesPrefix,
+} from "../../../../core/docker-api/filters.ts";
+import type { ListedContainer } from "../listed-container.ts";
+import { hasEnded, nameOf, type Run } from "./run-services.ts";
 
 /** The filters that can be evaluated without an engine. Any other filter excludes these containers. */
 const filterKeys = ["id", "name", "label", "status"];
@@ -15,8 +19,13 @@ export function listRestingRuns(
 ): readonly ListedContainer[] {
   if ([...filters.keys()].some((key) => !filterKeys.includes(key))) return [];
   return runs
-    .filter(({ service, tasks }) => tasks.length === 0 && isWanted(service, filters))
+    .filter(({ service, tasks }) => tasks.every(lacksContainer) && isWanted(service, filters))
     .map(({ service }) => describe(service));
+}
+
+/** Whether the task has no container and is not about to get one. */
+export function lacksContainer(task: Task): boolean {
+  return !task.status.container?.containerId && (task.nodeId === "" || hasEnded(task));
 }
 
 function isWanted(run: Service, filters: Filters): boolean {

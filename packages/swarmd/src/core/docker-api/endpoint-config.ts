@@ -1,0 +1,111 @@
+// Converts a container's endpoint settings between what the client sees and what the engine needs. On an overlay
+// network, the engine gets the address that the swarm has allocated as if the client had requested it.
+import type { Network, Task } from "@swarmkit/proto/types";
+import { driverOf, isInSubnet, isLocal, parseIpv4, parseSubnet } from "@swarmkit/spec";
+import { toVersion4, version6SubnetOf } from "@swarmkit/spec/addresses";
+import { hasVersion4 } from "@swarmkit/spec/overlay";
+import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
+import type { EndpointConfig } from "./create-body.ts";
+
+/** A driver option that marks an address that the swarm chose, rather than the client. */
+const allocatedOption = "swarmkit.ts.allocated";
+
+/** The networks that every engine has. `default` is `bridge`. */
+const builtInNetworks: ReadonlySet<string> = new Set(["", "default", "bridge", "host", "none"]);
+
+export function isBuiltInNetwork(mode: string): boolean {
+  return builtInNetworks.has(mode) || mode.startsWith("container:");
+}
+
+/** Whether the network connects only containers on the same node. */
+export function isBridge({ spec }: Network): boolean {
+  return driverOf(spec) === "bridge";
+}
+
+/** Returns the IPv4 address that the swarm must reserve for the endpoint, or "" if it may choose. */
+export function requestedAddress(network: Network, config: EndpointConfig): Outcome<string> {
+  if (isLocal(network) || isAllocated(config)) return succeed("");
+  const { name } = network.spec.annotations;
+  const { IPv4Address: version4 = "", IPv6Address: version6 = "" } = config.IPAMConfig ?? {};
+  const derived =
+    version6 === "" ? version4 : toVersion4(version6, version6SubnetOf(network) ?? "");
+  const isInNetwork = (address: string): boolean => {
+    const subnets = (network.ipam?.configs ?? []).flatMap(
+      ({ subnet }) => parseSubnet(subnet) ?? [],
+    );
+    return subnets.some((subnet) => isInSubnet(subnet, parseIpv4(address) ?? -1));
+  };
+  if (version4 !== "" && !isInNetwork(version4)) {
+    return refuse(
+      "invalid-argument",
+      `no subnet of network ${name} contains the IPv4Address ${version4}`,
+    );
+  }
+  if (
+    derived === "" ||
+    (derived !== undefined && isInNetwork(derived) && ["", derived].includes(version4))
+  ) {
+    return succeed(derived);
+  }
+  const rule = "its IPv6 addresses end with the container's IPv4 address";
+  return refuse(
+    "invalid-argument",
+    `IPv6Address ${version6} is not supported on overlay network ${name}: ${rule}`,
+  );
+}
+
+/** Validates the settings of a request, and returns the same as `requestedAddress`. */
+export function checkEndpoint(network: Network, config: EndpointConfig): Outcome<string> {
+  if (isLocal(network) || !config.MacAddress) return requestedAddress(network, config);
+  const where = `on overlay network ${network.spec.annotations.name}`;
+  return refuse(
+    "invalid-argument",
+    `MacAddress is not supported ${where}: it is derived from the IP address`,
+  );
+}
+
+/** Keeps only the settings. The swarm's network ID, in particular, means nothing to an engine. */
+export function toSettings(config: EndpointConfig): EndpointConfig {
+  const { Aliases, DriverOpts, GwPriority, IPAMConfig, Links, MacAddress } = config;
+  const settings = { Aliases, DriverOpts, GwPriority, IPAMConfig, Links, MacAddress };
+  return Object.fromEntries(Object.entries(settings).filter(([, value]) => Boolean(value)));
+}
+
+/** Returns the settings with which the container uses its attachment's addresses. */
+export function withAttachment(config: EndpointConfig, { networks, spec }: Task): EndpointConfig {
+  const { addresses = [], network } = networks[0] ?? {};
+  if (network === undefined || isLocal(network)) return toSettings(config);
+  const [version4 = "", version6 = ""] = addresses.map((address) => address.split("/")[0]);
+  const { MacAddress: _, ...settings } = toSettings(config);
+  const isRequested = spec.networks[0]?.addresses.length !== 0;
+  const IPv4Address = hasVersion4(network.driverState?.options ?? {}) ? version4 : "";
+  return {
+    ...settings,
+    IPAMConfig: { ...config.IPAMConfig, IPv4Address, IPv6Address: version6 },
+    ...(!isRequested && { DriverOpts: { ...config.DriverOpts, [allocatedOption]: "true" } }),
+  };
+}
+
+export function haveSameAddresses(left: EndpointConfig, right: EndpointConfig): boolean {
+  return (["IPv4Address", "IPv6Address"] as const).every(
+    (key) => (left.IPAMConfig?.[key] ?? "") === (right.IPAMConfig?.[key] ?? ""),
+  );
+}
+
+/** Returns an endpoint as the client configured it, with the swarm's ID for the network. */
+export function toClientEndpoint(config: EndpointConfig, networkId: string): EndpointConfig {
+  if (!isAllocated(config)) return { ...config, NetworkID: networkId };
+  const { [allocatedOption]: _, ...options } = config.DriverOpts ?? {};
+  const { LinkLocalIPs } = config.IPAMConfig ?? {};
+  return {
+    ...config,
+    NetworkID: networkId,
+    IPAMConfig: LinkLocalIPs ? { LinkLocalIPs } : null,
+    DriverOpts: Object.keys(options).length > 0 ? options : null,
+  };
+}
+
+/** Whether the swarm chose the endpoint's address. */
+export function isAllocated({ DriverOpts }: EndpointConfig): boolean {
+  return Object.hasOwn(DriverOpts ?? {}, allocatedOption);
+}

@@ -1,0 +1,29 @@
+// What the Docker API can do with a node's engine.
+import type { Node } from "@swarmkit/proto/types";
+import { overlayDriver } from "@swarmkit/spec";
+import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
+
+/** An engine label that says that the node's swarmd supports standalone containers, both as agent and as leader. */
+export const standaloneLabel = "swarmkit.ts.standalone";
+
+/** Engine versions reported by nodes that have no Docker engine. */
+const engineless: ReadonlySet<string> = new Set(["", "process", "fake"]);
+
+/** Whether requests can be proxied to the node's engine. They cannot if it runs Docker's agent or has no engine. */
+export function hasEngine(node: Node): boolean {
+  const version = node.description?.engine?.engineVersion ?? "";
+  return node.status.state === "READY" && swarmdVersionOf(node) !== "" && !engineless.has(version);
+}
+
+export function knowsStandalone({ description }: Node): boolean {
+  return Object.hasOwn(description?.engine?.labels ?? {}, standaloneLabel);
+}
+
+export function hasOverlays({ description }: Node): boolean {
+  const plugins = description?.engine?.plugins ?? [];
+  return plugins.some(({ name, type }) => type === "Network" && name === overlayDriver);
+}
+
+export function hostOf({ description, id }: Node): string {
+  return description?.hostname || id;
+}

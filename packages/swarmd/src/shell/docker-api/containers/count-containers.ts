@@ -1,0 +1,37 @@
+// The container and image counts of `docker info`.
+import { countTaskContainers } from "../../../core/docker-api/store-usage.ts";
+import type { Millis } from "../../../core/lib/time.ts";
+import type { SystemCounts } from "../swarm/system.ts";
+import type { Engines } from "./engines.ts";
+import { type ListedImage, sum } from "./images.ts";
+
+/** Clients call `info` often, so a larger swarm reports only its tasks. */
+const askedNodesMax = 100;
+/** Slower nodes are left out. */
+const countMsMax: Millis = 2000;
+
+type EngineCounts = Pick<
+  SystemCounts,
+  "ContainersRunning" | "ContainersPaused" | "ContainersStopped"
+>;
+
+export async function countContainers(engines: Engines): Promise<SystemCounts> {
+  const isSmall = (await engines.nodes()).length <= askedNodesMax;
+  const signal = AbortSignal.any([engines.call.signal, AbortSignal.timeout(countMsMax)]);
+  const brief = engines.with({ signal });
+  const [infos, images] = await Promise.all([
+    isSmall ? brief.askAll<EngineCounts>("/info") : { answers: [] },
+    isSmall ? brief.askAll<readonly ListedImage[]>("/images/json") : { answers: [] },
+  ]);
+  const askedIds = new Set(infos.answers.map(({ node }) => node.id));
+  const tasks = engines.swarm.measure((view) => countTaskContainers(view, askedIds));
+  const total = (key: keyof EngineCounts): number =>
+    sum(infos.answers.map(({ value }) => value[key]));
+  const counts = {
+    ContainersRunning: total("ContainersRunning") + tasks.running,
+    ContainersPaused: total("ContainersPaused"),
+    ContainersStopped: total("ContainersStopped") + tasks.stopped,
+  };
+  const imageIds = new Set(images.answers.flatMap(({ value }) => value.map(({ Id }) => Id)));
+  return { Containers: sum(Object.values(counts)), ...counts, Images: imageIds.size };
+}

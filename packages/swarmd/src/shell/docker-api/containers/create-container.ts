@@ -1,0 +1,83 @@
+// `containers/create`: validates the request, and creates a standalone container or, where none can run, a service.
+import type { Network } from "@swarmkit/proto/types";
+import type { CreateBody, EndpointConfig } from "../../../core/docker-api/create-body.ts";
+import { createFields } from "../../../core/docker-api/create-fields.ts";
+import {
+  checkEndpoint,
+  isBuiltInNetwork,
+  toSettings,
+} from "../../../core/docker-api/endpoint-config.ts";
+import { readFields } from "../../../core/docker-api/read-fields.ts";
+import { type Answer, answerPlainJson } from "../http/answer.ts";
+import { ApiProblem, take, toProblem } from "../http/api-problem.ts";
+import { readJsonText } from "../http/read-request.ts";
+import { findObject } from "../swarm/find-object.ts";
+import { chooseServiceName } from "../swarm/service-name.ts";
+import { checkName } from "./container-names.ts";
+import type { Engines } from "./engines.ts";
+import { readPlacement } from "./placement-expressions.ts";
+import { createRun } from "./runs/run-lifecycle.ts";
+import { createStandalone, isImageMissing } from "./standalone/create-standalone.ts";
+
+export async function createContainer(engines: Engines): Promise<Answer> {
+  try {
+    return await create(engines);
+  } catch (error) {
+    const { message, status } = toProblem(error);
+    // The Docker CLI takes every 404 for a missing image, and would report a failed pull instead.
+    throw status === 404 && !isImageMissing(error) ? new ApiProblem(400, message) : error;
+  }
+}
+
+async function create(engines: Engines): Promise<Answer> {
+  const { call } = engines;
+  const request = take(readFields<CreateBody>(await readJsonText(call), createFields));
+  if (!request.body.Image) throw new ApiProblem(400, "Config.Image is required");
+  const name = call.query.get("name")?.replace(/^\//, "") || chooseServiceName();
+  await checkName(engines, name);
+  const { place, warnings } = await readPlacement(engines, request.body);
+  const { constraints, env: Env, labels: Labels } = place;
+  const { body, networks } = await resolveNetworks(engines, { ...request.body, Env, Labels });
+  const container = { name, body, constraints, networks, newestField: request.newest };
+  // Engines reject a name of one character, which earlier releases accepted.
+  const standalone = name.length > 1 ? await createStandalone(engines, container) : undefined;
+  const { Id, Warnings } = standalone ?? {
+    Id: await createRun(engines, name, { body, used: request.used }, place),
+    Warnings: [warnOfRun(name)],
+  };
+  return answerPlainJson({ Id, Warnings: [...request.warnings, ...warnings, ...Warnings] }, 201);
+}
+
+function warnOfRun(name: string): string {
+  const reason =
+    name.length > 1
+      ? "no suitable node supports standalone containers"
+      : "Docker requires names of at least two characters";
+  return `${reason}, so this container runs as a service, and each start recreates it`;
+}
+
+/** Replaces references to swarm networks with their names, which are the same on every engine. */
+async function resolveNetworks(
+  { swarm }: Engines,
+  body: CreateBody,
+): Promise<{ readonly body: CreateBody; readonly networks: readonly Network[] }> {
+  const networks = new Map<string, Network>();
+  const resolve = async (reference: string, config: EndpointConfig): Promise<string> => {
+    if (isBuiltInNetwork(reference)) return reference;
+    const network = await findObject(swarm, "network", reference);
+    const { name } = network.spec.annotations;
+    if (isBuiltInNetwork(name)) return name;
+    take(checkEndpoint(network, config));
+    networks.set(name, network);
+    return name;
+  };
+  const mode = body.HostConfig?.NetworkMode ?? "";
+  const NetworkMode = await resolve(mode, { MacAddress: body.MacAddress ?? "" });
+  const endpoints: [string, EndpointConfig][] = [];
+  for (const [reference, config] of Object.entries(body.NetworkingConfig?.EndpointsConfig ?? {})) {
+    endpoints.push([await resolve(reference, config), toSettings(config)]);
+  }
+  const HostConfig = { ...body.HostConfig, NetworkMode };
+  const NetworkingConfig = { EndpointsConfig: Object.fromEntries(endpoints) };
+  return { body: { ...body, HostConfig, NetworkingConfig }, networks: [...networks.values()] };
+}

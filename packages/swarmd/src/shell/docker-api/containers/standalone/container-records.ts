@@ -1,0 +1,161 @@
+// The swarm's index of standalone containers. A record reserves a name in the whole swarm, and says which node has the
+// container, even while that node is down. The engine is the source of truth: a record whose name the engine does not
+// know is stale, for example after `--rm`, and is deleted when it is noticed.
+import type { Node, Resource } from "@swarmkit/proto/types";
+import { fromTimestamp, type Millis } from "../../../../core/lib/time.ts";
+import { hasEngine, hostOf } from "../../../../core/model/engine-support.ts";
+import { shortIdLength } from "../../../../core/model/task-dns-names.ts";
+import { ApiProblem } from "../../http/api-problem.ts";
+import type { SwarmClient } from "../../swarm/swarm-client.ts";
+import type { Engines } from "../engines.ts";
+import type { ListedContainer } from "../listed-container.ts";
+import { listLabel, ResourceTable } from "./resources.ts";
+
+/** What placement needs to know about a container. */
+export interface ContainerFacts {
+  readonly name: string;
+  readonly nodeId: string;
+  readonly hostPorts: readonly string[];
+  readonly reservedBytes: number;
+  /** The names of its local volumes. */
+  readonly volumes: readonly string[];
+  /** The IDs of its networks that do not span nodes. */
+  readonly bridgeIds: readonly string[];
+  /** Its Compose project, or an empty string. */
+  readonly project: string;
+}
+
+export interface ContainerRecord extends ContainerFacts {
+  /** Empty until the engine has confirmed the container and its name. */
+  readonly containerId: string;
+  readonly resource: Resource;
+}
+
+/** How long a record reserves a name that the engine has not confirmed. Covers a manager that failed in between. */
+export const reservationMs: Millis = 120_000;
+
+const idPrefix = new RegExp(`^[0-9a-f]{${shortIdLength},64}$`);
+const table = new ResourceTable("swarmkit.ts.container", "Containers created by the Docker API");
+
+export async function listRecords(swarm: SwarmClient): Promise<readonly ContainerRecord[]> {
+  return (await table.list(swarm)).map(toRecord);
+}
+
+/** Finds a record by name, ID or short ID. Ignores the records of nodes that have left the swarm. */
+export async function findRecord(
+  engines: Engines,
+  word: string,
+): Promise<ContainerRecord | undefined> {
+  const { swarm } = engines;
+  const isFullId = /^[0-9a-f]{64}$/.test(word);
+  const [byId] = isFullId ? await table.list(swarm, { container: word }) : [];
+  const exact = byId ?? (await table.find(swarm, word));
+  const isSought = exact === undefined && !isFullId && idPrefix.test(word);
+  const similar = isSought ? await listRecords(swarm) : [];
+  const record = exact ? toRecord(exact) : similar.find((it) => it.containerId.startsWith(word));
+  return record && (await nodeOf(engines, record)) && record;
+}
+
+/** Reserves the container's name. Throws Docker's conflict error if another container has it. */
+export async function createRecord(
+  { swarm }: Engines,
+  facts: ContainerFacts,
+): Promise<ContainerRecord> {
+  const { bridgeIds, hostPorts, name, nodeId, project, reservedBytes, volumes } = facts;
+  const resource = await table.create(swarm, name, {
+    name,
+    node: nodeId,
+    ports: hostPorts.join(","),
+    memory: String(reservedBytes),
+    volumes: volumes.join(","),
+    bridges: bridgeIds.join(","),
+    project,
+  });
+  if (resource !== undefined) return toRecord(resource);
+  const holder = await table.find(swarm, name);
+  throw nameConflict(name, holder === undefined ? "" : toRecord(holder).containerId);
+}
+
+export async function confirmRecord(
+  swarm: SwarmClient,
+  { resource }: ContainerRecord,
+  containerId: string,
+): Promise<void> {
+  await table.update(swarm, resource, { container: containerId });
+}
+
+export async function removeRecord(swarm: SwarmClient, record: ContainerRecord): Promise<void> {
+  await table.remove(swarm, record.resource);
+}
+
+/** Deletes the record of this name if it is stale, and otherwise throws Docker's conflict error. */
+export async function ensureNameIsFree(engines: Engines, name: string): Promise<void> {
+  const resource = await table.find(engines.swarm, name);
+  if (resource === undefined) return;
+  const record = toRecord(resource);
+  const node = await nodeOf(engines, record);
+  if (node !== undefined && !hasEngine(node)) {
+    const remedy = `start that node, or remove it with 'docker node rm ${hostOf(node)}'`;
+    throw nameConflict(name, record.containerId, `Its node is unavailable: ${remedy}.`);
+  }
+  const [kept] = await removeStaleRecords(engines, node, [record]);
+  if (kept !== undefined) throw nameConflict(name, kept.containerId);
+}
+
+/** Checks records of one node, which is undefined if it has left the swarm. Returns the records that remain. */
+export async function removeStaleRecords(
+  engines: Engines,
+  node: Node | undefined,
+  records: readonly ContainerRecord[],
+): Promise<readonly ContainerRecord[]> {
+  if (records.length === 0) return [];
+  const containers =
+    node && (await engines.ask<readonly ListedContainer[]>(node, "/containers/json?all=1"));
+  const names = new Set(containers?.flatMap(({ Names }) => Names));
+  const isLive = (record: ContainerRecord): boolean =>
+    names.has(`/${record.name}`) || (node !== undefined && isReserved(record));
+  const stale = records.filter((record) => !isLive(record));
+  for (const record of stale) await removeRecord(engines.swarm, record);
+  return records.filter((record) => !stale.includes(record));
+}
+
+/** Clients match on the first sentence. */
+export function nameConflict(
+  name: string,
+  holderId: string,
+  remedy = "You have to remove (or rename) that container to be able to reuse that name.",
+): ApiProblem {
+  const holder = holderId === "" ? "a container that is being created" : `container "${holderId}"`;
+  const taken = `The container name "/${name}" is already in use by ${holder}`;
+  return new ApiProblem(409, `Conflict. ${taken}. ${remedy}`);
+}
+
+function isReserved({ containerId, resource: { meta } }: ContainerRecord): boolean {
+  const createdAt = meta.createdAt === undefined ? 0 : fromTimestamp(meta.createdAt);
+  return containerId === "" && Date.now() < createdAt + reservationMs;
+}
+
+async function nodeOf(engines: Engines, { nodeId }: ContainerRecord): Promise<Node | undefined> {
+  return await engines.findNode(nodeId);
+}
+
+function toRecord(resource: Resource): ContainerRecord {
+  const {
+    container = "",
+    memory = "0",
+    name = "",
+    node = "",
+    project = "",
+  } = resource.annotations.labels;
+  return {
+    name,
+    nodeId: node,
+    containerId: container,
+    hostPorts: listLabel(resource, "ports"),
+    reservedBytes: Number(memory),
+    volumes: listLabel(resource, "volumes"),
+    bridgeIds: listLabel(resource, "bridges"),
+    project,
+    resource,
+  };
+}

@@ -1,0 +1,176 @@
+// Gathers what `chooseNode` needs to know, and reserves the container's name on the node that it chooses.
+
+import type { Network } from "@swarmkit/proto/types";
+import { isLocal } from "@swarmkit/spec";
+import { chooseNode, type Located } from "../../../../core/docker-api/choose-node.ts";
+import type { CreateBody } from "../../../../core/docker-api/create-body.ts";
+import { isBridge } from "../../../../core/docker-api/endpoint-config.ts";
+import {
+  expectsClientHost,
+  hostPorts,
+  isTestcontainer,
+  linkedContainers,
+  sharedContainers,
+  volumeNames,
+} from "../../../../core/docker-api/host-dependencies.ts";
+import type { FieldVersion } from "../../../../core/docker-api/read-fields.ts";
+import { measureNodes } from "../../../../core/docker-api/store-usage.ts";
+import { take, toProblem } from "../../http/api-problem.ts";
+import type { Engines } from "../engines.ts";
+import { type EngineContainer, findContainer } from "../find-container.ts";
+import { listNetworkAttachments } from "./attachments.ts";
+import { type ContainerRecord, createRecord, listRecords } from "./container-records.ts";
+import { locateProject, locateVolumes } from "./volume-locations.ts";
+
+export interface NewContainer {
+  readonly name: string;
+  readonly body: CreateBody;
+  readonly constraints: readonly string[];
+  readonly networks: readonly Network[];
+  readonly newestField: FieldVersion | undefined;
+}
+
+export interface Placement {
+  readonly record: ContainerRecord;
+  /** The records that existed before. */
+  readonly others: readonly ContainerRecord[];
+  readonly warnings: readonly string[];
+}
+
+/** Compose creates a container's replacement under the name `OLDID_NAME`. */
+const replacementName = /^([0-9a-f]{12})_/;
+const projectLabel = "com.docker.compose.project";
+
+/** Returns undefined if the container can run only as a service. `preferredIds` outrank all other preferences. */
+export async function placeContainer(
+  engines: Engines,
+  container: NewContainer,
+  preferredIds: readonly string[],
+): Promise<Placement | undefined> {
+  const { body, constraints, name, networks, newestField } = container;
+  const host = body.HostConfig ?? {};
+  const project = body.Labels?.[projectLabel] ?? "";
+  const [nodes, volumes, containers, links] = await Promise.all([
+    engines.nodes(),
+    locateVolumes(engines, volumeNames(host)),
+    locateContainers(engines, sharedContainers(host)),
+    locateContainers(engines, linkedContainers(body), { isOptional: true }),
+  ]);
+  const bridges = networks.filter(isBridge);
+  const members = await Promise.all(bridges.map((it) => listNetworkAttachments(engines.swarm, it)));
+  const facts = {
+    name,
+    project,
+    hostPorts: hostPorts(host),
+    reservedBytes: Number(host.MemoryReservation) || 0,
+    volumes: volumes.map((volume) => volume.name),
+    bridgeIds: bridges.map(({ id }) => id),
+  };
+  const projectIds = isTiedToNode(facts) ? await locateProject(engines.swarm, project) : [];
+  // Compose creates containers concurrently, and each must see where the others went.
+  return await engines.memory.inOrder(async () => {
+    const others = await listRecords(engines.swarm);
+    const related = findRelated(others, facts);
+    const bridgeNodeIds = [...related.bridge, ...members.flat().map(({ nodeId }) => nodeId)];
+    const replaced = others.filter((it) =>
+      it.containerId.startsWith(replacementName.exec(name)?.[1] ?? "-"),
+    );
+    const needs = {
+      constraints,
+      containers,
+      volumes: volumes.map((it) => withUsers(it, others)).filter((it) => it.nodeIds.length > 0),
+      needsOverlay: !networks.every(isLocal),
+      newestField,
+      reservedBytes: facts.reservedBytes,
+      hostPorts: facts.hostPorts,
+      preferences: [
+        preferredIds,
+        replaced.map(({ nodeId }) => nodeId),
+        bridgeNodeIds,
+        ...links.map(({ nodeIds }) => nodeIds),
+        [...projectIds, ...related.project],
+      ],
+      weakPreferences:
+        expectsClientHost(host) || isTestcontainer(body) ? [[engines.localNodeId]] : [],
+    };
+    const staying = others.filter((record) => !replaced.includes(record));
+    const usage = engines.swarm.measure((view) => measureNodes(view, staying));
+    const { node, warnings } = take(chooseNode(nodes, needs, usage));
+    if (node === undefined) return undefined;
+    const record = await createRecord(engines.detached(), { ...facts, nodeId: node.id });
+    return {
+      record,
+      others,
+      warnings: [...warnings, ...warnOfDistance(node.id, links, bridgeNodeIds)],
+    };
+  });
+}
+
+function isTiedToNode({
+  bridgeIds,
+  volumes,
+}: Pick<ContainerRecord, "bridgeIds" | "volumes">): boolean {
+  return bridgeIds.length + volumes.length > 0;
+}
+
+/** A project's volumes and bridge networks stay together, so that a later container can use several of them. */
+function findRelated(
+  others: readonly ContainerRecord[],
+  { bridgeIds, project, volumes }: Pick<ContainerRecord, "bridgeIds" | "project" | "volumes">,
+): Readonly<Record<"bridge" | "project", readonly string[]>> {
+  const nodesOf = (isRelated: (other: ContainerRecord) => boolean): readonly string[] =>
+    others.filter(isRelated).map(({ nodeId }) => nodeId);
+  const isTied = project !== "" && isTiedToNode({ bridgeIds, volumes });
+  return {
+    bridge: nodesOf((other) => other.bridgeIds.some((id) => bridgeIds.includes(id))),
+    project: nodesOf((other) => isTied && other.project === project && isTiedToNode(other)),
+  };
+}
+
+/** A container that was placed a moment ago determines where a new volume's data will be. */
+function withUsers(volume: Located, others: readonly ContainerRecord[]): Located {
+  if (volume.isRanked) return volume;
+  const users = others.filter(({ volumes }) => volumes.includes(volume.name));
+  const nodeIds = users.map(({ nodeId }) => nodeId);
+  const isConsistent =
+    volume.nodeIds.length === 0 || nodeIds.some((id) => volume.nodeIds.includes(id));
+  return nodeIds.length > 0 && isConsistent ? { ...volume, nodeIds } : volume;
+}
+
+function warnOfDistance(
+  nodeId: string,
+  links: readonly Located[],
+  bridgeNodeIds: readonly string[],
+): readonly string[] {
+  const distant = links.filter(({ nodeIds }) => !nodeIds.includes(nodeId));
+  const isSplit = bridgeNodeIds.some((id) => id !== nodeId);
+  return [
+    ...distant.map(
+      ({ name }) =>
+        `container ${name} is on another node, so the link's alias does not resolve; use a network alias`,
+    ),
+    ...(isSplit
+      ? [
+          "some containers of its bridge networks are on another node, and unreachable; use an overlay network",
+        ]
+      : []),
+  ];
+}
+
+/** A link on a user-defined network may name a container that does not exist yet. */
+async function locateContainers(
+  engines: Engines,
+  names: readonly string[],
+  { isOptional = false } = {},
+): Promise<readonly Located[]> {
+  const found: Located[] = [];
+  for (const name of names) {
+    try {
+      const { node, record }: EngineContainer = await findContainer(engines, name);
+      found.push({ name: record?.name ?? name, nodeIds: [node.id] });
+    } catch (error) {
+      if (!isOptional || toProblem(error).status !== 404) throw error;
+    }
+  }
+  return found;
+}

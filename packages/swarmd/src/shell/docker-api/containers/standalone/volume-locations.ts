@@ -1,0 +1,91 @@
+// Finds the nodes that hold the data of local volumes. `docker volume create` creates a volume on every node, so the
+// store records on which nodes containers have used it. That record outlives the containers.
+
+import type { Node } from "@swarmkit/proto/types";
+import type { Located } from "../../../../core/docker-api/choose-node.ts";
+import { isNodeLocal, type VolumeSource } from "../../../../core/docker-api/host-dependencies.ts";
+import { ApiProblem } from "../../http/api-problem.ts";
+import type { SwarmClient } from "../../swarm/swarm-client.ts";
+import type { Engines } from "../engines.ts";
+import type { ContainerFacts } from "./container-records.ts";
+import { listLabel, ResourceTable } from "./resources.ts";
+
+/** An anonymous volume exists on one node only, so it needs no record. */
+export const anonymousVolumeName: RegExp = /^[0-9a-f]{64}$/;
+
+const table = new ResourceTable("swarmkit.ts.volume-location", "Nodes that have a volume's data");
+
+/** Omits volumes whose data is not on a node. A volume that does not exist yet has no nodes. */
+export async function locateVolumes(
+  engines: Engines,
+  names: readonly string[],
+): Promise<readonly Located[]> {
+  const found = await Promise.all(names.map((name) => locateVolume(engines, name)));
+  return found.filter((volume) => volume !== undefined);
+}
+
+async function locateVolume(engines: Engines, name: string): Promise<Located | undefined> {
+  const recorded = await findDataNodes(engines, name);
+  if (recorded.length > 0) return { name, nodeIds: recorded.map(({ id }) => id), isRanked: true };
+  const path = `/volumes/${encodeURIComponent(name)}`;
+  const { answers, problems } = await engines.askAll<VolumeSource>(path);
+  // The node that did not answer may be the one with the data.
+  const problem = problems.find(({ status }) => status !== 404);
+  if (problem !== undefined) {
+    throw new ApiProblem(503, `cannot locate volume ${name}: ${problem.message}`);
+  }
+  if (answers.some(({ value }) => !isNodeLocal(value))) return undefined;
+  const users = answers.length > 1 ? await findVolumeUsers(engines, name) : [];
+  return { name, nodeIds: (users.length > 0 ? users : answers).map(({ node }) => node.id) };
+}
+
+/** Returns the nodes on which containers have used the volume, in the order of first use. */
+export async function findDataNodes(engines: Engines, name: string): Promise<readonly Node[]> {
+  const resource = await table.find(engines.swarm, name);
+  const nodeIds = resource === undefined ? [] : listLabel(resource, "nodes");
+  const nodes = await Promise.all(nodeIds.map((id) => engines.findNode(id)));
+  return nodes.filter((node) => node !== undefined);
+}
+
+/** Returns one container, running or not, for each node on which the volume is in use. */
+export async function findVolumeUsers(
+  engines: Engines,
+  name: string,
+): Promise<readonly { readonly node: Node; readonly containerId: string }[]> {
+  const query = new URLSearchParams({ all: "1", filters: JSON.stringify({ volume: [name] }) });
+  const path = `/containers/json?${query}`;
+  const { answers } = await engines.askAll<readonly { readonly Id: string }[]>(path);
+  return answers.flatMap(({ node, value: [user] }) => (user ? { node, containerId: user.Id } : []));
+}
+
+/** Returns the nodes that have the volumes of a Compose project. */
+export async function locateProject(swarm: SwarmClient, project: string): Promise<string[]> {
+  if (project === "") return [];
+  return (await table.list(swarm, { project })).flatMap((it) => listLabel(it, "nodes"));
+}
+
+export async function recordVolumes(
+  swarm: SwarmClient,
+  { nodeId, project, volumes }: ContainerFacts,
+): Promise<void> {
+  for (const name of volumes.filter((volume) => !anonymousVolumeName.test(volume))) {
+    const created = await table.create(swarm, name, { nodes: nodeId, project });
+    const resource = created ?? (await table.find(swarm, name));
+    const nodeIds = resource === undefined ? [] : listLabel(resource, "nodes");
+    if (resource === undefined || nodeIds.includes(nodeId)) continue;
+    await table.update(swarm, resource, { nodes: [...nodeIds, nodeId].join(",") });
+  }
+}
+
+/** Called after the volume was removed from these nodes. */
+export async function forgetVolume(
+  swarm: SwarmClient,
+  name: string,
+  nodeIds: readonly string[],
+): Promise<void> {
+  const resource = anonymousVolumeName.test(name) ? undefined : await table.find(swarm, name);
+  if (resource === undefined) return;
+  const remaining = listLabel(resource, "nodes").filter((id) => !nodeIds.includes(id));
+  if (remaining.length === 0) await table.remove(swarm, resource);
+  else await table.update(swarm, resource, { nodes: remaining.join(",") });
+}
