@@ -249,6 +249,14 @@ describe.runIf(isPossible)("placement", () => {
     expect(await sh(`${mount} ${image} ls /data`)).toBe("mark");
   });
 
+  test("ignores the memory of containers that --rm has removed", async () => {
+    const bytes = await sh(
+      "docker node inspect --format '{{.Description.Resources.MemoryBytes}}' two",
+    );
+    const command = `docker run --rm ${on("two")} --memory-reservation ${bytes} ${image} echo ran`;
+    expect(await sh(`${command}; ${command}`)).toBe("ran\nran");
+  });
+
   test("keeps the bridge networks of a Compose project on one node", async () => {
     const services = { x: { image, networks: ["p"] }, y: { image, networks: ["q"] } };
     const networks = { p: { driver: "bridge" }, q: { driver: "bridge" } };

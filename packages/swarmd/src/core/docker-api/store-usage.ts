@@ -13,7 +13,8 @@ export interface NodeUsage {
 /** A task or a standalone container. */
 export interface NodeUser {
   readonly nodeId: string;
-  readonly reservedBytes: number;
+  /** Only tasks reserve memory. For a standalone container, the reservation is a soft limit, as in Docker. */
+  readonly reservedBytes?: number;
   readonly hostPorts: readonly string[];
 }
 
@@ -24,7 +25,7 @@ export function measureNodes(
 ): ReadonlyMap<string, NodeUsage> {
   const tasks = listActiveTasks(view).filter(({ serviceId }) => serviceId !== "");
   const usages = new Map<string, NodeUsage>();
-  for (const { hostPorts, nodeId, reservedBytes } of [...containers, ...tasks.map(toUser)]) {
+  for (const { hostPorts, nodeId, reservedBytes = 0 } of [...containers, ...tasks.map(toUser)]) {
     const usage = usages.get(nodeId) ?? {
       containerCount: 0,
       reservedBytes: 0,

@@ -16,7 +16,6 @@ export interface ContainerFacts {
   readonly name: string;
   readonly nodeId: string;
   readonly hostPorts: readonly string[];
-  readonly reservedBytes: number;
   /** The names of its local volumes. */
   readonly volumes: readonly string[];
   /** The IDs of its networks that do not span nodes. */
@@ -32,7 +31,7 @@ export interface ContainerRecord extends ContainerFacts {
 }
 
 /** How long a record reserves a name that the engine has not confirmed. Covers a manager that failed in between. */
-export const reservationMs: Millis = 120_000;
+const reservationMs: Millis = 120_000;
 
 const idPrefix = new RegExp(`^[0-9a-f]{${shortIdLength},64}$`);
 const table = new ResourceTable("swarmkit.ts.container", "Containers created by the Docker API");
@@ -61,12 +60,11 @@ export async function createRecord(
   { swarm }: Engines,
   facts: ContainerFacts,
 ): Promise<ContainerRecord> {
-  const { bridgeIds, hostPorts, name, nodeId, project, reservedBytes, volumes } = facts;
+  const { bridgeIds, hostPorts, name, nodeId, project, volumes } = facts;
   const resource = await table.create(swarm, name, {
     name,
     node: nodeId,
     ports: hostPorts.join(","),
-    memory: String(reservedBytes),
     volumes: volumes.join(","),
     bridges: bridgeIds.join(","),
     project,
@@ -130,9 +128,14 @@ export function nameConflict(
   return new ApiProblem(409, `Conflict. ${taken}. ${remedy}`);
 }
 
-function isReserved({ containerId, resource: { meta } }: ContainerRecord): boolean {
+function isReserved(record: ContainerRecord): boolean {
+  return record.containerId === "" && isRecent(record);
+}
+
+/** Whether the container's creation may still be in progress. An older record may be stale. */
+export function isRecent({ resource: { meta } }: ContainerRecord): boolean {
   const createdAt = meta.createdAt === undefined ? 0 : fromTimestamp(meta.createdAt);
-  return containerId === "" && Date.now() < createdAt + reservationMs;
+  return Date.now() < createdAt + reservationMs;
 }
 
 async function nodeOf(engines: Engines, { nodeId }: ContainerRecord): Promise<Node | undefined> {
@@ -140,19 +143,12 @@ async function nodeOf(engines: Engines, { nodeId }: ContainerRecord): Promise<No
 }
 
 function toRecord(resource: Resource): ContainerRecord {
-  const {
-    container = "",
-    memory = "0",
-    name = "",
-    node = "",
-    project = "",
-  } = resource.annotations.labels;
+  const { container = "", name = "", node = "", project = "" } = resource.annotations.labels;
   return {
     name,
     nodeId: node,
     containerId: container,
     hostPorts: listLabel(resource, "ports"),
-    reservedBytes: Number(memory),
     volumes: listLabel(resource, "volumes"),
     bridgeIds: listLabel(resource, "bridges"),
     project,

@@ -19,7 +19,7 @@ import { take, toProblem } from "../../http/api-problem.ts";
 import type { Engines } from "../engines.ts";
 import { type EngineContainer, findContainer } from "../find-container.ts";
 import { listNetworkAttachments } from "./attachments.ts";
-import { type ContainerRecord, createRecord, listRecords } from "./container-records.ts";
+import { type ContainerRecord, createRecord, isRecent, listRecords } from "./container-records.ts";
 import { locateProject, locateVolumes } from "./volume-locations.ts";
 
 export interface NewContainer {
@@ -62,7 +62,6 @@ export async function placeContainer(
     name,
     project,
     hostPorts: hostPorts(host),
-    reservedBytes: Number(host.MemoryReservation) || 0,
     volumes: volumes.map((volume) => volume.name),
     bridgeIds: bridges.map(({ id }) => id),
   };
@@ -81,7 +80,7 @@ export async function placeContainer(
       volumes: volumes.map((it) => withUsers(it, others)).filter((it) => it.nodeIds.length > 0),
       needsOverlay: !networks.every(isLocal),
       newestField,
-      reservedBytes: facts.reservedBytes,
+      reservedBytes: Number(host.MemoryReservation) || 0,
       hostPorts: facts.hostPorts,
       preferences: [
         preferredIds,
@@ -122,7 +121,9 @@ function findRelated(
     others.filter(isRelated).map(({ nodeId }) => nodeId);
   const isTied = project !== "" && isTiedToNode({ bridgeIds, volumes });
   return {
-    bridge: nodesOf((other) => other.bridgeIds.some((id) => bridgeIds.includes(id))),
+    bridge: nodesOf(
+      (other) => isRecent(other) && other.bridgeIds.some((id) => bridgeIds.includes(id)),
+    ),
     project: nodesOf((other) => isTied && other.project === project && isTiedToNode(other)),
   };
 }
@@ -130,7 +131,7 @@ function findRelated(
 /** A container that was placed a moment ago determines where a new volume's data will be. */
 function withUsers(volume: Located, others: readonly ContainerRecord[]): Located {
   if (volume.isRanked) return volume;
-  const users = others.filter(({ volumes }) => volumes.includes(volume.name));
+  const users = others.filter((it) => isRecent(it) && it.volumes.includes(volume.name));
   const nodeIds = users.map(({ nodeId }) => nodeId);
   const isConsistent =
     volume.nodeIds.length === 0 || nodeIds.some((id) => volume.nodeIds.includes(id));
