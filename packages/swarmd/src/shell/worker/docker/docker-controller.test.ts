@@ -162,6 +162,24 @@ test("one look is enough for a start and the wait after it, until the engine tel
   expect(await exit).toEqual({ exitCode: 0 });
 });
 
+test("a container that was restarted between two inspections is stopped before its task fails", async () => {
+  const events = Promise.withResolvers<ServerResponse>();
+  behaviour = {
+    events: (response) => {
+      response.flushHeaders();
+      events.resolve(response);
+    },
+  };
+  await controller.prepare(signal);
+  await controller.start(signal);
+  const exit = controller.wait(signal);
+  starts += 1;
+  const Actor = { Attributes: { [taskLabels.taskId]: task.id } };
+  (await events.promise).write(`${JSON.stringify({ Action: "start", Actor })}\n`);
+  await expect(exit).rejects.toThrow("restarted outside the swarm");
+  expect(state).toBe("exited");
+});
+
 test("a look that the engine refuses is made again, though no event asks for it", async () => {
   await controller.prepare(signal);
   await controller.start(signal);
@@ -233,6 +251,10 @@ const usual: Readonly<Record<string, (response: ServerResponse) => void>> = {
     state = "running";
     response.writeHead(204).end();
   },
+  stop: (response) => {
+    state = "exited";
+    response.writeHead(204).end();
+  },
   look: (response) => {
     if (state === "none") response.writeHead(404).end('{"message":"No such container"}');
     else response.end(JSON.stringify(container()));
@@ -262,6 +284,7 @@ function routeOf({ method, url = "" }: IncomingMessage): string {
   if (url.includes("/containers/create")) return "create";
   if (url.includes("/containers/json")) return "list";
   if (url.endsWith("/start")) return "start";
+  if (url.includes("/stop")) return "stop";
   return method === "DELETE" ? "remove" : "look";
 }
 
@@ -281,6 +304,7 @@ function container(): object {
       Status: state,
       Running: state === "running",
       ExitCode: exitCode,
+      StartedAt: `2020-01-01T00:00:0${starts}Z`,
       FinishedAt: "2020-01-02T00:00:00Z",
       Error: "",
       Pid: 1,

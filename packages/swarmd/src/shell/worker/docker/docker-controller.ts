@@ -200,7 +200,11 @@ export class DockerController implements Controller {
       }
       // The engine can restart a container before its exit is observed.
       startedAt ??= info.State.StartedAt;
-      if (startedAt !== info.State.StartedAt) throw new ExecutorError("failed", restartedByHand);
+      if (startedAt !== info.State.StartedAt) {
+        // This watch has consumed the start event, so no scan for stray containers would follow.
+        await this.shutdown(signal);
+        throw new ExecutorError("failed", restartedByHand);
+      }
       const reason = describeUnhealthy(info);
       if (reason !== undefined) throw new UnhealthyError(reason);
       return undefined;
