@@ -11,6 +11,7 @@ import { skipLogVariable } from "./lib/base/skip.ts";
 import { installPackages } from "./lib/debian/debian-packages.ts";
 import { findMissingPackages, testPrograms } from "./lib/debian/test-programs.ts";
 import { testWithEngine } from "./test/engine-tests.ts";
+import { failureLogVariable } from "./test/failure-summary.ts";
 import { summarizeSkips } from "./test/skip-summary.ts";
 import { bothEnginesTests, newestEnginePathVariable } from "./test/test-groups.ts";
 
@@ -23,9 +24,7 @@ async function testAll(): Promise<boolean> {
   if (mayInstall && missing.length > 0) await installPackages(missing);
   if (!(await runStaticChecks())) return false;
   await buildPrograms();
-  const passed = await withSkipSummary(
-    isCi && vitest.length === 0 ? testBothEngines : testOneEngine,
-  );
+  const passed = await withSummary(isCi && vitest.length === 0 ? testBothEngines : testOneEngine);
   if (!mayInstall && missing.length > 0) {
     say("To run the tests that need missing packages, run `npm test -- --install` as root, or:");
     say(`  apt-get install ${missing.join(" ")}`);
@@ -44,15 +43,18 @@ function testBothEngines(): Promise<boolean> {
   }, bothEnginesTests);
 }
 
-async function withSkipSummary(test: () => Promise<boolean>): Promise<boolean> {
-  const directory = mkdtempSync(join(tmpdir(), "swarmkit-skips-"));
-  const log = join(directory, "skips.jsonl");
-  writeFileSync(log, "");
-  process.env[skipLogVariable] = log;
+async function withSummary(test: () => Promise<boolean>): Promise<boolean> {
+  const directory = mkdtempSync(join(tmpdir(), "swarmkit-summary-"));
+  const skips = join(directory, "skips.jsonl");
+  const failures = join(directory, "failures.txt");
+  for (const log of [skips, failures]) writeFileSync(log, "");
+  process.env[skipLogVariable] = skips;
+  process.env[failureLogVariable] = failures;
   try {
     return await test();
   } finally {
-    say(summarizeSkips(readFileSync(log, "utf8")));
+    say(summarizeSkips(readFileSync(skips, "utf8")));
+    process.stdout.write(readFileSync(failures));
     rmSync(directory, { recursive: true });
   }
 }
