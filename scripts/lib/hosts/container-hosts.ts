@@ -26,6 +26,16 @@ trap 'pkill -TERM -P $entered' TERM INT
 while ! wait $entered && kill -0 $entered 2> /dev/null; do :; done
 `;
 
+/**
+ * A kernel with autogroups compares the priorities of sessions first. Only a session leader changes its session's, because
+ * any other process shares it with the tests.
+ */
+const raisePriority = `
+read -r _ _ _ _ _ session _ < /proc/$$/stat
+[ "$session" = $$ ] && [ -w /proc/$$/autogroup ] && echo -15 > /proc/$$/autogroup
+exec nice -n -15 "$@"
+`;
+
 export interface HostsOptions {
   /** The number of managers, one by default. The remaining hosts are workers. */
   readonly managers?: number;
@@ -33,6 +43,11 @@ export interface HostsOptions {
   readonly flags?: readonly string[];
   /** The swarmd of another release, which each node runs until `upgrade` is called. */
   readonly swarmd?: string | undefined;
+  /**
+   * Lets swarmd take the CPU from everything else on this machine, as if each host had its own. For tests whose clients
+   * time out while swarmd restarts.
+   */
+  readonly hasPriority?: boolean;
   /** Configuration files by host name. */
   readonly files?: Readonly<Record<string, HostFiles>>;
 }
@@ -45,11 +60,13 @@ export class ContainerHosts {
   readonly #lab: NetworkLab;
   readonly #folder: TestFolder;
   readonly #files: HostsOptions["files"];
+  readonly #priorityLauncher: readonly string[];
   #outside: NodePlace | undefined;
 
   private constructor(lab: NetworkLab, folder: TestFolder, options: HostsOptions) {
     const { flags = [], swarmd, files } = options;
     this.#files = files;
+    this.#priorityLauncher = options.hasPriority ? ["sh", "-c", raisePriority, "sh"] : [];
     this.#lab = lab;
     this.#folder = folder;
     this.local = new LocalSwarm({
@@ -243,7 +260,7 @@ export class ContainerHosts {
 
   async #place(name: string): Promise<NodePlace> {
     const engine = this.engines.get(name) ?? (await this.#startEngine(name));
-    const launcher = ["sh", "-c", enterAndWait, hostFileOf(engine)];
+    const launcher = [...this.#priorityLauncher, "sh", "-c", enterAndWait, hostFileOf(engine)];
     return { address: `${engine.address}:4242`, launcher };
   }
 
