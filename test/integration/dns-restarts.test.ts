@@ -2,8 +2,8 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { beforeAll, describe, expect, test } from "vitest";
-import { run } from "../../scripts/lib/base/run.ts";
+import { beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { run, say } from "../../scripts/lib/base/run.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
 import { startUpstream } from "../../scripts/lib/hosts/dns-upstream.ts";
@@ -36,6 +36,9 @@ const inTask = async (task: string, ...command: readonly string[]) => {
 };
 const digByTcp = async (name: string) =>
   (await inTask("app", "dig", "@127.0.0.11", "+tcp", "+short", name)).stdout.trim();
+/** A kill reaches swarmd through its launcher, and a child process may still be opening the port. */
+const untilPortCloses = () =>
+  hosts.until("port 53 to close", () => hosts.runOn("two", "ss", "-N", namespace, "-Hlntu"), /^$/);
 const create = (name: string, host: string, ...words: readonly string[]) =>
   hosts.local.mustCtl(
     ...[
@@ -75,6 +78,8 @@ beforeAll(async () => {
   };
 }, 180_000);
 
+beforeEach(({ onTestFailed }) => onTestFailed(() => say(`The worker's log:\n${worker.tail()}`)));
+
 describe.runIf(isPossible)("across restarts of swarmd, a task", () => {
   test("resolves the swarm's names and external ones", async () => {
     const [virtual] = expected;
@@ -89,12 +94,7 @@ describe.runIf(isPossible)("across restarts of swarmd, a task", () => {
     "after %s keeps resolving external names, and gets the others from the next swarmd",
     async (signal) => {
       await worker.stop(signal);
-      // A kill reaches swarmd through its launcher. No child process may keep the port either.
-      await hosts.until(
-        "port 53 to close",
-        () => hosts.runOn("two", "ss", "-N", namespace, "-Hlntu"),
-        /^$/,
-      );
+      await untilPortCloses();
       const waiting = resolveAll();
       expect(await client.resolve(external)).toBe(upstream);
       expect(await client.resolve("db.example.test")).toBe("rcode 3");
@@ -128,21 +128,26 @@ describe.runIf(isPossible)("across restarts of swarmd, a task", () => {
     expect(await resolveAll()).toEqual(expected);
     manager.start();
     await hosts.local.waitUntilServing();
+    await worker.waitUntilReady();
   });
 
   test("gets DNS back from a process that an earlier release has left on the port", async () => {
     await worker.stop();
+    await untilPortCloses();
     const rules = (await inTask("app", "nft", "list", "table", "ip", "swarmkit-dns")).stdout;
     const [, address] = /dnat to ([\d.]+)/.exec(rules) ?? [];
-    const program = `require("node:net").createServer().listen(53, "${address}", () => console.log());
+    const program = `require("node:net").createServer().listen(53, "${address}", () => console.log("listening"));
       // process.send("udp", udp, ...)`;
     const host = ["--target", String(hosts.engine("two").pid), "--mount", "--pid", "--"];
     const inside = ["nsenter", `--net=/run/netns/${namespace}`, "--"];
     const orphan = spawn("nsenter", [...host, ...inside, process.execPath, "-e", program]);
-    await once(orphan.stdout, "data");
-    const killed = once(orphan, "exit");
+    const [firstOutput] = await Promise.race([
+      once(orphan.stdout, "data"),
+      once(orphan.stderr, "data"),
+    ]);
     worker.start();
-    await killed;
+    expect(String(firstOutput)).toBe("listening\n");
+    await worker.waitFor("kill the orphan", () => (orphan.signalCode === null ? undefined : true));
     expect(await resolveAll()).toEqual(expected);
     await worker.waitUntilReady();
   });
