@@ -65,7 +65,8 @@ async function hasModule(name: string): Promise<boolean> {
 }
 
 async function startUnderOurs(): Promise<void> {
-  hosts = await ContainerHosts.start("eo", ["one", "two"]);
+  // Docker nodes drop the tasks of a swarmd that is silent for 5 s, which a restart must not take.
+  hosts = await ContainerHosts.start("eo", ["one", "two"], { hasPriority: true });
   for (const name of engines) await hosts.addDocker(name);
   await ctl("network", "create", "back", "--attachable");
   const create = ["service", "create", "--no-resolve-image", "--network", "back"];
@@ -138,6 +139,9 @@ async function testRestart(): Promise<void> {
   const node = hosts.local.nodes.find(({ name }) => name === "two");
   await node?.stop();
   node?.start();
+  // Otherwise Docker nodes would see the two restarts as one long outage.
+  const findGossip = (): Promise<string> => hosts.runOn("two", "ss", "-Htln", "sport = :7946");
+  await hosts.until("swarmd to rejoin the gossip", findGossip, /LISTEN/);
   await untilAnswered(guest, "tasks.ours");
   await node?.stop("SIGKILL");
   node?.start();
