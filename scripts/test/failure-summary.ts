@@ -1,14 +1,23 @@
-// Repeats the failures of all Vitest runs at the very end of the output, because CI systems show only the end of a log.
+// Prints each failure at once, and again at the very end of the output, because CI systems show only the end of a log.
 import { appendFileSync } from "node:fs";
-import type { Reporter, SerializedError, TestModule } from "vitest/node";
+import type { Reporter, SerializedError, TestCase, TestModule } from "vitest/node";
 import { toTestPath } from "./durations.ts";
 
 /** Names the file in which the test runner collects the failures. */
 export const failureLogVariable = "SWARMKIT_TEST_FAILURE_LOG";
 
 const messageLengthMax = 200;
+const detailsLengthMax = 4000;
 
 export class FailureSummaryReporter implements Reporter {
+  /** Vitest prints errors only when a run ends, so an interrupted run would lose them. */
+  onTestCaseResult(test: TestCase): void {
+    for (const error of test.result().errors ?? []) {
+      const details = `${error.stack ?? error.message}\n${error["diff"] ?? ""}`;
+      process.stdout.write(`FAILED: ${test.name}\n${details.slice(0, detailsLengthMax)}\n`);
+    }
+  }
+
   onTestRunEnd(modules: readonly TestModule[], unhandled: readonly SerializedError[]): void {
     const log = process.env[failureLogVariable];
     if (log === undefined) return;
