@@ -41,6 +41,14 @@ test("a task has drained when every node of its networks that is up has said so"
   expect(tracker.isDrained("web", view)).toBe(true);
 });
 
+test("a task waits for its own node, even if that was down when the others reported", () => {
+  const { view } = aSwarm({ nodeId: "down" });
+  const tracker = new DrainTracker();
+  tracker.report("one", ["web"], view);
+  expect(tracker.report("two", ["web"], view)).toEqual([]);
+  expect(tracker.report("down", ["web"], view)).toEqual(["web"]);
+});
+
 test("nodes may say so before anybody asks", () => {
   const { view } = aSwarm();
   const tracker = new DrainTracker();

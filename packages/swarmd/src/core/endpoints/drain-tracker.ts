@@ -47,8 +47,10 @@ export class DrainTracker {
     const networkIds = new Set(carriedNetworkIds(task.networks));
     const nodes = view.find("node", { by: "all" }).filter((node) => {
       const isIn = carriedNetworkIds(node.attachments).some((id) => networkIds.has(id));
+      // A task's own node stops it only after coming back, and then still has its old rules.
+      const mayRoute = node.status.state !== "DOWN" || node.id === task.nodeId;
       // Docker Engine nodes learn of the shutdown through gossip and do not report back.
-      return isIn && node.status.state !== "DOWN" && !carriesByGossip(node);
+      return isIn && mayRoute && !carriesByGossip(node);
     });
     const awaited = new Set(nodes.map(({ id }) => id));
     this.#awaited.set(taskId, awaited);
