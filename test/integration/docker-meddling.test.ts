@@ -3,7 +3,6 @@
 
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import type { DeepPartial, TaskSpec } from "../../packages/proto/gen/types.ts";
-import { waitUntil } from "../../scripts/lib/base/run.ts";
 import { packTar } from "../../scripts/lib/base/tar.ts";
 import { callEngine } from "../../scripts/lib/engine/engine-api.ts";
 import { ensureTestImage } from "../../scripts/lib/images/test-image.ts";
@@ -108,9 +107,7 @@ async function meddle(path: string): Promise<void> {
 async function untilState(id: string, state: string | undefined): Promise<void> {
   const filters = encodeURIComponent(JSON.stringify({ id: [id] }));
   const call = { method: "GET", path: `/containers/json?all=1&filters=${filters}` } as const;
-  const check = async (): Promise<true | undefined> => {
-    const [container] = JSON.parse(await callEngine(testEngine, call));
-    return container?.State === state ? true : undefined;
-  };
-  await waitUntil(check, { what: `the container to be ${state ?? "gone"}`, timeoutMs: 20_000 });
+  const readState = async (): Promise<string | undefined> =>
+    JSON.parse(await callEngine(testEngine, call))[0]?.State;
+  await expect.poll(readState, { timeout: 20_000 }).toBe(state);
 }

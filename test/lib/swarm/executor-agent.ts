@@ -1,4 +1,5 @@
 // An agent with a real executor and a fake manager. Tests assign tasks and observe their status reports.
+import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,16 +12,15 @@ import { Journal } from "../../../packages/swarmd/src/shell/worker/agent/journal
 import { DockerExecutor } from "../../../packages/swarmd/src/shell/worker/docker/docker-executor.ts";
 import type { Executor } from "../../../packages/swarmd/src/shell/worker/executor/port.ts";
 import { ProcessExecutor } from "../../../packages/swarmd/src/shell/worker/process/process-executor.ts";
-import { aTask } from "../../../packages/swarmd/src/testing/builders.ts";
+import { aNode, aTask } from "../../../packages/swarmd/src/testing/builders.ts";
 import { FakeDispatcher } from "../../../packages/swarmd/src/testing/fake-dispatcher.ts";
-
-/** The ID that the fake manager gives every node. */
-const nodeId = "node-1";
 
 const surroundings = { clock: systemClock, log: silentLogger };
 
 export class ExecutorAgent {
-  readonly dispatcher: FakeDispatcher = new FakeDispatcher();
+  /** Unique, because test files share an engine and an agent removes all unknown containers that have its node ID. */
+  readonly #nodeId: string = `node-${randomUUID()}`;
+  readonly dispatcher: FakeDispatcher = new FakeDispatcher(aNode({ id: this.#nodeId }));
   /** The errors that the agent has logged. */
   readonly faults: unknown[] = [];
   readonly executor: Executor;
@@ -54,7 +54,7 @@ export class ExecutorAgent {
       connect: started.dispatcher.connect,
       clock: systemClock,
       prng: createPrng(1),
-      describe: async () => ({ hostname: nodeId, fips: false, csiInfo: [] }),
+      describe: async () => ({ hostname: started.#nodeId, fips: false, csiInfo: [] }),
       log: { ...silentLogger, error },
     });
     await started.#agent.start();
@@ -62,11 +62,13 @@ export class ExecutorAgent {
   }
 
   assign(id: string, spec: DeepPartial<TaskSpec>): void {
-    this.dispatcher.assign(aTask({ id, nodeId, spec, status: { state: "ASSIGNED" } }));
+    this.dispatcher.assign(
+      aTask({ id, nodeId: this.#nodeId, spec, status: { state: "ASSIGNED" } }),
+    );
   }
 
   unassign(id: string): void {
-    this.dispatcher.unassign(aTask({ id, nodeId }));
+    this.dispatcher.unassign(aTask({ id, nodeId: this.#nodeId }));
   }
 
   /** Removes all tasks and waits until they are gone. */

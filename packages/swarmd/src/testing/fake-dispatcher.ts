@@ -3,6 +3,7 @@
 import type {
   AssignmentChange,
   AssignmentsMessage,
+  Node,
   PublishLogsMessage,
   SessionMessage,
   SessionRequest,
@@ -36,6 +37,12 @@ export class FakeDispatcher {
   heartbeats = 0;
   /** The number of times the agent has connected. */
   connections = 0;
+  /** The node that each session message describes. */
+  readonly node: Node;
+
+  constructor(node: Node = aNode()) {
+    this.node = node;
+  }
 
   readonly connect = async (): Promise<DispatcherConnection> => {
     if (this.#isAway) throw new DispatcherError("unavailable", "the manager is away");
@@ -151,7 +158,7 @@ class FakeConnection implements DispatcherConnection {
     const channel = this.#open<SessionMessage>(signal);
     channel.push({
       sessionId: request.sessionId || `session-${this.#dispatcher.sessions.length}`,
-      node: aNode(),
+      node: this.#dispatcher.node,
       managers: [],
       networkBootstrapKeys: [],
       RootCA: new Uint8Array(),
