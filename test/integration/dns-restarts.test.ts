@@ -26,7 +26,8 @@ let hosts: ContainerHosts;
 let manager: LocalNode;
 let worker: LocalNode;
 let client: OneSocketClient;
-/** Of `ingress`, which carries the queries of `app`. */
+/** The queries of `app` go to this address, in the namespace of whichever network the engine has connected first. */
+let serverAddress: string;
 let namespace: string;
 let expected: readonly string[];
 const resolveAll = () => Promise.all(swarmNames.map((name) => client.resolve(name)));
@@ -69,7 +70,12 @@ beforeAll(async () => {
   client = new OneSocketClient(await hosts.launcherOf("app"));
   await hosts.until("db to be known", () => client.resolve("tasks.db"), /^10\./);
   expected = await resolveAll();
-  const id = await hosts.local.mustCtl("network", "ls", "--quiet", "--filter", "name=ingress");
+  const rules = (await inTask("app", "nft", "list", "table", "ip", "swarmkit-dns")).stdout;
+  serverAddress = /dnat to ([\d.]+)/.exec(rules)?.[1] ?? "";
+  const subnetOf = (address: string) => address.replace(/\d+$/, "");
+  const isOnBack = subnetOf(serverAddress) === subnetOf(await hosts.addressOf("app", "back"));
+  const filter = `name=${isOnBack ? "back" : "ingress"}`;
+  const id = await hosts.local.mustCtl("network", "ls", "--quiet", "--filter", filter);
   namespace = `sk-${id.slice(0, 12)}`;
   return async () => {
     client.close();
@@ -134,9 +140,7 @@ describe.runIf(isPossible)("across restarts of swarmd, a task", () => {
   test("gets DNS back from a process that an earlier release has left on the port", async () => {
     await worker.stop();
     await untilPortCloses();
-    const rules = (await inTask("app", "nft", "list", "table", "ip", "swarmkit-dns")).stdout;
-    const [, address] = /dnat to ([\d.]+)/.exec(rules) ?? [];
-    const program = `require("node:net").createServer().listen(53, "${address}", () => console.log("listening"));
+    const program = `require("node:net").createServer().listen(53, "${serverAddress}", () => console.log("listening"));
       // process.send("udp", udp, ...)`;
     const host = ["--target", String(hosts.engine("two").pid), "--mount", "--pid", "--"];
     const inside = ["nsenter", `--net=/run/netns/${namespace}`, "--"];
