@@ -1,9 +1,11 @@
 // The tasks that connect containers of the Docker API to swarm networks. Unlike the attachment that an engine requests
 // when a container starts, such a task lasts as long as the container exists.
+
 import type { Task } from "@swarmkit/proto/types";
+import { taskMarkers } from "./labels.ts";
 
 /** A label on the task. */
-export const containerAttachmentLabel = "swarmkit.ts.container-attachment";
+export const containerAttachmentLabel: string = taskMarkers.containerAttachment;
 
 export function isContainerAttachment({ annotations, spec }: Task): boolean {
   return (

@@ -1,9 +1,11 @@
 // Whether a node preserves the client's source IP for connections through the routing mesh. SwarmKit has no field for
 // this, so it is an engine label.
+
 import type { Node, NodeDescription } from "@swarmkit/proto/types";
+import { reportedLabels } from "./labels.ts";
 
 /** An engine label. */
-export const meshCallersLabel = "swarmkit.ts.mesh-callers";
+export const meshCallersLabel: string = reportedLabels.meshCallers;
 
 /** Marks a node as preserving the source IP when it forwards connections to its tasks. */
 export function withMeshCallers<T extends Pick<NodeDescription, "engine">>(description: T): T {

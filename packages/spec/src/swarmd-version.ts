@@ -1,9 +1,11 @@
 // The version of swarmd that a node runs. SwarmKit has no field for it, and Go managers drop unknown fields, so it is
 // an engine label, which every manager and store preserves.
+
 import type { Node, NodeDescription } from "@swarmkit/proto/types";
+import { reportedLabels } from "./labels.ts";
 
 /** An engine label whose value is the version. */
-export const swarmdVersionLabel = "swarmkit.ts.version";
+export const swarmdVersionLabel: string = reportedLabels.version;
 
 /** Adds the swarmd version to a node description. */
 export function withSwarmdVersion<T extends Pick<NodeDescription, "engine">>(

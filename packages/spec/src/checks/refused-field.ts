@@ -17,6 +17,7 @@ function resetContainer(part: Partial<ContainerSpec>): Reset {
 
 /** For each field, a function that resets it to a value that passes every rule. */
 const resets: Readonly<Record<string, Reset>> = {
+  "annotations.labels": (spec) => ({ ...spec, annotations: { ...spec.annotations, labels: {} } }),
   "task.container.image": resetContainer({ image: "image" }),
   "task.container.hostname": resetContainer({ hostname: "" }),
   "task.container.env": resetContainer({ env: [] }),

@@ -1,5 +1,7 @@
 // Network problems that a node has found on its own host. SwarmKit has no field for them, so each is an engine label.
+
 import type { EngineDescription } from "@swarmkit/proto/types";
+import { reportedLabels } from "../labels.ts";
 
 export interface NetworkProblem {
   /** What is wrong. `swarmctl doctor` prefixes it with the node's name. */
@@ -18,7 +20,7 @@ export type NetworkProblems = ReadonlyMap<string, NetworkProblem>;
 /** The key used when a node has too few file descriptors to listen on all published ports. */
 export const portLimitProblem = "port-limit";
 
-const labelPrefix = "swarmkit.ts.network-problem.";
+const labelPrefix = reportedLabels.networkProblem;
 /** Limited because managers store the labels of every node. */
 export const networkProblemsMax = 16;
 const keyCharactersMax = 100;

@@ -1,6 +1,8 @@
 // A node's advertised addresses and its host's subnets. SwarmKit has no fields for these, so they are engine labels.
+
 import type { EngineDescription, Node } from "@swarmkit/proto/types";
 import { formatAddress, parseAddress } from "../ip-address.ts";
+import { reportedLabels } from "../labels.ts";
 import { formatSubnet, parseSubnet, type Subnet } from "../subnet.ts";
 
 export interface NodeAddresses {
@@ -12,9 +14,9 @@ export interface NodeAddresses {
   readonly hostSubnets?: readonly Subnet[] | undefined;
 }
 
-const advertisedLabel = "swarmkit.ts.advertise-addr";
-const dataPathLabel = "swarmkit.ts.data-path-addr";
-const hostSubnetsLabel = "swarmkit.ts.host-subnets";
+const advertisedLabel = reportedLabels.advertiseAddress;
+const dataPathLabel = reportedLabels.dataPathAddress;
+const hostSubnetsLabel = reportedLabels.hostSubnets;
 /** Limited because managers store the labels of every node. */
 const hostSubnetsMax = 32;
 

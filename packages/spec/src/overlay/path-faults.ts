@@ -1,5 +1,7 @@
 // The peers that a node cannot reach over overlay networks, reported as engine labels.
+
 import type { EngineDescription } from "@swarmkit/proto/types";
+import { reportedLabels } from "../labels.ts";
 
 export interface PathFault {
   /** `silent`: the peer does not respond at all. `large`: it responds only to small packets. */
@@ -9,8 +11,8 @@ export interface PathFault {
 }
 
 /** Both label prefixes are followed by the peer's node ID. */
-const kindPrefix = "swarmkit.ts.path.";
-const networkPrefix = "swarmkit.ts.path-network.";
+const kindPrefix = reportedLabels.path;
+const networkPrefix = reportedLabels.pathNetwork;
 
 export function withPathFaults(
   engine: EngineDescription,

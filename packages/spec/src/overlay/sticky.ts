@@ -1,9 +1,9 @@
 // Session affinity by source IP: the service's VIP and published ports route a client to the same task for as long as
-// the set of tasks is unchanged. SwarmKit has no such feature or field, so it is a service label.
+// the set of tasks is unchanged.
 import type { ServiceSpec } from "@swarmkit/proto/types";
+import { readPolicy } from "../policies/policy.ts";
+import { stickyPolicy } from "../policies/service-policies.ts";
 
-const label = "swarmkit.ts.sticky";
-
-export function isSticky({ annotations }: ServiceSpec): boolean {
-  return Object.hasOwn(annotations.labels, label) && annotations.labels[label] === "true";
+export function isSticky(spec: ServiceSpec): boolean {
+  return readPolicy(stickyPolicy, spec);
 }

@@ -1,12 +1,14 @@
 // Published ports that do not route to their service on a node because another program on the host uses them. Each is
 // reported as an engine label.
+
 import type { EngineDescription } from "@swarmkit/proto/types";
+import { reportedLabels } from "../labels.ts";
 
 /** Maps a port such as `22/tcp` to the program that uses it, or to an empty string if that is unknown. */
 export type TakenPorts = ReadonlyMap<string, string>;
 
 /** The label prefix, which is followed by the port. */
-const labelPrefix = "swarmkit.ts.taken-port.";
+const labelPrefix = reportedLabels.takenPort;
 /** Limited because managers store the labels of every node. */
 const portsMax = 100;
 const charactersMax = 50;

@@ -1,9 +1,11 @@
 // A node's WireGuard public key. SwarmKit has no field for it, so it is an engine label.
+
 import type { EngineDescription } from "@swarmkit/proto/types";
+import { reportedLabels } from "../labels.ts";
 import { swarmdVersionLabel } from "../swarmd-version.ts";
 import { networkHindranceOf } from "./unsupported-reason.ts";
 
-const label = "swarmkit.ts.tunnel-key";
+const label = reportedLabels.tunnelKey;
 /** Matches a WireGuard key in the base64 format of `wg`. */
 const isKey = /^[A-Za-z0-9+/]{43}=$/;
 

@@ -1,8 +1,10 @@
 // The reason why a node does not support overlay networks, or does not support encrypted ones alongside Docker nodes.
 // SwarmKit has no field for this, so it is an engine label, like the swarmd version.
-import type { EngineDescription } from "@swarmkit/proto/types";
 
-const label = "swarmkit.ts.networks";
+import type { EngineDescription } from "@swarmkit/proto/types";
+import { reportedLabels } from "../labels.ts";
+
+const label = reportedLabels.networks;
 /** The reason is kept short, because it appears in tables and managers store it for every node. */
 const charactersMax = 300;
 

@@ -1,6 +1,6 @@
 // The status message of a task that is waiting for other services. The scheduler writes it, and clients parse it.
 import type { Task } from "@swarmkit/proto/types";
-import type { DependencyCondition } from "../dependencies.ts";
+import type { DependencyCondition } from "../policies/dependencies-type.ts";
 
 export interface AwaitedService {
   readonly name: string;

@@ -1,4 +1,5 @@
 // The labels that identify the objects of a stack. They are the same as Docker's.
+import { serviceMarkers } from "../labels.ts";
 
 /** The stack's name, set on every object in the stack. */
 export const stackLabel = "com.docker.stack.namespace";
@@ -8,7 +9,7 @@ export const imageLabel = "com.docker.stack.image";
  * Not a Docker label. Lists the restarts of dependent services that this service's last update requires. It is written
  * together with the update, so that a deployment interrupted between the two steps can be resumed.
  */
-export const restartsLabel = "swarmkit.ts.restart-dependents";
+export const restartsLabel: string = serviceMarkers.restartDependents;
 
 interface Described {
   readonly spec: { readonly annotations: { readonly labels: Readonly<Record<string, string>> } };

@@ -1,8 +1,10 @@
 import type { Cluster } from "@swarmkit/proto/types";
 import { expiryGraceOf, toDuration } from "@swarmkit/spec";
+import { clusterPolicies, expiryGracePolicy } from "@swarmkit/spec/policies";
 import { formatDuration } from "@swarmkit/spec/words";
-import { type Detail, detail, formatDetails, heading } from "./details.ts";
+import { type Detail, detail, formatDetails, heading, under } from "./details.ts";
 import { logDriverDetails } from "./inspect-container.ts";
+import { policyDetails } from "./policy-details.ts";
 import type { Table } from "./table.ts";
 
 export function toClusterTable(clusters: readonly Cluster[]): Table {
@@ -19,6 +21,9 @@ export interface RootProgress {
 
 /** Maximum number of waiting nodes to name. */
 const namesMax = 10;
+
+/** The expiry grace period is always shown, with the CA settings. */
+const otherPolicies = clusterPolicies.filter((policy) => policy !== expiryGracePolicy);
 
 /** Formats `cluster inspect`. It includes the join tokens, which are what users usually look for. */
 export function formatCluster({ id, spec, rootCa }: Cluster, progress?: RootProgress): string {
@@ -42,6 +47,7 @@ export function formatCluster({ id, spec, rootCa }: Cluster, progress?: RootProg
     heading(1, "Join Tokens"),
     ...detail(2, "Worker", rootCa.joinTokens.worker),
     ...detail(2, "Manager", rootCa.joinTokens.manager),
+    ...under(0, "Policies", policyDetails(1, otherPolicies, spec)),
     ...logDriverDetails("Default Log Driver", spec.taskDefaults.logDriver, 0),
   ]);
 }
@@ -63,7 +69,7 @@ function authorityDetails(spec: Cluster["spec"]): readonly Detail[] {
     ...(nodeCertExpiry === undefined
       ? []
       : detail(1, "Certificate Validity Duration", formatDuration(nodeCertExpiry))),
-    ...detail(1, "Renewed After Expiry Up To", formatDuration(toDuration(expiryGraceOf(spec)))),
+    ...detail(1, expiryGracePolicy.title, formatDuration(toDuration(expiryGraceOf(spec)))),
     ...(externalCas.length === 0 ? [] : [heading(1, "External CAs")]),
     ...externalCas.flatMap(({ protocol, url }) => detail(2, protocol, url)),
   ];

@@ -1,7 +1,9 @@
 import type { EngineDescription, Node, NodeDescription } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
+import { nodePolicies } from "@swarmkit/spec/policies";
 import { type Detail, detail, formatDetails, heading } from "./details.ts";
 import { formatKeyValues } from "./key-values.ts";
+import { policyDetails } from "./policy-details.ts";
 import { formatBytes, formatCpus, formatGenericResource } from "./quantity.ts";
 
 /** Formats `node inspect`. Only a pending node has a fingerprint. */
@@ -19,6 +21,7 @@ export function formatNode(node: Node, fingerprint: string | undefined): string 
     ...detail(1, "State", status.state),
     ...detail(1, "Message", status.message),
     ...detail(1, "Availability", spec.availability),
+    ...policyDetails(1, nodePolicies, spec),
     ...detail(1, "Address", status.addr),
     ...managerDetails(node),
     ...(description === undefined ? [] : descriptionDetails(description)),

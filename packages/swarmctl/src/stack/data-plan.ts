@@ -1,5 +1,6 @@
 // Matches the secrets and configs in the files to swarm objects. Their data is immutable, so changed data gets a new
 // object with a new name, and services are updated to use it.
+
 import { createHmac } from "node:crypto";
 import type {
   Config,
@@ -9,13 +10,14 @@ import type {
   Secret,
   SecretSpec,
 } from "@swarmkit/proto/types";
+import { otherMarkers } from "@swarmkit/spec/labels";
 import { nameOf } from "./present.ts";
 
 /**
  * Label with a digest that identifies a secret's data without revealing it. Configs need none, because their data is
  * readable.
  */
-export const contentLabel = "swarmkit.ts.content";
+export const contentLabel: string = otherMarkers.content;
 
 /** Digest length in hex digits, enough to avoid collisions between versions of one secret. */
 const digestLength = 12;

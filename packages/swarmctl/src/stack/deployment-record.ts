@@ -1,15 +1,17 @@
 // Among concurrent deployments of a stack, the last one to start wins. Each stores a digest of its files, and checks
 // before every change that the record is still its own. Unlike a lock, the record needs no release, so a killed or hung
 // deployment blocks no other.
+
 import { createHash } from "node:crypto";
 import type { Resource } from "@swarmkit/proto/types";
+import { resourceKinds } from "@swarmkit/spec/labels";
 import { isOutOfSequence, RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../context.ts";
 import { CliError } from "../errors.ts";
 import { digestOf } from "./data-plan.ts";
 import type { PlanInput } from "./plan.ts";
 
-const kind = "swarmkit.ts.deployment";
+const kind = resourceKinds.deployment;
 const digestLabel = "digest";
 
 /** Maximum attempts to write the record when racing with other deployments. */

@@ -1,4 +1,5 @@
 // Asks the manager to validate every change before the first is applied, and maps rejections to lines in the files.
+
 import { getCodec } from "@swarmkit/proto";
 import type { DeepPartial, PlannedChange, RefusedChange, ServiceSpec } from "@swarmkit/proto/types";
 import {
@@ -10,8 +11,15 @@ import {
   checkVolumeSpec,
 } from "@swarmkit/spec";
 import type { Place, Problems, Stack } from "@swarmkit/spec/compose";
+import {
+  checkServicePolicies,
+  findNewPolicies,
+  type Policy,
+  servicePolicies,
+} from "@swarmkit/spec/policies";
 import { findRefusedField } from "@swarmkit/spec/stack";
 import { isUnknownCall, RpcError } from "../client/rpc-error.ts";
+import { checkManagers } from "../commands/service/check-policies.ts";
 import type { CommandContext } from "../context.ts";
 import type { Comparisons, DataStep } from "./data-plan.ts";
 import { toKey } from "./find-changes.ts";
@@ -46,6 +54,12 @@ export async function validateChanges(
   const changes = all.map(({ request }) => getCodec("PlannedChange").create(request));
   const refusals =
     (await dryRun(context, withoutPlainData(changes))) ?? checkAlone(changes, present);
+  if (refusals.length === 0) {
+    await checkManagers(
+      context,
+      changes.flatMap((change) => findSetPolicies(change, present)),
+    );
+  }
   // A service is also rejected when an object it refers to is. Report only the root cause.
   const causes = refusals.filter(({ index }) => all[index]?.subject.keyPlaces === undefined);
   for (const { index, message, field } of causes.length > 0 ? causes : refusals) {
@@ -119,12 +133,25 @@ function checkAlone(changes: readonly PlannedChange[], present: Present): readon
     const { createService, updateService } = change;
     const before = specs.get(updateService?.serviceId ?? "");
     const check = (spec: ServiceSpec): string | undefined =>
-      (checkServiceSpec(spec) ?? checkContainerChange(spec, before))?.message;
+      (
+        checkServiceSpec(spec) ??
+        checkContainerChange(spec, before) ??
+        checkServicePolicies(spec, before)
+      )?.message;
     const service = (createService ?? updateService)?.spec;
     const message = service === undefined ? checkObject(change) : check(service);
     if (message === undefined) return [];
     return [{ index, message, field: service ? findRefusedField(service, message, check) : "" }];
   });
+}
+
+function findSetPolicies(
+  { createService, updateService }: PlannedChange,
+  { services }: Present,
+): readonly Policy[] {
+  const spec = (createService ?? updateService)?.spec;
+  const before = services.find(({ id }) => id === updateService?.serviceId)?.spec;
+  return spec === undefined ? [] : findNewPolicies(servicePolicies, spec, before);
 }
 
 function checkObject(change: PlannedChange): string | undefined {

@@ -2,13 +2,12 @@ import { isDeepStrictEqual } from "node:util";
 import { getCodec } from "@swarmkit/proto";
 import type {
   AcceptancePolicy,
-  Annotations,
   Cluster,
   ClusterSpec,
   Driver,
   Duration,
 } from "@swarmkit/proto/types";
-import { expiryGraceLabel } from "@swarmkit/spec";
+import { clusterPolicies } from "@swarmkit/spec/policies";
 import { parseDuration } from "@swarmkit/spec/words";
 import { parseChoice } from "../../args/choice.ts";
 import { parseName } from "../../args/text.ts";
@@ -23,6 +22,7 @@ import { CliError, usageError } from "../../errors.ts";
 import { formatManagerLock } from "../../format/unlock-key.ts";
 import { findCluster } from "../find-object.ts";
 import { keyValueFlag } from "../key-value-flag.ts";
+import { applyPolicyFlags, policyFlags } from "../policy-flags.ts";
 import { type AuthorityFlags, applyAuthorityFlags, authorityFlags } from "./authority-flags.ts";
 import { writeJoinToken } from "./join-token.ts";
 import { checkLocked } from "./rotate-key.ts";
@@ -31,7 +31,6 @@ interface SpecFlags {
   readonly autoAccept: "worker" | "none";
   readonly autolock: boolean;
   readonly certExpiry: Duration;
-  readonly certExpiryGrace: Duration;
   readonly dispatcherHeartbeat: Duration;
   readonly maxSnapshots: number;
   readonly logDriver: string;
@@ -62,11 +61,6 @@ const specFlags: FlagRecords<SpecFlags> = {
     ...duration,
     summary: "validity period of node certificates (minimum 1h)",
     otherNames: ["certexpiry"],
-  },
-  certExpiryGrace: {
-    ...duration,
-    summary: "how long after expiry a node that was offline can still renew its certificate",
-    otherNames: ["certexpiryGrace"],
   },
   dispatcherHeartbeat: {
     ...duration,
@@ -105,6 +99,7 @@ export const clusterUpdate: AnyCommand = defineCommand<Flags>({
   moreArguments: [{ name: "cluster", completes: "cluster" }],
   flags: {
     ...specFlags,
+    ...policyFlags(clusterPolicies),
     ...authorityFlags,
     rotateJoinToken: {
       kind: "value",
@@ -117,7 +112,7 @@ export const clusterUpdate: AnyCommand = defineCommand<Flags>({
   },
   async run(context, { more: [wanted], flags }) {
     const cluster = await findCluster(context, wanted);
-    const changed = applyFlags(cluster.spec, flags);
+    const changed = applyPolicyFlags(applyFlags(cluster.spec, flags), clusterPolicies, flags);
     const caConfig = await applyAuthorityFlags(changed.caConfig, flags, context);
     const spec = { ...changed, caConfig };
     const rotation = {
@@ -150,7 +145,6 @@ function applyFlags(spec: ClusterSpec, flags: FlagValues<Flags>): ClusterSpec {
   const { caConfig, dispatcher, encryptionConfig, orchestration, raft, taskDefaults } = spec;
   return {
     ...spec,
-    annotations: applyExpiryGrace(spec.annotations, flags.certExpiryGrace),
     acceptancePolicy: applyAutoAccept(spec.acceptancePolicy, flags.autoAccept),
     caConfig: { ...caConfig, nodeCertExpiry: flags.certExpiry ?? caConfig.nodeCertExpiry },
     dispatcher: {
@@ -174,12 +168,6 @@ function applyFlags(spec: ClusterSpec, flags: FlagValues<Flags>): ClusterSpec {
     },
     taskDefaults: { ...taskDefaults, logDriver: applyLogFlags(taskDefaults.logDriver, flags) },
   };
-}
-
-function applyExpiryGrace(annotations: Annotations, grace: Duration | undefined): Annotations {
-  if (grace === undefined) return annotations;
-  const labels = { ...annotations.labels, [expiryGraceLabel]: String(grace.seconds) };
-  return { ...annotations, labels };
 }
 
 /** Uses the acceptance policy field, which dates from before SwarmKit had join tokens. */

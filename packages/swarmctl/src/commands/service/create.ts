@@ -2,6 +2,7 @@ import { getCodec } from "@swarmkit/proto";
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { type AnyCommand, defineCommand, flagName } from "../../define-command.ts";
 import { usageError } from "../../errors.ts";
+import { checkPolicies } from "./check-policies.ts";
 import { makeServiceName } from "./make-service-name.ts";
 import type { Values } from "./settings/setting.ts";
 import { findChange, flagsOf } from "./settings/table.ts";
@@ -21,6 +22,7 @@ export const serviceCreate: AnyCommand = defineCommand<WaitFlags>({
     const { annotations, task } = changed;
     const name = annotations.name || makeServiceName(task.container?.image ?? "", context.random);
     const spec = { ...changed, annotations: { ...annotations, name } };
+    await checkPolicies(context, spec, undefined);
     const { service } = await context.client.call("CreateService", { spec });
     context.write(`${service?.id ?? ""}\n`);
     await waitAsFlagged(context, flags, { service });

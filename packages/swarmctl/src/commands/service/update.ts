@@ -11,6 +11,7 @@ import {
 import { CliError, usageError } from "../../errors.ts";
 import { findService } from "../find-object.ts";
 import { changeService } from "./change-service.ts";
+import { checkPolicies } from "./check-policies.ts";
 import { rollBack } from "./roll-back.ts";
 import { findChange, flagsOf } from "./settings/table.ts";
 import { type WaitFlags, waitAsFlagged, waitFlags } from "./wait-flags.ts";
@@ -49,6 +50,7 @@ export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & WaitFlags>({
       context.write(`${service.id}\n`);
       return await waitAsFlagged(context, flags, { service });
     }
+    await checkPolicies(context, change(service.spec), service.spec);
     const response = await changeService(context, service, change);
     context.write(`${response.service?.id ?? service.id}\n`);
     await waitAsFlagged(context, flags, response);

@@ -6,6 +6,7 @@ import type {
   UpdateClusterResponse,
 } from "@swarmkit/proto/types";
 import { checkClusterSpec } from "@swarmkit/spec";
+import { checkClusterPolicies } from "@swarmkit/spec/policies";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { pruneBlacklist } from "./blacklist.ts";
@@ -30,6 +31,8 @@ export function updateCluster(
   if (refusal !== undefined) return refusal;
   const cluster = tx.get("cluster", clusterId);
   if (cluster === undefined) return notFound("cluster", clusterId);
+  const mislabeled = checkClusterPolicies(spec, cluster.spec);
+  if (mislabeled !== undefined) return mislabeled;
   const rootCa = decideRoot(cluster, spec, context);
   if (!rootCa.ok) return rootCa;
   const updated = tx.update("cluster", {

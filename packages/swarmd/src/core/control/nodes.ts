@@ -10,9 +10,11 @@ import type {
   UpdateNodeResponse,
 } from "@swarmkit/proto/types";
 import { isDemotionForced, withoutForcedDemotion } from "@swarmkit/spec";
+import { nodePolicies, withPolicy } from "@swarmkit/spec/policies";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { canRemoveMember } from "../model/quorum.ts";
 import type { Query, ReadView, WriteTransaction } from "../store/types.ts";
+import { checkNodeLabels } from "./check-policies.ts";
 import type { ClusterMember, ControlContext } from "./context.ts";
 import { withSpec } from "./node-acceptance.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
@@ -53,14 +55,20 @@ export function updateNode(
   if (nodeId === "" || nodeVersion === undefined || spec === undefined) return invalidArgument;
   const node = tx.get("node", nodeId);
   if (node === undefined) return notFound("node", nodeId);
-  const refusal = checkDemotion(node, spec, tx, members);
+  const refusal = checkDemotion(node, spec, tx, members) ?? checkNodeLabels(spec, node.spec, tx);
   if (refusal !== undefined) return refusal;
   // Clear the force marker, so that it does not carry over to a later demotion.
-  const next = withSpec(node, spec.desiredRole === "MANAGER" ? withoutForcedDemotion(spec) : spec);
+  const unforced = spec.desiredRole === "MANAGER" ? withoutForcedDemotion(spec) : spec;
+  const hasDrainEnded = node.spec.availability === "DRAIN" && spec.availability !== "DRAIN";
+  const next = withSpec(node, hasDrainEnded ? withoutDrainPolicies(unforced) : unforced);
   if (!next.ok) return next;
   const meta = { ...node.meta, version: nodeVersion };
   const updated = tx.update("node", { ...next.value, meta });
   return toOutcome(updated, () => ({ node: tx.get("node", nodeId) }));
+}
+
+function withoutDrainPolicies(spec: NodeSpec): NodeSpec {
+  return nodePolicies.reduce((rest, policy) => withPolicy(rest, policy, policy.default), spec);
 }
 
 function narrowingQueries({

@@ -26,6 +26,7 @@ import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { toTimestamp } from "../lib/time.ts";
 import { emptyMeta } from "../model/empty.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
+import { checkServiceLabels } from "./check-policies.ts";
 import type { ControlContext } from "./context.ts";
 import { checkContainerFiles } from "./file-references.ts";
 import { checkPortConflicts } from "./port-conflicts.ts";
@@ -68,7 +69,10 @@ export function createService(
   context: ControlContext,
 ): Outcome<CreateServiceResponse> {
   if (spec === undefined) return invalidArgument;
-  const refusal = checkServiceSpec(spec) ?? checkContainerChange(spec, undefined);
+  const refusal =
+    checkServiceSpec(spec) ??
+    checkContainerChange(spec, undefined) ??
+    checkServiceLabels(spec, undefined, tx);
   if (refusal !== undefined) return refusal;
   const service: Service = {
     id: context.ids(),
@@ -110,7 +114,9 @@ export function updateService(
   if (isRollback && service.previousSpec === undefined) {
     return refuse("failed-precondition", `service ${serviceId} does not have a previous spec`);
   }
-  const misplaced = isRollback ? undefined : checkContainerChange(spec, service.spec);
+  const misplaced = isRollback
+    ? undefined
+    : (checkContainerChange(spec, service.spec) ?? checkServiceLabels(spec, service.spec, tx));
   if (misplaced !== undefined) return misplaced;
   const moment = { view: tx, now: context.now };
   const next = isRollback

@@ -1,9 +1,11 @@
 // Hides content digests. `swarmctl stack deploy` distinguishes versions of a secret or config by a keyed digest of the
 // content, stored in a label and in the name. The key is the public cluster ID, so a client that sees a digest could
 // use it to test guesses of the content.
-import type { Annotations } from "@swarmkit/proto/types";
 
-const contentLabel = "swarmkit.ts.content";
+import type { Annotations } from "@swarmkit/proto/types";
+import { otherMarkers } from "@swarmkit/spec/labels";
+
+const contentLabel = otherMarkers.content;
 const placeholder = "xxxxxxxxxxxx";
 
 /** Matches `STACK_NAME-DIGEST`, including names truncated before the underscore because the stack name is long. */

@@ -1,14 +1,16 @@
 // Converts a container's endpoint settings between what the client sees and what the engine needs. On an overlay
 // network, the engine gets the address that the swarm has allocated as if the client had requested it.
+
 import type { Network, Task } from "@swarmkit/proto/types";
 import { driverOf, isInSubnet, isLocal, parseIpv4, parseSubnet } from "@swarmkit/spec";
 import { toVersion4, version6SubnetOf } from "@swarmkit/spec/addresses";
+import { otherMarkers } from "@swarmkit/spec/labels";
 import { hasVersion4 } from "@swarmkit/spec/overlay";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 import type { EndpointConfig } from "./create-body.ts";
 
 /** A driver option that marks an address that the swarm chose, rather than the client. */
-const allocatedOption = "swarmkit.ts.allocated";
+const allocatedOption = otherMarkers.allocated;
 
 /** The networks that every engine has. `default` is `bridge`. */
 const builtInNetworks: ReadonlySet<string> = new Set(["", "default", "bridge", "host", "none"]);

@@ -1,10 +1,12 @@
 // What the Docker API can do with a node's engine.
+
 import type { Node } from "@swarmkit/proto/types";
 import { overlayDriver } from "@swarmkit/spec";
+import { reportedLabels } from "@swarmkit/spec/labels";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 
 /** An engine label that says that the node's swarmd supports standalone containers, both as agent and as leader. */
-export const standaloneLabel = "swarmkit.ts.standalone";
+export const standaloneLabel: string = reportedLabels.standalone;
 
 /** Engine versions reported by nodes that have no Docker engine. */
 const engineless: ReadonlySet<string> = new Set(["", "process", "fake"]);

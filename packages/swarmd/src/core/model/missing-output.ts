@@ -1,11 +1,12 @@
 import type { LogMessage } from "@swarmkit/proto/types";
+import { otherMarkers } from "@swarmkit/spec/labels";
 
 /**
  * The attribute that reports why a task's log is unavailable. The protocol has no field for this, so the agent sends a
  * log message with an unknown stream type, and puts the reason in both this attribute and the data. swarmd managers add
  * it to the final warning. Other managers forward the message, and Docker's client ignores it.
  */
-const reasonKey = "swarmkit.ts.missing-output";
+const reasonKey = otherMarkers.missingOutput;
 
 /** Returns the attributes that carry the reason. */
 export function missingOutput(reason: string): LogMessage["attrs"] {

@@ -1,10 +1,12 @@
 // Labels for services created by `docker run`. Such a service has one task and is presented to clients as a container.
+
 import type { ServiceSpec } from "@swarmkit/proto/types";
+import { serviceMarkers } from "@swarmkit/spec/labels";
 
 /** Set on both the service and its container. The value is the container name. */
-export const runLabel = "swarmkit.ts.run";
+export const runLabel: string = serviceMarkers.run;
 /** Set on a service created by `docker run --rm`, which is removed when its container exits. */
-export const autoRemoveLabel = "swarmkit.ts.run-once";
+export const autoRemoveLabel: string = serviceMarkers.runOnce;
 
 /** Returns the container name, or undefined if the object was not created by `docker run`. */
 export function runNameOf(labels: Readonly<Record<string, string>>): string | undefined {

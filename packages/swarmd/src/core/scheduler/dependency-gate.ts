@@ -1,6 +1,7 @@
 // Holds back the tasks of services whose dependencies are not ready. Only services with held tasks cost anything: their
 // dependencies are indexed, and a change to one triggers a new evaluation.
 import type { Task } from "@swarmkit/proto/types";
+import { readLabel } from "@swarmkit/spec/labels";
 import { dependenciesLabel, formatAwaited } from "@swarmkit/spec/stack";
 import { earliest, fromTimestamp, type Millis } from "../lib/time.ts";
 import type { Batch, ReadView, StoreEvent } from "../store/types.ts";
@@ -39,8 +40,9 @@ export class DependencyGate {
   }
 
   /** Holds a task until `review` releases it. Returns false if its service has no dependencies. */
-  take({ id, serviceAnnotations, serviceId }: Task): boolean {
-    if (!Object.hasOwn(serviceAnnotations.labels, dependenciesLabel)) return false;
+  take({ id, serviceId }: Task, view: ReadView): boolean {
+    const labels = view.get("service", serviceId)?.spec.annotations.labels;
+    if (readLabel(labels, dependenciesLabel) === undefined) return false;
     if (this.#serviceOf.has(id)) return true;
     const held = this.#held.get(serviceId) ?? {
       taskIds: new Set(),

@@ -145,7 +145,7 @@ export class Scheduler implements Component {
       return;
     }
     if (this.#preassigned.has(task.id) || this.#groupOf.has(task.id)) return;
-    if (!this.#gate.take(task)) this.#enqueue(task);
+    if (!this.#gate.take(task, store)) this.#enqueue(task);
   }
 
   /** Queues the tasks whose dependencies are now ready. Returns true if there were any. */

@@ -1,6 +1,8 @@
 import { hostname } from "node:os";
 import type { NodeDescription } from "@swarmkit/proto/types";
+import { reportedLabels } from "@swarmkit/spec/labels";
 import { withNodeAddresses } from "@swarmkit/spec/overlay";
+import { statefulFeature } from "@swarmkit/spec/policies";
 import { withSwarmdVersion } from "@swarmkit/spec/swarmd-version";
 import { standaloneLabel } from "../../core/model/engine-support.ts";
 import { readHostSubnets } from "../base/host-subnets.ts";
@@ -38,7 +40,11 @@ export async function describeNode(
       dataPath: flags.dataPathAddress,
       hostSubnets: executor.networks === undefined ? [] : readHostSubnets(),
     });
-  const labels = { ...engine?.labels, [standaloneLabel]: "true" };
+  const labels = {
+    ...engine?.labels,
+    [standaloneLabel]: "true",
+    [reportedLabels.features]: statefulFeature,
+  };
   const { genericResources: given } = flags;
   return {
     ...withSwarmdVersion({ ...description, engine: engine && { ...engine, labels } }, version),

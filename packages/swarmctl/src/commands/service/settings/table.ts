@@ -1,4 +1,5 @@
 // All service settings, in the order in which they are applied and documented.
+
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import type { CommandContext } from "../../../context.ts";
 import type { AnyFlag } from "../../../define-command.ts";
@@ -9,6 +10,7 @@ import { healthTopic } from "./health.ts";
 import { loggingTopic } from "./logging.ts";
 import { networkTopic } from "./networks.ts";
 import { placementTopic } from "./placement.ts";
+import { policyTopic } from "./policies.ts";
 import { resourcesTopic } from "./resources.ts";
 import { restartTopic } from "./restarts.ts";
 import { rolloutTopic } from "./rollouts.ts";
@@ -27,6 +29,7 @@ export const topics: readonly Topic[] = [
   placementTopic,
   restartTopic,
   rolloutTopic,
+  policyTopic,
   loggingTopic,
 ];
 

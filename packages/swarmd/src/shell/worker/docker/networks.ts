@@ -1,6 +1,7 @@
 import type { IPAMConfig, NetworkAttachment, Task } from "@swarmkit/proto/types";
 import { driverOf, overlayDriver } from "@swarmkit/spec";
 import { isVersion6 } from "@swarmkit/spec/addresses";
+import { otherMarkers } from "@swarmkit/spec/labels";
 import { hasVersion4 } from "@swarmkit/spec/overlay";
 import type { EndpointSettings, NetworkCreateOptions } from "dockerode";
 import { driverName } from "../network/engine-plugin.ts";
@@ -17,7 +18,7 @@ export interface AttachedNetwork {
 }
 
 /** The label on an engine network that holds the ID of the corresponding swarm network. */
-export const networkIdLabel = "swarmkit.ts.network-id";
+export const networkIdLabel: string = otherMarkers.networkId;
 
 const predefinedNames: ReadonlySet<string> = new Set(["bridge", "host", "none"]);
 

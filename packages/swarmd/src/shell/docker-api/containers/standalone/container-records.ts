@@ -1,7 +1,9 @@
 // The swarm's index of standalone containers. A record reserves a name in the whole swarm, and says which node has the
 // container, even while that node is down. The engine is the source of truth: a record whose name the engine does not
 // know is stale, for example after `--rm`, and is deleted when it is noticed.
+
 import type { Node, Resource } from "@swarmkit/proto/types";
+import { resourceKinds } from "@swarmkit/spec/labels";
 import { fromTimestamp, type Millis } from "../../../../core/lib/time.ts";
 import { hasEngine, hostOf } from "../../../../core/model/engine-support.ts";
 import { shortIdLength } from "../../../../core/model/task-dns-names.ts";
@@ -34,7 +36,7 @@ export interface ContainerRecord extends ContainerFacts {
 const reservationMs: Millis = 120_000;
 
 const idPrefix = new RegExp(`^[0-9a-f]{${shortIdLength},64}$`);
-const table = new ResourceTable("swarmkit.ts.container", "Containers created by the Docker API");
+const table = new ResourceTable(resourceKinds.container, "Containers created by the Docker API");
 
 export async function listRecords(swarm: SwarmClient): Promise<readonly ContainerRecord[]> {
   return (await table.list(swarm)).map(toRecord);

@@ -2,6 +2,7 @@
 // store records on which nodes containers have used it. That record outlives the containers.
 
 import type { Node } from "@swarmkit/proto/types";
+import { resourceKinds } from "@swarmkit/spec/labels";
 import type { Located } from "../../../../core/docker-api/choose-node.ts";
 import { isNodeLocal, type VolumeSource } from "../../../../core/docker-api/host-dependencies.ts";
 import { ApiProblem } from "../../http/api-problem.ts";
@@ -13,7 +14,7 @@ import { listLabel, ResourceTable } from "./resources.ts";
 /** An anonymous volume exists on one node only, so it needs no record. */
 export const anonymousVolumeName: RegExp = /^[0-9a-f]{64}$/;
 
-const table = new ResourceTable("swarmkit.ts.volume-location", "Nodes that have a volume's data");
+const table = new ResourceTable(resourceKinds.volumeLocation, "Nodes that have a volume's data");
 
 /** Omits volumes whose data is not on a node. A volume that does not exist yet has no nodes. */
 export async function locateVolumes(

@@ -1,0 +1,67 @@
+// Every name in the project's label namespace, apart from the policies that users set (`policies/`). SwarmKit's
+// protocol has no fields for these facts and Go managers drop unknown fields, but every manager preserves labels.
+
+export const labelPrefix = "swarmkit.ts.";
+
+export type Labels = Readonly<Record<string, string>>;
+
+/** Ignores inherited properties, because users choose the keys. */
+export function readLabel(labels: Labels | undefined, key: string): string | undefined {
+  return labels !== undefined && Object.hasOwn(labels, key) ? labels[key] : undefined;
+}
+
+/** Engine labels that a node reports about itself. A name that ends with a dot is followed by a key. */
+export const reportedLabels = {
+  version: "swarmkit.ts.version",
+  features: "swarmkit.ts.features",
+  standalone: "swarmkit.ts.standalone",
+  pressure: "swarmkit.ts.pressure",
+  meshCallers: "swarmkit.ts.mesh-callers",
+  networks: "swarmkit.ts.networks",
+  advertiseAddress: "swarmkit.ts.advertise-addr",
+  dataPathAddress: "swarmkit.ts.data-path-addr",
+  hostSubnets: "swarmkit.ts.host-subnets",
+  tunnelKey: "swarmkit.ts.tunnel-key",
+  networkProblem: "swarmkit.ts.network-problem.",
+  path: "swarmkit.ts.path.",
+  pathNetwork: "swarmkit.ts.path-network.",
+  takenPort: "swarmkit.ts.taken-port.",
+} as const;
+
+/** Service labels that swarmctl and the Docker API write for their own use. */
+export const serviceMarkers = {
+  restartDependents: "swarmkit.ts.restart-dependents",
+  run: "swarmkit.ts.run",
+  runOnce: "swarmkit.ts.run-once",
+} as const;
+
+/** Node labels that apply to a single request. */
+export const nodeMarkers = { forceDemotion: "swarmkit.ts.force-demotion" } as const;
+
+/** Labels that the leader writes on a task. Engines copy them to its container. */
+export const taskMarkers = {
+  containerAttachment: "swarmkit.ts.container-attachment",
+  move: "swarmkit.ts.move",
+  moveTarget: "swarmkit.ts.move-target",
+  dataLeftOn: "swarmkit.ts.data-left-on",
+} as const;
+
+/** Labels, options and attributes of other objects. */
+export const otherMarkers = {
+  content: "swarmkit.ts.content",
+  allocated: "swarmkit.ts.allocated",
+  missingOutput: "swarmkit.ts.missing-output",
+  networkId: "swarmkit.ts.network-id",
+  stagingFor: "swarmkit.ts.staging-for",
+} as const;
+
+/** The kinds of store resources in which state is kept. */
+export const resourceKinds = {
+  deployment: "swarmkit.ts.deployment",
+  container: "swarmkit.ts.container",
+  volumeLocation: "swarmkit.ts.volume-location",
+  slot: "swarmkit.ts.slot",
+  move: "swarmkit.ts.move",
+  drain: "swarmkit.ts.drain",
+  backup: "swarmkit.ts.backup",
+} as const;

@@ -1,0 +1,125 @@
+// Validates policy labels. Only labels that a request adds or changes are checked, so that a label that came from a Go
+// manager or a later release does not block every update of its object.
+import type { ClusterSpec, NodeSpec, ServiceSpec } from "@swarmkit/proto/types";
+import { refuse, type SpecRefusal } from "../checks/refusal.ts";
+import { type Labels, labelPrefix, nodeMarkers, readLabel, serviceMarkers } from "../labels.ts";
+import { modeOf } from "../service-mode.ts";
+import { suggest } from "../words/suggest.ts";
+import { clusterPolicies } from "./cluster-policies.ts";
+import { nodePolicies } from "./node-policies.ts";
+import { type Labeled, type Policy, showPolicy } from "./policy.ts";
+import { servicePolicies } from "./service-policies.ts";
+
+type Owner = "service" | "node" | "cluster";
+
+export const policyTables: Readonly<Record<Owner, readonly Policy[]>> = {
+  service: servicePolicies,
+  node: nodePolicies,
+  cluster: clusterPolicies,
+};
+
+const markers: Readonly<Record<Owner, readonly string[]>> = {
+  service: Object.values(serviceMarkers),
+  node: Object.values(nodeMarkers),
+  cluster: [],
+};
+
+/** Matches the prefix with other separators or in another case, and the prefix without `ts`. */
+const similarPrefix = /^swarmkit(?:[._-]ts)?[._-]/i;
+
+/** `before` is undefined for a new service. */
+export function checkServicePolicies(
+  spec: ServiceSpec,
+  before: ServiceSpec | undefined,
+): SpecRefusal | undefined {
+  return (
+    checkLabels("service", spec, before) ??
+    checkModes(spec, before) ??
+    checkContainerLabels(spec.task.container?.labels ?? {}, before?.task.container?.labels)
+  );
+}
+
+export function checkNodePolicies(spec: NodeSpec, before: NodeSpec): SpecRefusal | undefined {
+  return checkLabels("node", spec, before);
+}
+
+export function checkClusterPolicies(
+  spec: ClusterSpec,
+  before: ClusterSpec,
+): SpecRefusal | undefined {
+  return checkLabels("cluster", spec, before);
+}
+
+/** Returns the policies that a request sets to a new value other than their default. */
+export function findNewPolicies(
+  policies: readonly Policy[],
+  spec: Labeled,
+  before: Labeled | undefined,
+): readonly Policy[] {
+  return policies.filter((policy) => {
+    const shown = showPolicy(policy, spec);
+    const isDefault = shown === "" || shown === policy.type.format(policy.default);
+    return !isDefault && shown !== (before && showPolicy(policy, before));
+  });
+}
+
+function checkLabels(
+  owner: Owner,
+  spec: Labeled,
+  before: Labeled | undefined,
+): SpecRefusal | undefined {
+  for (const [key, text] of findChanged(spec.annotations.labels, before?.annotations.labels)) {
+    const policy = policyTables[owner].find(({ label }) => label === key);
+    const problem = policy ? findValueProblem(policy, text) : findKeyProblem(owner, key);
+    if (problem !== undefined) return refuse("invalid-argument", problem);
+  }
+  return undefined;
+}
+
+function findValueProblem({ label, type }: Policy, text: string): string | undefined {
+  const parsed = type.parse(text);
+  if (parsed.ok) return undefined;
+  return `invalid value ${JSON.stringify(text)} for label ${label}: ${parsed.why}; ${parsed.remedy}`;
+}
+
+function findKeyProblem(owner: Owner, key: string): string | undefined {
+  if (!similarPrefix.test(key) || markers[owner].includes(key)) return undefined;
+  const names = policyTables[owner].map(({ name }) => name);
+  const name = key.replace(similarPrefix, "").toLowerCase().replaceAll("_", "-");
+  // Outside the namespace, only the exact name of a policy is certainly a mistake.
+  if (!key.startsWith(labelPrefix) && !names.includes(name)) return undefined;
+  const [other] = Object.entries(policyTables).find(([, all]) => all.some(hasLabel(key))) ?? [];
+  if (other !== undefined) return `label ${key} applies to a ${other}, not to a ${owner}`;
+  const closest = suggest(name, names);
+  const remedy = closest
+    ? `did you mean ${labelPrefix}${closest}?`
+    : `the ${owner} labels under ${labelPrefix}* are ${names.join(", ")}`;
+  return `unknown label ${key}: ${remedy}`;
+}
+
+function checkModes(spec: ServiceSpec, before: ServiceSpec | undefined): SpecRefusal | undefined {
+  const mode = modeOf(spec);
+  const misplaced = findNewPolicies(servicePolicies, spec, before).find(
+    ({ modes }) => modes !== undefined && !modes.some((supported) => supported === mode),
+  );
+  if (misplaced === undefined) return undefined;
+  const what = `label ${misplaced.label} applies only to ${misplaced.modes?.join(" and ")} services`;
+  return refuse("invalid-argument", `${what}: remove it`);
+}
+
+/** In a Compose file, `labels` is easily confused with `deploy.labels`. */
+function checkContainerLabels(labels: Labels, before: Labels | undefined): SpecRefusal | undefined {
+  const [key] =
+    findChanged(labels, before).find(([name]) => servicePolicies.some(hasLabel(name))) ?? [];
+  if (key === undefined) return undefined;
+  const remedy = "set it with --label, or under deploy.labels in a Compose file";
+  return refuse("invalid-argument", `label ${key} has no effect on a container: ${remedy}`);
+}
+
+function findChanged(labels: Labels, before: Labels | undefined): readonly [string, string][] {
+  return Object.entries(labels).filter(([key, text]) => readLabel(before, key) !== text);
+}
+
+function hasLabel(key: string): (policy: Policy) => boolean {
+  return ({ label }) => label === key;
+}

@@ -1,0 +1,86 @@
+// The policies of the swarm as a whole.
+import { accept, refuse } from "../words/parsed.ts";
+import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
+import { booleanType, countType, durationOrNever, durationType } from "./types.ts";
+
+const minuteMs = 60_000;
+
+/** Milliseconds. The label holds whole seconds, which is the only form that earlier releases read. */
+const secondsType: PolicyType<number> = {
+  placeholder: "duration",
+  parse: (text) =>
+    /^\d{1,10}$/.test(text)
+      ? accept(Number(text) * 1000)
+      : refuse("it is not a number of seconds", "use a whole number"),
+  format: (spanMs) => String(Math.floor(spanMs / 1000)),
+  forPeople: durationType,
+};
+
+const directoryType: PolicyType<string> = {
+  placeholder: "path",
+  parse: (text) =>
+    text === "" || /^\/[^\p{Cc}]*$/u.test(text)
+      ? accept(text)
+      : refuse("it is not an absolute path", "use a path that starts with /"),
+  format: String,
+};
+
+export const expiryGracePolicy: Policy<number> = definePolicy({
+  name: "certificate-expiry-grace",
+  flag: "certExpiryGrace",
+  otherFlags: ["certexpiryGrace"],
+  title: "Renewed After Expiry Up To",
+  summary: "how long after expiry a node that was offline can still renew its certificate",
+  type: secondsType,
+  // Covers a machine that was offline for a little over three months.
+  default: 30 * 24 * 60 * minuteMs,
+});
+
+export const removeDownNodesPolicy: Policy<number> = definePolicy({
+  name: "remove-down-nodes-after",
+  title: "Remove Down Nodes After",
+  summary: "remove a worker that has been down for this long (default never)",
+  type: durationOrNever(minuteMs),
+  default: Number.POSITIVE_INFINITY,
+});
+
+export const backupIntervalPolicy: Policy<number> = definePolicy({
+  name: "backup-interval",
+  title: "Backup Interval",
+  summary: "save a snapshot of the swarm's state on the leader this often (default never)",
+  type: durationOrNever(minuteMs),
+  default: Number.POSITIVE_INFINITY,
+});
+
+export const backupKeepPolicy: Policy<number> = definePolicy({
+  name: "backup-keep",
+  title: "Backups Kept",
+  summary: "number of scheduled snapshots to keep (default 7)",
+  type: countType(1000),
+  default: 7,
+});
+
+export const backupDirectoryPolicy: Policy<string> = definePolicy({
+  name: "backup-dir",
+  title: "Backup Directory",
+  summary: "directory for scheduled snapshots (default: backups in the state directory)",
+  type: directoryType,
+  default: "",
+});
+
+export const mixedManagersPolicy: Policy<boolean> = definePolicy({
+  name: "allow-mixed-managers",
+  title: "Allow Mixed Managers",
+  summary: "accept policies that protect data even if some managers would ignore them",
+  type: booleanType,
+  default: false,
+});
+
+export const clusterPolicies: readonly Policy[] = [
+  backupDirectoryPolicy,
+  backupIntervalPolicy,
+  backupKeepPolicy,
+  expiryGracePolicy,
+  mixedManagersPolicy,
+  removeDownNodesPolicy,
+];

@@ -1,0 +1,41 @@
+// Any manager can become the leader, and a leader that runs Docker or an older swarmd ignores the policies. That is
+// acceptable for a convenience, but not for a policy that protects data.
+import type { ClusterSpec, Node } from "@swarmkit/proto/types";
+import { refuse, type SpecRefusal } from "../checks/refusal.ts";
+import { readLabel, reportedLabels } from "../labels.ts";
+import { mixedManagersPolicy } from "./cluster-policies.ts";
+import { type Policy, readPolicy } from "./policy.ts";
+
+/** The value that this release reports in the `features` engine label, a comma-separated list. */
+export const statefulFeature = "stateful";
+
+/** Whether the node can enforce the policies as a leader, and copy volumes as an agent. */
+export function supportsStateful({ description }: Node): boolean {
+  const features = readLabel(description?.engine?.labels, reportedLabels.features) ?? "";
+  return features.split(",").includes(statefulFeature);
+}
+
+/** Returns the names of the managers that would ignore the policies. A node that has not reported yet is skipped. */
+export function findUnawareManagers(nodes: readonly Node[]): readonly string[] {
+  return nodes
+    .filter(({ role, spec }) => role === "MANAGER" || spec.desiredRole === "MANAGER")
+    .filter((node) => node.description !== undefined && !supportsStateful(node))
+    .map(({ description, id }) => description?.hostname || id);
+}
+
+/** `policies` are the ones that a request sets. */
+export function checkManagersSupport(
+  policies: readonly Policy[],
+  nodes: readonly Node[],
+  cluster: ClusterSpec | undefined,
+): SpecRefusal | undefined {
+  const policy = policies.find(({ protectsData }) => protectsData);
+  const unaware = findUnawareManagers(nodes).join(", ");
+  if (policy === undefined || unaware === "") return undefined;
+  if (cluster !== undefined && readPolicy(mixedManagersPolicy, cluster)) return undefined;
+  return refuse(
+    "invalid-argument",
+    `label ${policy.label} would be ignored if one of these managers became the leader: ${unaware}; ` +
+      "upgrade or demote them, or accept the risk with 'swarmctl cluster update --allow-mixed-managers'",
+  );
+}

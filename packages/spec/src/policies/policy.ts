@@ -1,0 +1,72 @@
+// A policy is a setting that SwarmKit's protocol has no field for, stored as a label. Its record is the single source
+// of its validation, flag, help, completion, `inspect` output and documentation.
+import { type Labels, labelPrefix, readLabel } from "../labels.ts";
+import type { ServiceMode } from "../service-mode.ts";
+import type { Parsed } from "../words/parsed.ts";
+
+export interface PolicyType<T> {
+  /** Stands for the value in help. Undefined for a boolean, whose flag takes no value. */
+  readonly placeholder: string | undefined;
+  /** Values that completion offers. */
+  readonly choices?: readonly string[];
+  /** Parses the value of a label. */
+  parse(text: string): Parsed<T>;
+  /** Returns the canonical label value. */
+  format(value: T): string;
+  /** The form in flags and `inspect` output, if it differs from the form in the label. */
+  readonly forPeople?: PolicyType<T>;
+}
+
+interface PolicyRecord<T> {
+  /** The label without the prefix. */
+  readonly name: string;
+  /** The flag in camel case, if it differs from the name. */
+  readonly flag?: string;
+  readonly otherFlags?: readonly string[];
+  /** The name in `inspect` output. */
+  readonly title: string;
+  readonly summary: string;
+  readonly type: PolicyType<T>;
+  readonly default: T;
+  /** The service modes that support the policy. All of them by default. */
+  readonly modes?: readonly ServiceMode[];
+  /** True if a leader that ignores the policy could lose or corrupt data. */
+  readonly protectsData?: boolean;
+}
+
+export interface Policy<T = unknown> extends PolicyRecord<T> {
+  readonly label: string;
+  readonly flag: string;
+}
+
+/** A service, node or cluster spec. */
+export interface Labeled {
+  readonly annotations: { readonly labels: Labels };
+}
+
+export function definePolicy<T>(record: PolicyRecord<T>): Policy<T> {
+  const flag = record.name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
+  return { flag, ...record, label: labelPrefix + record.name };
+}
+
+/** An invalid value, which another manager implementation may have accepted, counts as the default. */
+export function readPolicy<T>(policy: Policy<T>, { annotations }: Labeled): T {
+  const text = readLabel(annotations.labels, policy.label);
+  const parsed = text === undefined ? undefined : policy.type.parse(text);
+  return parsed?.ok ? parsed.value : policy.default;
+}
+
+/** Sets a policy. The default is stored as no label, so that setting it undoes an earlier value completely. */
+export function withPolicy<T, Spec extends Labeled>(spec: Spec, policy: Policy<T>, value: T): Spec {
+  const { [policy.label]: _, ...others } = spec.annotations.labels;
+  const text = policy.type.format(value);
+  const isDefault = text === policy.type.format(policy.default);
+  const labels = isDefault ? others : { ...others, [policy.label]: text };
+  return { ...spec, annotations: { ...spec.annotations, labels } };
+}
+
+/** Formats the current value for people. Empty if the label is not set. */
+export function showPolicy(policy: Policy, spec: Labeled): string {
+  if (readLabel(spec.annotations.labels, policy.label) === undefined) return "";
+  return (policy.type.forPeople ?? policy.type).format(readPolicy(policy, spec));
+}

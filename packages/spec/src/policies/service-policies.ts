@@ -1,0 +1,78 @@
+// The policies of a service. The leader reads them from the current service, never from a task's copy of the labels,
+// so a change takes effect without replacing tasks.
+import { replicasMax } from "../replicas.ts";
+import { accept, refuse } from "../words/parsed.ts";
+import { type Dependencies, dependenciesType } from "./dependencies-type.ts";
+import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
+import { booleanType, durationOrNever, parseCount } from "./types.ts";
+
+/** A number of replicas, or a percentage of them. `auto` is the update parallelism. */
+export type Budget = { readonly amount: number; readonly isPercent: boolean } | "auto";
+
+const budgetType: PolicyType<Budget> = {
+  placeholder: "count|percent",
+  choices: ["auto"],
+  parse: (text) => {
+    if (text.toLowerCase() === "auto") return accept("auto");
+    const isPercent = text.endsWith("%");
+    const count = isPercent ? parseCount(text.slice(0, -1), 100) : parseCount(text, replicasMax);
+    if (count.ok) return accept({ amount: count.value, isPercent });
+    return refuse("it is not a count or a percentage", "use at least 1, 1% to 100%, or auto");
+  },
+  format: (budget) =>
+    budget === "auto" ? budget : `${budget.amount}${budget.isPercent ? "%" : ""}`,
+};
+
+export const stickyPolicy: Policy<boolean> = definePolicy({
+  name: "sticky",
+  flag: "sessionAffinity",
+  title: "Session Affinity",
+  summary: "send all connections from one source IP to the same task",
+  type: booleanType,
+  default: false,
+});
+
+export const dependsOnPolicy: Policy<Dependencies> = definePolicy<Dependencies>({
+  name: "depends-on",
+  title: "Depends On",
+  summary: "services that must be ready before the first task starts: db=healthy,cache=started",
+  type: dependenciesType,
+  default: new Map(),
+});
+
+export const stickyVolumesPolicy: Policy<boolean> = definePolicy({
+  name: "sticky-volumes",
+  title: "Sticky Volumes",
+  summary: "bind each replica to the node that has its local volumes, and wait for that node",
+  type: booleanType,
+  default: false,
+  modes: ["replicated"],
+  protectsData: true,
+});
+
+export const maxUnavailablePolicy: Policy<Budget> = definePolicy<Budget>({
+  name: "max-unavailable",
+  title: "Max Unavailable",
+  summary: "replicas that drains and moves may disrupt at once (default: the update parallelism)",
+  type: budgetType,
+  default: "auto",
+  modes: ["replicated"],
+});
+
+export const replaceAfterPolicy: Policy<number> = definePolicy({
+  name: "replace-after",
+  title: "Replace After",
+  summary: "how long a node must be down before its tasks are replaced (default 0s)",
+  type: durationOrNever(),
+  default: 0,
+  modes: ["replicated"],
+  protectsData: true,
+});
+
+export const servicePolicies: readonly Policy[] = [
+  dependsOnPolicy,
+  maxUnavailablePolicy,
+  replaceAfterPolicy,
+  stickyPolicy,
+  stickyVolumesPolicy,
+];

@@ -1,0 +1,52 @@
+// The value types that policies share.
+import { fromDuration, toDuration } from "../duration.ts";
+import { parseDuration } from "../words/duration.ts";
+import { formatDuration } from "../words/format-duration.ts";
+import { accept, type Parsed, refuse } from "../words/parsed.ts";
+import type { PolicyType } from "./policy.ts";
+
+export const booleanType: PolicyType<boolean> = {
+  placeholder: undefined,
+  parse: (text) => {
+    const word = text.toLowerCase();
+    if (word === "true" || word === "false") return accept(word === "true");
+    return refuse("it is not a boolean", "use true or false");
+  },
+  format: String,
+};
+
+/** Milliseconds. */
+export const durationType: PolicyType<number> = {
+  placeholder: "duration",
+  parse: (text) => {
+    const parsed = parseDuration(text);
+    return parsed.ok ? accept(fromDuration(parsed.value)) : parsed;
+  },
+  format: (spanMs) => formatDuration(toDuration(spanMs)),
+};
+
+/** Milliseconds, or Infinity for `never`. */
+export function durationOrNever(spanMsMin = 0): PolicyType<number> {
+  return {
+    placeholder: "duration|never",
+    choices: ["never"],
+    parse: (text) => {
+      if (text.toLowerCase() === "never") return accept(Number.POSITIVE_INFINITY);
+      const parsed = durationType.parse(text);
+      if (!parsed.ok) return refuse(parsed.why, `${parsed.remedy}, or never`);
+      if (parsed.value >= spanMsMin) return parsed;
+      return refuse("it is too short", `use at least ${durationType.format(spanMsMin)}, or never`);
+    },
+    format: (spanMs) => (Number.isFinite(spanMs) ? durationType.format(spanMs) : "never"),
+  };
+}
+
+export function countType(countMax: number): PolicyType<number> {
+  return { placeholder: "count", parse: (text) => parseCount(text, countMax), format: String };
+}
+
+export function parseCount(text: string, countMax: number): Parsed<number> {
+  const count = /^\d{1,10}$/.test(text) ? Number(text) : 0;
+  if (count >= 1 && count <= countMax) return accept(count);
+  return refuse("it is not a valid count", `use a whole number from 1 to ${countMax}`);
+}

@@ -1,0 +1,36 @@
+// Validates policy labels in the client too, because a leader that runs Docker or an older swarmd accepts any label.
+import type { ServiceSpec } from "@swarmkit/proto/types";
+import {
+  checkManagersSupport,
+  checkServicePolicies,
+  findNewPolicies,
+  type Policy,
+  servicePolicies,
+} from "@swarmkit/spec/policies";
+import { RpcError } from "../../client/rpc-error.ts";
+import type { CommandContext } from "../../context.ts";
+
+/** Throws the error that a current manager would return. `before` is undefined for a new service. */
+export async function checkPolicies(
+  context: CommandContext,
+  spec: ServiceSpec,
+  before: ServiceSpec | undefined,
+): Promise<void> {
+  const refusal = checkServicePolicies(spec, before);
+  if (refusal !== undefined) throw new RpcError("INVALID_ARGUMENT", refusal.message);
+  await checkManagers(context, findNewPolicies(servicePolicies, spec, before));
+}
+
+/** Throws if one of the policies protects data and some manager would ignore it. */
+export async function checkManagers(
+  { client }: CommandContext,
+  policies: readonly Policy[],
+): Promise<void> {
+  if (!policies.some(({ protectsData }) => protectsData)) return;
+  const [{ nodes }, { clusters }] = await Promise.all([
+    client.call("ListNodes", { filters: { roles: ["MANAGER"] } }),
+    client.call("ListClusters", {}),
+  ]);
+  const refusal = checkManagersSupport(policies, nodes, clusters[0]?.spec);
+  if (refusal !== undefined) throw new RpcError("INVALID_ARGUMENT", refusal.message);
+}

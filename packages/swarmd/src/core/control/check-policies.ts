@@ -1,0 +1,43 @@
+// Validates the policy labels of a request, including whether every manager would enforce them.
+import type { NodeSpec, ServiceSpec } from "@swarmkit/proto/types";
+import {
+  checkManagersSupport,
+  checkNodePolicies,
+  checkServicePolicies,
+  findNewPolicies,
+  nodePolicies,
+  type Policy,
+  servicePolicies,
+} from "@swarmkit/spec/policies";
+import type { Refusal } from "../lib/outcome.ts";
+import { findCluster } from "../store/find-cluster.ts";
+import type { ReadView } from "../store/types.ts";
+
+/** `before` is undefined for a new service. */
+export function checkServiceLabels(
+  spec: ServiceSpec,
+  before: ServiceSpec | undefined,
+  view: ReadView,
+): Refusal | undefined {
+  return (
+    checkServicePolicies(spec, before) ??
+    checkManagers(findNewPolicies(servicePolicies, spec, before), view)
+  );
+}
+
+export function checkNodeLabels(
+  spec: NodeSpec,
+  before: NodeSpec,
+  view: ReadView,
+): Refusal | undefined {
+  return (
+    checkNodePolicies(spec, before) ??
+    checkManagers(findNewPolicies(nodePolicies, spec, before), view)
+  );
+}
+
+function checkManagers(policies: readonly Policy[], view: ReadView): Refusal | undefined {
+  if (policies.length === 0) return undefined;
+  const managers = view.find("node", { by: "role", role: "MANAGER" });
+  return checkManagersSupport(policies, managers, findCluster(view)?.spec);
+}

@@ -1,0 +1,37 @@
+// docs/reference/policies.md lists every policy. Run vitest with -u to regenerate its tables.
+import { globSync } from "node:fs";
+import { expect, test } from "vitest";
+import { type Policy, policyTables } from "../../packages/spec/src/policies/index.ts";
+import { flagName } from "../../packages/swarmctl/src/define-command.ts";
+import { readText } from "./repository.ts";
+
+const page = "docs/reference/policies.md";
+const commands: Record<string, string> = {
+  service: "`service create` and `service update`",
+  node: "`node drain`",
+  cluster: "`cluster update`",
+};
+
+function toRow({ label, flag, type, summary, protectsData, modes }: Policy): string {
+  const value = (type.placeholder ?? "true|false").replaceAll("|", " or ");
+  const notes = [modes && `${modes.join(" and ")} services only`, protectsData && "protects data"];
+  const description = [summary, ...notes.filter(Boolean)].join("; ");
+  return `| \`${label}\` | \`${flagName(flag)}\` | ${value} | ${description} |\n`;
+}
+
+test("docs/reference/policies.md has all policies", async () => {
+  const text = readText(page);
+  const sections = Object.entries(policyTables).map(
+    ([owner, policies]) =>
+      `\n### Policies of a ${owner}\n\nThe flags belong to ${commands[owner]}.\n\n` +
+      `| Label | Flag | Value | Description |\n| --- | --- | --- | --- |\n${policies.map(toRow).join("")}`,
+  );
+  const [byHand] = text.split("\n### Policies of");
+  await expect(byHand + sections.join("")).toMatchFileSnapshot(`../../${page}`);
+});
+
+test("only the label table spells out the project's label prefix", () => {
+  const sources = globSync("packages/*/src/**/*.{ts,tsx}").filter((path) => !/\.test\./.test(path));
+  const spelling = sources.filter((path) => readText(path).includes("swarmkit.ts."));
+  expect(spelling).toEqual(["packages/spec/src/labels.ts"]);
+});
