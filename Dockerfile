@@ -36,7 +36,7 @@ FROM runtime
 # Required for overlay networks.
 RUN apt-get update \
   && apt-get install --yes --no-install-recommends \
-    conntrack iproute2 iptables nftables procps wireguard-tools \
+    conntrack iproute2 iptables nftables procps rsync wireguard-tools \
   && rm -rf /var/lib/apt/lists/*
 COPY --from=build /source/packages/swarmd/dist/swarmd.cjs /usr/local/bin/swarmd
 COPY --from=build /source/packages/swarmctl/dist/swarmctl.cjs /usr/local/bin/swarmctl

@@ -65,6 +65,7 @@ export const layers: readonly Layer[] = [
   component("orchestrator"),
   component("role-manager"),
   component("scheduler"),
+  component("volume-copy", `${core}/container`),
   // The only layer that knows which components run on the leader.
   component(
     "leader",

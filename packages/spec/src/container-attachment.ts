@@ -1,6 +1,5 @@
 // The tasks that connect containers of the Docker API to swarm networks. Unlike the attachment that an engine requests
 // when a container starts, such a task lasts as long as the container exists.
-
 import type { Task } from "@swarmkit/proto/types";
 import { taskMarkers } from "./labels.ts";
 

@@ -1,7 +1,6 @@
 // Forced demotion, which proceeds even if it loses quorum. SwarmKit has no such feature or field, so it is requested
 // with a label on the node spec, which any client can set in the UpdateNode call that demotes the node. The label
 // survives every proxy, and a manager that does not support it rejects the demotion as usual.
-
 import type { NodeSpec } from "@swarmkit/proto/types";
 import { nodeMarkers } from "./labels.ts";
 

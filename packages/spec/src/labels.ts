@@ -43,6 +43,7 @@ export const taskMarkers = {
   containerAttachment: "swarmkit.ts.container-attachment",
   move: "swarmkit.ts.move",
   moveTarget: "swarmkit.ts.move-target",
+  awaitsVolumes: "swarmkit.ts.awaits-volumes",
   dataLeftOn: "swarmkit.ts.data-left-on",
 } as const;
 

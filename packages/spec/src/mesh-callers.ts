@@ -1,6 +1,5 @@
 // Whether a node preserves the client's source IP for connections through the routing mesh. SwarmKit has no field for
 // this, so it is an engine label.
-
 import type { Node, NodeDescription } from "@swarmkit/proto/types";
 import { reportedLabels } from "./labels.ts";
 

@@ -1,6 +1,5 @@
 // The version of swarmd that a node runs. SwarmKit has no field for it, and Go managers drop unknown fields, so it is
 // an engine label, which every manager and store preserves.
-
 import type { Node, NodeDescription } from "@swarmkit/proto/types";
 import { reportedLabels } from "./labels.ts";
 

@@ -1,5 +1,4 @@
 // Network problems that a node has found on its own host. SwarmKit has no field for them, so each is an engine label.
-
 import type { EngineDescription } from "@swarmkit/proto/types";
 import { reportedLabels } from "../labels.ts";
 

@@ -1,5 +1,4 @@
 // A node's advertised addresses and its host's subnets. SwarmKit has no fields for these, so they are engine labels.
-
 import type { EngineDescription, Node } from "@swarmkit/proto/types";
 import { formatAddress, parseAddress } from "../ip-address.ts";
 import { reportedLabels } from "../labels.ts";

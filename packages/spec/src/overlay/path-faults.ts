@@ -1,5 +1,4 @@
 // The peers that a node cannot reach over overlay networks, reported as engine labels.
-
 import type { EngineDescription } from "@swarmkit/proto/types";
 import { reportedLabels } from "../labels.ts";
 

@@ -1,6 +1,5 @@
 // Published ports that do not route to their service on a node because another program on the host uses them. Each is
 // reported as an engine label.
-
 import type { EngineDescription } from "@swarmkit/proto/types";
 import { reportedLabels } from "../labels.ts";
 

@@ -1,5 +1,4 @@
 // A node's WireGuard public key. SwarmKit has no field for it, so it is an engine label.
-
 import type { EngineDescription } from "@swarmkit/proto/types";
 import { reportedLabels } from "../labels.ts";
 import { swarmdVersionLabel } from "../swarmd-version.ts";

@@ -1,6 +1,5 @@
 // The reason why a node does not support overlay networks, or does not support encrypted ones alongside Docker nodes.
 // SwarmKit has no field for this, so it is an engine label, like the swarmd version.
-
 import type { EngineDescription } from "@swarmkit/proto/types";
 import { reportedLabels } from "../labels.ts";
 

@@ -14,15 +14,19 @@ export interface FakeWorkersOptions {
   readonly conductOf?: (task: Task) => Conduct;
   /** Returns the delay before a task's next state transition. */
   readonly latency?: () => Millis;
+  /** Set when the real allocator and scheduler take part. */
+  readonly leavesScheduling?: boolean;
 }
 
 export class FakeWorkers implements Participant {
   readonly #steps = new DeadlineQueue();
   readonly #latency: () => Millis;
+  readonly #leavesScheduling: boolean;
   conductOf: (task: Task) => Conduct;
 
   constructor(options: FakeWorkersOptions = {}) {
     this.conductOf = options.conductOf ?? (() => "runs");
+    this.#leavesScheduling = options.leavesScheduling ?? false;
     this.#latency = options.latency ?? (() => 0);
   }
 
@@ -62,6 +66,7 @@ export class FakeWorkers implements Participant {
     store.update((transaction) => {
       const task = transaction.get("task", taskId);
       if (task === undefined || isTerminal(task.status.state)) return;
+      if (this.#leavesScheduling && compareTaskStates(task.status.state, "ASSIGNED") < 0) return;
       if (task.nodeId === "") {
         const node = choosePlace(store, task);
         if (node === undefined) return;

@@ -74,6 +74,36 @@ describe("a complete set", () => {
   });
 });
 
+describe("a task whose predecessor is stopping", () => {
+  function replace(labels: Record<string, string>, end: (old: Task) => AssignmentChange) {
+    const parts = { slot: 1, serviceAnnotations: { name: "db", labels } };
+    const old = aTask({ ...parts, id: "old", serviceId: "first", status: { state: "RUNNING" } });
+    const play = new Play();
+    play.complete(update(old));
+    play.increment(update(anAssigned("new", { ...parts, serviceId: "second" })), end(old));
+    play.give({
+      type: "call-finished",
+      taskId: "old",
+      call: "wait",
+      outcome: { type: "cancelled" },
+    });
+    return { play, effects: play.finish("new", "prepare") };
+  }
+
+  test.each([
+    ["remove", (old: Task) => remove(old.id)],
+    ["shutdown", (old: Task) => update({ ...old, desiredState: "SHUTDOWN" })],
+  ] as const)("waits for its %s if the volumes are sticky", (call, end) => {
+    const { play, effects } = replace({ "swarmkit.ts.sticky-volumes": "true" }, end);
+    expect(effects).not.toContain("start new");
+    expect(play.finish("old", call)).toContain("start new");
+  });
+
+  test("starts at once otherwise", () => {
+    expect(replace({}, ({ id }) => remove(id)).effects).toContain("start new");
+  });
+});
+
 describe("credentials of a registry", () => {
   const private1 = { spec: { container: { pullOptions: { registryAuth: "secret" } } } };
 

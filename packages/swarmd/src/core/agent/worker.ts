@@ -13,6 +13,7 @@ import type { CallOutcome, ControllerCall } from "./call.ts";
 import { Dependencies, type DependencyState, type TaskDependencies } from "./dependencies.ts";
 import type { IsAnyTask, ResourceCall, ResourceKind, ResourceOutcome } from "./node-resource.ts";
 import { NodeResources } from "./node-resources.ts";
+import { hasStoppingPredecessor } from "./predecessors.ts";
 import { type TaskEffect, type TaskInput, TaskMachine } from "./task-machine.ts";
 
 /** Delay before retrying a failed scan for orphaned containers. */
@@ -110,6 +111,8 @@ export class Worker {
   readonly #resources: NodeResources = new NodeResources(this.#dependencies);
   /** Tasks that were reassigned to this node while they were still being removed. */
   readonly #reassigned: Map<string, Task> = new Map();
+  /** Tasks that wait for a predecessor to stop before they start. */
+  readonly #successors: Set<string> = new Set();
   /** Orphans cannot be identified before the first complete set, because a task may be newer than the journal. */
   #hasCompleteSet = false;
   #isLeaving = false;
@@ -159,6 +162,7 @@ export class Worker {
         this.#tick(now);
         break;
     }
+    this.#resumeSuccessors(now);
     this.#callForResources(now);
     const isEmpty = this.#machines.size === 0 && this.#resources.isEmpty;
     if (this.#isLeaving && !this.#hasLeft && isEmpty) {
@@ -276,8 +280,19 @@ export class Worker {
    * Secrets and configs are checked only for `prepare`. A prepared container either has them already or fails to start.
    */
   #checkNeeds(task: Task, call: "prepare" | "start"): DependencyState {
+    if (call === "start" && hasStoppingPredecessor(task, this.#machines.values())) {
+      this.#successors.add(task.id);
+      return { type: "awaited" };
+    }
     const state = call === "prepare" ? this.#dependencies.check(task) : undefined;
     return state === undefined || state.type === "present" ? this.#resources.check(task) : state;
+  }
+
+  #resumeSuccessors(now: Millis): void {
+    for (const taskId of [...this.#successors]) {
+      this.#successors.delete(taskId);
+      this.#run(taskId, { type: "resume" }, now);
+    }
   }
 
   #tick(now: Millis): void {

@@ -2,9 +2,11 @@
 // Task.Status.
 import type { Node, NodeDescription, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
+import { replaceAfterMs } from "@swarmkit/spec/stateful";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import type { Batch } from "../store/types.ts";
+import { orphanAfterMs } from "./limits.ts";
 
 const unknownMessage = 'Node moved to "unknown" state due to leadership change in cluster';
 export const heartbeatFailure = "heartbeat failure";
@@ -59,7 +61,10 @@ export function orphanTasks(
 ): void {
   const timestamp = toTimestamp(stamp.now);
   for (const task of store.find("task", { by: "node", nodeId })) {
-    if (!mayRun(task)) continue;
+    const service = store.get("service", task.serviceId);
+    // An orphaned task is replaced, which its service may not allow yet.
+    const isAwaited = service !== undefined && replaceAfterMs(service.spec) > orphanAfterMs;
+    if (!mayRun(task) || isAwaited) continue;
     store.update((transaction) => {
       const current = transaction.get("task", task.id);
       if (current === undefined || !mayRun(current)) return;

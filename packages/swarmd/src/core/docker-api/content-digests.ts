@@ -1,7 +1,6 @@
 // Hides content digests. `swarmctl stack deploy` distinguishes versions of a secret or config by a keyed digest of the
 // content, stored in a label and in the name. The key is the public cluster ID, so a client that sees a digest could
 // use it to test guesses of the content.
-
 import type { Annotations } from "@swarmkit/proto/types";
 import { otherMarkers } from "@swarmkit/spec/labels";
 

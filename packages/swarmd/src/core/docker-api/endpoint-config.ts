@@ -1,6 +1,5 @@
 // Converts a container's endpoint settings between what the client sees and what the engine needs. On an overlay
 // network, the engine gets the address that the swarm has allocated as if the client had requested it.
-
 import type { Network, Task } from "@swarmkit/proto/types";
 import { driverOf, isInSubnet, isLocal, parseIpv4, parseSubnet } from "@swarmkit/spec";
 import { toVersion4, version6SubnetOf } from "@swarmkit/spec/addresses";

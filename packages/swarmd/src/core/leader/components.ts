@@ -6,6 +6,7 @@ import type { IdSource } from "../lib/ids.ts";
 import { ConstraintEnforcer } from "../orchestrator/constraint-enforcer/constraint-enforcer.ts";
 import { Orchestrator } from "../orchestrator/orchestrator.ts";
 import { RunReaper } from "../orchestrator/run-reaper/run-reaper.ts";
+import { SlotRecorder } from "../orchestrator/slot-recorder/slot-recorder.ts";
 import { TaskReaper } from "../orchestrator/task-reaper/task-reaper.ts";
 import { VolumeEnforcer } from "../orchestrator/volume-enforcer/volume-enforcer.ts";
 import { Scheduler } from "../scheduler/scheduler.ts";
@@ -24,6 +25,8 @@ export function createComponents(options: ComponentOptions): readonly Component[
   const allocator = new Allocator(options);
   return [
     allocator,
+    // Records where a failed task has left its data before its replacement exists.
+    new SlotRecorder(),
     new Orchestrator({
       newTaskId: options.ids,
       addTask: (task, store, now) => allocator.addTask(task, store, now),

@@ -1,6 +1,7 @@
 // The allowlist of Docker API requests that can be proxied to a node's engine. Nodes reject all other requests, and
 // managers use the same table to decide what to log about a request.
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
+import { readVolumeRequest, type VolumeOperation } from "./volume-request.ts";
 
 /** An allowed request. */
 export interface EngineAction {
@@ -12,6 +13,8 @@ export interface EngineAction {
   readonly target: string;
   /** True if the request changes state or runs a command, and should therefore be logged for auditing. */
   readonly isChange: boolean;
+  /** Set if swarmd serves the request itself. */
+  readonly volumeOperation?: VolumeOperation;
 }
 
 type Method = "GET" | "HEAD" | "POST" | "PUT" | "DELETE";
@@ -107,6 +110,12 @@ export function readEngineRequest(method: string, pathAndQuery: string): Outcome
   const parts = toParts(path);
   if (parts === undefined || /[^\x21-\x7e]/.test(pathAndQuery)) {
     return refuse("invalid-argument", `${JSON.stringify(path)} is not a valid Docker API path`);
+  }
+  const ofVolume = readVolumeRequest(method, `/${parts.join("/")}`);
+  if (ofVolume !== undefined) {
+    const { operation: volumeOperation, volume: target, isAudited: isChange } = ofVolume;
+    const name = `volumes/${volumeOperation}`;
+    return succeed({ path: pathAndQuery, name, target, isChange, volumeOperation });
   }
   const version = versionForm.test(parts[0] ?? "") ? parts.slice(0, 1) : [];
   const plain = parts.slice(version.length).join("/");

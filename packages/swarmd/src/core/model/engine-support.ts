@@ -1,5 +1,4 @@
 // What the Docker API can do with a node's engine.
-
 import type { Node } from "@swarmkit/proto/types";
 import { overlayDriver } from "@swarmkit/spec";
 import { reportedLabels } from "@swarmkit/spec/labels";

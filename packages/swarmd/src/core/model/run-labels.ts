@@ -1,5 +1,4 @@
 // Labels for services created by `docker run`. Such a service has one task and is presented to clients as a container.
-
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { serviceMarkers } from "@swarmkit/spec/labels";
 

@@ -1,12 +1,15 @@
 import type { Service, Task } from "@swarmkit/proto/types";
+import { isIncoming } from "@swarmkit/spec/stateful";
 import { isTaskDirty } from "../model/task-dirty.ts";
 import type { ReadView } from "../store/types.ts";
 
-/** Whether the slot (or node) has more than one task, or a task that is out of date. */
+/** Whether the slot (or node) has a task that is out of date, or more than one task for a reason other than a move. */
 export function isSlotDirty(view: ReadView, service: Service, tasks: readonly Task[]): boolean {
   const [first] = tasks;
   if (first === undefined) return false;
-  return tasks.length > 1 || isTaskDirtyIn(view, service, first);
+  if (tasks.length === 1) return isTaskDirtyIn(view, service, first);
+  const isMoving = tasks.length === 2 && tasks.some(isIncoming);
+  return !isMoving || tasks.some((task) => isTaskDirtyIn(view, service, task));
 }
 
 /** Calls `isTaskDirty` with the task's node from the store. */

@@ -5,16 +5,16 @@ import { isEqual } from "../lib/equal.ts";
 import { isPendingNode } from "../model/pending-node.ts";
 import type { ReadView } from "../store/types.ts";
 import type { Instance } from "./instance.ts";
-import { isNodeInvalid } from "./task-health.ts";
+import { isNodeLost } from "./task-health.ts";
 
-/** A `paused` node keeps its existing task but gets no new one. */
+/** A `paused` node keeps its existing task but gets no new one. On a drained node, the mover stops that task. */
 export type NodeFitness = "fit" | "paused" | "unfit";
 
 export function judgeNode(service: Service, node: Node | undefined): NodeFitness {
-  if (node === undefined || isNodeInvalid(node)) return "unfit";
+  if (node === undefined || isNodeLost(node)) return "unfit";
   // Exclude pending nodes. A task there could not start, and would block the service's updates.
   if (isPendingNode(node) || !meetsConstraints(service.spec.task, node)) return "unfit";
-  return node.spec.availability === "PAUSE" ? "paused" : "fit";
+  return node.spec.availability === "ACTIVE" ? "fit" : "paused";
 }
 
 /** Whether the instance can get a new task. An ineligible node gets its task once it becomes eligible again. */

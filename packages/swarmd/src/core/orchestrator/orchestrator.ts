@@ -1,13 +1,13 @@
 // The orchestrator for services of every mode. Each mode has its own planner, which decides which tasks should exist.
-// Restarts and updates work the same way for slots and nodes. Each pass observes events, restarts tasks, reconciles
-// services, advances updates and starts delayed tasks, in that order.
+// Restarts and updates work the same way for slots and nodes. Each pass observes events, advances moves, restarts tasks,
+// reconciles services, advances updates, evicts tasks from drained nodes and starts delayed tasks, in that order.
 //
 // The orchestrator is level-triggered: commits only indicate what to check, and decisions are based on the latest
 // state, so a late or repeated commit is harmless. The cost of a commit is bounded by the tasks of the services, slots
 // and nodes that it affects, plus one check per global service for each node.
 //
 // Reads services, tasks, nodes and the cluster. Creates and removes tasks, and writes their desired states, the
-// services' update statuses and, on rollback, their specs.
+// services' update statuses and, on rollback, their specs. The mover also writes drain, move and slot records.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isOfThisRun, isTerminal, isWanted } from "@swarmkit/spec";
 import type { IdSource } from "../lib/ids.ts";
@@ -17,6 +17,7 @@ import type { Batch, Commit, StoreEvent } from "../store/types.ts";
 import { isSlotDirty } from "./dirty-slots.ts";
 import { findPlace, findPlaces, planGlobal } from "./global/plan-global.ts";
 import { planReplicatedJob, replanDelay } from "./jobs/plan-replicated-job.ts";
+import { Mover } from "./mover/mover.ts";
 import { isRelevantChange } from "./node-fitness.ts";
 import { planReplicated } from "./replicated/plan-replicated.ts";
 import { RestartSupervisor } from "./restart/restart-supervisor.ts";
@@ -52,6 +53,7 @@ export class Orchestrator implements Component {
   readonly #means: PlanMeans;
   readonly #restarts: RestartSupervisor;
   readonly #updates: UpdateSupervisor;
+  readonly #mover: Mover;
   readonly #findStanding: FindStanding;
   /** The IDs of global services and jobs, all of which are affected by a node change. */
   readonly #globalIds = new Set<string>();
@@ -67,11 +69,13 @@ export class Orchestrator implements Component {
     this.#restarts = new RestartSupervisor({ newTaskId });
     this.#means = { restarts: this.#restarts, newTaskId, addTask };
     this.#updates = new UpdateSupervisor(this.#means);
+    this.#mover = new Mover(this.#restarts);
     this.#plans = new StepwisePlans(this.#means);
     this.#findStanding = (tasks, service) => this.#restarts.findStanding(tasks, service);
   }
 
   start(store: Batch, now: Millis): void {
+    this.#mover.start(store, now);
     const unhandled = takeOverTasks({ store, restarts: this.#restarts, now });
     for (const taskId of unhandled) this.#toRestart.add(taskId);
     for (const service of store.find("service", { by: "all" })) {
@@ -84,6 +88,7 @@ export class Orchestrator implements Component {
   handle(commit: Commit, store: Batch, now: Millis): void {
     for (const event of commit.events) {
       this.#restarts.observe(event, store, now);
+      this.#mover.observe(event, store, now);
       if (event.table === "service") this.#handleService(event);
       else if (event.table === "task") this.#handleTask(event, store, now);
       else if (event.table === "node") this.#handleNode(event, store);
@@ -103,6 +108,7 @@ export class Orchestrator implements Component {
       this.#restarts.nextDeadline(),
       this.#updates.nextDeadline(),
       this.#plans.nextDeadline(),
+      this.#mover.nextDeadline(),
     ]);
   }
 
@@ -163,12 +169,14 @@ export class Orchestrator implements Component {
    * is the number of tasks already examined in this pass.
    */
   #act(store: Batch, now: Millis, lookedAt = 0): void {
+    this.#mover.advanceMoves(store, now);
     for (const taskId of this.#toRestart) this.#restart(taskId, store, now);
     this.#toRestart.clear();
     for (const nodeId of this.#toFill) this.#fillNode(nodeId, store, now);
     this.#toFill.clear();
     this.#reconcileSome(store, now, lookedAt);
     this.#updates.tick(store, now);
+    this.#mover.evict(store, now);
     this.#restarts.tick(store, now);
   }
 

@@ -1,6 +1,7 @@
 // Predicates on tasks and their nodes, shared by the orchestrator's parts.
 import type { Node, Task, TaskState } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
+import { moveMarkerOf, replaceAfterMs } from "@swarmkit/spec/stateful";
 import type { ReadView } from "../store/types.ts";
 
 /** Whether the task is a job task that has completed. */
@@ -25,7 +26,29 @@ export function isNodeLost(node: Node | undefined): boolean {
 export function needsRestart(view: ReadView, task: Task): boolean {
   if (!isWanted(task) || isDone(task)) return false;
   if (isTerminal(task.status.state)) return true;
-  return task.nodeId !== "" && isNodeInvalid(view.get("node", task.nodeId));
+  if (task.nodeId === "") return false;
+  const node = view.get("node", task.nodeId);
+  if (node === undefined) return true;
+  // The mover decides when to replace the other tasks of these nodes.
+  if (isNodeLost(node)) return replaceAfterMsOf(view, task) === 0;
+  return node.spec.availability === "DRAIN" && task.status.state !== "RUNNING";
+}
+
+/** Whether the task's replacement must wait until the task is known to have stopped, even if its node is down. */
+export function mustConfirmStop(view: ReadView, task: Task): boolean {
+  return replaceAfterMsOf(view, task) === Number.POSITIVE_INFINITY;
+}
+
+/** Whether the task is assumed to have stopped because of its node. */
+export function isWrittenOff(view: ReadView, task: Task): boolean {
+  const node = view.get("node", task.nodeId);
+  if (node === undefined || moveMarkerOf(task) === "abandoned") return true;
+  return isNodeLost(node) && !mustConfirmStop(view, task);
+}
+
+function replaceAfterMsOf(view: ReadView, { serviceId }: Task): number {
+  const service = view.get("service", serviceId);
+  return service === undefined ? 0 : replaceAfterMs(service.spec);
 }
 
 /** Whether the task has been told to stop but may still be running. */
@@ -33,12 +56,12 @@ export function isStopping(view: ReadView, task: Task): boolean {
   return !isWanted(task) && mayRun(view, task);
 }
 
-/** Whether the task may still be running on a node that is not lost. */
+/** Whether the task may still be running, as far as its replacement is concerned. */
 export function mayRun(view: ReadView, task: Task): boolean {
   if (isTerminal(task.status.state)) return false;
   // The task has not been sent to a node yet, even though a global task has a node ID from the start.
   if (compareTaskStates(task.status.state, "ASSIGNED") < 0) return false;
-  return !isNodeLost(view.get("node", task.nodeId));
+  return !isWrittenOff(view, task);
 }
 
 /** Whether `desired` is later than the task's current desired state. Desired states never move backward. */

@@ -4,7 +4,7 @@ import type { Service, Task, TaskState } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { assert } from "../lib/assert.ts";
 import type { Batch, WriteResult, WriteTransaction } from "../store/types.ts";
-import { isForward, isNodeLost } from "./task-health.ts";
+import { isForward, isWrittenOff } from "./task-health.ts";
 
 /**
  * Advances a task's desired state, unless the task is gone or already at or past that state. Returns true if it wrote
@@ -30,9 +30,7 @@ export function discardTask(transaction: WriteTransaction, taskId: string): bool
   const task = transaction.get("task", taskId);
   if (task === undefined) return false;
   const isOver =
-    isTerminal(task.status.state) ||
-    task.nodeId === "" ||
-    isNodeLost(transaction.get("node", task.nodeId));
+    isTerminal(task.status.state) || task.nodeId === "" || isWrittenOff(transaction, task);
   if (!isOver) return setDesiredState(transaction, taskId, "REMOVE");
   mustWrite(transaction.remove("task", taskId));
   return true;

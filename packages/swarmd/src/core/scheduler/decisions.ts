@@ -2,9 +2,12 @@
 // changed.
 import type { Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
+import { taskMarkers } from "@swarmkit/spec/labels";
 import { type Millis, toTimestamp } from "../lib/time.ts";
+import { withTaskLabels } from "../model/task-markers.ts";
 import type { Batch } from "../store/types.ts";
 import { toGenericRequest } from "./generic-resources.ts";
+import { findLeftData } from "./home-node.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { publishVolume } from "./volume-writes.ts";
 
@@ -30,8 +33,10 @@ export function assignTask(
   store.update((transaction) => {
     const current = transaction.get("task", task.id);
     if (current?.status.state !== "PENDING" || !isWanted(current)) return;
+    const dataNodeId = findLeftData(current, transaction) ?? node.id;
+    const labels = { [taskMarkers.dataLeftOn]: dataNodeId };
     transaction.update("task", {
-      ...current,
+      ...(dataNodeId === node.id ? current : withTaskLabels(current, labels)),
       nodeId: node.id,
       assignedGenericResources: generic,
       volumes,

@@ -2,6 +2,9 @@
 // Their messages match SwarmKit's.
 import type { Platform, Task } from "@swarmkit/proto/types";
 import { nodeMatches, parseConstraints } from "@swarmkit/spec";
+import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
+import { supportsStateful } from "@swarmkit/spec/policies";
+import { pressuresOf } from "@swarmkit/spec/stateful";
 import { hostPorts } from "../model/host-ports.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
@@ -27,6 +30,7 @@ export function filtersFor(
     maxReplicasFilter(task),
     volumeFilter(task, volumes),
     addressFilter(task, addresses),
+    copyFilter(task),
   ];
   return filters.filter((filter) => filter !== undefined);
 }
@@ -41,6 +45,22 @@ const readyFilter: Filter = {
     return spec.availability === "DRAIN" ? "drained" : "paused";
   },
 };
+
+/** Applied only while some node without pressure can take the task. */
+export const pressureFilter: Filter = {
+  isStatic: true,
+  passes: ({ node }) => pressuresOf(node).length === 0,
+  explain: onNodes("low disk space, inodes or memory"),
+};
+
+function copyFilter({ annotations }: Task): Filter | undefined {
+  if (readLabel(annotations.labels, taskMarkers.awaitsVolumes) === undefined) return undefined;
+  return {
+    isStatic: true,
+    passes: ({ node }) => supportsStateful(node),
+    explain: onNodes("volumes cannot be copied"),
+  };
+}
 
 function resourceFilter(task: Task): Filter | undefined {
   const reservations = task.spec.resources?.reservations;

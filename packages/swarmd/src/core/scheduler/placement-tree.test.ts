@@ -25,7 +25,7 @@ function place(
 ): Readonly<Record<string, number>> {
   const tree = new PlacementTree({
     nodes,
-    serviceId: "service-1",
+    countTasks: (node) => node.activeCountOf("service-1"),
     preferences: spreadOver(...(options.preferences ?? [])),
     filters: options.filters ?? [],
     isFaulty: () => false,
@@ -138,7 +138,7 @@ describe("a tree that is used up", () => {
     const never: Filter = { isStatic: true, passes: ({ id }) => id === "a", explain: () => "" };
     const tree = new PlacementTree({
       nodes,
-      serviceId: "service-1",
+      countTasks: (node) => node.activeCountOf("service-1"),
       preferences: spreadOver("node.labels.zone"),
       filters: [never, upTo({ a: 1 })],
       isFaulty: () => false,

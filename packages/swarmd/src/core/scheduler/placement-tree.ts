@@ -1,14 +1,16 @@
 // Chooses nodes for a group of equivalent tasks, one task at a time. Each placement preference splits the nodes by a
 // label. A task goes to the branch with the fewest tasks of its service, and then to the best node in that branch.
 // Branches and nodes are kept in heaps, so a placement takes logarithmic time in the number of nodes.
-import type { Node, PlacementPreference } from "@swarmkit/proto/types";
+import type { PlacementPreference } from "@swarmkit/proto/types";
 import { Heap } from "../lib/heap.ts";
+import { type LabelReader, toLabelReader } from "../model/spread-labels.ts";
 import type { Filter } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
 
 export interface PlacementOptions {
   readonly nodes: Iterable<NodeInfo>;
-  readonly serviceId: string;
+  /** Returns how many tasks of the service count toward spreading on a node. */
+  readonly countTasks: (node: NodeInfo) => number;
   readonly preferences: readonly PlacementPreference[];
   readonly filters: readonly Filter[];
   /** Whether such tasks have recently failed too often on the node, which then ranks last. */
@@ -39,8 +41,8 @@ export class PlacementTree {
   }
 
   #build(label: string, nodes: readonly NodeInfo[], depth: number): Branch {
-    const { serviceId } = this.#options;
-    const taskCount = nodes.reduce((sum, node) => sum + node.activeCountOf(serviceId), 0);
+    const { countTasks } = this.#options;
+    const taskCount = nodes.reduce((sum, node) => sum + countTasks(node), 0);
     const readLabel = this.#labels[depth];
     if (readLabel === undefined) {
       const candidates = nodes.map((node) => this.#toCandidate(node));
@@ -55,7 +57,7 @@ export class PlacementTree {
     return {
       node,
       isFaulty: this.#options.isFaulty(node),
-      serviceTasks: node.activeCountOf(this.#options.serviceId),
+      serviceTasks: this.#options.countTasks(node),
       allTasks: node.activeCount,
       hasPassedStatic: false,
     };
@@ -123,8 +125,6 @@ type Branch = { readonly label: string; taskCount: number } & (
   | { readonly candidates: Heap<Candidate> }
 );
 
-type LabelReader = (node: Node) => string;
-
 function compareCandidates(left: Candidate, right: Candidate): number {
   if (left.isFaulty !== right.isFaulty) return left.isFaulty ? 1 : -1;
   if (left.serviceTasks !== right.serviceTasks) return left.serviceTasks - right.serviceTasks;
@@ -135,26 +135,4 @@ function compareCandidates(left: Candidate, right: Candidate): number {
 function compareBranches(left: Branch, right: Branch): number {
   if (left.taskCount !== right.taskCount) return left.taskCount - right.taskCount;
   return left.label < right.label ? -1 : 1;
-}
-
-const nodeLabelPrefix = "node.labels.";
-const engineLabelPrefix = "engine.labels.";
-
-/** Only spreading by node or engine label is supported. Other preferences are ignored. */
-function toLabelReader(preference: PlacementPreference): readonly LabelReader[] {
-  const descriptor = preference.spread?.spreadDescriptor ?? "";
-  const lower = descriptor.toLowerCase();
-  if (lower.startsWith(nodeLabelPrefix) && descriptor.length > nodeLabelPrefix.length) {
-    const name = descriptor.slice(nodeLabelPrefix.length);
-    return [({ spec }) => labelValue(spec.annotations.labels, name)];
-  }
-  if (lower.startsWith(engineLabelPrefix) && descriptor.length > engineLabelPrefix.length) {
-    const name = descriptor.slice(engineLabelPrefix.length);
-    return [({ description }) => labelValue(description?.engine?.labels ?? {}, name)];
-  }
-  return [];
-}
-
-function labelValue(labels: Readonly<Record<string, string>>, name: string): string {
-  return Object.hasOwn(labels, name) ? (labels[name] ?? "") : "";
 }

@@ -1,10 +1,12 @@
 // Assigns pending tasks to nodes. Keeps per-node totals and groups of pending tasks, both updated from commits. Each
 // changed object is read from the latest state, so uncommitted proposals are included and a stale commit is harmless.
 //
-// Reads nodes, services, tasks and volumes. Writes Task.NodeID, Task.Status (PENDING to ASSIGNED or SHUTDOWN),
+// Reads nodes, services, tasks, volumes and slot records. Writes Task.Annotations, Task.NodeID,
+// Task.Status (PENDING to ASSIGNED or SHUTDOWN),
 // Task.AssignedGenericResources, Task.Volumes and the volumes' publish statuses.
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
+import { isStateful, moveMarkerOf, pressuresOf } from "@swarmkit/spec/stateful";
 import { earliest, type Millis } from "../lib/time.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
 import type { Component } from "../store/component.ts";
@@ -14,11 +16,13 @@ import type { Batch, Commit, StoreEvent } from "../store/types.ts";
 import { unlimitedAddresses } from "./address-filter.ts";
 import { assignTask, describeFailure, shutDownTask } from "./decisions.ts";
 import { DependencyGate } from "./dependency-gate.ts";
-import { explainFailures, judge } from "./filter.ts";
-import { filtersFor } from "./filters.ts";
+import { explainFailures, type Filter, judge } from "./filter.ts";
+import { filtersFor, pressureFilter } from "./filters.ts";
+import { chooseHome, mayHaveHome } from "./home-node.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { NodeSet } from "./node-set.ts";
 import { PlacementTree } from "./placement-tree.ts";
+import { ReplacedTasks } from "./replaced-tasks.ts";
 import { groupKey, type Rejection, TaskGroup } from "./task-group.ts";
 import { VolumeSet } from "./volume-set.ts";
 import { withdrawVolume } from "./volume-writes.ts";
@@ -43,6 +47,10 @@ export class Scheduler implements Component {
   readonly #groupOf = new Map<string, string>();
   /** The node ID of each pending task that is tied to a node (global services), by task ID. */
   readonly #preassigned = new Map<string, string>();
+  /** Pending tasks that may belong on one node. A task is also in a group while it may go elsewhere. */
+  readonly #homed = new Set<string>();
+  #isHomeDue = false;
+  readonly #replaced = new ReplacedTasks();
   /** The entries of `#groups` and `#preassigned` that have not been tried since they were added. */
   readonly #untriedGroups = new Set<string>();
   readonly #untriedPreassigned = new Set<string>();
@@ -87,7 +95,7 @@ export class Scheduler implements Component {
 
   get #hasWork(): boolean {
     if (this.#untriedGroups.size > 0 || this.#untriedPreassigned.size > 0) return true;
-    return this.#nodes.hasChanged || this.#volumes.hasChanged;
+    return this.#isHomeDue || this.#nodes.hasChanged || this.#volumes.hasChanged;
   }
 
   #learn(event: StoreEvent, store: Batch, now: Millis): void {
@@ -105,6 +113,17 @@ export class Scheduler implements Component {
       const volume = store.get("volume", id);
       if (volume === undefined) this.#volumes.delete(id);
       else this.#volumes.put(volume);
+    } else if (event.table === "service" && event.kind === "update") {
+      const hasBecomeStateful = isStateful(event.object.spec) && !isStateful(event.old.spec);
+      if (hasBecomeStateful) this.#homeTasksOf(id, store);
+    }
+    if (event.table === "service" || event.table === "resource")
+      this.#isHomeDue ||= this.#homed.size > 0;
+  }
+
+  #homeTasksOf(serviceId: string, store: Batch): void {
+    for (const { id } of store.find("task", { by: "service", serviceId })) {
+      if (this.#groupOf.has(id)) this.#homed.add(id);
     }
   }
 
@@ -119,6 +138,7 @@ export class Scheduler implements Component {
 
   #putTask(task: Task, store: Batch, now: Millis): void {
     const { state } = task.status;
+    this.#replaced.note(task, store);
     if (isTerminal(state)) {
       const node = this.#dropTask(task.id);
       const isFailure = state === "FAILED" || state === "REJECTED";
@@ -145,7 +165,7 @@ export class Scheduler implements Component {
       return;
     }
     if (this.#preassigned.has(task.id) || this.#groupOf.has(task.id)) return;
-    if (!this.#gate.take(task, store)) this.#enqueue(task);
+    if (!this.#homed.has(task.id) && !this.#gate.take(task, store)) this.#enqueue(task, store);
   }
 
   /** Queues the tasks whose dependencies are now ready. Returns true if there were any. */
@@ -153,18 +173,24 @@ export class Scheduler implements Component {
     const taskIds = this.#gate.review(store, now);
     for (const taskId of taskIds) {
       const task = store.get("task", taskId);
-      if (task !== undefined) this.#enqueue(task);
+      if (task !== undefined) this.#enqueue(task, store);
     }
     return taskIds.length > 0;
   }
 
-  #enqueue(task: Task): void {
+  #enqueue(task: Task, store: Batch): void {
     if (task.nodeId !== "") {
       this.#preassigned.set(task.id, task.nodeId);
       this.#untriedPreassigned.add(task.id);
-      return;
-    }
-    const key = groupKey(task);
+    } else if (mayHaveHome(task, store)) {
+      this.#homed.add(task.id);
+      this.#isHomeDue = true;
+    } else this.#joinGroup(task);
+  }
+
+  #joinGroup(task: Task): void {
+    // The task of a planned move has a filter of its own.
+    const key = moveMarkerOf(task) === "planned" ? `task ${task.id}` : groupKey(task);
     const group =
       this.#groups.get(key) ??
       new TaskGroup(key, task, filtersFor(task, this.#volumes, this.#addresses));
@@ -177,6 +203,7 @@ export class Scheduler implements Component {
   #dropTask(taskId: string): NodeInfo | undefined {
     this.#dropWaiting(taskId);
     this.#volumes.deleteTask(taskId);
+    this.#replaced.forget(taskId);
     return this.#nodes.deleteTask(taskId);
   }
 
@@ -184,6 +211,11 @@ export class Scheduler implements Component {
     this.#gate.drop(taskId);
     this.#preassigned.delete(taskId);
     this.#untriedPreassigned.delete(taskId);
+    this.#homed.delete(taskId);
+    this.#leaveGroup(taskId);
+  }
+
+  #leaveGroup(taskId: string): void {
     const key = this.#groupOf.get(taskId);
     if (key === undefined) return;
     this.#groupOf.delete(taskId);
@@ -202,7 +234,7 @@ export class Scheduler implements Component {
   /** Tries new tasks on all nodes, and blocked tasks on the nodes that have changed. */
   #pass(store: Batch, now: Millis): void {
     this.#passAt = undefined;
-    const isWaitedFor = this.#groups.size > 0 || this.#preassigned.size > 0;
+    const isWaitedFor = this.#groups.size + this.#preassigned.size + this.#homed.size > 0;
     // Refresh first. A node whose removal is in flight has already had its tasks orphaned, so a new task there would
     // hang.
     if (isWaitedFor) this.#nodes.refresh(store.find("node", { by: "all" }));
@@ -211,6 +243,7 @@ export class Scheduler implements Component {
     const volumes = this.#volumes.takeChanged();
     if (volumes.size > 0) this.#retryForVolumes(store);
     this.#tryPreassigned(changed, store, now);
+    this.#tryHomed(store, now);
     for (const group of [...this.#groups.values()]) {
       const isRetry = group.isBlocked && !(group.needsVolumes && volumes.size > 0);
       if (isRetry) this.#retryGroup(group, changed, store, now);
@@ -246,6 +279,24 @@ export class Scheduler implements Component {
     }
   }
 
+  /** Runs before the groups are placed, so that no task goes elsewhere while its own node can take it. */
+  #tryHomed(store: Batch, now: Millis): void {
+    this.#isHomeDue = false;
+    for (const taskId of [...this.#homed]) {
+      const task = store.get("task", taskId);
+      if (task === undefined) continue;
+      const filters = filtersFor(task, this.#volumes, this.#addresses);
+      const decision = chooseHome(task, store, this.#nodes, filters);
+      if (decision.kind === "anywhere") {
+        if (!this.#groupOf.has(taskId)) this.#joinGroup(task);
+        continue;
+      }
+      this.#leaveGroup(taskId);
+      if (decision.kind === "wait") describeFailure(taskId, decision.reason, store, now);
+      else this.#assign(task, decision.node, store, now);
+    }
+  }
+
   #retryGroup(group: TaskGroup, changed: ReadonlySet<string>, store: Batch, now: Millis): void {
     for (const nodeId of changed) {
       if (!group.revise(nodeId, this.#nodes.get(nodeId))) continue;
@@ -262,26 +313,35 @@ export class Scheduler implements Component {
       this.#dropGroup(group);
       return;
     }
+    const hasPressure = [...this.#nodes.values()].some(({ node }) => pressuresOf(node).length > 0);
+    if (hasPressure) this.#fill(group, [...group.filters, pressureFilter], store, now);
+    const rejected = this.#fill(group, group.filters, store, now);
+    if (group.taskIds.size === 0) return;
+    group.block(rejected);
+    this.#unexplained.add(group.key);
+  }
+
+  /** Assigns the group's tasks until no node passes the filters. Returns the nodes that were rejected. */
+  #fill(group: TaskGroup, filters: readonly Filter[], store: Batch, now: Millis): Rejection[] {
+    const { serviceId, spec } = group.sample;
+    const replaced = this.#replaced.countByNode(serviceId, store);
     const rejected: Rejection[] = [];
     const tree = new PlacementTree({
       nodes: this.#nodes.values(),
-      serviceId: sample.serviceId,
-      preferences: sample.spec.placement?.preferences ?? [],
-      filters: group.filters,
+      countTasks: (node) => node.activeCountOf(serviceId) - (replaced.get(node.id) ?? 0),
+      preferences: spec.placement?.preferences ?? [],
+      filters,
       isFaulty: (node) => node.isFaulty(group.key, now),
       onRejected: (node, position) => rejected.push({ node, position }),
     });
     for (const taskId of [...group.taskIds]) {
       const node = tree.next();
-      if (node === undefined) {
-        group.block(rejected);
-        this.#unexplained.add(group.key);
-        return;
-      }
+      if (node === undefined) break;
       const task = store.get("task", taskId);
       if (task !== undefined && this.#assign(task, node, store, now)) tree.confirm();
       else this.#dropWaiting(taskId);
     }
+    return rejected;
   }
 
   /** Writes the assignment and updates the totals immediately. Returns false if the write was not applied. */

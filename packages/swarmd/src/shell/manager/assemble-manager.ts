@@ -22,6 +22,7 @@ import type { ManagerOptions } from "./manager-options.ts";
 import { ManagerMembership } from "./membership/manager-membership.ts";
 import { replicaCodec } from "./raft/replica-codec.ts";
 import { createRaftHost } from "./raft-host.ts";
+import { createServiceFacts } from "./service-facts.ts";
 import { ManagerListeners } from "./services/manager-listeners.ts";
 import { StoreClient } from "./store/store-client.ts";
 import type { Transport } from "./transport/transport.ts";
@@ -158,6 +159,8 @@ function createLeaderServices(
     log,
     storagePlugins,
     managers: () => core.members(),
+    facts: createServiceFacts({ core, store, clock, ids, security }),
+    backupDirectory: options.paths.backups,
   });
 }
 

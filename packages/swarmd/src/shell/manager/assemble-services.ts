@@ -3,7 +3,6 @@ import { TaskCounter } from "../../core/control/task-counter.ts";
 import { engineSocketOf } from "../base/swarmd-flags.ts";
 import { AdmissionApi } from "./api/admission-api.ts";
 import { AttachmentApi } from "./api/attachment-api.ts";
-import { BackupApi } from "./api/backup-api.ts";
 import { ControlApi } from "./api/control-api.ts";
 import { EngineApi } from "./api/engine-api.ts";
 import { ImageApi } from "./api/image-api.ts";
@@ -23,7 +22,7 @@ export function assembleServices(
   const { clock, flags, ids, log, prng, security } = options;
   const { core, endpoints, leader, leaderServices, membership, roots, secrets, store } = parts;
   const facts = createServiceFacts({ core, store, clock, ids, security });
-  const { authorization, controlContext: context, takeState } = facts;
+  const { authorization, controlContext: context } = facts;
   const mayHaveEngine = flags.executor === "auto" || flags.executor === "docker";
   const wallNow = Date.now;
   const counter = new TaskCounter();
@@ -31,7 +30,7 @@ export function assembleServices(
   return {
     admission: new AdmissionApi({ store, log, context, wallNow }),
     attachments: new AttachmentApi({ store, context }),
-    backups: new BackupApi({ takeState, wallNow }),
+    backups: leaderServices.backups,
     control: new ControlApi({ store, roots, secrets, context }),
     engines: new EngineApi({ exchanges: leaderServices.exchanges, leader, authorization, log }),
     images: new ImageApi(() => store.view(), mayHaveEngine ? engineSocketOf(flags) : undefined),

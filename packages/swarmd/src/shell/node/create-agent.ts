@@ -7,6 +7,7 @@ import type { SwarmGossip } from "../gossip/swarm-gossip.ts";
 import { NodePlugins } from "../plugins/csi/node-plugins.ts";
 import { Agent } from "../worker/agent/agent.ts";
 import { Journal } from "../worker/agent/journal.ts";
+import { PressureGauge } from "../worker/agent/pressure-gauge.ts";
 import { journalPath, type NodeParts } from "./assemble-node.ts";
 import type { ConditionKeeper } from "./condition-keeper.ts";
 import { describeNode } from "./describe-node.ts";
@@ -35,6 +36,7 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
     foreign: (error: SwarmdError) => (hasOtherWays ? log.warn(error.message) : fatal(error)),
   };
   const storage = new NodePlugins(parts.storagePlugins, log);
+  const gauge = new PressureGauge(log);
   const connect = async (): ReturnType<typeof connectDispatcher> => {
     const target = route.next();
     if (target !== undefined) return await connectDispatcher(target, security.identity);
@@ -50,7 +52,7 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
     prng: Math.random,
     describe: () => {
       const { identity } = security;
-      return condition.hear(describeNode(executor, { identity, flags, storage }));
+      return condition.hear(describeNode(executor, { identity, flags, storage, gauge }));
     },
     callForVolume: (request) => storage.perform(request),
     log,

@@ -10,6 +10,7 @@ import type { SwarmdFlags } from "../base/swarmd-flags.ts";
 import { version } from "../base/version.ts";
 import { type NodeIdentity, readIssuerOf } from "../identity/node-identity.ts";
 import type { NodePlugins } from "../plugins/csi/node-plugins.ts";
+import type { PressureGauge } from "../worker/agent/pressure-gauge.ts";
 import type { Executor } from "../worker/executor/port.ts";
 import { resolveAdvertised } from "./node-addresses.ts";
 
@@ -26,9 +27,11 @@ export async function describeNode(
     readonly flags: SwarmdFlags;
     /** If absent, the node reports no storage plugins. */
     readonly storage?: NodePlugins;
+    /** If absent, the node reports no pressure. */
+    readonly gauge?: PressureGauge;
   },
 ): Promise<NodeDescription> {
-  const { flags, identity, storage } = options;
+  const { flags, gauge, identity, storage } = options;
   const [description, csiInfo] = await Promise.all([executor.describe(), storage?.describe()]);
   const issuer = issuers.get(identity) ?? readIssuerOf(identity);
   issuers.set(identity, issuer);
@@ -40,10 +43,13 @@ export async function describeNode(
       dataPath: flags.dataPathAddress,
       hostSubnets: executor.networks === undefined ? [] : readHostSubnets(),
     });
+  const directories = [flags.stateDir, executor.dataDirectory ?? []].flat();
+  const pressure = (await gauge?.measure(directories))?.join(",");
   const labels = {
     ...engine?.labels,
     [standaloneLabel]: "true",
     [reportedLabels.features]: statefulFeature,
+    ...(pressure && { [reportedLabels.pressure]: pressure }),
   };
   const { genericResources: given } = flags;
   return {

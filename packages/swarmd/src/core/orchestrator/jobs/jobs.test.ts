@@ -147,6 +147,7 @@ test("a global job runs once on every node, also on those that come later", () =
 test("a global job's task on a node that is drained runs again when the node is back", () => {
   const world = aWorldWithService({ globalJob: {} });
   world.setNode("node-1", { availability: "DRAIN" });
+  world.harness.advance(600 * second);
   expect(world.places()[0]).toBe("node-1 SHUTDOWN/SHUTDOWN");
   expect(world.wanted()).toHaveLength(2);
   world.setNode("node-1", { availability: "ACTIVE" });
@@ -194,6 +195,7 @@ test("a successor is not started once its predecessor has completed, heard of or
   world.workers.conductOf = () => "never-stops";
   const [first] = world.tasks();
   world.setNode(first?.nodeId ?? "", { availability: "DRAIN" });
+  world.harness.advance(600 * second);
   expect(world.summary()).toEqual(["0 SHUTDOWN/RUNNING", "0 READY/READY"]);
   world.harness.advance(60 * second - 1);
   world.reportUnheard(first?.id ?? "", "COMPLETE");

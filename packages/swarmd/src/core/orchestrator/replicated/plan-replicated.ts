@@ -1,6 +1,8 @@
 import type { Service } from "@swarmkit/proto/types";
 import { replicasOf } from "@swarmkit/spec";
+import { hasStickyVolumes } from "@swarmkit/spec/stateful";
 import type { Millis } from "../../lib/time.ts";
+import { toLabelReader } from "../../model/spread-labels.ts";
 import type { ReadView } from "../../store/types.ts";
 import { groupTasks } from "../instance.ts";
 import {
@@ -33,10 +35,12 @@ export function planReplicated(
   }
   const isSlotRecovering = (slot: Slot): boolean =>
     isRecovering(slots.get(slotNumber(slot)) ?? [], now);
-  const kept =
-    live.size > replicas
-      ? orderByWorth([...live.values()], isSlotRecovering).slice(0, replicas)
-      : inOrder(live);
+  // A slot that is bound to its data has an identity, so the highest slots go first.
+  const mayChoose = live.size > replicas && !hasStickyVolumes(service.spec);
+  const ranked = mayChoose
+    ? orderByWorth([...live.values()], isSlotRecovering, toZoneReaders(view, service))
+    : inOrder(live);
+  const kept = ranked.slice(0, replicas);
   const keptSlots = new Set(kept.map(slotNumber));
   const added = new Map<number, Addition>();
   for (let slot = 1; added.size < replicas - kept.length; slot += 1) {
@@ -55,6 +59,15 @@ export function planReplicated(
       .map(([, tasks]) => ({ tasks, desired: "REMOVE" })),
     discarded: others.filter(([slot]) => !live.has(slot)).flatMap(([, tasks]) => tasks),
   };
+}
+
+/** Each reader includes the wider preferences, because racks in different zones can have the same name. */
+function toZoneReaders(view: ReadView, { spec }: Service): ((nodeId: string) => string)[] {
+  const readers = (spec.task.placement?.preferences ?? []).flatMap(toLabelReader);
+  return readers.map((_, depth) => (nodeId) => {
+    const node = view.get("node", nodeId);
+    return JSON.stringify(readers.slice(0, depth + 1).map((read) => (node ? read(node) : "")));
+  });
 }
 
 /** Sorts slots by number. There may be 100,000, and sorting plain numbers is many times faster than sorting objects. */

@@ -25,12 +25,14 @@ interface Ranked {
 
 /**
  * Sorts slots by priority for being kept on scale-down. Running slots come first, so that scaling down a service whose
- * tasks fail on some node keeps the working ones. Next, slots are spread across nodes: each node's first slot ranks
- * above any node's second. Lower slot numbers break ties. SwarmKit prioritizes spreading, so it keeps failing slots.
+ * tasks fail on some node keeps the working ones. Next, slots are spread across zones and then nodes: each
+ * one's first slot ranks above any second slot. `zoneReaders` has one entry per placement preference.
+ * Lower slot numbers break ties. SwarmKit prioritizes spreading, so it keeps failing slots.
  */
 export function orderByWorth(
   slots: readonly Slot[],
   isSlotRecovering: (slot: Slot) => boolean = () => false,
+  zoneReaders: readonly ((nodeId: string) => string)[] = [],
 ): readonly Slot[] {
   const byCondition = slots
     .map((slot) => rank(slot, isSlotRecovering))
@@ -38,16 +40,24 @@ export function orderByWorth(
       (left, right) =>
         left.condition - right.condition || slotNumber(left.slot) - slotNumber(right.slot),
     );
+  // Each pass spreads over a wider domain, and keeps the order of the previous pass within it.
+  const domains = [(nodeId: string): string => nodeId, ...zoneReaders.toReversed()];
+  return domains.reduce(spreadOver, byCondition).map(({ slot }) => slot);
+}
+
+function spreadOver(slots: readonly Ranked[], domainOf: (nodeId: string) => string): Ranked[] {
   const placed = new Map<string, number>();
-  const byBalance = byCondition.map((ranked) => {
-    const place = (placed.get(ranked.nodeId) ?? 0) + 1;
-    placed.set(ranked.nodeId, place);
-    return { ...ranked, place: ranked.nodeId === "" ? Number.MAX_SAFE_INTEGER : place };
+  const byBalance = slots.map((ranked) => {
+    if (ranked.nodeId === "") return { ...ranked, place: Number.MAX_SAFE_INTEGER };
+    const domain = domainOf(ranked.nodeId);
+    const place = (placed.get(domain) ?? 0) + 1;
+    placed.set(domain, place);
+    return { ...ranked, place };
   });
   // The sort is stable, so slots that tie on both keys keep their previous order.
-  return byBalance
-    .sort((left, right) => left.condition - right.condition || left.place - right.place)
-    .map(({ slot }) => slot);
+  return byBalance.sort(
+    (left, right) => left.condition - right.condition || left.place - right.place,
+  );
 }
 
 /** Returns the slot number of a slot's tasks. */

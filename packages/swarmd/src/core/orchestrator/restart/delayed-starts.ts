@@ -1,11 +1,14 @@
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import type { Millis } from "../../lib/time.ts";
+import { stopGraceMs } from "../../model/stop-grace.ts";
 import type { ReadView } from "../../store/types.ts";
 import { findInstanceTasks, type Instance, instanceKey } from "../instance.ts";
-import { isStopping } from "../task-health.ts";
+import { isStopping, mustConfirmStop } from "../task-health.ts";
 
-/** Maximum time that a new task waits for its predecessors to stop (SwarmKit's TaskTimeout). */
-const predecessorWaitMsMax = 60_000;
+/** A new task waits at least this long for its predecessors to stop (SwarmKit's TaskTimeout). */
+const predecessorWaitMsMin = 60_000;
+/** Added to a predecessor's stop grace period, for draining its connections and reporting its exit. */
+const stopMarginMs = 30_000;
 
 export interface DelayedStart {
   readonly taskId: string;
@@ -19,13 +22,12 @@ export interface DelayedStart {
 interface PendingStart extends DelayedStart {
   readonly key: string;
   readonly notBefore: Millis;
-  /** When to stop waiting for predecessors. Measured from the start of the delay. */
-  readonly giveUpAt: Millis;
+  readonly addedAt: Millis;
 }
 
 /**
  * Holds tasks at desired state READY until they can start: the delay has passed, and their predecessors have stopped,
- * lost their node, or timed out after a minute. SwarmKit waits for only one predecessor. Here a task waits for all
+ * lost their node, or timed out. SwarmKit waits for only one predecessor. Here a task waits for all
  * stopping tasks of its instance, so that back-to-back updates do not overlap with tasks that the first update has not
  * stopped yet.
  */
@@ -39,8 +41,7 @@ export class DelayedStarts {
     this.cancel(start.taskId);
     const key = instanceKey(start.instance);
     const notBefore = now + start.delayMs;
-    const giveUpAt = now + predecessorWaitMsMax;
-    this.#pending.set(start.taskId, { ...start, key, notBefore, giveUpAt });
+    this.#pending.set(start.taskId, { ...start, key, notBefore, addedAt: now });
     const siblings = this.#byInstance.get(key);
     if (siblings === undefined) this.#byInstance.set(key, new Set([start.taskId]));
     else siblings.add(start.taskId);
@@ -79,10 +80,9 @@ export class DelayedStarts {
     for (const taskId of this.#deadlines.takeDue(now)) {
       const pending = this.#pending.get(taskId);
       if (pending === undefined) continue;
-      if (pending.notBefore > now) {
-        this.#deadlines.set(taskId, pending.notBefore);
-      } else if (isHeldUp(pending, view, now)) {
-        this.#deadlines.set(taskId, pending.giveUpAt);
+      const startAt = pending.notBefore > now ? pending.notBefore : findGiveUpTime(pending, view);
+      if (startAt > now) {
+        if (Number.isFinite(startAt)) this.#deadlines.set(taskId, startAt);
       } else {
         this.cancel(taskId);
         ready.push(taskId);
@@ -96,9 +96,15 @@ export class DelayedStarts {
   }
 }
 
-function isHeldUp(pending: PendingStart, view: ReadView, now: Millis): boolean {
-  if (!pending.waitsForStop || now >= pending.giveUpAt) return false;
-  return findInstanceTasks(view, pending.instance).some(
-    (task) => task.id !== pending.taskId && isStopping(view, task),
-  );
+/** Returns when to stop waiting for the predecessors that may still be running. */
+function findGiveUpTime(pending: PendingStart, view: ReadView): Millis {
+  if (!pending.waitsForStop) return pending.addedAt;
+  const waits = findInstanceTasks(view, pending.instance)
+    .filter((task) => task.id !== pending.taskId && isStopping(view, task))
+    .map((task) =>
+      mustConfirmStop(view, task)
+        ? Number.POSITIVE_INFINITY
+        : Math.max(predecessorWaitMsMin, stopGraceMs(task) + stopMarginMs),
+    );
+  return pending.addedAt + Math.max(0, ...waits);
 }

@@ -60,6 +60,7 @@ test.each([{ condition: "NONE" } as const, {}])(
     world.harness.advance(60 * second);
     expect(world.summary()).toEqual(["1 SHUTDOWN/FAILED"]);
     world.setImage("other:1");
+    world.harness.advance(60 * second);
     world.setNode(world.wanted()[0]?.nodeId ?? "", { availability: "DRAIN" });
     expect(world.wanted()).toEqual([]);
   },

@@ -11,9 +11,17 @@ import {
   restartCondition,
   restartDelay,
 } from "@swarmkit/spec";
+import {
+  isHeld,
+  isIncoming,
+  type MoveMarker,
+  moveMarkerOf,
+  replaceAfterMs,
+} from "@swarmkit/spec/stateful";
 import type { IdSource } from "../../lib/ids.ts";
 import type { Millis } from "../../lib/time.ts";
 import { newTask } from "../../model/new-task.ts";
+import { withMoveMarker } from "../../model/task-markers.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import { findCluster } from "../../store/find-cluster.ts";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/types.ts";
@@ -40,24 +48,43 @@ export class RestartSupervisor {
    * tight loop.
    */
   restart(transaction: WriteTransaction, task: Task, service: Service, now: Millis): void {
-    if (this.#starts.has(task.id) || !isWanted(task)) return;
+    if (this.#starts.has(task.id) || !isWanted(task) || isHeld(task)) return;
     setDesiredState(transaction, task.id, "SHUTDOWN");
     const instance = instanceOf(task, service);
     if (!this.shouldRestart(task, service) || !isOpen(transaction, service, instance)) return;
-    const successor: Task = {
-      ...newTask({
-        ...instance,
-        id: this.#newTaskId(),
-        service,
-        cluster: findCluster(transaction),
-        now,
-      }),
-      desiredState: "READY",
-    };
+    const others = task.slot > 0 ? findInstanceTasks(transaction, instance).filter(isWanted) : [];
+    // A move has already created the replacement.
+    if (others.some((other) => isIncoming(other) && !isHeld(other))) return;
+    const marker = inheritMarker(transaction, task, others);
+    const plain = this.newReadyTask(transaction, instance, service, now);
+    const successor = marker === undefined ? plain : withMoveMarker(plain, marker);
     createTask(transaction, successor);
     this.#history.record(instance, successor);
     const delayMs = isNodesFault(transaction, task) ? 0 : restartDelay(task);
     this.#starts.add({ taskId: successor.id, instance, delayMs, waitsForStop: true }, now);
+  }
+
+  /** Creates a replacement that starts while the task is still running. The task stops once its replacement runs. */
+  startBeside(transaction: WriteTransaction, task: Task, service: Service, now: Millis): void {
+    const successor = this.newReadyTask(transaction, instanceOf(task, service), service, now);
+    createTask(transaction, {
+      ...withMoveMarker(successor, "start-first"),
+      desiredState: "RUNNING",
+    });
+  }
+
+  /** Gives an empty instance a task, regardless of its restart policy. */
+  refill(transaction: WriteTransaction, instance: Instance, service: Service, now: Millis): void {
+    const task = this.newReadyTask(transaction, instance, service, now);
+    createTask(transaction, task);
+    this.#starts.add({ taskId: task.id, instance, delayMs: 0, waitsForStop: true }, now);
+  }
+
+  /** Returns a task, not stored yet, that will be scheduled and prepared but not started. */
+  newReadyTask(view: ReadView, instance: Instance, service: Service, now: Millis): Task {
+    const id = this.#newTaskId();
+    const task = newTask({ ...instance, id, service, cluster: findCluster(view), now });
+    return { ...task, desiredState: "READY" };
   }
 
   /** Whether the task's restart policy allows another restart. */
@@ -111,6 +138,12 @@ export class RestartSupervisor {
     if (event.table === "task") {
       this.#observeTask(event.object, view, now);
       if (event.kind === "remove") this.#starts.cancel(event.object.id);
+    } else if (event.table === "service" && event.kind === "update") {
+      // The service may no longer require its tasks to confirm that they have stopped.
+      if (replaceAfterMs(event.old.spec) === replaceAfterMs(event.object.spec)) return;
+      for (const task of view.find("task", { by: "service", serviceId: event.object.id })) {
+        this.#observeTask(task, view, now);
+      }
     } else if (event.table === "node" && isNodeLost(view.get("node", event.object.id))) {
       for (const task of view.find("task", { by: "node", nodeId: event.object.id })) {
         this.#observeTask(task, view, now);
@@ -142,6 +175,7 @@ export class RestartSupervisor {
   #start(transaction: WriteTransaction, taskId: string, now: Millis): void {
     const task = transaction.get("task", taskId);
     if (task === undefined || compareTaskStates(task.desiredState, "RUNNING") >= 0) return;
+    if (isHeld(task)) return;
     const service = transaction.get("service", task.serviceId);
     if (service === undefined) return;
     if (isDoneByOther(transaction, task, service)) {
@@ -152,6 +186,18 @@ export class RestartSupervisor {
       mustWrite(transaction.update("task", { ...task, desiredState }));
     }
   }
+}
+
+/** Marks the replacement of a drained task, or the next attempt of a start-first move whose old task still runs. */
+function inheritMarker(
+  view: ReadView,
+  task: Task,
+  others: readonly Task[],
+): MoveMarker | undefined {
+  const isRetry = others.some(({ status }) => status.state === "RUNNING");
+  if (isRetry) return moveMarkerOf(task) === "start-first" ? "start-first" : undefined;
+  const isDrained = view.get("node", task.nodeId)?.spec.availability === "DRAIN";
+  return isDrained && task.slot > 0 && task.jobIteration === undefined ? "stop-first" : undefined;
 }
 
 /** Whether the task's predecessor completed the job even though it was told to stop. */

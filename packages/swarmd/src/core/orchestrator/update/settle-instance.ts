@@ -1,5 +1,6 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
+import { isHeld } from "@swarmkit/spec/stateful";
 import { compareByCreation } from "../../model/task-time.ts";
 import type { Batch } from "../../store/types.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";
@@ -15,7 +16,9 @@ import { setDesiredState } from "../writes.ts";
 export function settleInstance(store: Batch, service: Service, taskId: string): void {
   const task = store.get("task", taskId);
   if (task === undefined || !isRunning(task)) return;
-  const wanted = findInstanceTasks(store, instanceOf(task, service)).filter(isWanted);
+  const wanted = findInstanceTasks(store, instanceOf(task, service)).filter(
+    (other) => isWanted(other) && !isHeld(other),
+  );
   if (wanted.length < 2) return;
   const newestFirst = wanted
     .filter(isRunning)

@@ -2,6 +2,7 @@
 // is not running, so replacing it does not reduce availability.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted, meetsConstraints } from "@swarmkit/spec";
+import { localVolumesOf } from "@swarmkit/spec/stateful";
 import { hostPorts } from "../../model/host-ports.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import type { ReadView } from "../../store/types.ts";
@@ -53,15 +54,18 @@ function hadNoPlace(view: ReadView, task: Task): boolean {
 
 /**
  * Whether a new task could run instead of the old one but not alongside it: they publish the same host port, the node
- * is at its replica limit, or they share a volume that allows only one user. A start-first update would then wait
- * forever.
+ * is at its replica limit, they share a volume that allows only one user, or the node with their local volumes is
+ * full. A start-first update would then wait forever.
  */
 export function needsPlaceOf(view: ReadView, task: Task, old: Task): boolean {
   const node = view.get("node", old.nodeId);
   if (node?.status.state !== "READY" || node.spec.availability !== "ACTIVE") return false;
   if (isTerminal(old.status.state) || !meetsConstraints(task.spec, node)) return false;
   const isInTheWay =
-    sharesPort(task, old) || sharesVolume(view, task, old) || isCountedOut(view, task, old);
+    localVolumesOf(task.spec).length > 0 ||
+    sharesPort(task, old) ||
+    sharesVolume(view, task, old) ||
+    isCountedOut(view, task, old);
   if (!isInTheWay) return false;
   const allowance = new NodeAllowance(node.description?.resources);
   for (const other of view.find("task", { by: "node", nodeId: node.id })) {
@@ -76,7 +80,7 @@ function sharesPort(task: Task, old: Task): boolean {
   return hostPorts(task).some((port) => ports.has(port));
 }
 
-function sharesVolume(view: ReadView, { spec }: Task, old: Task): boolean {
+export function sharesVolume(view: ReadView, { spec }: Task, old: Task): boolean {
   return old.volumes.some(({ id, source }) => {
     const mount = spec.container?.mounts.find(
       (candidate) => candidate.type === "CLUSTER" && candidate.source === source,

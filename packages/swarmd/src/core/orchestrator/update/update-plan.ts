@@ -4,6 +4,7 @@ import type {
   UpdateConfigUpdateOrder,
 } from "@swarmkit/proto/types";
 import { defaultUpdateConfig, fromDuration } from "@swarmkit/spec";
+import { hasStickyVolumes } from "@swarmkit/spec/stateful";
 import type { Millis } from "../../lib/time.ts";
 
 /** If the delay is at least the monitor period, monitoring lasts for the delay plus this margin, as in SwarmKit. */
@@ -38,7 +39,8 @@ export function planUpdate(service: Service): UpdatePlan {
     isRollback,
     parallelism: config.parallelism === 0 ? Number.POSITIVE_INFINITY : config.parallelism,
     delayMs,
-    order: config.order,
+    // Both tasks would write to the same volumes.
+    order: hasStickyVolumes(service.spec) ? "STOP_FIRST" : config.order,
     failureAction: config.failureAction,
     monitorMs: delayMs >= monitorMs ? delayMs + monitorMarginMs : monitorMs,
     maxFailureRatio: config.maxFailureRatio,

@@ -1,8 +1,8 @@
 // Runs at most one updater per service. Each orchestrator has its own supervisor.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
+import { isIncoming } from "@swarmkit/spec/stateful";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
-import type { IdSource } from "../../lib/ids.ts";
 import { earliest, type Millis } from "../../lib/time.ts";
 import type { Batch } from "../../store/types.ts";
 import { isSlotDirty } from "../dirty-slots.ts";
@@ -20,14 +20,12 @@ import type { TaskChange } from "./watched-tasks.ts";
 
 export class UpdateSupervisor {
   readonly #restarts: RestartSupervisor;
-  readonly #newTaskId: IdSource;
   readonly #updaters = new Map<string, Updater>();
   readonly #deadlines = new DeadlineQueue();
   readonly #lateSettlements = new LateSettlements();
 
-  constructor(options: { readonly restarts: RestartSupervisor; readonly newTaskId: IdSource }) {
+  constructor(options: { readonly restarts: RestartSupervisor }) {
     this.#restarts = options.restarts;
-    this.#newTaskId = options.newTaskId;
   }
 
   /**
@@ -38,7 +36,9 @@ export class UpdateSupervisor {
   update(store: Batch, service: Service, slots: readonly (readonly Task[])[], now: Millis): void {
     const dirty: DirtySlot[] = [];
     const clean: Task[] = [];
-    for (const tasks of slots) {
+    // A slot that a move has taken down goes first, so that it counts toward the update's parallelism.
+    const isDown = (tasks: readonly Task[]): boolean => tasks.every(isIncoming);
+    for (const tasks of [...slots.filter(isDown), ...slots.filter((slot) => !isDown(slot))]) {
       const [first] = tasks;
       if (first === undefined) continue;
       if (!isSlotDirty(store, service, tasks)) clean.push(first);
@@ -70,7 +70,7 @@ export class UpdateSupervisor {
       store.update((transaction) => setDesiredState(transaction, id, "SHUTDOWN"));
     }
     const restarts = this.#restarts;
-    const updater = new Updater({ service, restarts, newTaskId: this.#newTaskId });
+    const updater = new Updater({ service, restarts });
     updater.resume(store, begun, clean, now);
     updater.include(dirty);
     this.#updaters.set(service.id, updater);

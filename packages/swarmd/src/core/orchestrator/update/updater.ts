@@ -10,10 +10,7 @@
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isTerminal, isUpdatePaused, isWanted } from "@swarmkit/spec";
 import { isEqual } from "../../lib/equal.ts";
-import type { IdSource } from "../../lib/ids.ts";
 import { earliest, type Millis } from "../../lib/time.ts";
-import { newTask } from "../../model/new-task.ts";
-import { findCluster } from "../../store/find-cluster.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 import { isSlotDirty } from "../dirty-slots.ts";
 import { findInstanceTasks, type Instance, instanceOf } from "../instance.ts";
@@ -40,7 +37,6 @@ import { type TaskChange, WatchedTasks } from "./watched-tasks.ts";
 export interface UpdaterOptions {
   readonly service: Service;
   readonly restarts: RestartSupervisor;
-  readonly newTaskId: IdSource;
 }
 
 export interface DirtySlot {
@@ -61,7 +57,6 @@ export class Updater {
   readonly #serviceId: string;
   readonly #plan: UpdatePlan;
   readonly #restarts: RestartSupervisor;
-  readonly #newTaskId: IdSource;
   readonly #slots = new UpdateSlots();
   readonly #places = new SlotPlaces(this.#slots);
   /** The update's new tasks, including those whose slots are done. */
@@ -79,7 +74,6 @@ export class Updater {
     this.#plan = planUpdate(options.service);
     this.#watched = new WatchedTasks(this.#plan.monitorMs);
     this.#restarts = options.restarts;
-    this.#newTaskId = options.newTaskId;
   }
 
   /**
@@ -218,7 +212,7 @@ export class Updater {
     }
     const isStopFirst = this.#plan.order === "STOP_FIRST" || !standing.some(isPlaced);
     const reused = findReusable(store, service, standing);
-    const task = reused ?? this.#newTask(store, service, instance, now);
+    const task = reused ?? this.#restarts.newReadyTask(store, instance, service, now);
     store.update((transaction) => {
       if (reused === undefined) createTask(transaction, task);
       if (isStopFirst) shutDownOthers(transaction, standing, task);
@@ -229,12 +223,6 @@ export class Updater {
     }
     this.#waitFor(world, slot, task);
     this.#look(world, slot);
-  }
-
-  #newTask(view: ReadView, service: Service, instance: Instance, now: Millis): Task {
-    const id = this.#newTaskId();
-    const task = newTask({ ...instance, id, service, cluster: findCluster(view), now });
-    return { ...task, desiredState: "READY" };
   }
 
   #waitFor({ store, service }: World, slot: Slot, task: Task): void {

@@ -3,9 +3,11 @@
 import type { ServerInterceptor } from "@grpc/grpc-js";
 import { enumNumbers } from "@swarmkit/proto";
 import type { NodeStatusState, TaskState } from "@swarmkit/proto/types";
+import { backupKey, backupRecords, pressures, pressuresOf } from "@swarmkit/spec/stateful";
 import { collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Millis } from "../../../core/lib/time.ts";
+import { findRecord } from "../../../core/store/records.ts";
 import type { TableName } from "../../../core/store/types.ts";
 import { countCalls } from "./count-calls.ts";
 import type { ManagerFacts, Meter, Timed } from "./meter.ts";
@@ -87,6 +89,7 @@ export class Metrics implements Meter {
     this.#addNode();
     this.#addNetworks();
     this.#addManager();
+    this.#addResilience();
     this.#addLoads();
   }
 
@@ -162,6 +165,29 @@ export class Metrics implements Meter {
       collect: (gauge) => {
         const tasks = this.#lookAtManager?.().view.find("task", { by: "all" }) ?? [];
         showStates(gauge, namesOf<TaskState>("TaskState"), tasks);
+      },
+    });
+  }
+
+  #addResilience(): void {
+    this.#addGauge({
+      name: "swarm_manager_pressured_nodes",
+      help: "Number of nodes that are short of a resource.",
+      labelNames: ["resource"],
+      collect: (gauge) => {
+        const nodes = this.#lookAtManager?.().view.find("node", { by: "all" }) ?? [];
+        const all = nodes.flatMap(pressuresOf);
+        for (const resource of pressures) {
+          gauge.set({ resource }, all.filter((one) => one === resource).length);
+        }
+      },
+    });
+    this.#addGauge({
+      name: "swarm_manager_backup_timestamp_seconds",
+      help: "Unix time of the latest scheduled backup, or 0 if there is none.",
+      collect: (gauge) => {
+        const view = this.#lookAtManager?.().view;
+        gauge.set(((view && findRecord(view, backupRecords, backupKey))?.savedAt ?? 0) / 1000);
       },
     });
   }

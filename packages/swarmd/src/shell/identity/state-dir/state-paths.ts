@@ -17,6 +17,8 @@ export interface StatePaths {
   readonly snapshots: string;
   /** The agent's state. */
   readonly worker: string;
+  /** The default directory for scheduled backups. */
+  readonly backups: string;
 }
 
 /** The paths below `root`. */
@@ -35,5 +37,6 @@ export function statePaths(root: string): StatePaths {
     wal: join(raft, "wal-v3-encrypted"),
     snapshots: join(raft, "snap-v3-encrypted"),
     worker: join(root, "worker"),
+    backups: join(root, "backups"),
   };
 }

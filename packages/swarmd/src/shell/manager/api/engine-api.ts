@@ -79,14 +79,7 @@ export class EngineApi {
    * requests.
    */
   async exchange(nodeId: string, call: EngineCall, caller: EngineCaller): Promise<EngineReply> {
-    const over = new Interruption();
-    const answers = this.relay(toRequests(nodeId, call, over), caller);
-    const head = await firstOf(answers).catch((error: unknown) => {
-      over.interrupt();
-      throw error;
-    });
-    const { status, headers } = head;
-    return { status, headers, body: bodyOf(answers, over) };
+    return await callNode(nodeId, call, (requests) => this.relay(requests, caller));
   }
 
   /** Like `exchange`, but with wire messages. */
@@ -138,6 +131,22 @@ export class EngineApi {
     const fields = { socket, user, address: peer.address, request: name, target, nodeId };
     this.#options.log.info("proxying a user request to a node's engine", fields);
   }
+}
+
+/** Converts a request to wire messages, passes them to `relay`, and converts the response back. */
+export async function callNode(
+  nodeId: string,
+  call: EngineCall,
+  relay: (requests: AsyncIterable<EngineRequest>) => AsyncGenerator<EngineAnswer>,
+): Promise<EngineReply> {
+  const over = new Interruption();
+  const answers = relay(toRequests(nodeId, call, over));
+  const head = await firstOf(answers).catch((error: unknown) => {
+    over.interrupt();
+    throw error;
+  });
+  const { status, headers } = head;
+  return { status, headers, body: bodyOf(answers, over) };
 }
 
 async function firstOf(answers: AsyncGenerator<EngineAnswer>): Promise<EngineAnswerHead> {

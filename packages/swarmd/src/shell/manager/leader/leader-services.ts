@@ -8,13 +8,19 @@ import type { Logger } from "../../base/log.ts";
 import type { SecurityConfig } from "../../identity/security-config.ts";
 import { callController } from "../../plugins/csi/controller-plugins.ts";
 import type { StoragePlugins } from "../../plugins/csi/storage-plugins.ts";
+import { BackupApi } from "../api/backup-api.ts";
 import { CaApi } from "../api/ca-api.ts";
 import { DispatcherApi, type DispatcherApiOptions } from "../api/dispatcher-api.ts";
 import { DrainApi } from "../api/drain-api.ts";
+import { callNode } from "../api/engine-api.ts";
 import { ExchangeApi } from "../api/exchange-api.ts";
 import { LogApi } from "../api/log-api.ts";
+import { BackupSchedule } from "../backup/backup-schedule.ts";
 import { CertificateSigner } from "../ca/certificate-signer.ts";
+import type { ServiceFacts } from "../service-facts.ts";
 import type { StoreClient } from "../store/store-client.ts";
+import { CopyService } from "../volumes/copy-service.ts";
+import { DownNodeReaper } from "./down-node-reaper.ts";
 import { VolumeService } from "./volume-service.ts";
 
 /** Starts and stops with each period of leadership, and receives every commit in between. */
@@ -35,6 +41,8 @@ export interface LeaderServicesOptions {
   readonly managers: DispatcherApiOptions["managers"];
   readonly secrets: DispatcherApiOptions["secrets"];
   readonly storagePlugins: StoragePlugins;
+  readonly facts: ServiceFacts;
+  readonly backupDirectory: string;
 }
 
 export class LeaderServices implements LeaderService {
@@ -43,6 +51,7 @@ export class LeaderServices implements LeaderService {
   readonly ca: CaApi;
   readonly drains: DrainApi;
   readonly exchanges: ExchangeApi;
+  readonly backups: BackupApi;
   readonly #all: readonly LeaderService[];
 
   constructor(options: LeaderServicesOptions) {
@@ -67,7 +76,35 @@ export class LeaderServices implements LeaderService {
       callPlugin: (call, signal) => callController(call, storagePlugins, signal),
     });
     const { dispatcher, logs, exchanges, ca, drains } = this;
-    this.#all = [dispatcher, logs, exchanges, signer, ca, drains, volumes];
+    const copies = new CopyService({
+      store,
+      clock,
+      log,
+      callNode: (id, call, signal) =>
+        callNode(id, call, (requests) => exchanges.request(requests, signal)),
+    });
+    this.backups = new BackupApi({ takeState: options.facts.takeState, wallNow: Date.now });
+    const schedule = new BackupSchedule({
+      store,
+      clock,
+      log,
+      nodeId,
+      save: () => this.backups.save(),
+      defaultDirectory: options.backupDirectory,
+    });
+    const reaper = new DownNodeReaper({ store, clock, log, context: options.facts.controlContext });
+    this.#all = [
+      dispatcher,
+      logs,
+      copies,
+      exchanges,
+      signer,
+      ca,
+      drains,
+      volumes,
+      schedule,
+      reaper,
+    ];
   }
 
   /** The loads of this manager while it is the leader. */

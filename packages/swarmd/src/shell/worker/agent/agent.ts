@@ -11,6 +11,7 @@ import { DeadlineTimer } from "../../base/deadline-timer.ts";
 import type { Logger } from "../../base/log.ts";
 import type { NodeVolumeRequest } from "../../plugins/csi/node-plugins.ts";
 import type { Executor } from "../executor/port.ts";
+import { LocalVolumes } from "../volumes/local-volumes.ts";
 import { ControllerRunner } from "./controller-runner.ts";
 import type { ConnectDispatcher } from "./dispatcher-connection.ts";
 import { EngineExchanges } from "./engine-exchanges.ts";
@@ -74,7 +75,12 @@ export class Agent {
     });
     this.#connections = new SessionRunner({ connect, feed: (input) => this.#step(input) });
     this.#logs = new LogSender({ executor, clock, log, tasks: () => core.tasks() });
-    this.#exchanges = new EngineExchanges({ socketPath: executor.engineSocket, clock, log });
+    this.#exchanges = new EngineExchanges({
+      socketPath: executor.engineSocket,
+      volumes: executor.volumeEngine && new LocalVolumes(executor.volumeEngine),
+      clock,
+      log,
+    });
     this.#timer = new DeadlineTimer(clock, {
       nextDeadline: () => core.nextDeadline(),
       tick: () => this.#step({ type: "tick" }),

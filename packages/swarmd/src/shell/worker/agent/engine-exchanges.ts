@@ -1,5 +1,5 @@
-// Proxies allowed requests from the managers to this host's Docker Engine. Failures here never close the dispatcher
-// session.
+// Proxies allowed requests from the managers to this host's Docker Engine, or serves them from its local volumes.
+// Failures here never close the dispatcher session.
 
 import type { EngineRefusal, EngineRequest, EngineRequestHead } from "@swarmkit/proto/types";
 import { exchangesPerNodeMax, pieceBytesMax } from "../../../core/model/engine-limits.ts";
@@ -9,6 +9,8 @@ import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
 import { pause } from "../../base/pause.ts";
 import { splitBytes } from "../../base/split-bytes.ts";
+import type { LocalVolumes } from "../volumes/local-volumes.ts";
+import { VolumeConnection } from "../volumes/volume-connection.ts";
 import { DispatcherError } from "./dispatcher-connection.ts";
 import { EngineConnection } from "./engine-connection.ts";
 import type { ExchangeConnection, ExchangeLine } from "./exchange-connection.ts";
@@ -19,6 +21,7 @@ const listenAgainDelayMs = 1000;
 export interface EngineExchangesOptions {
   /** The engine's Unix socket. Undefined if the node has no engine. */
   readonly socketPath: string | undefined;
+  readonly volumes?: LocalVolumes | undefined;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -69,7 +72,7 @@ export class EngineExchanges {
   }
 
   async #take(connection: ExchangeConnection, exchangeId: string): Promise<void> {
-    const { socketPath = "", log } = this.#options;
+    const { socketPath = "", volumes, log } = this.#options;
     const abort = new AbortController();
     const { signal } = abort;
     this.#exchanges.set(exchangeId, abort);
@@ -78,7 +81,7 @@ export class EngineExchanges {
       line = await connection.open(signal);
       await line.send({ exchangeId });
       const isBusy = this.#exchanges.size > exchangesPerNodeMax;
-      await answer(line, { socketPath, signal, isBusy });
+      await answer(line, { socketPath, volumes, signal, isBusy });
     } catch (error) {
       // The client or the manager has disconnected.
       log.debug("a proxied Docker Engine request was interrupted", { error: String(error) });
@@ -89,8 +92,11 @@ export class EngineExchanges {
   }
 }
 
+type Connection = EngineConnection | VolumeConnection;
+
 interface Place {
   readonly socketPath: string;
+  readonly volumes: LocalVolumes | undefined;
   readonly signal: AbortSignal;
   readonly isBusy: boolean;
 }
@@ -104,11 +110,11 @@ async function answer(line: ExchangeLine, place: Place): Promise<void> {
   const answered = new AbortController();
   const signal = AbortSignal.any([place.signal, answered.signal]);
   const engine = connect(head, { ...place, signal });
-  const fed = feed(requests, engine instanceof EngineConnection ? engine : undefined);
+  const fed = feed(requests, "reason" in engine ? undefined : engine);
   // If the client disconnects, close the connection to the engine too.
   fed.catch(() => answered.abort());
-  if (engine instanceof EngineConnection) await passOn(engine, line);
-  else await line.send({ refusal: engine });
+  if ("reason" in engine) await line.send({ refusal: engine });
+  else await passOn(engine, line);
   line.finish();
   answered.abort();
   // The manager closes the stream once the client has the whole response.
@@ -117,8 +123,8 @@ async function answer(line: ExchangeLine, place: Place): Promise<void> {
 
 function connect(
   head: EngineRequestHead,
-  { socketPath, signal, isBusy }: Place,
-): EngineConnection | EngineRefusal {
+  { socketPath, volumes, signal, isBusy }: Place,
+): Connection | EngineRefusal {
   if (isBusy)
     return {
       reason: "NODE_BUSY",
@@ -126,13 +132,18 @@ function connect(
     };
   const action = readEngineRequest(head.method, head.path);
   if (!action.ok) return { reason: "NOT_LET_THROUGH", message: action.message };
-  return new EngineConnection(socketPath, head, action.value.path, signal);
+  const { path, target: name, volumeOperation } = action.value;
+  if (volumeOperation === undefined) return new EngineConnection(socketPath, head, path, signal);
+  if (volumes === undefined)
+    return { reason: "NOT_LET_THROUGH", message: "this node has no volumes" };
+  const query = new URLSearchParams(path.split("?")[1]);
+  return new VolumeConnection(volumeOperation, { volumes, name, query, signal });
 }
 
 /** Forwards the client's data to the engine until the stream closes. */
 async function feed(
   requests: AsyncIterator<EngineRequest>,
-  engine: EngineConnection | undefined,
+  engine: Connection | undefined,
 ): Promise<void> {
   for (let next = await requests.next(); !next.done; next = await requests.next()) {
     const { data, end } = next.value;
@@ -143,7 +154,7 @@ async function feed(
 }
 
 /** Sends the engine's response, or an error if there is none. */
-async function passOn(engine: EngineConnection, line: ExchangeLine): Promise<void> {
+async function passOn(engine: Connection, line: ExchangeLine): Promise<void> {
   try {
     const { status, headers, output } = await engine.response;
     await line.send({ head: { status, headers } });
@@ -152,7 +163,8 @@ async function passOn(engine: EngineConnection, line: ExchangeLine): Promise<voi
     }
   } catch (error) {
     const reason = error instanceof Error ? error.message : String(error);
-    const message = `the node's Docker Engine is not responding: ${reason}`;
+    const isEngine = engine instanceof EngineConnection;
+    const message = isEngine ? `the node's Docker Engine is not responding: ${reason}` : reason;
     await line.send({ refusal: { reason: "ENGINE_AWAY", message } });
   }
 }

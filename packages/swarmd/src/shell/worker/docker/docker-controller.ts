@@ -3,6 +3,7 @@
 import type { ContainerStatus, PortStatus, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
 import type { ContainerCreateOptions, ContainerInspectInfo } from "dockerode";
+import { stopGraceMs } from "../../../core/model/stop-grace.ts";
 import { endingFiles, memoryDirectory, removeFiles, writeFiles } from "../executor/memory-files.ts";
 import {
   type Controller,
@@ -11,7 +12,6 @@ import {
   type TaskFile,
   UnhealthyError,
 } from "../executor/port.ts";
-import { stopGraceMs } from "../executor/stop-grace.ts";
 import { taskLabels, toContainerConfig } from "./container-config.ts";
 import type { Engine } from "./engine.ts";
 import { reasonOf, refused, statusCodeOf } from "./engine-error.ts";
@@ -23,7 +23,7 @@ import type { LocalNetworks } from "./local-networks.ts";
 import { driverVolumes } from "./mounts.ts";
 import { orAborted } from "./or-aborted.ts";
 import { toPortStatus } from "./ports.ts";
-import { nameVolumes, removeVolumes } from "./task-volumes.ts";
+import { leaveMovedVolumesEmpty, nameVolumes, removeVolumes } from "./task-volumes.ts";
 import { findUnsupported, usesSubpath } from "./unsupported.ts";
 import { ensureVolume } from "./volume-conflict.ts";
 
@@ -220,7 +220,7 @@ export class DockerController implements Controller {
     if (container === undefined) throw new Error(`task ${this.#task.id} has no container spec`);
     const { image, pullOptions } = container;
     const ensuring = this.#options.images.ensure(image, pullOptions?.registryAuth ?? "");
-    const task = nameVolumes(this.#task, await orAborted(ensuring, signal));
+    const task = nameVolumes(leaveMovedVolumesEmpty(this.#task), await orAborted(ensuring, signal));
     const config = toContainerConfig(task, files, rules);
     await this.#create(config, signal);
   }

@@ -13,6 +13,7 @@ import type {
   OutputPiece,
   TaskTrace,
 } from "../executor/port.ts";
+import type { VolumeEngine } from "../executor/volume-engine.ts";
 import type { NetworkedEngine } from "../network/networked-engine.ts";
 import type { OverlayNetworks } from "../network/overlay-networks.ts";
 import { AttachmentController } from "./attachment-controller.ts";
@@ -48,6 +49,8 @@ export class DockerExecutor implements Executor {
   readonly engineSocket: string;
   readonly shared: SharedEngine;
   readonly networks?: OverlayNetworks;
+  readonly volumeEngine: VolumeEngine;
+  dataDirectory: string | undefined;
   readonly #engine: Engine;
   readonly #events: EngineEvents;
   /** Connects to the engine only when the first container is watched. */
@@ -61,6 +64,7 @@ export class DockerExecutor implements Executor {
   constructor({ socketPath, clock, log, overlays }: DockerExecutorOptions) {
     this.engineSocket = socketPath;
     this.#engine = new Engine(socketPath);
+    this.volumeEngine = this.#engine;
     this.#events = new EngineEvents({ engine: this.#engine, clock, log });
     this.#standaloneEvents = new EngineEvents({
       subject: containerNameEvents,
@@ -87,6 +91,7 @@ export class DockerExecutor implements Executor {
 
   async describe(): Promise<ExecutorDescription> {
     const [info, plugins] = await Promise.all([this.#engine.info(), this.#engine.plugins()]);
+    this.dataDirectory = info.DockerRootDir;
     const hasOverlays = (await this.networks?.isOffered()) ?? false;
     const description = toDescription(info, plugins, {
       hasOverlays,

@@ -6,6 +6,8 @@
 import { randomBytes } from "node:crypto";
 import { posix } from "node:path";
 import type { Mount, Task } from "@swarmkit/proto/types";
+import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
+import { localVolumesOf } from "@swarmkit/spec/stateful";
 import type { Engine } from "./engine.ts";
 
 /** Random bytes that distinguish creation attempts, so that no attempt reuses another's partially populated volume. */
@@ -62,4 +64,18 @@ function toVolume(target: string): Mount {
 /** Normalizes a path as the engine does. */
 function normalizePath(path: string): string {
   return posix.resolve("/", path);
+}
+
+/** Keeps the engine from filling a volume from the image when a move is about to bring its data. */
+export function leaveMovedVolumesEmpty(task: Task): Task {
+  const { container } = task.spec;
+  const awaitsVolumes = readLabel(task.annotations.labels, taskMarkers.awaitsVolumes) !== undefined;
+  if (container === undefined || !awaitsVolumes) return task;
+  const moved = localVolumesOf(task.spec);
+  const mounts = container.mounts.map((mount) => {
+    if (mount.type !== "VOLUME" || !moved.includes(mount.source)) return mount;
+    const volumeOptions = { labels: {}, subpath: "", ...mount.volumeOptions, nocopy: true };
+    return { ...mount, volumeOptions };
+  });
+  return { ...task, spec: { ...task.spec, container: { ...container, mounts } } };
 }

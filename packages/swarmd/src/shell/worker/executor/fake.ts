@@ -17,6 +17,7 @@ import {
   type Millis,
   toTimestamp,
 } from "../../../core/lib/time.ts";
+import { stopGraceMs } from "../../../core/model/stop-grace.ts";
 import type { Clock } from "../../base/clock.ts";
 import {
   type Controller,
@@ -30,7 +31,6 @@ import {
   type TaskFile,
   type TaskTrace,
 } from "./port.ts";
-import { stopGraceMs } from "./stop-grace.ts";
 
 /** Prefix of the labels that script a task. */
 const fakeLabelPrefix = "swarmkit.fake.";

@@ -24,6 +24,7 @@ import type {
 import type { TaskFile } from "../../../core/container/task-files.ts";
 import type { NetworkFacts } from "../../base/metrics/metrics.ts";
 import type { ExecutorKind } from "../../base/swarmd-flags.ts";
+import type { VolumeEngine } from "./volume-engine.ts";
 
 export type { TaskFile };
 
@@ -116,6 +117,10 @@ export interface Executor {
   readonly networks?: HostNetworks;
   /** The Unix socket of the Docker Engine that runs the tasks, if any. */
   readonly engineSocket?: string;
+  /** Undefined if tasks have no local volumes. */
+  readonly volumeEngine?: VolumeEngine;
+  /** The directory that holds the images and volumes. Undefined until the host has been described. */
+  readonly dataDirectory?: string | undefined;
   /** Undefined if the executor shares nothing with other nodes. */
   readonly shared?: SharedHost;
   /** Describes this host. Throws a retryable `ExecutorError` while the engine is unreachable. */

@@ -1,7 +1,6 @@
 // The swarm's index of standalone containers. A record reserves a name in the whole swarm, and says which node has the
 // container, even while that node is down. The engine is the source of truth: a record whose name the engine does not
 // know is stale, for example after `--rm`, and is deleted when it is noticed.
-
 import type { Node, Resource } from "@swarmkit/proto/types";
 import { resourceKinds } from "@swarmkit/spec/labels";
 import { fromTimestamp, type Millis } from "../../../../core/lib/time.ts";

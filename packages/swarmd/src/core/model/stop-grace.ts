@@ -1,6 +1,6 @@
 import type { Task } from "@swarmkit/proto/types";
 import { defaultStopGracePeriodMs, fromDuration } from "@swarmkit/spec";
-import type { Millis } from "../../../core/lib/time.ts";
+import type { Millis } from "../lib/time.ts";
 
 /** The maximum grace period. It stays below the limit of timers, which is about 24 days. */
 const stopGraceMsMax = 20 * 24 * 60 * 60_000;

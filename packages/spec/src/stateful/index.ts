@@ -1,0 +1,36 @@
+// Stateful services and maintenance: what the leader records, and how clients read it.
+export {
+  hasStickyVolumes,
+  isLocalVolume,
+  isStateful,
+  isWritableBind,
+  localVolumesOf,
+  replaceAfterMs,
+  volumeRequestPrefix,
+} from "./local-volumes.ts";
+export { type Pressure, pressures, pressuresOf } from "./pressure.ts";
+export type { RecordKind } from "./record-kind.ts";
+export {
+  type BackupRecord,
+  backupKey,
+  backupRecords,
+  drainRecords,
+  isMoveOver,
+  type MovePhase,
+  type MoveRecord,
+  moveRecords,
+  newMove,
+  noBackup,
+  type SlotRecord,
+  slotKey,
+  slotRecords,
+} from "./records.ts";
+export {
+  dataLeftOn,
+  formatAwaitedNode,
+  isAwaitingNode,
+  isHeld,
+  isIncoming,
+  type MoveMarker,
+  moveMarkerOf,
+} from "./task-moves.ts";

@@ -1,0 +1,46 @@
+// Decides which of a task's mounts hold data that stays on one node.
+import type { Mount, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
+import { readPolicy } from "../policies/policy.ts";
+import { replaceAfterPolicy, stickyVolumesPolicy } from "../policies/service-policies.ts";
+
+/** The path of the requests that swarmd serves for its node's volumes. A volume's name and an operation follow. */
+export const volumeRequestPrefix = "/swarmd/volumes/";
+
+const notOnDisk = /^(nfs|cifs|smb|ceph|gluster|tmpfs|fuse)/;
+/** A volume that is named after its task is never used by the task's replacement. */
+const perTaskTemplate = /\.Task\.(ID|Name)\b/;
+
+export function isLocalVolume({ source, type, volumeOptions }: Mount): boolean {
+  const { name = "", options = {} } = volumeOptions?.driverConfig ?? {};
+  const isLocal = ["", "local"].includes(name) && !notOnDisk.test(options["type"] ?? "");
+  return type === "VOLUME" && source !== "" && isLocal;
+}
+
+export function isWritableBind({ readonly: isReadOnly, source, type }: Mount): boolean {
+  return type === "BIND" && !isReadOnly && !source.endsWith(".sock");
+}
+
+/** Returns the names of the local volumes that a task writes to and that its replacement needs. */
+export function localVolumesOf({ container }: Pick<TaskSpec, "container">): readonly string[] {
+  if (container === undefined || container.mounts.length === 0) return [];
+  const mounts = container.mounts.filter(
+    (mount) => isLocalVolume(mount) && !mount.readonly && !perTaskTemplate.test(mount.source),
+  );
+  return [...new Set(mounts.map(({ source }) => source))];
+}
+
+export function hasStickyVolumes(spec: ServiceSpec): boolean {
+  return spec.replicated !== undefined && readPolicy(stickyVolumesPolicy, spec);
+}
+
+/** Whether the leader tracks the node of each slot. */
+export function isStateful(spec: ServiceSpec): boolean {
+  if (spec.replicated === undefined) return false;
+  return localVolumesOf(spec.task).length > 0 || hasStickyVolumes(spec);
+}
+
+/** How long a task keeps its slot after its node has gone down. Infinity if only removing the node frees the slot. */
+export function replaceAfterMs(spec: ServiceSpec): number {
+  if (spec.replicated === undefined) return 0;
+  return hasStickyVolumes(spec) ? Number.POSITIVE_INFINITY : readPolicy(replaceAfterPolicy, spec);
+}

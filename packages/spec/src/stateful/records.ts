@@ -1,0 +1,116 @@
+// The records of stateful services, drains and scheduled backups. Times are Unix milliseconds.
+import { resourceKinds } from "../labels.ts";
+import { defineRecordKind, type RecordKind } from "./record-kind.ts";
+
+/** The key of a slot's records. It uses the service's name, so that a recreated service finds its volumes again. */
+export function slotKey(serviceName: string, slot: number): string {
+  return `${serviceName}.${slot}`;
+}
+
+/** Where a slot's local data is. Old tasks are deleted, so the task history cannot tell. */
+export interface SlotRecord {
+  readonly serviceId: string;
+  readonly slot: number;
+  readonly nodeId: string;
+  /** Comma-separated volume names, with their templates unexpanded. */
+  readonly volumes: string;
+}
+
+export const slotRecords: RecordKind<SlotRecord> = defineRecordKind<SlotRecord>(
+  resourceKinds.slot,
+  "The node that has the local volumes of each replica",
+  { serviceId: "", slot: 0, nodeId: "", volumes: "" },
+);
+
+/** docs/inside/stateful.md describes the phases and who advances them. */
+export type MovePhase =
+  | "requested"
+  | "placing"
+  | "copying"
+  | "copied"
+  | "stopping"
+  | "syncing"
+  | "synced"
+  | "starting"
+  | "done"
+  | "failed";
+
+/** A request to move a slot to another node, and its progress. */
+export interface MoveRecord {
+  readonly serviceId: string;
+  readonly slot: number;
+  /** Empty until the scheduler has chosen, for a move that is part of a drain. */
+  readonly targetId: string;
+  readonly sourceId: string;
+  /** Whether the task uses the volumes that the target already has, or empty ones. */
+  readonly skipsCopy: boolean;
+  readonly isDrain: boolean;
+  readonly phase: MovePhase;
+  /** The task on the target. Its ID also identifies this attempt. */
+  readonly taskId: string;
+  /** Why the move failed. Setting it before the `starting` phase aborts the move. */
+  readonly error: string;
+  readonly copiedBytes: number;
+  readonly totalBytes: number;
+  /** Comma-separated volumes on the source that have been copied. */
+  readonly copied: string;
+  /** Comma-separated volumes on the target that keep the data that the copies replaced. */
+  readonly keptAs: string;
+}
+
+export const newMove: MoveRecord = {
+  serviceId: "",
+  slot: 0,
+  targetId: "",
+  sourceId: "",
+  skipsCopy: false,
+  isDrain: false,
+  phase: "requested",
+  taskId: "",
+  error: "",
+  copiedBytes: 0,
+  totalBytes: 0,
+  copied: "",
+  keptAs: "",
+};
+
+export const moveRecords: RecordKind<MoveRecord> = defineRecordKind(
+  resourceKinds.move,
+  "Moves of replicas to other nodes",
+  newMove,
+);
+
+export function isMoveOver({ phase }: MoveRecord): boolean {
+  return phase === "done" || phase === "failed";
+}
+
+/** Keyed by node ID. Exists while a drained node has tasks, so that a leader change does not extend the deadline. */
+export interface DrainRecord {
+  readonly startedAt: number;
+}
+
+export const drainRecords: RecordKind<DrainRecord> = defineRecordKind<DrainRecord>(
+  resourceKinds.drain,
+  "Drains in progress",
+  { startedAt: 0 },
+);
+
+/** The latest scheduled backup. */
+export interface BackupRecord {
+  /** 0 if no backup has succeeded yet. */
+  readonly savedAt: number;
+  readonly nodeId: string;
+  readonly path: string;
+  /** Why the latest attempt failed. Empty if it succeeded. */
+  readonly error: string;
+}
+
+export const backupKey = "latest";
+
+export const noBackup: BackupRecord = { savedAt: 0, nodeId: "", path: "", error: "" };
+
+export const backupRecords: RecordKind<BackupRecord> = defineRecordKind(
+  resourceKinds.backup,
+  "The latest scheduled backup",
+  noBackup,
+);

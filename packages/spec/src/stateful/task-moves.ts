@@ -1,0 +1,44 @@
+// The markers on a task that replaces another in order to change its node, and the messages of tasks that wait for one.
+import type { Task } from "@swarmkit/proto/types";
+import { readLabel, taskMarkers } from "../labels.ts";
+import { compareTaskStates } from "../task-state.ts";
+import { isWanted } from "../task-wish.ts";
+
+/**
+ * - `stop-first` and `start-first`: created by a drain, in that order.
+ * - `planned`: created for a move record. It stays READY until the move releases it.
+ * - `abandoned`: no other task waits for this one to stop, because it never started or its node was given up.
+ */
+export type MoveMarker = "stop-first" | "start-first" | "planned" | "abandoned";
+
+export function moveMarkerOf({ annotations }: Task): MoveMarker | undefined {
+  return readLabel(annotations.labels, taskMarkers.move) as MoveMarker | undefined;
+}
+
+/** Whether the task is a move's replacement that is not running yet. */
+export function isIncoming(task: Task): boolean {
+  const isEarly = compareTaskStates(task.status.state, "RUNNING") < 0;
+  return isEarly && isWanted(task) && moveMarkerOf(task) !== undefined;
+}
+
+/** Whether the task must not start, because its volumes may not have arrived. */
+export function isHeld(task: Task): boolean {
+  return task.desiredState === "READY" && moveMarkerOf(task) === "planned";
+}
+
+/** The node that has the slot's data, if the task was scheduled on another one. */
+export function dataLeftOn({ annotations }: Task): string | undefined {
+  return readLabel(annotations.labels, taskMarkers.dataLeftOn);
+}
+
+const awaitedNodePrefix = "waits for node ";
+
+/** Formats a status such as `waits for node host-1, which has its data: the node is drained`. */
+export function formatAwaitedNode(name: string, hasData: boolean, obstacle: string): string {
+  return `${awaitedNodePrefix}${name}${hasData ? ", which has its data" : ""}: ${obstacle}`;
+}
+
+/** Whether the task can run on only one node, and is waiting for it. */
+export function isAwaitingNode({ status }: Task): boolean {
+  return status.state === "PENDING" && status.err.startsWith(awaitedNodePrefix);
+}

@@ -1,0 +1,31 @@
+// Decides whether a node is short of disk space, inodes or memory.
+import { type Pressure, pressures } from "@swarmkit/spec/stateful";
+
+/** Bytes, or a number of inodes. A total of 0 means that the resource is unlimited. */
+export interface Supply {
+  readonly available: number;
+  readonly total: number;
+}
+
+/** A resource is short below both limits, so that the rule suits small and large hosts. */
+const limits: Readonly<Record<Pressure, { readonly share: number; readonly amount: number }>> = {
+  disk: { share: 0.1, amount: 2 * 2 ** 30 },
+  inodes: { share: 0.05, amount: 100_000 },
+  memory: { share: 0.05, amount: 256 * 2 ** 20 },
+};
+
+/** Each change is a write to the store, so a condition clears only well above its limit. */
+const recoveryFactor = 1.5;
+
+export function findPressures(
+  supplies: Readonly<Record<Pressure, readonly Supply[]>>,
+  before: readonly Pressure[],
+): readonly Pressure[] {
+  return pressures.filter((pressure) => {
+    const { share, amount } = limits[pressure];
+    const factor = before.includes(pressure) ? recoveryFactor : 1;
+    return supplies[pressure].some(
+      ({ available, total }) => available < factor * Math.min(share * total, amount),
+    );
+  });
+}

@@ -1,0 +1,56 @@
+// Requests for a node's local volumes. They travel like requests to its engine, but swarmd serves them itself.
+import { volumeRequestPrefix } from "@swarmkit/spec/stateful";
+
+/** For each operation, whether it is logged for auditing. */
+const audited = {
+  export: true,
+  import: true,
+  measure: false,
+  stage: false,
+  unstage: false,
+  checkpoint: false,
+  changes: false,
+  invalidate: false,
+  send: true,
+  receive: false,
+  progress: false,
+  digest: false,
+  activate: true,
+} as const;
+
+export type VolumeOperation = keyof typeof audited;
+
+export interface VolumeAction {
+  readonly operation: VolumeOperation;
+  readonly volume: string;
+  readonly isAudited: boolean;
+}
+
+export interface VolumeSize {
+  /** Disk usage, without the holes of sparse files. */
+  readonly bytes: number;
+  readonly apparentBytes: number;
+  readonly idShift: string;
+}
+
+export interface StagedVolume {
+  readonly staging: string;
+  readonly freeBytes: number;
+  readonly idShift: string;
+}
+
+export interface VolumeCheckpoint {
+  /** Unix time by the node's own clock. */
+  readonly seconds: number;
+}
+
+/** The engine's rule for the names of local volumes. */
+const pathPattern = new RegExp(`^${volumeRequestPrefix}([a-zA-Z0-9][\\w.-]+)/([a-z]+)$`);
+
+/** `path` is decoded and has no query. Returns undefined if it is not a valid volume request. */
+export function readVolumeRequest(method: string, path: string): VolumeAction | undefined {
+  const [, volume, name = ""] = pathPattern.exec(path) ?? [];
+  if (method !== "POST" || volume === undefined || !Object.hasOwn(audited, name)) return undefined;
+  const operation = name as VolumeOperation;
+  return { operation, volume, isAudited: audited[operation] };
+}

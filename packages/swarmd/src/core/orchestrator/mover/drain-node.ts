@@ -1,0 +1,97 @@
+// One pass over a drained node: moves as many tasks as their services' budgets allow. Jobs may finish, and global
+// tasks stop last. After the deadline, everything stops at once, except tasks that wait for their volumes to move.
+import type { Node, Service, Task } from "@swarmkit/proto/types";
+import { isGlobal, isJob, isTerminal, isWanted } from "@swarmkit/spec";
+import { drainDeadlinePolicy, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
+import { drainRecords, isStateful } from "@swarmkit/spec/stateful";
+import { earliest, type Millis } from "../../lib/time.ts";
+import { findRecord, putRecord, removeRecord } from "../../store/records.ts";
+import type { Batch } from "../../store/types.ts";
+import { findInstanceTasks, groupTasks, instanceOf } from "../instance.ts";
+import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
+import { isNodeLost } from "../task-health.ts";
+import { findHeadroom, isServing, startsFirst } from "./budget.ts";
+import { moveNextVolumes } from "./drain-volumes.ts";
+
+export interface DrainPass {
+  readonly store: Batch;
+  readonly restarts: RestartSupervisor;
+  readonly node: Node;
+  readonly now: Millis;
+}
+
+/** What can let the drain continue. */
+export interface DrainWait {
+  readonly serviceIds: readonly string[];
+  readonly until: Millis | undefined;
+}
+
+export function drainNode(pass: DrainPass): DrainWait {
+  const { store, node, now } = pass;
+  const movesVolumes = readPolicy(moveVolumesPolicy, node.spec);
+  // The tasks of a node that is down are handled as lost, whatever its availability.
+  const isUp = !isNodeLost(node);
+  const movedIds = isUp && movesVolumes ? moveNextVolumes(store, node) : [];
+  const live = isUp ? findLiveTasks(pass) : [];
+  if (!live.some(isWanted)) {
+    store.update((transaction) => removeRecord(transaction, drainRecords, node.id));
+    return { serviceIds: movedIds, until: undefined };
+  }
+  const deadline = findStart(pass) + readPolicy(drainDeadlinePolicy, node.spec);
+  const isOverdue = deadline <= now;
+  const byService = groupTasks(live, ({ serviceId }) => serviceId);
+  const services = [...byService.keys()].flatMap((id) => store.get("service", id) ?? []);
+  const hasOnlyGlobal = services.every(({ spec }) => isGlobal(spec) && !isJob(spec));
+  const times = services.map((service) => {
+    const tasks = (byService.get(service.id) ?? []).filter(isWanted);
+    if (movesVolumes && isStateful(service.spec)) return undefined;
+    if (isOverdue || hasOnlyGlobal) for (const task of tasks) stopFirst(pass, service, task);
+    else if (service.spec.replicated !== undefined) return moveWithinBudget(pass, service, tasks);
+    return undefined;
+  });
+  return {
+    serviceIds: [...byService.keys(), ...movedIds],
+    until: isOverdue ? undefined : earliest([deadline, ...times]),
+  };
+}
+
+function findLiveTasks({ store, node }: DrainPass): readonly Task[] {
+  return store
+    .find("task", { by: "node", nodeId: node.id })
+    .filter(({ serviceId, status }) => serviceId !== "" && !isTerminal(status.state));
+}
+
+function findStart({ store, node, now }: DrainPass): Millis {
+  const record = findRecord(store, drainRecords, node.id);
+  // The previous leader's clock may have been ahead.
+  if (record !== undefined && record.startedAt <= now) return record.startedAt;
+  store.update((transaction) => putRecord(transaction, drainRecords, node.id, { startedAt: now }));
+  return now;
+}
+
+/** Returns when the budget may allow more. */
+function moveWithinBudget(
+  pass: DrainPass,
+  service: Service,
+  tasks: readonly Task[],
+): Millis | undefined {
+  const { store, restarts, now } = pass;
+  const isAlone = (task: Task): boolean =>
+    findInstanceTasks(store, instanceOf(task, service)).filter(isWanted).length === 1;
+  const movable = tasks.filter((task) => isServing(store, task) && isAlone(task));
+  if (movable.length === 0) return undefined;
+  const { stops, starts, changesAt } = findHeadroom(store, service, now);
+  let begun = 0;
+  for (const task of movable.toSorted((left, right) => left.slot - right.slot)) {
+    const isStartFirst = startsFirst(store, service, task) && restarts.shouldRestart(task, service);
+    if (begun >= (isStartFirst ? starts : stops)) break;
+    begun += 1;
+    if (!isStartFirst) stopFirst(pass, service, task);
+    else store.update((transaction) => restarts.startBeside(transaction, task, service, now));
+  }
+  return changesAt;
+}
+
+function stopFirst({ store, restarts, now }: DrainPass, service: Service, task: Task): void {
+  store.update((transaction) => restarts.restart(transaction, task, service, now));
+}

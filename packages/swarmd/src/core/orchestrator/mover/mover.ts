@@ -1,0 +1,49 @@
+// Takes tasks off nodes for reasons other than a failure or an update: a drain, a requested move, or a node that has
+// been down for long enough. It follows each service's update order and availability budget, and never edits a spec.
+import { earliest, type Millis } from "../../lib/time.ts";
+import type { Batch, ReadView, StoreEvent } from "../../store/types.ts";
+import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
+import { Drains } from "./drains.ts";
+import { LostNodes } from "./lost-nodes.ts";
+import { Moves } from "./moves.ts";
+
+export class Mover {
+  readonly #moves: Moves;
+  readonly #drains: Drains;
+  readonly #lostNodes: LostNodes;
+
+  constructor(restarts: RestartSupervisor) {
+    this.#moves = new Moves(restarts);
+    this.#drains = new Drains(restarts);
+    this.#lostNodes = new LostNodes(restarts);
+  }
+
+  start(store: Batch, now: Millis): void {
+    this.#moves.start(store, now);
+    this.#drains.start(store, now);
+    this.#lostNodes.start(store, now);
+  }
+
+  observe(event: StoreEvent, view: ReadView, now: Millis): void {
+    this.#moves.observe(event, now);
+    this.#drains.observe(event, now);
+    this.#lostNodes.observe(event, view, now);
+  }
+
+  /** Must run before restarts and updates, which would otherwise replace the task of a move that has failed. */
+  advanceMoves(store: Batch, now: Millis): void {
+    this.#moves.run(store, now);
+  }
+
+  /** Must run after restarts and updates, so that the budgets account for them. */
+  evict(store: Batch, now: Millis): void {
+    this.#lostNodes.run(store, now);
+    this.#drains.run(store, now);
+  }
+
+  nextDeadline(): Millis | undefined {
+    return earliest(
+      [this.#moves, this.#drains, this.#lostNodes].map((part) => part.nextDeadline()),
+    );
+  }
+}

@@ -1,0 +1,127 @@
+import { moveRecords, newMove } from "@swarmkit/spec/stateful";
+import { describe, expect, test } from "vitest";
+import { StatefulWorld } from "../../../testing/stateful-world.ts";
+import { putRecord, removeRecord } from "../../store/records.ts";
+
+const onSource = ["1 node-1 RUNNING/RUNNING"];
+const onTarget = ["1 node-2 RUNNING/RUNNING"];
+
+function aDatabase(): StatefulWorld {
+  const world = new StatefulWorld(3);
+  world.deploy(1, { hasVolume: true, policies: { "sticky-volumes": "true" } });
+  return world;
+}
+
+test("a move copies while the task runs, stops it, syncs, and binds the slot to the target", () => {
+  const world = aDatabase();
+  world.requestMove("node-2");
+  expect(world.live()).toEqual([...onSource, "1 node-2 READY/READY"]);
+  world.finishCopy();
+  expect([world.move()?.phase, world.live()]).toEqual(["syncing", ["1 node-2 READY/READY"]]);
+  world.finishCopy();
+  expect([world.move()?.phase, world.live()]).toEqual(["done", onTarget]);
+  world.force();
+  expect(world.live()).toEqual(onTarget);
+});
+
+const failures: Record<string, (world: StatefulWorld) => void> = {
+  "the copy fails": (world) => world.finishCopy("no space left on device"),
+  "the target goes down": (world) => world.setNode("node-2", { state: "DOWN" }),
+  "the target is drained": (world) => world.drain("node-2"),
+  "the leader changes": (world) => world.changeLeader(),
+  "the service is updated": (world) => world.force(),
+  "its record is removed": ({ harness }) =>
+    harness.change((transaction) => removeRecord(transaction, moveRecords, "web.1")),
+  "the user cancels": (world) => {
+    const move = { ...(world.move() ?? newMove), error: "canceled" };
+    world.harness.change((transaction) => putRecord(transaction, moveRecords, "web.1", move));
+  },
+};
+
+describe.each(["copying", "syncing"])("during %s", (phase) => {
+  test.each(Object.keys(failures))("the task stays on the source if %s", (failure) => {
+    const world = aDatabase();
+    world.requestMove("node-2");
+    if (phase === "syncing") world.finishCopy();
+    failures[failure]?.(world);
+    expect(world.move()?.phase ?? "failed").toBe("failed");
+    expect(world.live().filter((line) => !line.includes("SHUTDOWN/"))).toEqual(onSource);
+  });
+});
+
+test("a task that does not start on the target returns to the source", () => {
+  const world = aDatabase();
+  world.workers.conductOf = ({ nodeId }) => (nodeId === "node-2" ? "fails" : "runs");
+  world.requestMove("node-2");
+  world.finishCopy();
+  world.finishCopy();
+  expect([world.move()?.phase, world.live()]).toEqual(["failed", onSource]);
+});
+
+test("a task that crashes during the copy restarts on the source, and the move continues", () => {
+  const world = aDatabase();
+  world.requestMove("node-2");
+  world.report(world.tasks()[0]?.id ?? "", "FAILED");
+  world.harness.advance(5000);
+  expect(world.live()).toEqual(["1 node-2 READY/READY", ...onSource]);
+  world.finishCopy();
+  // The restarted task counts against the budget for the monitor period.
+  world.harness.advance(5000);
+  world.finishCopy();
+  expect(world.live()).toEqual(onTarget);
+});
+
+test("only --no-copy moves a slot away from a node that is down", () => {
+  const world = aDatabase();
+  world.setNode("node-1", { state: "DOWN" });
+  world.requestMove("node-2");
+  expect(world.move()?.error).toContain("node-1 has its volumes and is down");
+  world.requestMove("node-2", { skipsCopy: true });
+  world.force();
+  expect(world.live()).toEqual(["1 node-1 SHUTDOWN/RUNNING", ...onTarget]);
+});
+
+test("a target that cannot run the task fails the move with the scheduler's reason", () => {
+  const world = new StatefulWorld(2);
+  world.deploy(1, { task: { placement: { constraints: ["node.id==node-1"] } } });
+  world.requestMove("node-2");
+  expect(world.move()?.error).toContain("constraints not satisfied");
+  expect(world.wanted()).toHaveLength(1);
+});
+
+test("without volumes, a start-first task is never down", () => {
+  const world = new StatefulWorld(2);
+  world.deploy(1, { update: { order: "START_FIRST" } });
+  world.workers.conductOf = () => "never-starts";
+  world.requestMove("node-2");
+  expect(world.live()).toEqual([...onSource, "1 node-2 RUNNING/READY"]);
+  world.report(world.move()?.taskId ?? "", "RUNNING");
+  expect([world.move()?.phase, world.live()]).toEqual(["done", onTarget]);
+});
+
+test("a volume that another task writes to is not moved", () => {
+  const world = new StatefulWorld(2);
+  const mounts = [{ type: "VOLUME", source: "shared", target: "/data" }] as const;
+  world.deploy(2, { task: { container: { mounts } } });
+  world.requestMove("node-2");
+  expect(world.move()?.error).toContain("web.2 also writes to volume shared on node-2");
+});
+
+test("a drain moves volumes, also for a task that an earlier drain has stopped", () => {
+  const world = aDatabase();
+  world.drain("node-1");
+  expect(world.live()).toEqual(["1 - RUNNING/PENDING"]);
+  world.drain("node-1", { "drain-move-volumes": "true" });
+  world.changeLeader();
+  world.finishCopy();
+  world.finishCopy();
+  expect(world.live().filter((line) => !line.includes("SHUTDOWN/"))).toEqual(onTarget);
+});
+
+test("after a failed move, a drain neither repeats it nor stops the task", () => {
+  const world = aDatabase();
+  world.drain("node-1", { "drain-move-volumes": "true" });
+  world.finishCopy("no space left on device");
+  world.harness.advance(2 * 3_600_000);
+  expect([world.move()?.phase, world.live()]).toEqual(["failed", onSource]);
+});

@@ -1,0 +1,84 @@
+// Records on which node each slot of a stateful service has written its data, so that the scheduler can return to it.
+// Reads tasks, services and nodes, and writes slot records. During a move, the mover writes the record instead.
+import type { Service, Task } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
+import { isStateful, moveMarkerOf, slotRecords } from "@swarmkit/spec/stateful";
+import { compareByCreation } from "../../model/task-time.ts";
+import type { Component } from "../../store/component.ts";
+import { listRecords, removeRecord } from "../../store/records.ts";
+import { findDataNode, recordDataNode } from "../../store/slot-data.ts";
+import type { Batch, Commit, StoreEvent } from "../../store/types.ts";
+
+/** A removed service's volumes stay on their nodes, and so do its records, up to this number. */
+export const unusedRecordsMax = 10_000;
+
+export class SlotRecorder implements Component {
+  readonly name = "slot-recorder";
+
+  start(store: Batch): void {
+    for (const service of store.find("service", { by: "all" })) recordService(store, service);
+    removeUnused(store);
+  }
+
+  handle({ events }: Commit, store: Batch): void {
+    for (const event of events) {
+      if (event.table === "task" && event.kind === "update" && hasStarted(event.object)) {
+        const service = store.get("service", event.object.serviceId);
+        if (service !== undefined) recordTask(store, service, event.object);
+      } else if (event.table === "service" && event.kind === "update") {
+        const service = store.get("service", event.object.id);
+        if (service !== undefined && !isStateful(event.old.spec)) recordService(store, service);
+      }
+    }
+    if (events.some(mayFreeRecords)) removeUnused(store);
+  }
+
+  tick(): void {}
+
+  nextDeadline(): undefined {
+    return undefined;
+  }
+}
+
+function recordService(store: Batch, service: Service): void {
+  if (!isStateful(service.spec)) return;
+  for (const task of store.find("task", { by: "service", serviceId: service.id })) {
+    if (hasStarted(task)) recordTask(store, service, task);
+  }
+}
+
+function recordTask(store: Batch, service: Service, task: Task): void {
+  if (!isStateful(service.spec)) return;
+  const { nodeId, serviceId, slot } = task;
+  const known = findDataNode(store, service, slot);
+  const mayOverrule = isWanted(task) && moveMarkerOf(task) !== "planned";
+  if (known !== undefined && known !== nodeId && !mayOverrule) return;
+  const isOutdated = store
+    .find("task", { by: "slot", serviceId, slot })
+    .filter((other) => hasStarted(other) && (isWanted(other) || !isWanted(task)))
+    .some((other) => compareByCreation(other, task) > 0);
+  if (!isOutdated)
+    store.update((transaction) => recordDataNode(transaction, service, slot, nodeId));
+}
+
+/** A report can skip states, so a task that has exited may never have been seen starting. */
+function hasStarted(task: Task): boolean {
+  const { state } = task.status;
+  const isStarted = ["STARTING", "RUNNING", "COMPLETE", "FAILED"].includes(state);
+  return isStarted && moveMarkerOf(task) !== "abandoned";
+}
+
+function mayFreeRecords(event: StoreEvent): boolean {
+  if (event.kind !== "remove") return false;
+  return event.table === "node" || (event.table === "service" && isStateful(event.object.spec));
+}
+
+/** Removes the records of removed services whose nodes are gone too, and any beyond the limit. */
+function removeUnused(store: Batch): void {
+  let count = 0;
+  for (const [key, { nodeId, serviceId }] of listRecords(store, slotRecords)) {
+    if (store.get("service", serviceId) !== undefined) continue;
+    if (store.get("node", nodeId) !== undefined && count < unusedRecordsMax) count += 1;
+    else store.update((transaction) => removeRecord(transaction, slotRecords, key));
+  }
+}

@@ -1,0 +1,73 @@
+// Reads and writes the typed records that are stored as resources.
+import type { Resource } from "@swarmkit/proto/types";
+import type { RecordKind } from "@swarmkit/spec/stateful";
+import { assert } from "../lib/assert.ts";
+import { isEqual } from "../lib/equal.ts";
+import { emptyAnnotations, emptyMeta } from "../model/empty.ts";
+import type { ReadView, StoreEvent, WriteTransaction } from "./types.ts";
+
+export function findResource<T>(
+  view: ReadView,
+  kind: RecordKind<T>,
+  key: string,
+): Resource | undefined {
+  return view.find("resource", { by: "name", name: kind.namePrefix + key })[0];
+}
+
+export function findRecord<T>(view: ReadView, kind: RecordKind<T>, key: string): T | undefined {
+  const resource = findResource(view, kind, key);
+  return resource && kind.read(resource);
+}
+
+/** Returns all records of a kind, by key. */
+export function listRecords<T>(view: ReadView, kind: RecordKind<T>): ReadonlyMap<string, T> {
+  const resources = view.find("resource", { by: "name-prefix", prefix: kind.namePrefix });
+  return new Map(resources.map((resource) => [keyOf(kind, resource), kind.read(resource)]));
+}
+
+/** Returns the key of the record that an event is about, if the record is of this kind. */
+export function changedKey<T>(event: StoreEvent, kind: RecordKind<T>): string | undefined {
+  const isOfKind = event.table === "resource" && event.object.kind === kind.kind;
+  return isOfKind ? keyOf(kind, event.object) : undefined;
+}
+
+/** Creates or replaces a record, and registers its kind on first use. Writes nothing if the record is unchanged. */
+export function putRecord<T>(
+  transaction: WriteTransaction,
+  kind: RecordKind<T>,
+  key: string,
+  record: T,
+): void {
+  const annotations = kind.write(key, record);
+  const old = findResource(transaction, kind, key);
+  if (isEqual(old?.annotations.labels, annotations.labels)) return;
+  registerKind(transaction, kind);
+  // The name is unique, and no random ID has this form.
+  const fresh = { id: annotations.name, meta: emptyMeta, annotations, kind: kind.kind };
+  const written = old
+    ? transaction.update("resource", { ...old, annotations, kind: kind.kind })
+    : transaction.create("resource", fresh);
+  assert(written.ok, `cannot write ${annotations.name}`);
+}
+
+export function removeRecord<T>(
+  transaction: WriteTransaction,
+  kind: RecordKind<T>,
+  key: string,
+): void {
+  const resource = findResource(transaction, kind, key);
+  if (resource !== undefined) transaction.remove("resource", resource.id);
+}
+
+function registerKind<T>(
+  transaction: WriteTransaction,
+  { description, kind }: RecordKind<T>,
+): void {
+  if (transaction.find("extension", { by: "name", name: kind }).length > 0) return;
+  const annotations = { ...emptyAnnotations, name: kind };
+  transaction.create("extension", { id: kind, meta: emptyMeta, annotations, description });
+}
+
+function keyOf<T>({ namePrefix }: RecordKind<T>, { annotations }: Resource): string {
+  return annotations.name.slice(namePrefix.length);
+}

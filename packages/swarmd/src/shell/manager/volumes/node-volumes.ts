@@ -1,0 +1,61 @@
+// The leader's client for the volume requests that a node serves.
+import { volumeRequestPrefix } from "@swarmkit/spec/stateful";
+import type { VolumeOperation } from "../../../core/model/volume-request.ts";
+import type { CopyEnd } from "../../../core/volume-copy/copy-jobs.ts";
+import type { EngineCall, EngineReply } from "../api/engine-api.ts";
+
+export type CallNode = (
+  nodeId: string,
+  call: EngineCall,
+  signal: AbortSignal,
+) => Promise<EngineReply>;
+
+export interface VolumeCall {
+  readonly volume: string;
+  readonly operation: VolumeOperation;
+  readonly query?: string;
+  readonly body?: AsyncIterable<Uint8Array>;
+}
+
+/** JSON responses have a few short fields. */
+const responseBytesMax = 64 * 1024;
+
+export class NodeVolumes {
+  readonly #call: CallNode;
+  readonly #end: CopyEnd;
+
+  constructor(call: CallNode, end: CopyEnd) {
+    this.#call = call;
+    this.#end = end;
+  }
+
+  async ask<T>(call: VolumeCall, signal: AbortSignal): Promise<T> {
+    return JSON.parse(await readText(this.stream(call, signal))) as T;
+  }
+
+  /** Errors name the node, since either end of a transfer can fail. */
+  async *stream(call: VolumeCall, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+    const { volume, operation, query, body } = call;
+    const path = `${volumeRequestPrefix}${volume}/${operation}${query ? `?${query}` : ""}`;
+    try {
+      const request = { method: "POST", path, headers: {}, ...(body && { body }) };
+      const reply = await this.#call(this.#end.nodeId, request, signal);
+      if (reply.status !== 200) throw new Error(JSON.parse(await readText(reply.body)).message);
+      yield* reply.body;
+      // A canceled response just ends.
+      signal.throwIfAborted();
+    } catch (error) {
+      const reason = error instanceof Error ? error.message : String(error);
+      throw new Error(`${this.#end.hostname}: ${reason}`, { cause: error });
+    }
+  }
+}
+
+async function readText(body: AsyncIterable<Uint8Array>): Promise<string> {
+  let bytes = Buffer.alloc(0);
+  for await (const chunk of body) {
+    bytes = Buffer.concat([bytes, chunk]);
+    if (bytes.length > responseBytesMax) throw new Error("the response is too large");
+  }
+  return bytes.toString();
+}

@@ -1,0 +1,100 @@
+// Runs a program as root with access to one volume and nothing else of value. Containers and archives control a
+// volume's symbolic links, and a running container can swap a directory for a link at any moment, so no check of paths
+// could keep tar or rsync inside the volume. A separate root directory does.
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { once } from "node:events";
+import type { Duplex, Readable, Writable } from "node:stream";
+import { startAsUsual } from "../../base/priority.ts";
+import { VolumeError } from "./volume-error.ts";
+
+const errorCharactersMax = 2000;
+
+/** The new root has the volume, read-only copies of the system's programs, and /dev/null. */
+const enterVolume = `
+set -e
+cd "$1"
+mount -n -t tmpfs -o size=1m,mode=755 confined /tmp
+mkdir /tmp/volume /tmp/dev
+mount -n --no-canonicalize --bind -o "$2,nodev,nosuid" . /tmp/volume
+for name in usr bin sbin lib lib64; do
+  if [ -L "/$name" ]; then cp -P "/$name" /tmp
+  elif [ -d "/$name" ]; then mkdir "/tmp/$name"; mount -n --bind -o ro "/$name" "/tmp/$name"
+  fi
+done
+: > /tmp/dev/null
+mount -n --bind /dev/null /tmp/dev/null
+script=$3
+shift 3
+exec chroot /tmp sh -c "cd /volume; $script" sh "$@"
+`;
+
+export interface ConfinedOptions {
+  /** The volume's directory on the host. It is the script's working directory, /volume. */
+  readonly directory: string;
+  readonly access: "ro" | "rw";
+  readonly script: string;
+  readonly words?: readonly string[];
+  /** Connects input and output to one socket, descriptor 3, instead of the standard streams. */
+  readonly usesSocket?: boolean;
+  /** Aborting kills the script and all of its children. */
+  readonly signal: AbortSignal;
+}
+
+export interface Confined {
+  readonly input: Writable;
+  /** Must be read, or the script blocks. */
+  readonly output: Readable;
+  /** The same as `output`, unless the script uses a socket. */
+  readonly stdout: Readable;
+  /** Rejects with a VolumeError that has the script's error output. */
+  readonly finished: Promise<void>;
+}
+
+export function startConfined(options: ConfinedOptions): Confined {
+  const { directory, access, script, words = [], usesSocket = false, signal } = options;
+  const namespaces = ["--mount", "--pid", "--fork", "--kill-child"];
+  const command = ["unshare", ...namespaces, "sh", "-c", enterVolume, "sh", directory, access];
+  const child = startAsUsual(() =>
+    // No transfer may outlive swarmd, because the next swarmd would not know about it.
+    spawn("setpriv", ["--pdeathsig", "KILL", ...command, script, ...words], {
+      env: { PATH: "/usr/sbin:/usr/bin:/sbin:/bin", LC_ALL: "C" },
+      stdio: ["pipe", "pipe", "pipe", usesSocket ? "pipe" : "ignore"],
+    }),
+  );
+  const { stdin, stdout, stderr } = child as ChildProcessWithoutNullStreams;
+  const socket = child.stdio[3] as Duplex | null;
+  const [input, output] = socket ? [socket, socket] : [stdin, stdout];
+  const kill = (): void => void child.kill("SIGKILL");
+  signal.addEventListener("abort", kill, { once: true });
+  if (signal.aborted) kill();
+  let errors = "";
+  stderr.setEncoding("utf8").on("data", (text: string) => {
+    errors = (errors + text).slice(0, errorCharactersMax);
+  });
+  // The exit status tells why the script stopped reading.
+  input.on("error", () => undefined);
+  const finished = Promise.all([once(child, "exit"), once(stderr, "close")])
+    .then(([[status]]) => {
+      signal.throwIfAborted();
+      if (status !== 0) throw new VolumeError(500, explain(errors, status));
+    })
+    .finally(() => signal.removeEventListener("abort", kill));
+  finished.catch(() => undefined);
+  return { input, output, stdout, finished };
+}
+
+/** Runs a script that needs no input, and returns its short output. */
+export async function runConfined(options: ConfinedOptions): Promise<string> {
+  const { input, output, finished } = startConfined(options);
+  input.end();
+  const chunks = await output.toArray();
+  await finished;
+  return Buffer.concat(chunks).toString();
+}
+
+function explain(errors: string, status: number | null): string {
+  const lines = errors.split("\n").filter((line) => line !== "");
+  const [, missing] = /(\w+): (?:command )?not found/.exec(errors) ?? [];
+  if (missing !== undefined) return `${missing} is not installed on the node; install it`;
+  return lines.slice(0, 2).join("; ") || `exit status ${status}`;
+}

@@ -1,0 +1,69 @@
+// Serves one request for a local volume. To the agent it looks like a request to the engine.
+import { PassThrough, Readable } from "node:stream";
+import type { VolumeOperation } from "../../../core/model/volume-request.ts";
+import { drained } from "../../grpc/drained.ts";
+import { exportVolume, importVolume } from "./volume-archives.ts";
+import { VolumeError } from "./volume-error.ts";
+import { jsonReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
+import * as sync from "./volume-sync.ts";
+
+const handlers: Readonly<
+  Record<VolumeOperation, (request: VolumeRequest) => Promise<VolumeReply>>
+> = {
+  export: exportVolume,
+  import: importVolume,
+  measure: sync.measure,
+  stage: sync.stage,
+  unstage: sync.unstage,
+  checkpoint: sync.checkpoint,
+  changes: sync.listChanges,
+  invalidate: sync.invalidate,
+  send: sync.send,
+  receive: sync.receive,
+  progress: sync.progress,
+  digest: sync.digest,
+  activate: sync.activate,
+};
+
+interface VolumeResponse {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly output: Readable;
+}
+
+export class VolumeConnection {
+  readonly response: Promise<VolumeResponse>;
+  readonly #body = new PassThrough();
+  readonly #signal: AbortSignal;
+
+  constructor(operation: VolumeOperation, request: Omit<VolumeRequest, "body">) {
+    this.#signal = request.signal;
+    this.#body.on("error", () => undefined);
+    // An interrupted body must not look like a complete one.
+    request.signal.addEventListener("abort", () => this.#body.destroy(), { once: true });
+    this.response = handlers[operation]({ ...request, body: this.#body }).then(
+      (reply) => toResponse(200, reply),
+      (error: unknown) => {
+        const message = error instanceof Error ? error.message : String(error);
+        return toResponse(
+          error instanceof VolumeError ? error.status : 500,
+          jsonReply({ message }),
+        );
+      },
+    );
+  }
+
+  async write(data: Uint8Array): Promise<void> {
+    if (this.#body.destroyed || this.#body.writableEnded) return;
+    this.#body.write(data);
+    await drained(this.#body, this.#signal);
+  }
+
+  async end(): Promise<void> {
+    this.#body.end();
+  }
+}
+
+function toResponse(status: number, reply: VolumeReply): VolumeResponse {
+  return { status, headers: {}, output: Readable.from(reply, { objectMode: false }) };
+}

@@ -1,0 +1,155 @@
+// The steps of copying a volume to another node with rsync. The leader connects the two nodes' streams, and
+// docs/inside/stateful.md explains how the steps fit together.
+import { createHash } from "node:crypto";
+import { statfs } from "node:fs/promises";
+import { pipeline } from "node:stream/promises";
+import type {
+  StagedVolume,
+  VolumeCheckpoint,
+  VolumeSize,
+} from "../../../core/model/volume-request.ts";
+import { runConfined, startConfined } from "./confined.ts";
+import { VolumeError } from "./volume-error.ts";
+import { jsonReply, streamReply, type VolumeReply, type VolumeRequest } from "./volume-request.ts";
+
+/** File times come from a coarse clock, and some file systems store whole seconds. */
+const timeMarginSeconds = 2;
+
+/** rsync sends keepalives while it computes, so this much silence means that the other end hangs. */
+const stallSecondsMax = 300;
+
+/** With a socket as its standard input, the daemon serves that one connection. */
+const sendScript = `
+printf '%s\\n' 'reverse lookup = no' 'log file = /dev/null' '[volume]' 'path = /volume' \\
+  'uid = 0' 'gid = 0' 'use chroot = yes' 'numeric ids = yes' > /rsyncd.conf
+exec rsync --daemon --config=/rsyncd.conf <&3
+`;
+
+/**
+ * Compression is cheaper than relaying, and rsync would otherwise send the holes of a sparse file as zeros. Status 24
+ * means that files disappeared during the transfer, which the next pass corrects.
+ */
+const receiveScript = `
+RSYNC_CONNECT_PROG='cat <&3 & exec cat >&3' rsync --archive --hard-links --acls --xattrs --sparse \\
+  --numeric-ids --delete --inplace --modify-window=-1 --compress --compress-level=1 \\
+  --timeout=${stallSecondsMax} --info=progress2 --no-human-readable source::volume/ . || [ $? = 24 ] || exit
+sync -f .
+`;
+
+/** How many bytes each running `receive` has written, by staging volume. */
+const received = new Map<string, number>();
+
+export async function measure({ volumes, name, signal }: VolumeRequest): Promise<VolumeReply> {
+  const directory = await volumes.locate(name, signal);
+  // du fails for files that disappear while it runs.
+  const script = "rsync --version > /dev/null && { du -s -B1 .; du -s -b .; true; } 2> /dev/null";
+  const output = await runConfined({ directory, access: "ro", script, signal });
+  const [bytes = 0, apparentBytes = 0] = (output.match(/^\d+/gm) ?? []).map(Number);
+  const size: VolumeSize = { bytes, apparentBytes, idShift: await volumes.idShift() };
+  return jsonReply(size);
+}
+
+export async function stage({ volumes, name, signal }: VolumeRequest): Promise<VolumeReply> {
+  await volumes.checkUnused(name, "any", signal);
+  const staging = await volumes.stage(name, signal);
+  const { bavail, bsize } = await statfs(await volumes.locateStaging(staging, signal));
+  const idShift = await volumes.idShift();
+  const staged: StagedVolume = { staging, freeBytes: bavail * bsize, idShift };
+  return jsonReply(staged);
+}
+
+export async function unstage({ volumes, name, signal }: VolumeRequest): Promise<VolumeReply> {
+  await volumes.unstage(name, signal);
+  return jsonReply({});
+}
+
+/**
+ * Returns a time such that every later write updates its file's ctime. A write to a mapped page does that only if the
+ * page is clean, so the file system is synced first.
+ */
+export async function checkpoint({ volumes, name, signal }: VolumeRequest): Promise<VolumeReply> {
+  const directory = await volumes.locate(name, signal);
+  const time: VolumeCheckpoint = { seconds: Math.floor(Date.now() / 1000) - timeMarginSeconds };
+  await runConfined({ directory, access: "rw", script: "sync -f .", signal });
+  return jsonReply(time);
+}
+
+/** Lists the files that changed since a checkpoint. rsync alone would miss those with the same size and mtime. */
+export async function listChanges(request: VolumeRequest): Promise<VolumeReply> {
+  const { volumes, name, query, signal } = request;
+  const since = query.get("since") ?? "";
+  if (!/^\d+$/.test(since)) throw new VolumeError(400, "since must be a number of seconds");
+  const directory = await volumes.locate(name, signal);
+  const script = 'exec find . -ignore_readdir_race -type f -newerct "@$1" -print0';
+  return streamReply(startConfined({ directory, access: "ro", script, words: [since], signal }));
+}
+
+/** Resets the mtime of the listed files, so that rsync compares their contents. */
+export async function invalidate(request: VolumeRequest): Promise<VolumeReply> {
+  const { volumes, name, body, signal } = request;
+  const directory = await volumes.locateStaging(name, signal);
+  // A file that has not been copied yet needs no reset.
+  const script = "xargs -0 -r touch -c -h -m -d @1 -- 2> /dev/null || [ $? = 123 ]";
+  const { input, output, finished } = startConfined({ directory, access: "rw", script, signal });
+  output.resume();
+  await Promise.all([pipeline(body, input), finished]);
+  return jsonReply({});
+}
+
+export async function send(request: VolumeRequest): Promise<VolumeReply> {
+  const { volumes, name, query, body, signal } = request;
+  if (query.has("final")) await volumes.checkUnused(name, "write", signal);
+  const directory = await volumes.locate(name, signal);
+  const options = {
+    directory,
+    access: "ro",
+    script: sendScript,
+    usesSocket: true,
+    signal,
+  } as const;
+  return streamReply(startConfined(options), body);
+}
+
+export async function receive(request: VolumeRequest): Promise<VolumeReply> {
+  const { volumes, name, body, signal } = request;
+  const directory = await volumes.locateStaging(name, signal);
+  const script = receiveScript;
+  const confined = startConfined({ directory, access: "rw", script, usesSocket: true, signal });
+  confined.stdout
+    .setEncoding("utf8")
+    .on("data", (text: string) => {
+      const bytes = [...text.matchAll(/\r *(\d+) +\d+%/g)].at(-1)?.[1];
+      if (bytes !== undefined) received.set(name, Number(bytes));
+    })
+    .on("close", () => received.delete(name));
+  return streamReply(confined, body);
+}
+
+export async function progress({ name }: VolumeRequest): Promise<VolumeReply> {
+  return jsonReply({ bytes: received.get(name) ?? 0 });
+}
+
+/** Hashes the name, type, mode, owner and link target of every entry, and the size and mtime of every file. */
+export async function digest({ volumes, name, signal }: VolumeRequest): Promise<VolumeReply> {
+  const directory = await volumes.locate(name, signal);
+  const script = `exec find . -printf '%p %y %m %U %G %l' \\( -type f -printf ' %s %Ts' , -printf '\\0' \\)`;
+  const { input, output, finished } = startConfined({ directory, access: "ro", script, signal });
+  input.end();
+  // A sum does not depend on the order of the entries, which differs between file systems.
+  let sum = 0n;
+  let rest = "";
+  for await (const text of output.setEncoding("latin1")) {
+    const entries = (rest + text).split("\0");
+    rest = entries.pop() ?? "";
+    for (const entry of entries) {
+      sum += createHash("sha256").update(entry, "latin1").digest().readBigUInt64BE();
+    }
+  }
+  await finished;
+  return jsonReply({ digest: sum.toString(16) });
+}
+
+export async function activate(request: VolumeRequest): Promise<VolumeReply> {
+  const { volumes, name, query, signal } = request;
+  return jsonReply({ keptAs: await volumes.activate(name, query.get("staging") ?? "", signal) });
+}
