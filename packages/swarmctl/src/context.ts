@@ -3,6 +3,7 @@ import type { ControlClient } from "./client/control-client.ts";
 import type { ContextStore } from "./contexts/context-store.ts";
 import type { FoundFile } from "./find-file.ts";
 import type { HostAccess } from "./hosts/run/host-access.ts";
+import type { LocalFiles } from "./local-files.ts";
 import type { CreateFile } from "./new-file.ts";
 import type { ManagerPlace } from "./ssh/manager-place.ts";
 import type { Pause } from "./timed-iterator.ts";
@@ -12,6 +13,8 @@ import type { Keyboard, ShowTop, Terminal, ThisHost } from "./world.ts";
 export interface CommandContext {
   /** The manager client. It connects on the first call. */
   readonly client: ControlClient;
+  /** Returns a client that works after an interrupt, for undoing a request. The caller must close it. */
+  readonly connectAgain: () => ControlClient;
   /**
    * Writes text, including newlines, to stdout. On a terminal, other control characters become `?`, as they always do
    * in `tell`.
@@ -24,6 +27,7 @@ export interface CommandContext {
   readonly createFile: CreateFile;
   /** Reads a whole file, or standard input for `-`. Throws CliError. */
   readonly readInput: (path: string) => Promise<Uint8Array>;
+  readonly openLocalFiles: () => Promise<LocalFiles>;
   /** The absolute path of the working directory. */
   readonly folder: string;
   /** The user's saved contexts. */

@@ -23,8 +23,6 @@ const answers: Readonly<Record<string, string>> = {
   "swarmctl network prune": `use 'swarmctl network rm' ${severalNames}`,
   "swarmctl node availability": "use 'swarmctl node update NODE --availability'",
   "swarmctl node label": "use 'swarmctl node update NODE --label-add'",
-  "swarmctl node prune":
-    "use 'swarmctl node rm NODE' to remove a node that is down, 'swarmctl node df' to see disk usage, or 'docker image prune' on a node to free space",
   "swarmctl secret update": `${noChange} 'swarmctl service update NAME --secret-add'`,
   "swarmctl service restart": "use 'swarmctl service update NAME --force' to replace its tasks",
   "swarmctl service start": "use 'swarmctl service scale NAME=1'",

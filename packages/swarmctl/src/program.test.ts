@@ -99,7 +99,6 @@ test("what Docker has under another name is answered with that", async () => {
     "service stop web",
     "secret update key",
     "network prune",
-    "node prune",
   ];
   await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("docker-words"));
 });

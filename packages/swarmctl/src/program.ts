@@ -67,6 +67,9 @@ async function runCommand(
     await command.run(
       {
         client,
+        connectAgain: () =>
+          connectLater({ ...world, signal: new AbortController().signal }, globals),
+        openLocalFiles: () => world.openLocalFiles(),
         write: (text) => world.writeOutput(text),
         widthMax: world.outputs.stdout.isTerminal ? world.columns : Infinity,
         outputs: world.outputs,

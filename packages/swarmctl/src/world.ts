@@ -3,6 +3,7 @@ import type { ControlClient } from "./client/control-client.ts";
 import type { ContextStore } from "./contexts/context-store.ts";
 import type { FoundFile } from "./find-file.ts";
 import type { HostAccess } from "./hosts/run/host-access.ts";
+import type { LocalFiles } from "./local-files.ts";
 import type { CreateFile } from "./new-file.ts";
 import type { ManagerPlace } from "./ssh/manager-place.ts";
 import type { Pause } from "./timed-iterator.ts";
@@ -83,6 +84,7 @@ export interface World {
   readInput(path: string): Promise<Uint8Array>;
   /** Reads a file that may be missing. */
   findFile(path: string): Promise<FoundFile>;
+  openLocalFiles(): Promise<LocalFiles>;
   openKeyboard(): Promise<Keyboard>;
   readonly hosts: HostAccess;
   /** Asks the user a yes/no question. Undefined if there is no terminal. */

@@ -5,7 +5,7 @@ import { connectionLost } from "./call-errors.ts";
 /** An HTTP request to the engine. */
 export interface EngineCall {
   readonly nodeId: string;
-  readonly method: "GET" | "POST" | "DELETE";
+  readonly method: "GET" | "HEAD" | "POST" | "PUT" | "DELETE";
   /** Includes the query string. */
   readonly path: string;
   /** Sent as JSON. */
@@ -15,6 +15,10 @@ export interface EngineCall {
    * the input ends.
    */
   readonly input?: AsyncIterable<Uint8Array>;
+  /** A tar archive to stream as the request body. */
+  readonly upload?: AsyncIterable<Uint8Array>;
+  /** Disables the timeout, because the duration depends on the amount of data. */
+  readonly isTransfer?: boolean;
 }
 
 export interface EngineReply {
@@ -28,18 +32,19 @@ export interface EngineReply {
 const pieceBytesMax = 32 * 1024;
 
 /** Splits a request into its head message and the messages that follow. */
-export function toEngineRequests({ nodeId, method, path, content, input }: EngineCall): {
+export function toEngineRequests({ nodeId, method, path, content, input, upload }: EngineCall): {
   readonly first: DeepPartial<EngineRequest>;
   readonly more: AsyncIterable<DeepPartial<EngineRequest>>;
 } {
   const body = content === undefined ? undefined : Buffer.from(JSON.stringify(content));
   const headers = {
     ...(body && { "content-type": "application/json", "content-length": String(body.length) }),
+    ...(upload && { "content-type": "application/x-tar", "transfer-encoding": "chunked" }),
     ...(input && { connection: "Upgrade", upgrade: "tcp" }),
   };
   async function* more(): AsyncGenerator<DeepPartial<EngineRequest>, void, undefined> {
     if (body !== undefined) yield* toPieces(body);
-    for await (const bytes of input ?? []) yield* toPieces(bytes);
+    for await (const bytes of input ?? upload ?? []) yield* toPieces(bytes);
     yield { end: {} };
   }
   return { first: { head: { nodeId, method, path, headers } }, more: more() };

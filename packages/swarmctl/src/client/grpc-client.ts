@@ -103,7 +103,7 @@ export function createGrpcClient(options: ClientOptions): ControlClient {
     watch: (request) => stream(services.Watch.Watch, request, ofPieces(true)),
     callEngine: async (engineCall) => {
       const { first, more } = toEngineRequests(engineCall);
-      const limits = ofPieces(engineCall.input !== undefined);
+      const limits = ofPieces(engineCall.input !== undefined || engineCall.isTransfer);
       return await readEngineReply(stream(services.Engines.CallEngine, first, limits, more));
     },
     leaveSwarm: (request, limitMs) => leaveSwarm(options, request, limitMs),

@@ -97,6 +97,7 @@ export const nouns: readonly Noun[] = [
       verb("ls", async () => (await import("./node/ls.ts")).nodeLs, "list"),
       verb("pause", async () => (await import("./node/pause.ts")).nodePause),
       verb("promote", async () => (await import("./node/promote.ts")).nodePromote),
+      verb("prune", async () => (await import("./node/prune.ts")).nodePrune),
       verb("ps", async () => (await import("./node/ps.ts")).nodePs),
       verb("reject", async () => (await import("./node/reject.ts")).nodeReject),
       verb("remove", async () => (await import("./node/remove.ts")).nodeRemove, "rm"),
@@ -123,6 +124,7 @@ export const nouns: readonly Noun[] = [
       verb("inspect", async () => (await import("./service/inspect.ts")).serviceInspect),
       verb("logs", async () => (await import("./service/logs.ts")).serviceLogs, "log"),
       verb("ls", async () => (await import("./service/ls.ts")).serviceLs, "list"),
+      verb("move", async () => (await import("./service/move.ts")).serviceMove),
       verb("ps", async () => (await import("./service/ps.ts")).servicePs),
       verb("remove", async () => (await import("./service/remove.ts")).serviceRemove, "rm"),
       verb("rollback", async () => (await import("./service/rollback.ts")).serviceRollback),
@@ -150,6 +152,7 @@ export const nouns: readonly Noun[] = [
     aliases: [],
     summary: "Manage tasks",
     verbs: [
+      verb("cp", async () => (await import("./task/cp.ts")).taskCp),
       verb("exec", async () => (await import("./task/exec.ts")).taskExec),
       verb("inspect", async () => (await import("./task/inspect.ts")).taskInspect),
       verb("logs", async () => (await import("./task/logs.ts")).taskLogs, "log"),
@@ -165,6 +168,8 @@ export const nouns: readonly Noun[] = [
     summary: "Manage volumes",
     verbs: [
       verb("create", async () => (await import("./volume/create.ts")).volumeCreate),
+      verb("export", async () => (await import("./volume/export.ts")).volumeExport),
+      verb("import", async () => (await import("./volume/import.ts")).volumeImport),
       verb("inspect", async () => (await import("./volume/inspect.ts")).volumeInspect),
       verb("ls", async () => (await import("./volume/ls.ts")).volumeLs, "list"),
       verb("remove", async () => (await import("./volume/remove.ts")).volumeRemove, "rm"),

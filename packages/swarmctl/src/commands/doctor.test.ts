@@ -5,6 +5,7 @@ import { RpcError } from "../client/rpc-error.ts";
 import { CliError } from "../errors.ts";
 import { aNode, testNowMs } from "../testing/builders.ts";
 import type { Handlers } from "../testing/fake-client.ts";
+import { fakeCluster } from "../testing/fake-cluster.ts";
 import type { FakeHostOptions } from "../testing/fake-host.ts";
 import { runSwarmctl } from "../testing/run-swarmctl.ts";
 
@@ -25,7 +26,7 @@ function aManager(id: string, reachability: "REACHABLE" | "UNREACHABLE"): DeepPa
 }
 
 function aSwarmOf(...nodes: readonly DeepPartial<Node>[]): Handlers {
-  return { ListNodes: () => ({ nodes }), ListServices: () => ({}) };
+  return fakeCluster({ nodes });
 }
 
 async function diagnose(

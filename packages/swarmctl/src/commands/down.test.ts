@@ -1,4 +1,6 @@
+import { getCodec } from "@swarmkit/proto";
 import { expect, test } from "vitest";
+import { aTask } from "../testing/builders.ts";
 import { FakeSwarmHosts } from "../testing/fake-swarm-hosts.ts";
 import { runSwarmctl } from "../testing/run-swarmctl.ts";
 
@@ -19,6 +21,22 @@ test("the manager of the context drains a worker and removes its node", async ()
     "w1: swarm leave",
     "m1: node remove",
   ]);
+});
+
+test("data that would leave with a host is reported before anything changes", async () => {
+  const swarm = new FakeSwarmHosts(1, 1);
+  const spec = {
+    container: { mounts: [{ type: "VOLUME", source: "data", target: "/data" }] },
+  } as const;
+  const task = getCodec("Task").create(aTask("db", 1, { nodeId: "w1", spec }));
+  const run: typeof swarm.access.run = async (target, step) =>
+    step.script.includes("node ps")
+      ? { exitCode: 0, output: JSON.stringify(task), errors: "" }
+      : await swarm.access.run(target, step);
+  const options = { hosts: { ...swarm.access, run }, environment: { SWARM_HOST: "ssh://m1" } };
+  const { stderr } = await runSwarmctl("down w1", { ...options, answer: false });
+  expect(stderr).toContain("Warning: db.1 has data in volume data on w1");
+  expect(listChanges(swarm)).toEqual([]);
 });
 
 test("a manager that the quorum needs is not even drained", async () => {

@@ -1,7 +1,12 @@
 import type { Node } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
+import { localVolumesOf } from "@swarmkit/spec/stateful";
 import type { CommandContext } from "../context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../define-command.ts";
 import { CliError, usageError } from "../errors.ts";
+import { placeName } from "../format/task-event.ts";
+import { nameVolumes } from "../format/unprotected-volumes.ts";
+import { readTasks, tasksStep } from "../hosts/down/down-steps.ts";
 import { describeDown, findObstacle, planDown } from "../hosts/down/plan-down.ts";
 import { DownRun } from "../hosts/run/down-run.ts";
 import { type InventoryFlag, inventoryFlag, loadHosts } from "../hosts/run/load-hosts.ts";
@@ -50,6 +55,7 @@ export const downCommand: AnyCommand = defineCommand<Flags>({
     const obstacle = findObstacle(plan);
     if (obstacle !== undefined)
       throw new CliError("failed", { what: "nothing was changed", ...obstacle });
+    if (helper !== undefined && !plan.endsSwarm) await warnOfLocalData(context, helper, hosts);
     if (flags.yes !== true) await askFirst(context, describeDown(plan));
     const run = new DownRun(context, { plan, helper, purges: flags.purge === true, progress });
     await run.run();
@@ -73,8 +79,8 @@ async function loadChosen(
     const why = `it is not listed in ${flags.inventory}`;
     throw usageError(`unknown host ${unknown}`, why, "use the name from the inventory");
   }
-  const isWanted = ({ name }: DesiredHost): boolean => words.includes(name);
-  return { wanted: all.filter(isWanted), others: all.filter((host) => !isWanted(host)) };
+  const isChosen = ({ name }: DesiredHost): boolean => words.includes(name);
+  return { wanted: all.filter(isChosen), others: all.filter((host) => !isChosen(host)) };
 }
 
 /** Returns the current context's manager, if it is reached over SSH and is not being removed. */
@@ -106,6 +112,26 @@ async function findHelper(
     if (first !== undefined) return first;
   }
   return {};
+}
+
+async function warnOfLocalData(
+  { hosts: { run }, tell }: CommandContext,
+  helper: DesiredHost,
+  hosts: readonly SurveyedHost[],
+): Promise<void> {
+  const names = new Map(
+    hosts.flatMap(({ facts, wanted }) =>
+      facts.certificate ? [[facts.certificate.nodeId, wanted.name]] : [],
+    ),
+  );
+  const { output } = await run(helper.target, tasksStep([...names.keys()]));
+  for (const task of readTasks(output)) {
+    if (!isWanted(task) || task.slot === 0 || localVolumesOf(task.spec).length === 0) continue;
+    const data = `${placeName(task, false)} has data in ${nameVolumes({ task: task.spec })} on ${names.get(task.nodeId)}`;
+    tell(
+      `Warning: ${data}; to keep it in the swarm, first run 'swarmctl node drain --move-volumes ${task.nodeId}'\n`,
+    );
+  }
 }
 
 async function askFirst({ confirm }: CommandContext, question: string): Promise<void> {

@@ -1,5 +1,7 @@
 // Formats swarm events, one per line.
 import type { Object as AnyObject, Meta, WatchMessageEvent } from "@swarmkit/proto/types";
+import { pressuresOf } from "@swarmkit/spec/stateful";
+import { describeLeftData } from "./local-data.ts";
 import type { NamesById } from "./names.ts";
 import { toPrintable } from "./printable.ts";
 import { formatTimestamp } from "./time.ts";
@@ -48,13 +50,16 @@ function describe(object: AnyObject, nodeNames: NamesById): Description {
     const on = task.nodeId === "" ? "" : ` on ${nodeNames.get(task.nodeId) ?? task.nodeId}`;
     const why = task.status.err === "" ? "" : `: ${task.status.err}`;
     const wanted = task.desiredState === task.status.state ? "" : ` (desired ${task.desiredState})`;
-    const state = `${task.status.state}${on}${wanted}${why}`;
+    const left = task.status.state === "RUNNING" ? describeLeftData(task, nodeNames) : undefined;
+    const state = `${task.status.state}${on}${left ? ` ${left}` : ""}${wanted}${why}`;
     return { name: `${task.serviceAnnotations.name}.${task.slot}`, state };
   }
   if (node !== undefined) {
     const { status, spec, description, role } = node;
     const name = spec.annotations.name || (description?.hostname ?? "");
-    return { name, state: `${role} ${status.state} ${spec.availability}` };
+    const pressure = pressuresOf(node).join(", ");
+    const state = `${role} ${status.state} ${spec.availability}`;
+    return { name, state: pressure === "" ? state : `${state} (pressure: ${pressure})` };
   }
   if (service !== undefined) {
     const { replicated, annotations } = service.spec;

@@ -2,8 +2,10 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { engineShutdownMessage, isTerminal, isWanted } from "@swarmkit/spec";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
+import { isAwaitingNode, isHeld } from "@swarmkit/spec/stateful";
 import { formatDetails } from "./details.ts";
 import { explainAwaited } from "./explain-awaited.ts";
+import { explainAwaitedNode, explainKeptTask, explainLeftData } from "./explain-data.ts";
 import { explainFailure, explainPast } from "./explain-failure.ts";
 import { explainPlacement, type Reason } from "./explain-placement.ts";
 import { explainUnattached, fullNetworksIn } from "./explain-subnets.ts";
@@ -57,6 +59,8 @@ export function explainTask(task: Task, facts: TaskFacts): TaskExplanation {
   if (awaitedServicesOf(task).length > 0) {
     return explain("is waiting for other services", [...explainAwaited(task), ...past]);
   }
+  if (isAwaitingNode(task))
+    return explain("is waiting for its node", [explainAwaitedNode(task), ...past]);
   if (status.state === "PENDING" && status.err !== "") {
     const placement = explainPlacement(task, { nodes: facts.nodes, places: facts.siblings });
     return explain("is waiting for a node", [...placement, ...past]);
@@ -66,7 +70,12 @@ export function explainTask(task: Task, facts: TaskFacts): TaskExplanation {
     return explain(summary, [explainWaiting(task, facts), ...past]);
   }
   const place = `on ${nodeName(node)}`;
-  const known = [...explainNode(node), ...past];
+  const known = [
+    ...explainNode(node),
+    ...explainKeptTask(task, facts.service, node),
+    ...explainLeftData(task, facts.nodes),
+    ...past,
+  ];
   if (status.state === "RUNNING") return explain(`is running ${place}`, known);
   const unattached = explainUnattached(task, node);
   if (unattached.length > 0)
@@ -186,7 +195,11 @@ function explainNode(node: Node): readonly Reason[] {
   return [{ why, remedy: "check that swarmd is running on it and can reach a manager" }];
 }
 
-function explainStart({ id, desiredState, status }: Task): Reason {
+function explainStart(task: Task): Reason {
+  const { id, desiredState, status } = task;
+  if (isHeld(task)) {
+    return { why: "it starts when its move has finished", remedy: "wait for the move" };
+  }
   if (status.state === "READY" && desiredState === "READY") {
     const why = "it is waiting for the restart delay, or for the previous task to stop";
     return { why, remedy: "wait, or shorten --restart-delay" };

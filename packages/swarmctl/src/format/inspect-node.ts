@@ -1,6 +1,7 @@
 import type { EngineDescription, Node, NodeDescription } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
 import { nodePolicies } from "@swarmkit/spec/policies";
+import { pressuresOf } from "@swarmkit/spec/stateful";
 import { type Detail, detail, formatDetails, heading } from "./details.ts";
 import { formatKeyValues } from "./key-values.ts";
 import { policyDetails } from "./policy-details.ts";
@@ -21,6 +22,7 @@ export function formatNode(node: Node, fingerprint: string | undefined): string 
     ...detail(1, "State", status.state),
     ...detail(1, "Message", status.message),
     ...detail(1, "Availability", spec.availability),
+    ...detail(1, "Pressure", pressuresOf(node).join(", ")),
     ...policyDetails(1, nodePolicies, spec),
     ...detail(1, "Address", status.addr),
     ...managerDetails(node),

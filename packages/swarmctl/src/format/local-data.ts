@@ -1,7 +1,9 @@
 // Detects node-local task data, so that advice to move a task can warn that the data stays behind.
-import type { Mount, Node, Task } from "@swarmkit/proto/types";
-import { nameSome, nodeName } from "./names.ts";
+import type { Node, Task } from "@swarmkit/proto/types";
+import { dataLeftOn, isLocalVolume, isWritableBind } from "@swarmkit/spec/stateful";
+import { type NamesById, nameSome, nodeName } from "./names.ts";
 import { toMs } from "./time.ts";
+import { nameVolumes } from "./unprotected-volumes.ts";
 
 export interface LocalData {
   /** For example `volume db_data`. */
@@ -15,7 +17,9 @@ export function findLocalData(
   task: Task,
   { nodes, places }: { readonly nodes: readonly Node[]; readonly places: readonly Task[] },
 ): LocalData | undefined {
-  const mounts = (task.spec.container?.mounts ?? []).filter(keepsLocalData);
+  const mounts = (task.spec.container?.mounts ?? []).filter(
+    (mount) => isLocalVolume(mount) || isWritableBind(mount),
+  );
   // A task without a slot is tied to its node and never moves.
   if (mounts.length === 0 || task.slot === 0) return undefined;
   const [last] = places
@@ -30,9 +34,9 @@ export function warnOfMove({ node, what }: LocalData): string {
   return `the task's data (${what}) is stored on ${place} and does not move with it to another node`;
 }
 
-function keepsLocalData({ readonly: isReadOnly, source, type, volumeOptions }: Mount): boolean {
-  if (type === "BIND") return !isReadOnly && !source.endsWith(".sock");
-  const { name = "", options = {} } = volumeOptions?.driverConfig ?? {};
-  const isShared = /^(nfs|cifs|smb|ceph|gluster|tmpfs)/.test(options["type"] ?? "");
-  return type === "VOLUME" && source !== "" && ["", "local"].includes(name) && !isShared;
+/** Warns that a task was scheduled away from its slot's data. Undefined if it was not. */
+export function describeLeftData(task: Task, nodeNames: NamesById): string | undefined {
+  const nodeId = dataLeftOn(task);
+  if (nodeId === undefined) return undefined;
+  return `without the data in ${nameVolumes({ task: task.spec })}, which is on ${nodeNames.get(nodeId) ?? nodeId}`;
 }

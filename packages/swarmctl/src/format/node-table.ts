@@ -1,5 +1,6 @@
 import type { Node } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
+import { pressuresOf } from "@swarmkit/spec/stateful";
 import { swarmdVersionOf } from "@swarmkit/spec/swarmd-version";
 import { isPending, membershipOf } from "./membership.ts";
 import { nodeName } from "./names.ts";
@@ -30,6 +31,7 @@ export function toNodeTable(nodes: readonly Node[], ownNodeId: string | undefine
     // The node's swarmd version.
     ["Version", swarmdVersionOf],
     ["Self", ({ id }) => (id === ownNodeId ? selfMark : "")],
+    ["Pressure", (node) => pressuresOf(node).join(",")],
     // A ready node has a status message only when it needs an operator's attention.
     ["Error", ({ status }) => (status.state === "READY" ? status.message : "")],
   ];

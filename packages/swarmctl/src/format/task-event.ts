@@ -1,5 +1,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
+import { isAwaitingNode } from "@swarmkit/spec/stateful";
+import { describeLeftData } from "./local-data.ts";
 import type { NamesById } from "./names.ts";
 import { findPredecessor, placementParts, wasAlive } from "./predecessor.ts";
 import { toPrintable } from "./printable.ts";
@@ -36,8 +38,10 @@ export function describeTaskEvent(task: Task, facts: TaskEventFacts): TaskEvent 
     isProblem,
   });
   switch (state) {
-    case "RUNNING":
-      return event(`is running on ${node}`, false);
+    case "RUNNING": {
+      const left = describeLeftData(task, facts.nodeNames);
+      return event(`is running on ${node}${left ? ` ${left}` : ""}`, left !== undefined);
+    }
     case "COMPLETE":
       return event(`completed on ${node}`, false);
     case "FAILED":
@@ -59,7 +63,7 @@ export function describeTaskEvent(task: Task, facts: TaskEventFacts): TaskEvent 
 }
 
 function describeWait(task: Task, err: string, node: string): string {
-  if (awaitedServicesOf(task).length > 0) return err;
+  if (awaitedServicesOf(task).length > 0 || isAwaitingNode(task)) return err;
   return `${node === "" ? "is waiting for a node" : `is waiting on ${node}`}: ${err}`;
 }
 
@@ -69,7 +73,7 @@ function describeWait(task: Task, err: string, node: string): string {
  */
 export function describeTaskProblem(task: Task, places: readonly Task[]): string {
   const { state, err } = task.status;
-  if (state !== "PENDING" || err === "") return err;
+  if (state !== "PENDING" || err === "" || isAwaitingNode(task)) return err;
   const [predecessor] = placementParts(err).flatMap(
     (part) => findPredecessor(task, places, part, wasAlive) ?? [],
   );

@@ -1,21 +1,18 @@
 // Checks a host as a swarm node, using what its swarmd, other managers and the swarm state report. These functions are
 // pure.
-import type { Node, Service } from "@swarmkit/proto/types";
+import type { Node } from "@swarmkit/proto/types";
 import type { NodeStatus } from "../client/node-status.ts";
 import { nameSome, nodeName } from "../format/names.ts";
 import { findNetworkHealth } from "../format/network-health.ts";
 import type { ManagerProbe } from "../world.ts";
+import { checkResilience, type ResilienceFacts } from "./check-resilience.ts";
 import type { Finding } from "./finding.ts";
 import { setClock, showLog } from "./host-commands.ts";
 import type { HostFacts } from "./host-facts.ts";
 
 /** The swarm state as reported by a manager on this host. */
 export type SwarmSnapshot =
-  | {
-      readonly kind: "seen";
-      readonly nodes: readonly Node[];
-      readonly services: readonly Service[];
-    }
+  | ({ readonly kind: "seen" } & ResilienceFacts)
   /** The manager cannot answer without a quorum. */
   | { readonly kind: "leaderless" }
   /** There is no manager on this host, or (`denied`) this user may not query it. */
@@ -43,7 +40,9 @@ export function checkNode(snapshot: NodeSnapshot): readonly Finding[] {
     ...checkSession(snapshot),
     ...checkReach(snapshot),
     ...(swarm.kind === "leaderless" ? [lostQuorum] : []),
-    ...(swarm.kind === "seen" ? checkSwarm(snapshot, swarm) : []),
+    ...(swarm.kind === "seen"
+      ? [...checkSwarm(snapshot, swarm), ...checkResilience(swarm, snapshot.nowMs)]
+      : []),
   ];
 }
 

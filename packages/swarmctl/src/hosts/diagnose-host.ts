@@ -1,5 +1,7 @@
 // Diagnoses this host for `doctor`, using its shell, its swarmd, the managers that swarmd knows, and the swarm state.
+import { backupKey, backupRecords } from "@swarmkit/spec/stateful";
 import type { NodeStatus } from "../client/node-status.ts";
+import { listRecords } from "../client/records.ts";
 import { RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../context.ts";
 import { CliError } from "../errors.ts";
@@ -94,11 +96,7 @@ async function querySwarm({ client, pause }: DiagnosisContext): Promise<SwarmSna
     return { kind: "leaderless" };
   });
   try {
-    const answer = Promise.all([client.call("ListNodes", {}), client.call("ListServices", {})]);
-    return await Promise.race([
-      late,
-      answer.then(([{ nodes }, { services }]) => ({ kind: "seen", nodes, services }) as const),
-    ]);
+    return await Promise.race([late, readSwarm(client)]);
   } catch (error) {
     if (error instanceof RpcError) return { kind: isLeaderless(error) ? "leaderless" : "unseen" };
     if (error instanceof CliError) return { kind: isDenied(error) ? "denied" : "unseen" };
@@ -106,4 +104,14 @@ async function querySwarm({ client, pause }: DiagnosisContext): Promise<SwarmSna
   } finally {
     over.abort();
   }
+}
+
+async function readSwarm(client: DiagnosisContext["client"]): Promise<SwarmSnapshot> {
+  const [{ nodes }, { services }, { clusters }, [backup]] = await Promise.all([
+    client.call("ListNodes", {}),
+    client.call("ListServices", {}),
+    client.call("ListClusters", {}),
+    listRecords(client, backupRecords, backupKey),
+  ]);
+  return { kind: "seen", nodes, services, cluster: clusters[0], backup: backup?.record };
 }

@@ -1,6 +1,5 @@
 // Matches the secrets and configs in the files to swarm objects. Their data is immutable, so changed data gets a new
 // object with a new name, and services are updated to use it.
-
 import { createHmac } from "node:crypto";
 import type {
   Config,

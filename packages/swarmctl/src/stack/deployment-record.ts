@@ -1,7 +1,6 @@
 // Among concurrent deployments of a stack, the last one to start wins. Each stores a digest of its files, and checks
 // before every change that the record is still its own. Unlike a lock, the record needs no release, so a killed or hung
 // deployment blocks no other.
-
 import { createHash } from "node:crypto";
 import type { Resource } from "@swarmkit/proto/types";
 import { resourceKinds } from "@swarmkit/spec/labels";

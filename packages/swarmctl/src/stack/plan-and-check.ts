@@ -5,6 +5,7 @@ import { CliError } from "../errors.ts";
 import { checkOwners } from "./check-owners.ts";
 import { checkPlacement } from "./check-placement.ts";
 import { checkAliases, checkBinds, checkPlan, checkPorts } from "./check-plan.ts";
+import { checkUnprotected } from "./check-unprotected.ts";
 import { checkVolumes } from "./check-volumes.ts";
 import { type Changes, listChanges } from "./list-changes.ts";
 import type { Compose } from "./load-compose.ts";
@@ -69,7 +70,9 @@ async function findProblems(
   checkAliases(stack, present, problems);
   await checkBinds(context, stack, present, problems);
   if (problems.count("error") === 0) await validateChanges(context, changes, input, problems);
-  if (problems.count("error") === 0) checkPlacement(plan, present, problems);
+  if (problems.count("error") > 0) return;
+  checkPlacement(plan, present, problems);
+  checkUnprotected(plan, present, problems);
 }
 
 function listVersions(present: Present, stack: string): string {

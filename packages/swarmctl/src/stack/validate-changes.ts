@@ -1,5 +1,4 @@
 // Asks the manager to validate every change before the first is applied, and maps rejections to lines in the files.
-
 import { getCodec } from "@swarmkit/proto";
 import type { DeepPartial, PlannedChange, RefusedChange, ServiceSpec } from "@swarmkit/proto/types";
 import {

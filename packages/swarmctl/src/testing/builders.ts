@@ -1,5 +1,14 @@
 // Builders for test objects, with a fixed current time.
-import type { DeepPartial, Node, Service, Task, Timestamp } from "@swarmkit/proto/types";
+import type {
+  DeepPartial,
+  EngineDescription,
+  Node,
+  Service,
+  Task,
+  Timestamp,
+} from "@swarmkit/proto/types";
+import { reportedLabels } from "@swarmkit/spec/labels";
+import { statefulFeature } from "@swarmkit/spec/policies";
 
 /** The current time in tests: 2026-03-01T12:00:00Z. */
 export const testNowMs: number = Date.UTC(2026, 2, 1, 12);
@@ -18,6 +27,11 @@ export function aNode(hostname: string, parts: DeepPartial<Node> = {}): DeepPart
     status: { state: "READY", addr: "10.0.0.1" },
     ...parts,
   };
+}
+
+/** The engine of a node that supports the policies and can copy volumes. */
+export function statefulEngine(engineVersion = ""): DeepPartial<EngineDescription> {
+  return { engineVersion, labels: { [reportedLabels.features]: statefulFeature } };
 }
 
 export function aService(name: string, parts: DeepPartial<Service> = {}): DeepPartial<Service> {

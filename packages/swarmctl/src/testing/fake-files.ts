@@ -1,3 +1,5 @@
+import { buffer } from "node:stream/consumers";
+import type { LocalFiles } from "../local-files.ts";
 import { alreadyThere, type CreateFile } from "../new-file.ts";
 
 /** An in-memory file system. `files` maps paths to contents. */
@@ -10,5 +12,17 @@ export function createFakeFiles(files: Map<string, Uint8Array>): CreateFile {
       commit: async () => void files.set(path, Buffer.concat(chunks)),
       discard: async () => undefined,
     };
+  };
+}
+
+/** Treats the contents of a file as its archive. */
+export function fakeLocalFiles(files: Map<string, Uint8Array>): LocalFiles {
+  async function* read(path: string): AsyncGenerator<Uint8Array> {
+    yield files.get(path) ?? new Uint8Array();
+  }
+  return {
+    readArchive: async (path) => read(path),
+    pack: async (path) => read(path),
+    unpack: async (archive, path) => void files.set(path, await buffer(archive)),
   };
 }

@@ -1,7 +1,7 @@
 // A small, realistic swarm with full-length IDs and a few failures.
 import { createHash } from "node:crypto";
 import type { DeepPartial, Node, Task, WatchRequest } from "@swarmkit/proto/types";
-import { aNode, aService, aTask, secondsAgo } from "./builders.ts";
+import { aNode, aService, aTask, secondsAgo, statefulEngine } from "./builders.ts";
 import type { FakeEngineReply, Handlers } from "./fake-client.ts";
 import { fakeCluster } from "./fake-cluster.ts";
 
@@ -20,7 +20,7 @@ const nodes: readonly DeepPartial<Node>[] = [
       hostname: "manager-1",
       platform: { os: "linux", architecture: "x86_64" },
       resources: { nanoCpus: 2e9, memoryBytes: 8 * 2 ** 30 },
-      engine: { engineVersion: "20.10.24" },
+      engine: statefulEngine("20.10.24"),
     },
   }),
   aNode("worker-1", {
@@ -95,7 +95,9 @@ const backup = Buffer.from("the bytes of a backup");
 /** Returns the response of Docker Engine on manager-1. */
 function engineAnswers(path: string): FakeEngineReply {
   if (path === "/version") return { body: { ApiVersion: "1.41" } };
-  if (path === "/system/df") return { body: diskUsage };
+  if (path.startsWith("/system/df")) return { body: diskUsage };
+  if (/\/(archive\?|export$)/.test(path)) return { body: "the bytes of an archive\n" };
+  if (path.endsWith("/import")) return { body: {} };
   if (path.endsWith("/exec")) return { status: 201, body: { Id: "e1" } };
   if (path === "/exec/e1/start") return { status: 101, body: frame("uid=0(root)\n") };
   if (path === "/exec/e1/json") return { body: { ExitCode: 0 } };
@@ -111,8 +113,8 @@ function frame(text: string): Uint8Array {
 const diskUsage = {
   LayersSize: 300e6,
   Images: [
-    { Containers: 1, Size: 200e6, SharedSize: 100e6 },
-    { Containers: 0, Size: 200e6, SharedSize: 100e6 },
+    { Id: "sha256:1", RepoTags: ["busybox:1.36"], Containers: 1, Size: 200e6, SharedSize: 100e6 },
+    { Id: "sha256:2", RepoTags: ["busybox:1.35"], Containers: 0, Size: 200e6, SharedSize: 100e6 },
   ],
   Containers: [{ State: "running", SizeRw: 4096 }, { State: "exited" }],
   Volumes: null,
@@ -159,6 +161,8 @@ export const smallSwarm: Handlers = {
     ],
   }),
   CreateService: () => ({ service }),
+  CreateExtension: () => ({}),
+  CreateResource: () => ({}),
   GetUnlockKey: () => ({ unlockKey: new Uint8Array(32) }),
   leaveSwarm: () => ({ nodeId: "rsozg9hh4mc6rmbwmkfjs8qs8", isManager: true }),
   async *watch({ entries }: WatchRequest) {

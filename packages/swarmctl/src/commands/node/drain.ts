@@ -1,8 +1,99 @@
-import type { AnyCommand } from "../../define-command.ts";
-import { defineAvailabilityCommand } from "./change-node.ts";
+import type { Node, NodeSpec } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
+import {
+  drainDeadlinePolicy,
+  moveVolumesPolicy,
+  nodePolicies,
+  readPolicy,
+} from "@swarmkit/spec/policies";
+import { isMoveOver, moveRecords } from "@swarmkit/spec/stateful";
+import { listRecords, removeRecord } from "../../client/records.ts";
+import type { CommandContext } from "../../context.ts";
+import { type AnyCommand, defineCommand, type FlagValues } from "../../define-command.ts";
+import { usageError } from "../../errors.ts";
+import { warnOfDrain } from "../../format/drain.ts";
+import { findNode } from "../find-object.ts";
+import { applyPolicyFlags, policyFlags } from "../policy-flags.ts";
+import { checkManagers } from "../service/check-policies.ts";
+import { changeNode, noChange } from "./change-node.ts";
 
-export const nodeDrain: AnyCommand = defineAvailabilityCommand(
-  "Move a node's tasks to other nodes and stop scheduling on it",
-  "DRAIN",
-  "is already drained",
-);
+interface Flags {
+  readonly now: boolean;
+  readonly wait: boolean;
+  readonly quiet: boolean;
+}
+
+export const nodeDrain: AnyCommand = defineCommand<Flags>({
+  summary: "Move tasks off nodes and stop scheduling on them",
+  argument: { name: "node", completes: "node", isVariadic: true },
+  flags: {
+    ...policyFlags(nodePolicies),
+    now: { kind: "switch", summary: "stop all tasks at once, regardless of their availability" },
+    wait: { kind: "switch", summary: "wait until the tasks have left (default on a terminal)" },
+    quiet: { kind: "switch", short: "q", summary: "suppress progress output" },
+  },
+  async run(context, { names, flags }) {
+    const settings = toSettings(flags);
+    const change = (spec: NodeSpec): NodeSpec =>
+      applyPolicyFlags({ ...spec, availability: "DRAIN" }, nodePolicies, settings);
+    const nodes = await Promise.all(names.map((name) => findNode(context, name)));
+    const isPlain =
+      flags.wait !== true && nodePolicies.every(({ flag }) => settings[flag] === undefined);
+    if (isPlain && nodes.every(({ spec }) => spec.availability === "DRAIN")) {
+      throw noChange(`node ${names.join(", ")} is already drained`);
+    }
+    if (settings[moveVolumesPolicy.flag] === true) await prepareMoves(context, nodes);
+    await warn(
+      context,
+      nodes.filter(({ spec }) => !readPolicy(moveVolumesPolicy, change(spec))),
+    );
+    // Close the other nodes before the first one is drained, so that no task moves to one of them.
+    for (const node of nodes.slice(1).filter(({ spec }) => spec.availability === "ACTIVE")) {
+      await changeNode(context, node, { availability: "PAUSE" });
+    }
+    for (const node of nodes) await changeNode(context, node, change);
+    if (!(flags.wait ?? context.terminal !== undefined)) return;
+    const { awaitDrain } = await import("./await-drain.ts");
+    await awaitDrain(
+      context,
+      nodes.map(({ id }) => id),
+      flags.quiet === true,
+    );
+  },
+});
+
+function toSettings(flags: FlagValues<Flags>): Readonly<Record<string, unknown>> {
+  const given: Readonly<Record<string, unknown>> = flags;
+  if (flags.now !== true) return given;
+  if (given[drainDeadlinePolicy.flag] === undefined)
+    return { ...given, [drainDeadlinePolicy.flag]: 0 };
+  throw usageError(
+    "--now and --deadline cannot be used together",
+    "they conflict",
+    "omit one of them",
+  );
+}
+
+/** Removes the records of earlier moves from these nodes. The leader then repeats those that failed. */
+async function prepareMoves(context: CommandContext, nodes: readonly Node[]): Promise<void> {
+  await checkManagers(context, [moveVolumesPolicy]);
+  for (const { record, resource } of await listRecords(context.client, moveRecords)) {
+    const isOurs = nodes.some(({ id }) => id === record.sourceId);
+    if (isOurs && isMoveOver(record)) await removeRecord(context.client, resource);
+  }
+}
+
+async function warn({ client, tell }: CommandContext, nodes: readonly Node[]): Promise<void> {
+  for (const node of nodes) {
+    const { tasks } = await client.call("ListTasks", { filters: { nodeIds: [node.id] } });
+    const wanted = tasks.filter((task) => isWanted(task) && task.spec.container?.mounts.length);
+    if (wanted.length === 0) continue;
+    const idPrefixes = [...new Set(wanted.map(({ serviceId }) => serviceId))];
+    const { services } = await client.call("ListServices", { filters: { idPrefixes } });
+    for (const task of wanted) {
+      const service = services.find(({ id }) => id === task.serviceId);
+      const warning = service && warnOfDrain(task, service, node);
+      if (warning !== undefined) tell(`Warning: ${warning}\n`);
+    }
+  }
+}

@@ -6,6 +6,7 @@ import { checkPolicies } from "./check-policies.ts";
 import { makeServiceName } from "./make-service-name.ts";
 import type { Values } from "./settings/setting.ts";
 import { findChange, flagsOf } from "./settings/table.ts";
+import { tellUnprotected } from "./tell-unprotected.ts";
 import { type WaitFlags, waitAsFlagged, waitFlags } from "./wait-flags.ts";
 
 export const serviceCreate: AnyCommand = defineCommand<WaitFlags>({
@@ -25,6 +26,7 @@ export const serviceCreate: AnyCommand = defineCommand<WaitFlags>({
     await checkPolicies(context, spec, undefined);
     const { service } = await context.client.call("CreateService", { spec });
     context.write(`${service?.id ?? ""}\n`);
+    if (flags.quiet !== true) await tellUnprotected(context, spec, undefined);
     await waitAsFlagged(context, flags, { service });
   },
 });

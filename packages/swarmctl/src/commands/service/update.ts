@@ -14,6 +14,7 @@ import { changeService } from "./change-service.ts";
 import { checkPolicies } from "./check-policies.ts";
 import { rollBack } from "./roll-back.ts";
 import { findChange, flagsOf } from "./settings/table.ts";
+import { tellUnprotected } from "./tell-unprotected.ts";
 import { type WaitFlags, waitAsFlagged, waitFlags } from "./wait-flags.ts";
 
 interface OwnFlags {
@@ -53,6 +54,7 @@ export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & WaitFlags>({
     await checkPolicies(context, change(service.spec), service.spec);
     const response = await changeService(context, service, change);
     context.write(`${response.service?.id ?? service.id}\n`);
+    if (flags.quiet !== true) await tellUnprotected(context, change(service.spec), service.spec);
     await waitAsFlagged(context, flags, response);
   },
 });

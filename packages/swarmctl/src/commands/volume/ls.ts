@@ -4,11 +4,25 @@ import { volumeKeys } from "../../filters/keys/common.ts";
 import { narrowLabels } from "../../filters/narrow.ts";
 import { toVolumeTable } from "../../format/volumes.ts";
 import { type ListFlags, listFlags, writeList } from "../output-flags.ts";
+import { nodeFlag } from "./local-volume.ts";
 
-export const volumeLs: AnyCommand = defineCommand<ListFlags>({
+interface Flags extends ListFlags {
+  readonly local: boolean;
+  readonly node: string;
+}
+
+export const volumeLs: AnyCommand = defineCommand<Flags>({
   summary: "List volumes",
-  flags: listFlags(volumeKeys),
+  flags: {
+    ...listFlags(volumeKeys),
+    local: { kind: "switch", summary: "list the nodes' local volumes instead of cluster volumes" },
+    node: nodeFlag("list the local volumes of this node"),
+  },
   async run(context, { flags }) {
+    if (flags.local === true || flags.node !== undefined) {
+      const { listLocalVolumes } = await import("./list-local.ts");
+      return await listLocalVolumes(context, flags);
+    }
     const filters = narrowLabels(flags.filter);
     const listed = (await context.client.call("ListVolumes", { filters })).volumes;
     const volumes = filterObjects(volumeKeys, flags.filter, listed);

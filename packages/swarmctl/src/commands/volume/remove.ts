@@ -1,9 +1,12 @@
 import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { findVolume } from "../find-object.ts";
 import { removeEach } from "../remove-each.ts";
+import { nodeFlag } from "./local-volume.ts";
+import { removeLocalVolume } from "./remove-local.ts";
 
 interface Flags {
   readonly force: boolean;
+  readonly node: string;
 }
 
 export const volumeRemove: AnyCommand = defineCommand<Flags>({
@@ -16,9 +19,12 @@ export const volumeRemove: AnyCommand = defineCommand<Flags>({
       summary:
         "remove the volume from the swarm even if it is in use; the plugin does not delete its data",
     },
+    node: nodeFlag("remove local volumes from this node instead of cluster volumes"),
   },
-  async run(context, { names, flags: { force = false } }) {
+  async run(context, { names, flags: { force = false, node } }) {
     await removeEach(context, names, async (wanted) => {
+      if (node !== undefined)
+        return await removeLocalVolume(context, { volume: wanted, node, force });
       const { id: volumeId } = await findVolume(context, wanted);
       await context.client.call("RemoveVolume", { volumeId, force });
     });

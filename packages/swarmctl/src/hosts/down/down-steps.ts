@@ -1,3 +1,4 @@
+import type { Task } from "@swarmkit/proto/types";
 import { beginScript, dpkgFunction, quoteWord, type Step } from "../up/steps.ts";
 
 /** How many seconds to wait for a demoted manager to become a worker, which is allowed to leave. */
@@ -14,6 +15,12 @@ export function tasksStep(nodeIds: readonly string[]): Step {
   return {
     script: `${beginScript}swarmctl node ps --format json ${nodeIds.map(quoteWord).join(" ")}\n`,
   };
+}
+
+/** Parses the output of `tasksStep`. */
+export function readTasks(output: string): readonly Task[] {
+  const lines = output.split("\n").filter((line) => line.startsWith("{"));
+  return lines.map((line) => JSON.parse(line) as Task);
 }
 
 export function demoteStep(nodeId: string): Step {

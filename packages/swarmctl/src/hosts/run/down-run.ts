@@ -1,11 +1,11 @@
 // Removes hosts from their swarm: drains them, demotes managers one at a time, and finally removes the nodes from what
 // remains of the swarm.
-import type { Task } from "@swarmkit/proto/types";
 import { inTurns } from "../../commands/in-turns.ts";
 import {
   demoteStep,
   drainStep,
   leaveStep,
+  readTasks,
   removeNodesStep,
   tasksStep,
 } from "../down/down-steps.ts";
@@ -119,9 +119,4 @@ export class DownRun {
 
 function nodeIdOf({ facts }: SurveyedHost): string {
   return facts.certificate?.nodeId ?? "";
-}
-
-function readTasks(output: string): readonly Task[] {
-  const lines = output.split("\n").filter((line) => line.startsWith("{"));
-  return lines.map((line) => JSON.parse(line) as Task);
 }

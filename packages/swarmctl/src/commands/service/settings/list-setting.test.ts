@@ -46,7 +46,8 @@ describe("service update", () => {
       options,
     );
     expect([exitCode, stderr.includes("Error")]).toEqual([0, false]);
-    expect(calls.at(-1)?.request).toMatchObject({ spec: expected });
+    const update = calls.findLast(({ method }) => method === "UpdateService");
+    expect(update?.request).toMatchObject({ spec: expected });
   });
 
   test.each([

@@ -80,6 +80,9 @@ const samples: Readonly<Record<string, string>> = {
   restartWindow: "1h",
   logDriver: "syslog",
   logOpt: "tag=x",
+  dependsOn: "db=healthy",
+  maxUnavailable: "25%",
+  replaceAfter: "never",
   // What the service of the updates has.
   labelRm: "tier",
   containerLabelRm: "a",

@@ -1,5 +1,4 @@
 // All service settings, in the order in which they are applied and documented.
-
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import type { CommandContext } from "../../../context.ts";
 import type { AnyFlag } from "../../../define-command.ts";

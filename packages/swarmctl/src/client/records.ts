@@ -1,0 +1,51 @@
+// Reads and writes the records in which the leader keeps the state of moves, drains and backups.
+import type { Resource } from "@swarmkit/proto/types";
+import type { RecordKind } from "@swarmkit/spec/stateful";
+import type { ControlClient } from "./control-client.ts";
+import { RpcError } from "./rpc-error.ts";
+
+export interface Stored<T> {
+  readonly key: string;
+  readonly record: T;
+  readonly resource: Resource;
+}
+
+export async function listRecords<T>(
+  client: ControlClient,
+  kind: RecordKind<T>,
+  key?: string,
+): Promise<readonly Stored<T>[]> {
+  const names = key === undefined ? [] : [kind.namePrefix + key];
+  const { resources } = await client.call("ListResources", { filters: { kind: kind.kind, names } });
+  return resources.map((resource) => ({
+    key: resource.annotations.name.slice(kind.namePrefix.length),
+    record: kind.read(resource),
+    resource,
+  }));
+}
+
+export async function createRecord<T>(
+  client: ControlClient,
+  { description, kind, write }: RecordKind<T>,
+  key: string,
+  record: T,
+): Promise<string> {
+  await client
+    .call("CreateExtension", { annotations: { name: kind }, description })
+    .catch(ignoring("ALREADY_EXISTS"));
+  const { resource } = await client.call("CreateResource", {
+    kind,
+    annotations: write(key, record),
+  });
+  return resource?.id ?? "";
+}
+
+export async function removeRecord(client: ControlClient, { id }: Resource): Promise<void> {
+  await client.call("RemoveResource", { resourceId: id }).catch(ignoring("NOT_FOUND"));
+}
+
+function ignoring(status: RpcError["status"]): (error: unknown) => void {
+  return (error) => {
+    if (!(error instanceof RpcError && error.status === status)) throw error;
+  };
+}

@@ -1,0 +1,108 @@
+import type { Node, Service } from "@swarmkit/proto/types";
+import { parseImageName } from "@swarmkit/spec";
+import type { CommandContext } from "../../context.ts";
+import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { CliError } from "../../errors.ts";
+import { nodeName } from "../../format/names.ts";
+import { formatBytes } from "../../format/quantity.ts";
+import { askEngine } from "../ask-engine.ts";
+import { type YesFlag, yesFlag } from "../stack/yes-flag.ts";
+import { askDiskUsage, askNodes } from "./engine-nodes.ts";
+
+interface Flags extends YesFlag {
+  readonly dryRun: boolean;
+}
+
+interface Image {
+  readonly Id: string;
+  readonly RepoTags: readonly string[] | null;
+  readonly RepoDigests: readonly string[] | null;
+  readonly Containers: number;
+}
+
+interface ImageUsage {
+  readonly LayersSize?: number;
+  readonly Images?: readonly Image[] | null;
+}
+
+export const nodePrune: AnyCommand = defineCommand<Flags>({
+  summary: "Remove images that no container or service uses (default: on all nodes)",
+  moreArguments: [{ name: "node", completes: "node", isVariadic: true }],
+  flags: {
+    dryRun: { kind: "switch", summary: "list the images without removing them" },
+    ...yesFlag,
+  },
+  async run(context, { more: names, flags }) {
+    const { services } = await context.client.call("ListServices", {});
+    const needed = new Set(services.flatMap(imagesOf).flatMap(toIdentities));
+    const found = await askNodes(context, names, async (node) => {
+      const { Images, LayersSize = 0 } = await readImages(context, node);
+      const isNeeded = (image: Image): boolean =>
+        image.Containers !== 0 ||
+        [image.Id, ...namesOf(image)].flatMap(toIdentities).some((name) => needed.has(name));
+      return {
+        node,
+        bytes: LayersSize,
+        unused: (Images ?? []).filter((image) => !isNeeded(image)),
+      };
+    });
+    for (const { node, unused } of found) {
+      for (const image of unused)
+        context.write(`${nodeName(node)}  ${namesOf(image)[0] ?? image.Id}\n`);
+    }
+    const count = found.flatMap(({ unused }) => unused).length;
+    if (count === 0) context.tell("There are no unused images\n");
+    if (count === 0 || flags.dryRun === true) return;
+    if (flags.yes !== true && (await context.confirm?.("Remove these images?")) === false) {
+      const remedy = "answer y, or use --yes";
+      throw new CliError("failed", {
+        what: "nothing was removed",
+        why: "you did not confirm",
+        remedy,
+      });
+    }
+    for (const { node, bytes, unused } of found.filter(({ unused }) => unused.length > 0)) {
+      for (const image of unused) await removeImage(context, node, image);
+      const { LayersSize = 0 } = await readImages(context, node);
+      context.tell(`Freed ${formatBytes(Math.max(0, bytes - LayersSize))} on ${nodeName(node)}\n`);
+    }
+  },
+});
+
+async function readImages(context: CommandContext, { id }: Node): Promise<ImageUsage> {
+  return (await askDiskUsage(context, id, "?type=image")) as ImageUsage;
+}
+
+/** An image that no registry has could not be pulled again for a restart or a rollback. */
+function imagesOf({ spec, previousSpec }: Service): readonly string[] {
+  return [spec, previousSpec].flatMap((one) => one?.task.container?.image ?? []);
+}
+
+function namesOf({ RepoTags, RepoDigests }: Image): readonly string[] {
+  return [...(RepoTags ?? []), ...(RepoDigests ?? [])].filter((name) => !name.startsWith("<none>"));
+}
+
+/** Returns the forms under which an image can be recognized: by digest, and by its full name and tag. */
+function toIdentities(reference: string): readonly string[] {
+  const name = parseImageName(reference);
+  if (name === undefined || reference.startsWith("sha256:")) return [reference];
+  const { registry, repository, tag, digest } = name;
+  const tagged = tag || !digest ? [`${registry}/${repository}:${tag || "latest"}`] : [];
+  return [...tagged, ...(digest ? [digest] : [])];
+}
+
+/** Never forces the removal, so that the engine keeps an image that a container has started to use since. */
+async function removeImage(context: CommandContext, node: Node, image: Image): Promise<void> {
+  const tags = namesOf({ ...image, RepoDigests: [] });
+  for (const name of [...tags.slice(1), image.Id]) {
+    try {
+      await askEngine(context, { nodeId: node.id, method: "DELETE", path: `/images/${name}` });
+    } catch (error) {
+      if (!(error instanceof CliError && ["conflict", "not-found"].includes(error.kind)))
+        throw error;
+      if (error.kind === "conflict")
+        context.tell(`Note: kept on ${nodeName(node)}: ${error.parts.why}\n`);
+      return;
+    }
+  }
+}

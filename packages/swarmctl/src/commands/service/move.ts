@@ -1,0 +1,177 @@
+import type { Task } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
+import { findUnawareManagers } from "@swarmkit/spec/policies";
+import {
+  isMoveOver,
+  type MoveRecord,
+  moveRecords,
+  newMove,
+  slotKey,
+} from "@swarmkit/spec/stateful";
+import type { ControlClient } from "../../client/control-client.ts";
+import { createRecord, listRecords, removeRecord } from "../../client/records.ts";
+import type { CommandContext } from "../../context.ts";
+import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { CliError, usageError } from "../../errors.ts";
+import { describeMove, describeOldCopies } from "../../format/moves.ts";
+import { type NamesById, nameSome } from "../../format/names.ts";
+import { changeNewest } from "../change-newest.ts";
+import { findNode, findService } from "../find-object.ts";
+import { toNodeNames } from "../load-names.ts";
+import { poll } from "../poll.ts";
+import { type WaitFlags, waitFlags } from "./wait-flags.ts";
+
+interface Flags extends WaitFlags {
+  readonly noCopy: boolean;
+}
+
+export const serviceMove: AnyCommand = defineCommand<Flags>({
+  summary: "Move a task and its local volumes to another node",
+  argument: { name: "task", completes: "task" },
+  moreArguments: [{ name: "node", completes: "node" }],
+  flags: {
+    noCopy: {
+      kind: "switch",
+      summary: "do not copy the volumes; the task uses those that the node has, or empty ones",
+    },
+    ...waitFlags,
+  },
+  async run(context, { names: [wanted], more: [nodeName], flags }) {
+    if (nodeName === undefined) {
+      throw usageError("the node is missing", "a move needs a target", "name it after the task");
+    }
+    const { client } = context;
+    const [{ serviceId, slot, key }, target, { nodes }] = await Promise.all([
+      findSlot(context, wanted),
+      findNode(context, nodeName),
+      client.call("ListNodes", {}),
+    ]);
+    // Such a leader would not even report a failure.
+    const unaware = findUnawareManagers(nodes);
+    if (unaware.length > 0) {
+      const why = `these managers do not support moves: ${nameSome(unaware)}`;
+      throw new CliError("failed", {
+        what: `cannot move ${key}`,
+        why,
+        remedy: "upgrade or demote them",
+      });
+    }
+    await clearEarlierMove(client, key);
+    const skipsCopy = flags.noCopy === true;
+    await createRecord(client, moveRecords, key, {
+      ...newMove,
+      serviceId,
+      slot,
+      targetId: target.id,
+      skipsCopy,
+    });
+    if (flags.detach === true) return;
+    await awaitMove(context, {
+      key,
+      nodeNames: toNodeNames(context, nodes),
+      isQuiet: flags.quiet === true,
+    });
+  },
+});
+
+/** Accepts `SERVICE.SLOT`, or the name of a service that has one replica. */
+async function findSlot(
+  context: CommandContext,
+  wanted: string,
+): Promise<{ readonly serviceId: string; readonly slot: number; readonly key: string }> {
+  const [, name = wanted, number] = /^(.+)\.(\d+)$/.exec(wanted) ?? [];
+  const { id: serviceId, spec } = await findService(context, name);
+  const what = `cannot move ${wanted}`;
+  if (spec.replicated === undefined) {
+    const remedy = "use placement constraints to choose its nodes";
+    throw new CliError("failed", { what, why: "the service is not replicated", remedy });
+  }
+  const { tasks } = await context.client.call("ListTasks", {
+    filters: { serviceIds: [serviceId] },
+  });
+  const slots = [...new Set(tasks.filter(isWanted).map(({ slot }: Task) => slot))];
+  const keys = slots
+    .sort((left, right) => left - right)
+    .map((slot) => slotKey(spec.annotations.name, slot));
+  const slot = number === undefined && slots.length === 1 ? slots[0] : Number(number);
+  if (slot !== undefined && slots.includes(slot)) {
+    return { serviceId, slot, key: slotKey(spec.annotations.name, slot) };
+  }
+  throw new CliError(number === undefined ? "failed" : "not-found", {
+    what,
+    why: number === undefined ? `the service has ${slots.length} tasks` : "there is no such task",
+    remedy: slots.length === 0 ? "scale the service up first" : `specify one of ${nameSome(keys)}`,
+  });
+}
+
+async function clearEarlierMove(client: ControlClient, key: string): Promise<void> {
+  const [earlier] = await listRecords(client, moveRecords, key);
+  if (earlier === undefined) return;
+  if (isMoveOver(earlier.record)) return await removeRecord(client, earlier.resource);
+  throw new CliError("conflict", {
+    what: `cannot move ${key}`,
+    why: "it is already being moved",
+    remedy: "wait for that move to finish",
+  });
+}
+
+interface Awaited {
+  readonly key: string;
+  readonly nodeNames: NamesById;
+  readonly isQuiet: boolean;
+}
+
+async function awaitMove(context: CommandContext, awaited: Awaited): Promise<void> {
+  const { key, nodeNames, isQuiet } = awaited;
+  const move = await poll<MoveRecord>(context, { operation: "the move", isQuiet }, async () => {
+    const [stored] = await listRecords(context.client, moveRecords, key);
+    const record = stored?.record ?? { ...newMove, phase: "failed", error: "it was canceled" };
+    return isMoveOver(record)
+      ? { result: record }
+      : { lines: [describeMove(key, record, nodeNames)] };
+  }).catch(async (error: unknown) => {
+    throw context.signal.aborted ? await cancel(context, key) : error;
+  });
+  const lines = move.phase === "done" ? [describeMove(key, move, nodeNames).text] : [];
+  if (!isQuiet)
+    context.tell(
+      [...lines, ...describeOldCopies(move, nodeNames)].map((line) => `${line}\n`).join(""),
+    );
+  if (move.phase === "failed") {
+    const remedy = "the task keeps its node and its data";
+    throw new CliError("failed", { what: `cannot move ${key}`, why: move.error, remedy });
+  }
+  if (move.error === "") return;
+  const remedy = `run 'swarmctl task why ${key}' for details`;
+  throw new CliError("not-converged", { what: `${key} is not running`, why: move.error, remedy });
+}
+
+/** The record's version decides the race with the leader, so the message is always true. */
+async function cancel({ connectAgain }: CommandContext, key: string): Promise<CliError> {
+  const client = connectAgain();
+  const look = async () => (await listRecords(client, moveRecords, key))[0];
+  try {
+    const isCanceled = await changeNewest(await look(), {
+      look,
+      write: async (stored) => {
+        if (stored === undefined || stored.record.phase === "failed") return true;
+        if (["starting", "done"].includes(stored.record.phase)) return false;
+        await client.call("UpdateResource", {
+          resourceId: stored.resource.id,
+          resourceVersion: stored.resource.meta.version,
+          annotations: moveRecords.write(key, { ...stored.record, error: "it was canceled" }),
+        });
+        return true;
+      },
+    });
+    return new CliError("interrupted", {
+      what: "interrupted",
+      why: isCanceled ? "the move was canceled" : "the move was too far along to be canceled",
+      remedy: isCanceled
+        ? "the task keeps its node and its data"
+        : "the task is starting on the new node",
+    });
+  } finally {
+    client.close();
+  }
+}

@@ -1,0 +1,100 @@
+import { posix } from "node:path";
+import type { EngineCall, EngineReply } from "../../client/engine-call.ts";
+import type { CommandContext } from "../../context.ts";
+import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { CliError, usageError } from "../../errors.ts";
+import { toRefusal } from "../ask-engine.ts";
+import { findRunning } from "./find-running.ts";
+
+interface TaskPath {
+  readonly task: string;
+  readonly path: string;
+}
+
+type ArchiveCall = (
+  method: EngineCall["method"],
+  path: string,
+  upload?: AsyncIterable<Uint8Array>,
+) => Promise<EngineReply>;
+
+export const taskCp: AnyCommand = defineCommand<object>({
+  summary: "Copy files between a task (TASK:PATH) and this machine (a path, or - for a tar stream)",
+  argument: { name: "source" },
+  moreArguments: [{ name: "destination" }],
+  flags: {},
+  async run(context, { names: [source], more: [destination = ""] }) {
+    const [from, to] = [toTaskPath(source), toTaskPath(destination)];
+    const remote = from ?? to;
+    if (remote === undefined || (from && to) || destination === "") {
+      const why = "exactly one of the source and the destination must be TASK:PATH";
+      throw usageError(
+        "cannot copy",
+        why,
+        "use a command such as 'swarmctl task cp db.1:/etc/hosts .'",
+      );
+    }
+    const { nodeId, containerId } = await findRunning(context, remote.task);
+    const call: ArchiveCall = (method, path, upload) =>
+      context.client.callEngine({
+        nodeId,
+        method,
+        // Without the option, a file would silently replace a directory and everything in it.
+        path: `/containers/${containerId}/archive?noOverwriteDirNonDir=true&path=${encodeURIComponent(path)}`,
+        isTransfer: true,
+        ...(upload && { upload }),
+      });
+    if (from === undefined) await copyToTask(context, call, source, remote.path);
+    else await copyFromTask(context, call, remote.path, destination);
+  },
+});
+
+/** As in Docker, a local path that contains a colon must start with `/` or `.`. */
+function toTaskPath(text: string): TaskPath | undefined {
+  const [, task, path] = /^([^/.:][^/:]*):(.+)$/s.exec(text) ?? [];
+  return task === undefined || path === undefined ? undefined : { task, path };
+}
+
+async function copyFromTask(
+  context: CommandContext,
+  call: ArchiveCall,
+  path: string,
+  destination: string,
+): Promise<void> {
+  if (destination === "-" && context.outputs.stdout.isTerminal) {
+    const remedy = "name a local path, or redirect the output";
+    throw usageError("cannot write the archive", "standard output is a terminal", remedy);
+  }
+  const { body } = await succeeded(call("GET", path));
+  if (destination !== "-") await (await context.openLocalFiles()).unpack(body, destination);
+  else for await (const chunk of body) await context.outputs.stdout.write(chunk);
+}
+
+async function copyToTask(
+  context: CommandContext,
+  call: ArchiveCall,
+  source: string,
+  path: string,
+): Promise<void> {
+  const files = await context.openLocalFiles();
+  const probe = await call("HEAD", `${path}/.`);
+  for await (const _ of probe.body);
+  const isInto = probe.status === 200;
+  if (!isInto && (source === "-" || path.endsWith("/"))) {
+    const why = "it is not a directory in the task's container";
+    throw new CliError("not-found", {
+      what: `cannot copy to ${path}`,
+      why,
+      remedy: "create it first",
+    });
+  }
+  const name = posix.basename(isInto ? source : path);
+  const upload = await (source === "-" ? files.readArchive(source) : files.pack(source, name));
+  const { body } = await succeeded(call("PUT", isInto ? path : posix.dirname(path), upload));
+  for await (const _ of body);
+}
+
+async function succeeded(replying: Promise<EngineReply>): Promise<EngineReply> {
+  const reply = await replying;
+  if (reply.status >= 400) throw await toRefusal(reply);
+  return reply;
+}

@@ -1,0 +1,43 @@
+import { parseName } from "../../args/text.ts";
+import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { usageError } from "../../errors.ts";
+import { callVolume, findVolumeNode, nodeFlag } from "./local-volume.ts";
+
+interface Flags {
+  readonly node: string;
+  readonly output: string;
+  readonly force: boolean;
+}
+
+export const volumeExport: AnyCommand = defineCommand<Flags>({
+  summary: "Write the contents of a local volume as a tar archive",
+  argument: { name: "volume" },
+  flags: {
+    node: nodeFlag("node that has the volume (required if several do)"),
+    output: {
+      kind: "value",
+      short: "o",
+      placeholder: "file",
+      summary: "write to a file instead of standard output",
+      parse: parseName,
+    },
+    force: { kind: "switch", short: "f", summary: "overwrite the file if it exists" },
+  },
+  async run(context, { names: [volume], flags }) {
+    const { stdout } = context.outputs;
+    const path = flags.output === "-" ? undefined : flags.output;
+    if (path === undefined && stdout.isTerminal) {
+      const remedy = "use --output, or redirect the output";
+      throw usageError("cannot write the archive", "standard output is a terminal", remedy);
+    }
+    const node = await findVolumeNode(context, volume, flags.node);
+    const file = path && (await context.createFile(path, { replaces: flags.force === true }));
+    try {
+      const { body } = await callVolume(context, { node, volume, operation: "export" });
+      for await (const chunk of body) await (file || stdout).write(chunk);
+      if (file) await file.commit();
+    } finally {
+      if (file) await file.discard();
+    }
+  },
+});

@@ -1,0 +1,38 @@
+import { json } from "node:stream/consumers";
+import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { nodeName } from "../../format/names.ts";
+import { callVolume, findVolumeNode, nodeFlag } from "./local-volume.ts";
+
+interface Flags {
+  readonly node: string;
+  readonly replace: boolean;
+}
+
+export const volumeImport: AnyCommand = defineCommand<Flags>({
+  summary: "Create or fill a local volume from a tar archive (default: standard input)",
+  argument: { name: "volume" },
+  moreArguments: [{ name: "file" }],
+  flags: {
+    node: nodeFlag("node for the volume (required unless exactly one node has it)"),
+    replace: {
+      kind: "switch",
+      summary: "import into a volume that has data, and keep that data in another volume",
+    },
+  },
+  async run(context, { names: [volume], more: [path = "-"], flags }) {
+    const node = await findVolumeNode(context, volume, flags.node);
+    const upload = await (await context.openLocalFiles()).readArchive(path);
+    const query = flags.replace === true ? "?replace" : "";
+    const { body } = await callVolume(context, {
+      node,
+      volume,
+      operation: "import",
+      query,
+      upload,
+    });
+    const { keptAs } = (await json(body)) as { readonly keptAs?: string };
+    context.write(`${volume}\n`);
+    if (keptAs === undefined) return;
+    context.tell(`The previous data is kept in volume ${keptAs} on ${nodeName(node)}\n`);
+  },
+});

@@ -1,0 +1,49 @@
+// Explains what a drain does to each task, and what it is waiting for.
+import type { Node, Service, Task } from "@swarmkit/proto/types";
+import { isGlobal, isJob, isTerminal, isUpdateUnderWay, isWanted } from "@swarmkit/spec";
+import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
+import { hasStickyVolumes, isStateful } from "@swarmkit/spec/stateful";
+import { nodeName } from "./names.ts";
+import { placeName } from "./task-event.ts";
+import { nameVolumes } from "./unprotected-volumes.ts";
+
+/** Whether a drain still has to wait for the task. */
+export function isOccupying({ serviceId, status }: Task): boolean {
+  return serviceId !== "" && !isTerminal(status.state);
+}
+
+/** Returns a warning if a drain without --move-volumes separates the task from its data or leaves it waiting. */
+export function warnOfDrain(task: Task, { spec }: Service, node: Node): string | undefined {
+  if (!isStateful(spec)) return undefined;
+  const [name, host] = [placeName(task, false), nodeName(node)];
+  const move = "use --move-volumes to move the data with it";
+  if (hasStickyVolumes(spec))
+    return `${name} is bound to ${host}, so it stops until the node is active again; ${move}`;
+  const bind = "or set --sticky-volumes on the service to make it wait for this node";
+  return `${name} will start on another node without the data in ${nameVolumes(spec)}, which stays on ${host}; ${move}, ${bind}`;
+}
+
+/** `tasks` are all tasks of the service. */
+export function describeWait(
+  task: Task,
+  { service, tasks, node }: { service: Service | undefined; tasks: readonly Task[]; node: Node },
+): string {
+  const name = `${placeName(task, service !== undefined && isGlobal(service.spec))} on ${nodeName(node)}`;
+  if (service === undefined || !isWanted(task)) return `${name} is stopping`;
+  if (isJob(service.spec)) return `${name} is a job, and may finish before the deadline`;
+  if (isGlobal(service.spec)) return `${name} is global, and stops last`;
+  const starting = tasks.filter((other) => isWanted(other) && other.status.state !== "RUNNING");
+  const own = starting.find(({ slot, id }) => slot === task.slot && id !== task.id);
+  if (own !== undefined) return `${name} waits for its replacement, which ${describeState(own)}`;
+  if (isUpdateUnderWay(service)) return `${name} waits for the service's update`;
+  if (isStateful(service.spec) && readPolicy(moveVolumesPolicy, node.spec)) {
+    return `${name} waits for its volumes to be moved`;
+  }
+  const [blocker] = starting;
+  const cause = blocker && `${placeName(blocker, false)} ${describeState(blocker)}`;
+  return `${name} waits because of --max-unavailable: ${cause ?? "a replacement has only just started"}`;
+}
+
+function describeState({ status }: Task): string {
+  return status.err === "" ? "is starting" : `cannot start: ${status.err}`;
+}

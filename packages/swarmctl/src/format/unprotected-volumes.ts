@@ -1,0 +1,27 @@
+// Warns about local volumes that a task would leave behind if it were replaced on another node.
+import type { Node, ServiceSpec } from "@swarmkit/proto/types";
+import { meetsConstraints } from "@swarmkit/spec";
+import { hasStickyVolumes, localVolumesOf } from "@swarmkit/spec/stateful";
+import { isPending } from "./membership.ts";
+import { nameSome } from "./names.ts";
+
+/** Cheap, so that most commands need not list the nodes. */
+export function hasUnboundVolumes(spec: ServiceSpec): boolean {
+  const hasVolumes = spec.replicated !== undefined && localVolumesOf(spec.task).length > 0;
+  return hasVolumes && !hasStickyVolumes(spec);
+}
+
+/** A service that can run on only one node is safe without the policy. */
+export function isUnprotected(spec: ServiceSpec, nodes: readonly Node[]): boolean {
+  const isEligible = (node: Node): boolean => !isPending(node) && meetsConstraints(spec.task, node);
+  return hasUnboundVolumes(spec) && nodes.filter(isEligible).length > 1;
+}
+
+/** Returns `volume a` or `volumes a, b`. */
+export function nameVolumes({ task }: Pick<ServiceSpec, "task">): string {
+  const names = localVolumesOf(task);
+  return `${names.length === 1 ? "volume" : "volumes"} ${nameSome(names)}`;
+}
+
+export const unprotectedRisk =
+  "if the task's node fails or is drained, it starts on another node without its data";

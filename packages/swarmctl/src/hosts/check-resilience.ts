@@ -1,0 +1,117 @@
+// Checks whether the swarm as a whole would survive a failure: its backups, its managers' zones, and its policies.
+import type { Cluster, Node, Service } from "@swarmkit/proto/types";
+import { readLabel } from "@swarmkit/spec/labels";
+import {
+  backupIntervalPolicy,
+  findNewPolicies,
+  findUnawareManagers,
+  readPolicy,
+  servicePolicies,
+} from "@swarmkit/spec/policies";
+import { type BackupRecord, pressuresOf } from "@swarmkit/spec/stateful";
+import { nameSome, nodeName, serviceName } from "../format/names.ts";
+import { formatSpan } from "../format/time.ts";
+import type { Finding } from "./finding.ts";
+
+export interface ResilienceFacts {
+  readonly nodes: readonly Node[];
+  readonly services: readonly Service[];
+  readonly cluster?: Cluster | undefined;
+  readonly backup?: BackupRecord | undefined;
+}
+
+/** Node labels that name a failure domain by convention. */
+const zoneLabels = ["zone", "availability_zone", "topology.kubernetes.io/zone", "datacenter"];
+
+export function checkResilience(facts: ResilienceFacts, nowMs: number): readonly Finding[] {
+  return [
+    ...checkBackups(facts, nowMs),
+    ...checkZones(facts),
+    ...checkPolicies(facts),
+    ...checkPressure(facts),
+  ];
+}
+
+function checkBackups(
+  { backup, cluster, nodes }: ResilienceFacts,
+  nowMs: number,
+): readonly Finding[] {
+  const intervalMs = cluster ? readPolicy(backupIntervalPolicy, cluster.spec) : Infinity;
+  if (!Number.isFinite(intervalMs)) return [];
+  const { savedAt = 0, nodeId = "", path = "", error = "" } = backup ?? {};
+  const age = formatSpan(nowMs - savedAt) || "a moment";
+  const what =
+    savedAt === 0 ? "no scheduled backup has been saved" : `the latest backup was saved ${age} ago`;
+  if (error !== "" || nowMs - savedAt > 2 * intervalMs) {
+    const why =
+      error === ""
+        ? "the leader has not saved one on schedule"
+        : `the last attempt failed: ${error}`;
+    const remedy =
+      "check swarmd's log on the leader, and the directory set by 'swarmctl cluster update --backup-dir'";
+    return [{ subject: "managers", weight: "limits", what, why, remedy }];
+  }
+  const node = nodes.find(({ id }) => id === nodeId);
+  const why = `it is ${path} on ${node ? nodeName(node) : nodeId}`;
+  return [
+    { subject: "managers", weight: "note", what, why, remedy: "keep a copy outside the swarm" },
+  ];
+}
+
+/** Considers a label only if the nodes have at least two values for it, since a swarm in one zone has no choice. */
+function checkZones({ nodes, services }: ResilienceFacts): readonly Finding[] {
+  const spreadLabels = services
+    .flatMap(({ spec }) => spec.task.placement?.preferences.slice(0, 1) ?? [])
+    .flatMap(
+      ({ spread }) => /^node\.labels\.(.+)$/i.exec(spread?.spreadDescriptor ?? "")?.[1] ?? [],
+    );
+  const managers = nodes.filter(({ managerStatus }) => managerStatus !== undefined);
+  return [...new Set([...zoneLabels, ...spreadLabels])].flatMap((label): readonly Finding[] => {
+    const zoneOf = ({ spec }: Node): string => readLabel(spec.annotations.labels, label) ?? "";
+    const zones = new Set(nodes.map(zoneOf).filter((zone) => zone !== ""));
+    const countIn = (zone: string): number =>
+      managers.filter((node) => zoneOf(node) === zone).length;
+    const critical = [...zones].sort().find((zone) => 2 * countIn(zone) >= managers.length);
+    if (zones.size < 2 || critical === undefined) return [];
+    return [
+      {
+        subject: "managers",
+        weight: "limits",
+        what: `losing ${label}=${critical} would lose the quorum`,
+        why: `it has ${countIn(critical)} of the ${managers.length} managers`,
+        remedy: "spread the managers over at least three zones, so that no zone has half of them",
+      },
+    ];
+  });
+}
+
+function checkPolicies({ nodes, services }: ResilienceFacts): readonly Finding[] {
+  const unaware = findUnawareManagers(nodes);
+  const exposed = services.filter(({ spec }) =>
+    findNewPolicies(servicePolicies, spec, undefined).some(({ protectsData }) => protectsData),
+  );
+  if (unaware.length === 0 || exposed.length === 0) return [];
+  return [
+    {
+      subject: "managers",
+      weight: "limits",
+      what: `the data of ${nameSome(exposed.map(serviceName))} is not protected under every leader`,
+      why: `${nameSome(unaware)} would ignore --sticky-volumes and --replace-after`,
+      remedy: "upgrade or demote these managers",
+    },
+  ];
+}
+
+function checkPressure({ nodes }: ResilienceFacts): readonly Finding[] {
+  return nodes
+    .filter((node) => pressuresOf(node).length > 0)
+    .map((node) => ({
+      subject: "node",
+      weight: "limits",
+      what: `${nodeName(node)} is under pressure: ${pressuresOf(node).join(", ")}`,
+      why: "new tasks avoid it, and its running tasks may fail",
+      remedy: pressuresOf(node).every((pressure) => pressure === "memory")
+        ? "run 'swarmctl task stats' to see which tasks use the memory"
+        : `run 'swarmctl node df ${nodeName(node)}' to see what uses the disk, and 'swarmctl node prune' to remove unused images`,
+    }));
+}
