@@ -23,7 +23,12 @@ export interface PlantedBug {
 export const noFaults = { faults: {}, badMoments: {}, lossShare: 0, doubleShare: 0, lateShare: 0 };
 
 /** Many services on few nodes, with no faults. */
-export const crowded: Partial<RunConfig> = { ...noFaults, agentsCount: 2, hasServices: true };
+export const crowded: Partial<RunConfig> = {
+  ...noFaults,
+  agentsCount: 2,
+  hasServices: true,
+  hasStateful: false,
+};
 
 /** Replaces a method or getter on a prototype, and returns an undo function. */
 export function replace<T extends object>(

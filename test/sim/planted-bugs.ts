@@ -30,6 +30,7 @@ import { crowded, noFaults, type PlantedBug, replace } from "./planted-bug.ts";
 import type { RunConfig } from "./run-config.ts";
 import { sendEntriesAlone, spoilCommitRule, tellLeaversAtOnce } from "./spoil-raft.ts";
 import { HastyInstaller, ImpatientMachine, withMachine } from "./spoilt-log-machines.ts";
+import { statefulBugs } from "./stateful-bugs.ts";
 
 /** A small, busy swarm: a few managers, many writes and no services. */
 const lively: Partial<RunConfig> = {
@@ -191,6 +192,7 @@ function waitWithUnplaced(): () => void {
 
 export const plantedBugs: readonly PlantedBug[] = [
   ...agentBugs,
+  ...statefulBugs,
   {
     title: "a new leader gives out addresses without looking at those in use",
     breaks: ["one owner"],

@@ -49,6 +49,8 @@ export interface RunConfig {
   readonly hasServices: boolean;
   /** Whether some services have start dependencies. */
   readonly hasStartOrder: boolean;
+  /** Whether some services have local volumes, which the operator moves. */
+  readonly hasStateful: boolean;
   /** The number of root CA rotations during the fault phase. */
   readonly rotationsCount: number;
   readonly snapshotIntervalEntries: number;
@@ -108,6 +110,7 @@ export function drawConfig(seed: number, forced: Partial<RunConfig> = {}): RunCo
     valueBytes: random.chance(0.05) ? 40_000 : 0,
     hasServices: random.chance(0.7),
     hasStartOrder: new Random(seed, "start order").chance(0.3),
+    hasStateful: new Random(seed, "stateful").chance(0.4),
     rotationsCount: new Random(seed, "rotations").pick([0, 0, 1, 2]),
     snapshotIntervalEntries: random.pick([10, 20, 50, 200]),
     keptEntries: random.pick([0, 0, 5, 20, 100]),

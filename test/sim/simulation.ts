@@ -12,6 +12,7 @@ import { Cluster, type MakeManager } from "./machine/cluster.ts";
 import { Faults } from "./machine/faults.ts";
 import { findLeftover } from "./machine/leftovers.ts";
 import { SimManager } from "./machine/manager.ts";
+import { findMoveTrouble } from "./machine/moves.ts";
 import { findRootTrouble } from "./machine/roots.ts";
 import { findServiceTrouble } from "./machine/services.ts";
 import { findVolumeTrouble } from "./machine/volumes.ts";
@@ -130,6 +131,7 @@ class Simulation {
     const { managers, operator } = this.#cluster;
     operator.changeNetworksAndVolumes();
     operator.changeServices();
+    if (this.#config.hasStateful) operator.changeStateful();
     for (const manager of managers) this.#rest.look(manager, this.#world.nowMs);
   }
 
@@ -306,7 +308,7 @@ class Simulation {
       if (state !== "READY") return `${name} is ${state}`;
     }
     if (agents.length === 0) return undefined;
-    const volumeTrouble = findVolumeTrouble(view);
+    const volumeTrouble = findVolumeTrouble(view) ?? findMoveTrouble(view);
     if (volumeTrouble !== undefined) return volumeTrouble;
     const names = agents.map(({ name }) => name);
     for (const [name, wanted] of operator.services) {

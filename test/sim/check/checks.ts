@@ -3,7 +3,9 @@ import type { Message, Snapshot } from "../../../packages/raft/src/index.ts";
 import type { MemoryStorage } from "../../../packages/raft/src/storage.ts";
 import type { Work } from "../../../packages/swarmd/src/core/replica/replica.ts";
 import type { Commit } from "../../../packages/swarmd/src/core/store/types.ts";
+import { LocalDisks } from "../machine/local-disks.ts";
 import type { SimManager } from "../machine/manager.ts";
+import { checkBudgets } from "./budget-check.ts";
 import { LogCheck } from "./log-check.ts";
 import { StoreCheck } from "./store-check.ts";
 import { TaskCheck } from "./task-check.ts";
@@ -14,7 +16,10 @@ const answerMsMax = 60_000;
 export class Checks {
   readonly log: LogCheck = new LogCheck();
   readonly store: StoreCheck;
+  readonly disks: LocalDisks = new LocalDisks();
 
+  /** The index of the newest commit on any manager. */
+  #lastIndex = 0;
   readonly #now: () => number;
   readonly #forgettable: { readonly index: number; readonly sinceMs: number }[] = [];
 
@@ -38,7 +43,14 @@ export class Checks {
   }
 
   sawCommit(manager: SimManager, commit: Commit): void {
+    const isNew = commit.isRestored !== true && commit.index > this.#lastIndex;
     this.store.sawCommit(manager, commit);
+    if (!isNew) return;
+    this.#lastIndex = commit.index;
+    checkBudgets(commit, manager.view());
+    for (const { object, table } of commit.events) {
+      if (table === "task" && object.status.state === "RUNNING") this.disks.sawRunning(object);
+    }
   }
 
   /**

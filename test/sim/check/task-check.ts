@@ -3,6 +3,7 @@
 // checks that completed job tasks are not repeated.
 import type { Task } from "../../../packages/proto/gen/types.ts";
 import { compareTaskStates, isTerminal } from "../../../packages/spec/src/index.ts";
+import { moveMarkerOf } from "../../../packages/spec/src/stateful/index.ts";
 import { fromTimestamp } from "../../../packages/swarmd/src/core/lib/time.ts";
 import type { StoreEvent } from "../../../packages/swarmd/src/core/store/types.ts";
 import { Violation } from "../engine/world.ts";
@@ -86,7 +87,11 @@ export class TaskCheck {
   }
 
   /** Whether the task may be running, according to the store. */
-  #isRunning({ status, nodeId }: Task): boolean {
+  #isRunning(task: Task): boolean {
+    const { desiredState, nodeId, status } = task;
+    // The new task of a move has been prepared at most. LocalDisks checks what really runs.
+    const marker = moveMarkerOf(task);
+    if (marker === "abandoned" || (marker === "planned" && desiredState === "READY")) return false;
     if (isTerminal(status.state) || compareTaskStates(status.state, "ASSIGNED") < 0) return false;
     return this.#knownNodes.has(nodeId) && !this.#lostNodes.has(nodeId);
   }

@@ -18,9 +18,10 @@ import { AgentLink } from "./agent-link.ts";
 import { Caller } from "./caller.ts";
 import type { AgentStream, StreamMessage } from "./dispatcher-host.ts";
 import { SimExecutor } from "./executor.ts";
+import type { LocalDisks } from "./local-disks.ts";
 import type { SimManager } from "./manager.ts";
 import { NodeEndpoints } from "./node-endpoints.ts";
-import { type Room, resourcesOf } from "./node-resources.ts";
+import { features, type Room, resourcesOf } from "./node-resources.ts";
 import { NodeVolumes } from "./node-volumes.ts";
 import { describeIssuer, firstRoot, renewCertificate } from "./roots.ts";
 import { type Storage, storageDriver } from "./storage.ts";
@@ -31,6 +32,7 @@ export interface SimAgentOptions {
   readonly world: World;
   readonly network: Network;
   readonly storage: Storage;
+  readonly disks: LocalDisks;
   readonly seed: number;
   readonly address: number;
   readonly nodeId: string;
@@ -80,7 +82,10 @@ export class SimAgent implements Endpoint {
       executor: this.executor,
       random: this.#random,
       findTask: (taskId) => this.#journal.get(taskId)?.task,
-      started: (task) => this.#volumes.sawStart(task),
+      started: (task) => {
+        this.#volumes.sawStart(task);
+        options.disks.sawStart(task, () => this.executor.isRunning(task.id));
+      },
     });
     this.#caller = new Caller(options.world, options.network, this);
     this.#volumes = new NodeVolumes(options.storage, this.name);
@@ -160,7 +165,7 @@ export class SimAgent implements Endpoint {
           id: this.name,
           description: {
             tlsInfo,
-            engine: { plugins: [{ type: "Network", name: "overlay" }] },
+            engine: { labels: features, plugins: [{ type: "Network", name: "overlay" }] },
             resources: resourcesOf(this.name, this.#room),
             csiInfo: [{ pluginName: storageDriver, nodeId: this.name }],
           },

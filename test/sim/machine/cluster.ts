@@ -87,6 +87,7 @@ export class Cluster {
       seed: config.seed,
       address: this.#takeAddress(),
       nodeId,
+      disks: this.#options.checks.disks,
       skewMs: this.#random.between(-30_000, 30_000),
       managers: () => this.known(),
     });

@@ -27,6 +27,7 @@ import { Random } from "../engine/random.ts";
 import { Violation, type World } from "../engine/world.ts";
 import type { Call, Reply } from "./calls.ts";
 import { codec } from "./codec.ts";
+import { CopyHost, type RunningCopy } from "./copy-host.ts";
 import { SimDisk } from "./disk.ts";
 import { type AgentStream, DispatcherHost, type StreamMessage } from "./dispatcher-host.ts";
 import { EndpointHost } from "./endpoint-host.ts";
@@ -70,6 +71,7 @@ export class SimManager implements Endpoint {
   readonly timers: Timers;
   dispatcher: DispatcherHost;
   #volumes: VolumeHost;
+  readonly #copies: CopyHost;
   #endpoints: EndpointHost;
   readonly links: PeerLinks;
   epoch = 0;
@@ -98,6 +100,7 @@ export class SimManager implements Endpoint {
     this.dispatcher = new DispatcherHost(this);
     this.#volumes = new VolumeHost(this);
     this.#endpoints = new EndpointHost(this);
+    this.#copies = new CopyHost(this, new Random(options.seed, `${this.name} copies`));
     this.links = new PeerLinks(this);
   }
 
@@ -266,6 +269,7 @@ export class SimManager implements Endpoint {
           this.options.world.note(this.name, "leads no more");
           this.dispatcher.stop();
           this.#volumes.stop();
+          this.#copies.stop();
         },
         neverFounded: () => {
           throw new Violation("founding", `${this.name} leads a log without a cluster object`);
@@ -274,6 +278,7 @@ export class SimManager implements Endpoint {
           this.options.checks.sawCommit(this, commit);
           this.dispatcher.handle(commit);
           this.#volumes.handle(commit);
+          this.#copies.handle(commit);
           this.#endpoints.handle(commit);
         },
         leaderChanged: () => undefined,
@@ -389,6 +394,8 @@ export class SimManager implements Endpoint {
         return true;
       case "storage-answered":
         return this.#volumes.answered(first as StorageCall, second as JobResult);
+      case "copy-finished":
+        return this.#copies.finish(first as RunningCopy);
       case "removed":
         this.retire();
         return true;

@@ -1,4 +1,6 @@
 import type { DeepPartial, Resources } from "../../../packages/proto/gen/types.ts";
+import { reportedLabels } from "../../../packages/spec/src/labels.ts";
+import { statefulFeature } from "../../../packages/spec/src/policies/index.ts";
 
 export type Room = "all" | "half";
 
@@ -16,3 +18,8 @@ export function resourcesOf(agentName: string, room: Room): DeepPartial<Resource
           .map((value) => ({ namedResourceSpec: { kind: "gpu", value } })),
   };
 }
+
+/** The engine labels of a current swarmd. */
+export const features: Readonly<Record<string, string>> = {
+  [reportedLabels.features]: statefulFeature,
+};

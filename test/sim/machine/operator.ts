@@ -17,9 +17,18 @@ import { Caller } from "./caller.ts";
 import type { Answer, Call } from "./calls.ts";
 import type { Cluster } from "./cluster.ts";
 import type { SimManager } from "./manager.ts";
+import { requestMove, setMoveVolumes } from "./moves.ts";
 import { createSwarmNetwork, networkNames, removeSwarmNetwork } from "./networks.ts";
+import { features } from "./node-resources.ts";
 import { describeIssuer, firstRoot, renewCertificate, rotateTo } from "./roots.ts";
-import { networksFor, serviceNames, setService, sizeMax, type WantedService } from "./services.ts";
+import {
+  networksFor,
+  serviceNames,
+  setService,
+  sizeMax,
+  statefulNames,
+  type WantedService,
+} from "./services.ts";
 import { needs } from "./start-order.ts";
 import { createSwarmVolume, removeSwarmVolume, volumeNames } from "./volumes.ts";
 
@@ -42,6 +51,8 @@ export class Operator implements Endpoint {
   readonly #cluster: Cluster;
   readonly #world: World;
   readonly #random: Random;
+  /** Separate, so that the other choices of a seed do not depend on whether it has stateful services. */
+  readonly #moveRandom: Random;
   #caller: Caller | undefined;
   readonly #wishes = new Set<Wish>();
   readonly #needs: Readonly<Record<string, string>>;
@@ -58,6 +69,7 @@ export class Operator implements Endpoint {
     this.#cluster = cluster;
     this.#world = world;
     this.#random = new Random(config.seed, this.name);
+    this.#moveRandom = new Random(config.seed, "moves");
     this.address = address;
     this.#needs = config.hasStartOrder ? needs : {};
   }
@@ -181,6 +193,28 @@ export class Operator implements Endpoint {
     this.#wishService(name);
   }
 
+  /** Changes a service with local volumes, requests a move, and sets whether a node's drain moves volumes. */
+  changeStateful(): void {
+    const random = this.#moveRandom;
+    const name = random.pick([...statefulNames, "sticky"]);
+    if (!this.services.has(name) || random.chance(0.15)) {
+      const image = `image:${random.whole(1, 2)}`;
+      if (random.chance(0.1)) this.services.delete(name);
+      else this.services.set(name, { size: random.whole(1, 5), image, network: "", needs: "" });
+      this.#wishService(name);
+    }
+    if (this.#cluster.agents.length === 0) return;
+    const targetId = random.pick(this.#cluster.agents).name;
+    const ifBusy = random.pick(["leave", "cancel", "remove"] as const);
+    const moved = random.chance(0.8) ? name : random.pick(["service-1", "start-first"]);
+    const move = { name: moved, slot: random.whole(1, 3), targetId, ifBusy };
+    this.#wishWrite(`move ${moved}.${move.slot} to ${targetId}`, (tx) => requestMove(tx, move));
+    const isOn = random.chance(0.5);
+    this.#wishWrite(`${targetId} moves volumes: ${isOn}`, (tx) =>
+      setMoveVolumes(tx, targetId, isOn),
+    );
+  }
+
   /** Creates a network and the volumes, or removes them if they are unused. */
   changeNetworksAndVolumes(): void {
     this.#change(this.#random.pick(networkNames), createSwarmNetwork, removeSwarmNetwork);
@@ -204,7 +238,7 @@ export class Operator implements Endpoint {
 
   removeAll(): void {
     this.services.clear();
-    for (const name of serviceNames) this.#wishService(name);
+    for (const name of [...serviceNames, ...statefulNames]) this.#wishService(name);
     for (const name of networkNames) {
       this.#wishWrite(`no network ${name}`, (tx) => removeSwarmNetwork(tx, name));
     }
@@ -335,7 +369,10 @@ function renewManagers(tx: WriteTransaction): Outcome<unknown> {
     const root = renewCertificate(tx, id);
     const node = tx.get("node", id);
     if (!root.ok || node === undefined) return root;
-    const { description } = aNode({ id, description: { tlsInfo: describeIssuer(root.value) } });
+    const { description } = aNode({
+      id,
+      description: { engine: { labels: features }, tlsInfo: describeIssuer(root.value) },
+    });
     tx.update("node", { ...node, description });
   }
   return succeed(undefined);

@@ -1,11 +1,17 @@
 // The services that the operator deploys, covering every mode, and a check that the swarm has converged to them.
 import type {
   DeepPartial,
+  Mount,
   ServiceSpec,
   Task,
   TaskSpec,
 } from "../../../packages/proto/gen/types.ts";
 import { getCodec } from "../../../packages/proto/src/index.ts";
+import {
+  maxUnavailablePolicy,
+  replaceAfterPolicy,
+  stickyVolumesPolicy,
+} from "../../../packages/spec/src/policies/index.ts";
 import { dependenciesLabel } from "../../../packages/spec/src/stack/index.ts";
 import type { ControlContext } from "../../../packages/swarmd/src/core/control/context.ts";
 import {
@@ -57,6 +63,8 @@ const kinds = {
     ...replicated(wanted),
     task: reserving({ generic: [{ discreteResourceSpec: { kind: "gpu", value: 1 } }] }),
   }),
+  sticky: replicated,
+  roaming: replicated,
   database: replicated,
   library: replicated,
   everywhere: () => ({ global: {}, task: reserving({ nanoCpus: 5e8 }) }),
@@ -67,7 +75,16 @@ const kinds = {
 /** The volume that each service mounts. Its tasks either share the volume or use it one at a time. */
 const volumes: Readonly<Record<string, string>> = { database: "disk", library: "share" };
 
-export const serviceNames: readonly string[] = Object.keys(kinds);
+/** The policies of the services that have a local volume. */
+const policies: Readonly<Record<string, Readonly<Record<string, string>>>> = {
+  sticky: { [stickyVolumesPolicy.label]: "true", [maxUnavailablePolicy.label]: "1" },
+  roaming: { [replaceAfterPolicy.label]: "5s", [maxUnavailablePolicy.label]: "2" },
+};
+
+export const statefulNames: readonly string[] = Object.keys(policies);
+export const serviceNames: readonly string[] = Object.keys(kinds).filter(
+  (name) => !(name in policies),
+);
 
 /**
  * Returns the networks that a service may use. Jobs and start-first services avoid the network that can run out of
@@ -106,12 +123,12 @@ export function setService(
 function toSpec(view: ReadView, name: string, wanted: WantedService): ServiceSpec {
   const own: DeepPartial<ServiceSpec> = kinds[name as keyof typeof kinds](wanted);
   const target = findNetworkId(view, wanted.network);
-  const volume = volumes[name];
   return aService({
     spec: {
       annotations: {
         name,
-        labels: wanted.needs === "" ? {} : { [dependenciesLabel]: wanted.needs },
+        labels:
+          wanted.needs === "" ? (policies[name] ?? {}) : { [dependenciesLabel]: wanted.needs },
       },
       // An ingress port makes each service need a port and a VIP, and each task and node need an address.
       endpoint: { ports: [{ targetPort: 80, publishMode: "INGRESS" }] },
@@ -120,8 +137,7 @@ function toSpec(view: ReadView, name: string, wanted: WantedService): ServiceSpe
         container: {
           image: wanted.image,
           command: ["sleep", "infinity"],
-          mounts:
-            volume === undefined ? [] : [{ type: "CLUSTER", source: volume, target: "/data" }],
+          mounts: mountsOf(name),
         },
         restart: { condition: "ANY", delay: { seconds: 1, nanos: 0 } },
         networks: target === undefined ? [] : [{ target }],
@@ -131,6 +147,13 @@ function toSpec(view: ReadView, name: string, wanted: WantedService): ServiceSpe
       },
     },
   }).spec;
+}
+
+function mountsOf(name: string): readonly DeepPartial<Mount>[] {
+  const target = "/data";
+  if (name in policies) return [{ type: "VOLUME", source: `${name}-{{.Task.Slot}}`, target }];
+  const source = volumes[name];
+  return source === undefined ? [] : [{ type: "CLUSTER", source, target }];
 }
 
 /** Describes a service's missing or surplus tasks. Returns undefined if it has converged as far as capacity allows. */
