@@ -23,6 +23,7 @@ import { measureRestart } from "./bench/restart.ts";
 import { measureScale, type ScaleSize } from "./bench/scale.ts";
 import { measureScaleFailover } from "./bench/scale-failover.ts";
 import { measureScheduling } from "./bench/scheduling.ts";
+import { measureVolumeMove } from "./bench/volume-move.ts";
 import { type World, withWorld } from "./bench/world.ts";
 import { buildPrograms } from "./build.ts";
 import { withProgress } from "./lib/base/progress.ts";
@@ -68,6 +69,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   scale: measureScale,
   "scale-failover": measureScaleFailover,
   scheduling: measureScheduling,
+  "volume-move": measureVolumeMove,
 };
 
 const partNames: readonly string[] = [...Object.keys(shared), ...Object.keys(alone)];

@@ -74,8 +74,10 @@ services:
       interval: 3s
       start_period: 60s
     deploy:
+      labels:
+        # Keep the database on the node that holds its local volume.
+        swarmkit.ts.sticky-volumes: "true"
       placement:
-        # Pin the database to the node that holds its local volume.
         constraints: [node.labels.shop-db == true]
 
   redis:

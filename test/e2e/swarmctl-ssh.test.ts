@@ -6,9 +6,9 @@ import { join, resolve } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type RunResult, run, waitUntil } from "../../scripts/lib/base/run.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
+import { makeSshHosts } from "../../scripts/lib/hosts/own-ssh.ts";
 import { LocalSwarm } from "../../scripts/lib/swarm/local-swarm.ts";
 import { makeTestFolder } from "../../scripts/lib/swarm/swarmd-run.ts";
-import { makeSshHosts } from "../lib/servers/own-ssh.ts";
 
 const swarmctlPath = resolve("packages/swarmctl/dist/swarmctl.cjs");
 const endTimeoutMs = 15_000;

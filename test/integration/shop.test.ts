@@ -5,9 +5,9 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { say } from "../../scripts/lib/base/run.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import { buildDebianImage } from "../../scripts/lib/images/debian-image.ts";
 import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
 import { buildRelease, hasReleaseFor } from "../../scripts/lib/swarm/previous-release.ts";
-import { buildDebianImage } from "../lib/apps/debian-image.ts";
 import { hasTraefikFor } from "../lib/apps/shop-images.ts";
 import { databaseHost, external, ports, ShopLab } from "../lib/apps/shop-lab.ts";
 import { type Lookup, listSeries, readLookups } from "../lib/apps/shop-probes.ts";
@@ -22,6 +22,8 @@ let lab: ShopLab;
 describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
   beforeAll(async () => {
     lab = await ShopLab.start({ swarmd: canUpgrade ? (await buildRelease()).swarmd : undefined });
+    // The previous release ignores the database's sticky-volumes policy.
+    if (canUpgrade) await ctl("cluster", "update", "--allow-mixed-managers");
     await lab.deploy();
     await lab.untilServing();
     expect(await lab.runStep(readTutorialStep("Send requests"))).toMatch(

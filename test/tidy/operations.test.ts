@@ -17,8 +17,9 @@ const exemptSections = [
   "How many managers you need",
   "Keep services available",
   // Procedures that rely on other programs, such as pg_dump and tar.
+  "Schedule backups of the swarm",
   "Back up a volume",
-  "Restore or move a volume",
+  "Restore a volume",
 ];
 
 /** The test titles of each procedure, by the text of the link to its section. */

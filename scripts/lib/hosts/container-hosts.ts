@@ -207,13 +207,18 @@ export class ContainerHosts {
   }
 
   /** Waits until the result of `ask` matches `wanted`. */
-  async until(what: string, ask: () => Promise<string>, wanted: RegExp): Promise<string> {
+  async until(
+    what: string,
+    ask: () => Promise<string>,
+    wanted: RegExp,
+    timeoutMs: number = waitTimeoutMs,
+  ): Promise<string> {
     let last = "";
     const check = async (): Promise<string | undefined> => {
       last = await ask().catch(String);
       return wanted.test(last) ? last : undefined;
     };
-    return await waitUntil(check, { what, timeoutMs: waitTimeoutMs }).catch((error) => {
+    return await waitUntil(check, { what, timeoutMs }).catch((error) => {
       throw new Error(`${error}; last: ${last}`);
     });
   }

@@ -8,9 +8,9 @@ import {
   hasCondaProgramsFor,
 } from "../../../scripts/lib/debian/conda-programs.ts";
 import { hasProgramsFor } from "../../../scripts/lib/debian/test-programs.ts";
+import { buildDebianImage } from "../../../scripts/lib/images/debian-image.ts";
 import { collectPrograms, searchPath } from "../../../scripts/lib/images/program-image.ts";
 import type { ImportOptions } from "../../../scripts/lib/images/test-image.ts";
-import { buildDebianImage } from "./debian-image.ts";
 
 export const webRepository = "registry.example.com/shop-web";
 
@@ -44,25 +44,6 @@ export function buildWebImage(): Promise<ImportOptions> {
     setup: "python3 -m compileall -q /usr/lib/python3 /usr/lib/python3.*",
     files: Object.fromEntries(sources),
     changes: dockerfile.match(/^(?:WORKDIR|USER|CMD) .+$/gm) ?? [],
-  });
-}
-
-export function buildPostgresImage(): Promise<ImportOptions> {
-  return buildDebianImage({
-    name: "postgres:17",
-    packages: ["postgresql-15", "util-linux"],
-    setup: `
-echo 'postgres:x:999:999::/var/lib/postgresql:/bin/sh' >> /etc/passwd
-echo 'postgres:x:999:' >> /etc/group
-ln -s /run /var/run
-# The JIT compiler and Perl are more than half of the size.
-rm -r /usr/lib/*/libLLVM* /usr/lib/*/libz3* /usr/lib/postgresql/*/lib/bitcode /usr/lib/*/perl* /usr/share/perl*
-`,
-    files: { "/entrypoint.sh": readFileSync("test/stacks/shop/postgres-entrypoint.sh", "utf8") },
-    changes: [
-      "ENV PATH=/usr/lib/postgresql/15/bin:/usr/bin:/bin PGDATA=/var/lib/postgresql/data",
-      'CMD ["sh", "/entrypoint.sh"]',
-    ],
   });
 }
 

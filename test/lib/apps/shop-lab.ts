@@ -7,15 +7,10 @@ import { formatShellLine } from "../../../packages/swarmctl/src/format/shell-lin
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 import { ContainerHosts, type HostsOptions } from "../../../scripts/lib/hosts/container-hosts.ts";
 import { startUpstream } from "../../../scripts/lib/hosts/dns-upstream.ts";
+import { buildPostgresImage } from "../../../scripts/lib/images/postgres-image.ts";
 import { type ImportOptions, importImage } from "../../../scripts/lib/images/test-image.ts";
 import { toNodeCommand } from "../../../scripts/lib/swarm/local-swarm.ts";
-import {
-  buildPostgresImage,
-  buildRedisImage,
-  buildTraefikImage,
-  buildWebImage,
-  webRepository,
-} from "./shop-images.ts";
+import { buildRedisImage, buildTraefikImage, buildWebImage, webRepository } from "./shop-images.ts";
 import { readTutorialStep } from "./shop-tutorial.ts";
 import { type CallCounts, SteadyCaller } from "./steady-caller.ts";
 
@@ -138,10 +133,15 @@ export class ShopLab {
   /** Runs an action while clients call every host, on each port. Those of Traefik keep their connections, as browsers do. */
   async underLoad(
     action: () => Promise<void>,
+    path = "",
   ): Promise<Readonly<Record<keyof typeof ports, CallCounts>>> {
     const launcher = await this.hosts.launcherOutside();
     const call = (port: number, keeps: boolean): SteadyCaller =>
-      new SteadyCaller(launcher, this.urlsOf(port), { keeps, everyMs: requestEveryMs });
+      new SteadyCaller(
+        launcher,
+        this.urlsOf(port).map((url) => url + path),
+        { keeps, everyMs: requestEveryMs },
+      );
     const [traefik, web] = [call(ports.traefik, true), call(ports.web, false)];
     const stop = () => Promise.all([traefik.stop(), web.stop()]);
     await action().catch(async (error) => {

@@ -2,11 +2,11 @@
 // libraries. Nothing is installed on this machine, and maintainer scripts do not run.
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { runOrThrow, say } from "../../../scripts/lib/base/run.ts";
-import type { TarEntry } from "../../../scripts/lib/base/tar.ts";
-import { findKept, unpackPackages } from "../../../scripts/lib/debian/debian-packages.ts";
-import { searchPath, withFolders } from "../../../scripts/lib/images/program-image.ts";
-import type { ImportOptions } from "../../../scripts/lib/images/test-image.ts";
+import { runOrThrow, say } from "../base/run.ts";
+import type { TarEntry } from "../base/tar.ts";
+import { findKept, unpackPackages } from "../debian/debian-packages.ts";
+import { searchPath, withFolders } from "./program-image.ts";
+import type { ImportOptions } from "./test-image.ts";
 
 export interface DebianImage {
   /** The image reference, as `name:tag`. */

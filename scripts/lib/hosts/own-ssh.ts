@@ -3,7 +3,7 @@
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
-import { runOrThrow } from "../../../scripts/lib/base/run.ts";
+import { runOrThrow } from "../base/run.ts";
 
 const sshd = "/usr/sbin/sshd";
 

@@ -1,0 +1,101 @@
+// Interrupts moves on three managers with real engines. The tests run in order.
+import { spawn } from "node:child_process";
+import { randomBytes } from "node:crypto";
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, describe, expect, test } from "vitest";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
+import { toNodeCommand } from "../../scripts/lib/swarm/local-swarm.ts";
+
+const what = "interrupted moves";
+const isPossible =
+  hasGoEngine("move-faults.test.ts") && hasNetworkLabFor(what) && hasProgramsFor(what, ["rsync"]);
+const image = "swarmkit-test:latest";
+const payload = randomBytes(20_000_000);
+
+let hosts: ContainerHosts;
+const ctl = (line: string) => hosts.local.mustCtl(...line.split(" "));
+const nodeOf = (name: string) => hosts.local.nodes.find((node) => node.name === name) as LocalNode;
+const fileOn = (name: string) => join(hosts.engine(name).path, "data/volumes/data/_data/payload");
+const listVolumes = () => ctl("volume ls --local --format {{.Node}}/{{.Name}}");
+const findContainer = (name: string) => hosts.engine(name).docker("ps", "-q", "-f", "name=^db");
+const limitSource = (line: string) => hosts.runOn("source", "tc", "qdisc", ...line.split(" "));
+
+describe.runIf(isPossible)("a move", () => {
+  beforeAll(async () => {
+    hosts = await ContainerHosts.start("mvf", ["relay", "source", "target"], { managers: 3 });
+    for (const node of hosts.local.nodes) await node.waitUntilReady();
+    await ctl(
+      `service create --name db --volume data:/data --sticky-volumes --constraint node.hostname==source ${image}`,
+    );
+    await ctl("service update db --constraint-rm node.hostname==source");
+    writeFileSync(fileOn("source"), payload);
+    // The copy then takes over a minute, so every fault happens during it.
+    await limitSource("add dev eth0 root tbf rate 2mbit burst 32kb latency 100ms");
+    return () => hosts.destroy();
+  }, 240_000);
+
+  test("is canceled by Ctrl-C", async () => {
+    expect(await interruptMove(async (client) => client.kill("SIGINT"))).toBe(130);
+  });
+
+  test.each(["relay", "source", "target"])("fails if swarmd is killed on the %s", async (name) => {
+    const exitCode = await interruptMove(
+      async () => {
+        await nodeOf(name).stop("SIGKILL");
+        nodeOf(name).start();
+      },
+      name === "target" ? "source" : "target",
+    );
+    expect(exitCode).toBe(1);
+  });
+
+  test("succeeds afterward, and leaves no partial copy", async () => {
+    await limitSource("del dev eth0 root");
+    await ctl("service move db target");
+    expect(readFileSync(fileOn("target")).equals(payload)).toBe(true);
+    expect([await findContainer("source"), await listVolumes()]).toEqual([
+      "",
+      "source/data\ntarget/data\n",
+    ]);
+  });
+});
+
+/** Checks that the task was not disturbed, and returns the exit code of the client, which is connected to `manager`. */
+async function interruptMove(
+  fault: (client: ReturnType<typeof spawn>) => Promise<unknown>,
+  manager = "relay",
+): Promise<number> {
+  await hosts.until("all nodes", () => ctl("node ls --format {{.Status}}"), /^(ready\n){3}$/i);
+  const container = await findContainer("source");
+  const { words, environment } = toNodeCommand(nodeOf(manager), [
+    "service",
+    "move",
+    "db",
+    "target",
+  ]);
+  const client = spawn(process.execPath, words, { env: environment });
+  const closed = once(client, "close");
+  let output = "";
+  client.stderr.on("data", (chunk) => {
+    output += chunk;
+  });
+  await hosts.until("the copy", async () => output, /copying its volumes/);
+  await hosts.until("the partial copy", listVolumes, /incoming/);
+  await fault(client);
+  const [exitCode] = await closed;
+  expect(output).toContain("the task keeps its node and its data");
+  await hosts.until(
+    "the partial copy to be removed",
+    listVolumes,
+    /^source\/data\n(?!.*incoming)/s,
+  );
+  expect([await findContainer("source"), await findContainer("target")]).toEqual([container, ""]);
+  expect(readFileSync(fileOn("source")).equals(payload)).toBe(true);
+  return exitCode;
+}

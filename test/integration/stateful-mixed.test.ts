@@ -1,0 +1,85 @@
+// Tests the policies for local data in a swarm with a Docker manager, and then a Docker worker. The tests run in order.
+import { beforeAll, describe, expect, test } from "vitest";
+import { ContainerHosts } from "../../scripts/lib/hosts/container-hosts.ts";
+import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
+import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
+import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
+
+const what = "local data in a mixed swarm";
+const isPossible = hasGoEngine("stateful-mixed.test.ts") && hasNetworkLabFor(what);
+const create = "service create --no-resolve-image --name db --volume data:/data";
+const image = "swarmkit-test:latest";
+
+let hosts: ContainerHosts;
+let ours: LocalNode;
+const ctl = (line: string) => hosts.local.ctlOn(ours, ...line.split(" "));
+const mustCtl = (line: string) => hosts.local.mustCtlOn(ours, ...line.split(" "));
+const findContainer = (name: string) => hosts.engine(name).docker("ps", "-q", "-f", "name=^db");
+const untilManagers = (wanted: RegExp) =>
+  hosts.until(
+    "the managers",
+    () => mustCtl("node ls --format {{.Hostname}}:{{.ManagerStatus}}"),
+    wanted,
+  );
+
+describe.runIf(isPossible)(what, () => {
+  beforeAll(async () => {
+    hosts = await ContainerHosts.startDocker("sm", ["docker"]);
+    ours = await hosts.joinDocker("ours", "manager");
+    await untilManagers(/^ours:reachable$/im);
+    return () => hosts.destroy();
+  }, 240_000);
+
+  test("a Docker leader's swarm refuses sticky volumes until the risk is accepted", async () => {
+    const line = `${create} --sticky-volumes --constraint node.hostname==docker ${image}`;
+    expect((await ctl(line)).stderr).toMatch(/would be ignored .*: docker;/);
+    await mustCtl("cluster update --allow-mixed-managers");
+    await mustCtl(line);
+    await mustCtl("service update db --constraint-rm node.hostname==docker");
+    expect((await ctl("doctor")).stdout).toContain("the data of db is not protected");
+    expect((await ctl("service move db ours")).stderr).toContain("do not support moves: docker");
+  });
+
+  test("our leader accepts the unknown labels that Docker's has stored", async () => {
+    const label = ["--label-add", "swarmkit.ts.from-the-future=1"];
+    await hosts.engine("docker").docker("service", "update", "--detach", ...label, "db");
+    await mustCtl("node demote docker");
+    await untilManagers(/^docker:\n(.*\n)*ours:leader$/im);
+    await mustCtl("service update db --label-add tier=data");
+  });
+
+  test("a slot stays on the Docker worker that has its data", async () => {
+    await mustCtl("node drain docker --wait");
+    expect(await mustCtl("task why db")).toContain("waits for node docker, which has its data");
+    expect(await findContainer("ours")).toBe("");
+    await mustCtl("node activate docker");
+    await hosts.until("the task", () => findContainer("docker"), /./);
+  });
+
+  test("a move of its volumes fails without stopping the task", async () => {
+    await hosts.until("its report", () => mustCtl("task why db"), /is running/);
+    const container = await findContainer("docker");
+    expect(await ctl("service move db ours")).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("docker"),
+    });
+    expect(await findContainer("docker")).toBe(container);
+  });
+
+  test("the binding survives a period in which only Docker manages the swarm", async () => {
+    await mustCtl("service scale db=0");
+    await mustCtl("node promote docker");
+    await untilManagers(/^docker:reachable$/im);
+    const docker = hosts.engine("docker");
+    const roles = () => docker.docker("node", "ls", "--format", "{{.Hostname}}:{{.ManagerStatus}}");
+    await mustCtl("node demote ours");
+    await hosts.until("Docker to be the only manager", roles, /^docker:Leader\nours:\n$/);
+    await docker.docker("node", "promote", "ours");
+    await untilManagers(/^ours:reachable$/im);
+    await mustCtl("node demote docker");
+    await untilManagers(/^docker:\n(.*\n)*ours:leader$/im);
+    await mustCtl("node pause docker");
+    await mustCtl("service scale --detach db=1");
+    await hosts.until("the task to wait", () => mustCtl("task why db"), /waits for node docker/);
+  });
+});
