@@ -4,7 +4,12 @@ import { getCodec, type Method } from "@swarmkit/proto";
 import type { MessageName, MessageTypes } from "@swarmkit/proto/types";
 import { fromStatus, RpcError } from "../rpc-error.ts";
 import { type ClientStream, EncodedClientStream } from "./client-stream.ts";
-import { type CallOptions, ConnectionPool, type Trust } from "./connection.ts";
+import {
+  type CallOptions,
+  type ConnectionOptions,
+  ConnectionPool,
+  type Trust,
+} from "./connection.ts";
 import { type Conversation, openConversation } from "./conversation.ts";
 import type { CallListener, CallStatus, RawCall } from "./raw-call.ts";
 import { ResponseStream } from "./response-stream.ts";
@@ -20,8 +25,8 @@ export class RpcClient {
   readonly #pool: ConnectionPool;
 
   /** `target` is `host:port` or `unix:PATH`. */
-  constructor(target: string, trust: Trust) {
-    this.#pool = new ConnectionPool(target, trust);
+  constructor(target: string, trust: Trust, options?: ConnectionOptions) {
+    this.#pool = new ConnectionPool(target, trust, options);
   }
 
   /** Connects without making a call; see `ConnectionPool.reach`. */

@@ -8,7 +8,7 @@ import { isDisconnected, ProxiedSwarm, waitFor } from "../testing/proxied-swarm.
 import { aLeaf, asCaller } from "../testing/test-managers.ts";
 import { LeaderLanes } from "./leader-lanes.ts";
 
-const lanes = 3;
+const lanes = 4;
 const callsPerConnection = 900;
 
 class Line {
@@ -82,6 +82,12 @@ test("the output of tasks does not share a connection with heartbeats", () => {
   const { Dispatcher, LogBroker } = services;
   expect(all.poolFor(LogBroker.PublishLogs)).toBe(all.poolFor(Dispatcher.Session));
   expect(all.poolFor(LogBroker.PublishLogs)).not.toBe(all.poolFor(Dispatcher.Heartbeat));
+});
+
+test("proxied engine requests do not share a connection with sessions", () => {
+  const all = new LeaderLanes(leader.addr, asCaller());
+  const { Dispatcher, EngineExchanges } = services;
+  expect(all.poolFor(EngineExchanges.AnswerExchange)).not.toBe(all.poolFor(Dispatcher.Session));
 });
 
 test("a connection that the leader's machine has forgotten costs no call its answer", async () => {

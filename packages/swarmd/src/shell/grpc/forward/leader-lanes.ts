@@ -5,8 +5,9 @@
 // by these handshakes or by the streams' traffic.
 import type { Method } from "@swarmkit/proto";
 import { ConnectionPool, type Trust } from "../client/connection.ts";
+import { exchangeWindowBytes, isExchangePath } from "../exchange-traffic.ts";
 
-type Lane = "users" | "nodeCalls" | "nodeStreams";
+type Lane = "users" | "nodeCalls" | "nodeStreams" | "exchanges";
 
 /** Flow control window for user requests. Lists and backups of a large swarm are tens of megabytes. */
 const userWindowBytes = 512 * 1024;
@@ -22,6 +23,7 @@ export class LeaderLanes {
       users: new ConnectionPool(target, trust, { callWindowBytes: userWindowBytes }),
       nodeCalls: new ConnectionPool(target, trust),
       nodeStreams: new ConnectionPool(target, trust),
+      exchanges: new ConnectionPool(target, trust, { callWindowBytes: exchangeWindowBytes }),
     };
   }
 
@@ -49,7 +51,8 @@ export class LeaderLanes {
   }
 }
 
-function laneOf({ authorization, clientStreaming, serverStreaming }: Method): Lane {
+function laneOf({ authorization, clientStreaming, path, serverStreaming }: Method): Lane {
+  if (isExchangePath(path)) return "exchanges";
   const { insecure, roles } = authorization;
   if (!insecure && !roles.includes("swarm-worker")) return "users";
   return clientStreaming || serverStreaming ? "nodeStreams" : "nodeCalls";

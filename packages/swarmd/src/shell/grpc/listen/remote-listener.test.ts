@@ -249,6 +249,7 @@ test.each([
   ["swarm-manager", services.Raft.StreamRaftMessage.path, true],
   ["swarm-manager", services.LogBroker.PublishLogs.path, false],
   ["swarm-worker", services.RaftLink.Link.path, false],
+  ["swarm-worker", services.EngineExchanges.AnswerExchange.path, true],
 ])("a %s that sends much to %s gets a wider window: %s", async (role, path, isWider) => {
   const same = (bytes: Buffer): Buffer => bytes;
   const take: handleClientStreamingCall<Buffer, Buffer> = (call, answer) =>

@@ -20,12 +20,13 @@ import { SwarmdError } from "../../base/errors.ts";
 import type { Logger } from "../../base/log.ts";
 import { findReason } from "../../tls/peer-chain.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
+import { exchangeWindowBytes, isExchangePath } from "../exchange-traffic.ts";
 import { createInjector, type Inject } from "../server/injector.ts";
 import { AdmittedConnections } from "./admitted-connections.ts";
 import { ConnectionSweeper } from "./connection-sweeper.ts";
+import { growWindowWith, isRaftPath, raftWindowBytes } from "./growing-window.ts";
 import { HandshakeQueue } from "./handshake-queue.ts";
 import { identifyPeer } from "./peer.ts";
-import { growWindowWith, isRaftPath } from "./raft-window.ts";
 
 /** Maximum number of concurrent connections. Each agent uses one or two. */
 const connectionsMax = 20_000;
@@ -69,9 +70,9 @@ export class RemoteListener {
   ) {
     this.#log = log;
     this.#rootPem = identity.rootPem;
-    this.#injectMember = createInjector(grpcServer, log, (stream, path) => {
-      if (isRaftPath(path)) this.#growWindowOfManager(stream);
-    });
+    this.#injectMember = createInjector(grpcServer, log, (stream, path) =>
+      this.#growWindow(stream, path),
+    );
     this.#injectUnauthenticated =
       unauthenticated === grpcServer ? this.#injectMember : createInjector(unauthenticated, log);
     this.#server = createServer({
@@ -197,13 +198,15 @@ export class RemoteListener {
     }
   }
 
-  #growWindowOfManager(stream: ServerHttp2Stream): void {
+  #growWindow(stream: ServerHttp2Stream, path: string | undefined): void {
     const { session } = stream;
-    if (session === undefined) return;
+    if (session === undefined || !(isRaftPath(path) || isExchangePath(path))) return;
     const { remoteAddress, remotePort } = session.socket;
     const peer = this.peerOf(`${remoteAddress}:${remotePort}`);
-    if (peer?.kind !== "node" || !peer.certificate.roles.includes("swarm-manager")) return;
-    growWindowWith(stream, session);
+    if (peer?.kind !== "node") return;
+    if (isExchangePath(path)) growWindowWith(stream, session, exchangeWindowBytes);
+    else if (peer.certificate.roles.includes("swarm-manager"))
+      growWindowWith(stream, session, raftWindowBytes);
   }
 
   #inject(socket: TLSSocket, peer: Peer): void {

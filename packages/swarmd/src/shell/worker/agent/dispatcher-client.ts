@@ -4,6 +4,7 @@ import type { ManagerFailureCode } from "../../../core/agent/manager-failure.ts"
 import { toCompleteSet } from "../../../core/agent/task-list.ts";
 import { RpcClient, type Trust } from "../../grpc/client/client.ts";
 import { meaningOf } from "../../grpc/client/failure-meaning.ts";
+import { exchangeWindowBytes } from "../../grpc/exchange-traffic.ts";
 import { RpcError } from "../../grpc/rpc-error.ts";
 import { type DispatcherConnection, DispatcherError } from "./dispatcher-connection.ts";
 
@@ -28,7 +29,7 @@ export function dialDispatcher(
   // Logs use a separate connection, so that heartbeats are not delayed behind them.
   const outputClient = new RpcClient(target, trust);
   // Exec sessions must outlive the dispatcher session, because a node registers again whenever its description changes.
-  const exchangeClient = new RpcClient(target, trust);
+  const exchangeClient = new RpcClient(target, trust, { callWindowBytes: exchangeWindowBytes });
   const { Dispatcher, Drains, Endpoints, Leftovers, LogBroker, ResourceAllocator } = services;
   const { AnswerExchange, ListenExchanges } = services.EngineExchanges;
   const options = { timeoutMs: callTimeoutMs };

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { GrowingWindow } from "./raft-window.ts";
+import { GrowingWindow, raftWindowBytes } from "./growing-window.ts";
 
 const frameBytes = 16_384;
 
 /** The window after a minute in which the sender always has more. */
 function windowOn(line: { readonly bytesPerSecond: number; readonly roundTripMs: number }): number {
-  const window = new GrowingWindow();
+  const window = new GrowingWindow(raftWindowBytes);
   let bytes = 65_535;
   for (let now = 0; now < 60_000; ) {
     now += frameBytes / Math.min(line.bytesPerSecond / 1000, bytes / line.roundTripMs);

@@ -1,0 +1,12 @@
+// Proxied engine requests carry bulk data, such as volumes. They get their own connections and a larger flow control
+// window, because the default of 64 KiB would limit them to that much per round trip.
+import { services } from "@swarmkit/proto";
+
+/** Smaller than the largest message that a member may send, so it adds little to the memory that a node can fill. */
+export const exchangeWindowBytes: number = 1024 * 1024;
+
+const { EngineExchanges, EngineRelay } = services;
+
+export function isExchangePath(path: string | undefined): boolean {
+  return path === EngineExchanges.AnswerExchange.path || path === EngineRelay.RequestExchange.path;
+}
