@@ -39,7 +39,7 @@ export const expiryGracePolicy: Policy<number> = definePolicy({
 export const removeDownNodesPolicy: Policy<number> = definePolicy({
   name: "remove-down-nodes-after",
   title: "Remove Down Nodes After",
-  summary: "remove a worker that has been down for this long (default never)",
+  summary: "remove a worker that has been down for this long (at least 1m; default never)",
   type: durationOrNever(minuteMs),
   default: Number.POSITIVE_INFINITY,
 });
@@ -47,7 +47,8 @@ export const removeDownNodesPolicy: Policy<number> = definePolicy({
 export const backupIntervalPolicy: Policy<number> = definePolicy({
   name: "backup-interval",
   title: "Backup Interval",
-  summary: "save a snapshot of the swarm's state on the leader this often (default never)",
+  summary:
+    "save a snapshot of the swarm's state on the leader this often (at least 1m; default never)",
   type: durationOrNever(minuteMs),
   default: Number.POSITIVE_INFINITY,
 });

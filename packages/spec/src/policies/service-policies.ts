@@ -53,7 +53,8 @@ export const stickyVolumesPolicy: Policy<boolean> = definePolicy({
 export const maxUnavailablePolicy: Policy<Budget> = definePolicy<Budget>({
   name: "max-unavailable",
   title: "Max Unavailable",
-  summary: "replicas that drains and moves may disrupt at once (default: the update parallelism)",
+  summary:
+    "replicas that drains and moves may disrupt at once (default auto: the update parallelism)",
   type: budgetType,
   default: "auto",
   modes: ["replicated"],

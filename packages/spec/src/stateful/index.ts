@@ -3,8 +3,10 @@ export {
   hasStickyVolumes,
   isLocalVolume,
   isStateful,
+  isTemplated,
   isWritableBind,
   localVolumesOf,
+  readOnlyVolumesOf,
   replaceAfterMs,
   volumeRequestPrefix,
 } from "./local-volumes.ts";

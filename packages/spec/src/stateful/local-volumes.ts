@@ -29,6 +29,18 @@ export function localVolumesOf({ container }: Pick<TaskSpec, "container">): read
   return [...new Set(mounts.map(({ source }) => source))];
 }
 
+export function readOnlyVolumesOf({ container }: Pick<TaskSpec, "container">): readonly string[] {
+  const mounts = (container?.mounts ?? []).filter(
+    (mount) => mount.readonly && isLocalVolume(mount),
+  );
+  return mounts.map(({ source }) => source);
+}
+
+/** Whether the volume's actual name can differ for each task. */
+export function isTemplated(name: string): boolean {
+  return name.includes("{{");
+}
+
 export function hasStickyVolumes(spec: ServiceSpec): boolean {
   return spec.replicated !== undefined && readPolicy(stickyVolumesPolicy, spec);
 }

@@ -2,7 +2,7 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isTerminal, isUpdateUnderWay, isWanted } from "@swarmkit/spec";
 import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
-import { hasStickyVolumes, isStateful } from "@swarmkit/spec/stateful";
+import { hasStickyVolumes, isStateful, readOnlyVolumesOf } from "@swarmkit/spec/stateful";
 import { nodeName } from "./names.ts";
 import { placeName } from "./task-event.ts";
 import { nameVolumes } from "./unprotected-volumes.ts";
@@ -36,7 +36,8 @@ export function describeWait(
   const own = starting.find(({ slot, id }) => slot === task.slot && id !== task.id);
   if (own !== undefined) return `${name} waits for its replacement, which ${describeState(own)}`;
   if (isUpdateUnderWay(service)) return `${name} waits for the service's update`;
-  if (isStateful(service.spec) && readPolicy(moveVolumesPolicy, node.spec)) {
+  const hasVolumes = isStateful(service.spec) || readOnlyVolumesOf(task.spec).length > 0;
+  if (hasVolumes && readPolicy(moveVolumesPolicy, node.spec)) {
     return `${name} waits for its volumes to be moved`;
   }
   const [blocker] = starting;

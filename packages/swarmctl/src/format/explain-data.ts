@@ -3,6 +3,7 @@ import type { Node, Service, Task } from "@swarmkit/proto/types";
 import {
   dataLeftOn,
   hasStickyVolumes,
+  type MoveRecord,
   moveMarkerOf,
   replaceAfterMs,
 } from "@swarmkit/spec/stateful";
@@ -24,14 +25,22 @@ export function explainLeftData(task: Task, nodes: readonly Node[]): readonly Re
   const names = new Map(nodes.map((node) => [node.id, nodeName(node)]));
   const left = describeLeftData(task, names);
   if (left === undefined) return [];
-  const node = names.get(dataLeftOn(task) ?? "") ?? "NODE";
-  const back = `'swarmctl service move ${placeName(task, false)} ${node} --no-copy'`;
+  const node = names.get(dataLeftOn(task) ?? "");
+  const back = `to return to that data, run 'swarmctl service move ${placeName(task, false)} ${node} --no-copy' when the node is available`;
   const bind = `'swarmctl service update ${task.serviceAnnotations.name} --sticky-volumes'`;
   return [
     {
-      why: `it was scheduled ${left}`,
-      remedy: `to return to that data, run ${back} when the node is available; to prevent this, run ${bind}`,
+      why: `it was scheduled ${left}, so it started with an empty volume or an outdated copy`,
+      remedy: `${node === undefined ? "restore the data from a backup" : back}; to prevent this, run ${bind}`,
     },
+  ];
+}
+
+/** A move that nobody waited for would otherwise fail unnoticed. */
+export function explainFailedMove(move: MoveRecord | undefined): readonly Reason[] {
+  if (move?.phase !== "failed") return [];
+  return [
+    { why: `its last move failed: ${move.error}`, remedy: "fix the problem and move it again" },
   ];
 }
 

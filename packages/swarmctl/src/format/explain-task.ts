@@ -2,10 +2,15 @@
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { engineShutdownMessage, isTerminal, isWanted } from "@swarmkit/spec";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
-import { isAwaitingNode, isHeld } from "@swarmkit/spec/stateful";
+import { isAwaitingNode, isHeld, type MoveRecord } from "@swarmkit/spec/stateful";
 import { formatDetails } from "./details.ts";
 import { explainAwaited } from "./explain-awaited.ts";
-import { explainAwaitedNode, explainKeptTask, explainLeftData } from "./explain-data.ts";
+import {
+  explainAwaitedNode,
+  explainFailedMove,
+  explainKeptTask,
+  explainLeftData,
+} from "./explain-data.ts";
 import { explainFailure, explainPast } from "./explain-failure.ts";
 import { explainPlacement, type Reason } from "./explain-placement.ts";
 import { explainUnattached, fullNetworksIn } from "./explain-subnets.ts";
@@ -27,6 +32,8 @@ export interface TaskFacts {
   readonly tasks: readonly Task[];
   /** The tasks of the same slot, or of the same node for a global service. */
   readonly siblings: readonly Task[];
+  /** The latest move of the slot. */
+  readonly move?: MoveRecord | undefined;
   readonly nowMs: number;
 }
 
@@ -43,7 +50,7 @@ export function explainTask(task: Task, facts: TaskFacts): TaskExplanation {
   const explain = (summary: string, reasons: readonly Reason[]): TaskExplanation => ({
     taskId,
     summary: since === "" ? summary : `${summary} (last change ${since})`,
-    reasons: [...reasons, ...explainService(facts)],
+    reasons: [...reasons, ...explainFailedMove(facts.move), ...explainService(facts)],
   });
   if (isTerminal(status.state)) {
     const after = explainSuccessor(task, facts);

@@ -38,5 +38,5 @@ export function warnOfMove({ node, what }: LocalData): string {
 export function describeLeftData(task: Task, nodeNames: NamesById): string | undefined {
   const nodeId = dataLeftOn(task);
   if (nodeId === undefined) return undefined;
-  return `without the data in ${nameVolumes({ task: task.spec })}, which is on ${nodeNames.get(nodeId) ?? nodeId}`;
+  return `without the current data in ${nameVolumes({ task: task.spec })}, which is on ${nodeNames.get(nodeId) ?? nodeId}`;
 }

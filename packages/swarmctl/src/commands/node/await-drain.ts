@@ -7,6 +7,7 @@ import {
   isStateful,
   type MoveRecord,
   moveRecords,
+  readOnlyVolumesOf,
   slotRecords,
 } from "@swarmkit/spec/stateful";
 import { listRecords, type Stored } from "../../client/records.ts";
@@ -67,7 +68,7 @@ async function check(
     ...unmoved
       .filter((key) => !isAccountedFor(key))
       .map((key) => ({ text: `${key} waits for its volumes to be moved` })),
-    ...(await describeTasks(context, up, { isAccountedFor, skipsGlobal: failed.length > 0 })),
+    ...(await describeTasks(context, up, { isAccountedFor, hasFailed: failed.length > 0 })),
   ];
   if (lines.length > 0) return { lines };
   const summary = moves.flatMap(({ key, record }) => [
@@ -117,7 +118,7 @@ async function findUnmoved(
 async function describeTasks(
   { client }: CommandContext,
   nodes: readonly Node[],
-  options: { readonly isAccountedFor: (key: string) => boolean; readonly skipsGlobal: boolean },
+  options: { readonly isAccountedFor: (key: string) => boolean; readonly hasFailed: boolean },
 ): Promise<readonly ProgressLine[]> {
   if (nodes.length === 0) return [];
   const listed = await client.call("ListTasks", {
@@ -137,9 +138,9 @@ async function describeTasks(
   return remaining.flatMap((task) => {
     const service = services.find(({ id }) => id === task.serviceId);
     const node = nodes.find(({ id }) => id === task.nodeId);
-    // Global tasks keep running for the task that could not be moved.
-    if (node === undefined || (options.skipsGlobal && service?.spec.global !== undefined))
-      return [];
+    // Global tasks and readers of local volumes keep running for the task that could not be moved.
+    const stays = service?.spec.global !== undefined || readOnlyVolumesOf(task.spec).length > 0;
+    if (node === undefined || (options.hasFailed && stays)) return [];
     return [
       { text: describeWait(task, { service, node, tasks: byService.get(task.serviceId) ?? [] }) },
     ];

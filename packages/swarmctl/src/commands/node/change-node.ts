@@ -39,12 +39,13 @@ export function defineAvailabilityCommand(
 ): AnyCommand {
   return defineCommand<object>({
     summary,
-    argument: { name: "node", completes: "node" },
+    argument: { name: "node", completes: "node", isVariadic: true },
     flags: {},
-    async run(context, { names: [wanted] }) {
-      const node = await findNode(context, wanted);
-      if (node.spec.availability === availability) throw noChange(`node ${wanted} ${state}`);
-      await changeNode(context, node, { availability });
+    async run(context, { names }) {
+      const nodes = await Promise.all(names.map((name) => findNode(context, name)));
+      const changing = nodes.filter(({ spec }) => spec.availability !== availability);
+      if (changing.length === 0) throw noChange(`node ${names.join(", ")} ${state}`);
+      for (const node of changing) await changeNode(context, node, { availability });
     },
   });
 }

@@ -1,5 +1,4 @@
 import type { Node, NodeSpec } from "@swarmkit/proto/types";
-import { isWanted } from "@swarmkit/spec";
 import {
   drainDeadlinePolicy,
   moveVolumesPolicy,
@@ -11,11 +10,11 @@ import { listRecords, removeRecord } from "../../client/records.ts";
 import type { CommandContext } from "../../context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../../define-command.ts";
 import { usageError } from "../../errors.ts";
-import { warnOfDrain } from "../../format/drain.ts";
 import { findNode } from "../find-object.ts";
 import { applyPolicyFlags, policyFlags } from "../policy-flags.ts";
 import { checkManagers } from "../service/check-policies.ts";
 import { changeNode, noChange } from "./change-node.ts";
+import { warnOfLocalData } from "./warn-of-local-data.ts";
 
 interface Flags {
   readonly now: boolean;
@@ -43,10 +42,8 @@ export const nodeDrain: AnyCommand = defineCommand<Flags>({
       throw noChange(`node ${names.join(", ")} is already drained`);
     }
     if (settings[moveVolumesPolicy.flag] === true) await prepareMoves(context, nodes);
-    await warn(
-      context,
-      nodes.filter(({ spec }) => !readPolicy(moveVolumesPolicy, change(spec))),
-    );
+    for (const node of nodes)
+      await warnOfLocalData(context, node, readPolicy(moveVolumesPolicy, change(node.spec)));
     // Close the other nodes before the first one is drained, so that no task moves to one of them.
     for (const node of nodes.slice(1).filter(({ spec }) => spec.availability === "ACTIVE")) {
       await changeNode(context, node, { availability: "PAUSE" });
@@ -80,20 +77,5 @@ async function prepareMoves(context: CommandContext, nodes: readonly Node[]): Pr
   for (const { record, resource } of await listRecords(context.client, moveRecords)) {
     const isOurs = nodes.some(({ id }) => id === record.sourceId);
     if (isOurs && isMoveOver(record)) await removeRecord(context.client, resource);
-  }
-}
-
-async function warn({ client, tell }: CommandContext, nodes: readonly Node[]): Promise<void> {
-  for (const node of nodes) {
-    const { tasks } = await client.call("ListTasks", { filters: { nodeIds: [node.id] } });
-    const wanted = tasks.filter((task) => isWanted(task) && task.spec.container?.mounts.length);
-    if (wanted.length === 0) continue;
-    const idPrefixes = [...new Set(wanted.map(({ serviceId }) => serviceId))];
-    const { services } = await client.call("ListServices", { filters: { idPrefixes } });
-    for (const task of wanted) {
-      const service = services.find(({ id }) => id === task.serviceId);
-      const warning = service && warnOfDrain(task, service, node);
-      if (warning !== undefined) tell(`Warning: ${warning}\n`);
-    }
   }
 }

@@ -35,13 +35,17 @@ export async function askDiskUsage(
   return await ask(`${isNewer ? `/v1.${versionMax}` : ""}/system/df${query}`);
 }
 
-/** Nodes with another executor report its name instead of an engine version. */
+/** Returns the nodes with an engine that `askNodes` omits. */
+export function findAbsentNodes(nodes: readonly Node[]): readonly Node[] {
+  return sortNodes(nodes.filter((node) => hasEngine(node) && node.status.state !== "READY"));
+}
+
 async function findNodesWithEngine({ client }: CommandContext): Promise<readonly Node[]> {
   const { nodes } = await client.call("ListNodes", {});
-  return sortNodes(
-    nodes.filter(
-      ({ description, status }) =>
-        status.state === "READY" && /^\d/.test(description?.engine?.engineVersion ?? ""),
-    ),
-  );
+  return sortNodes(nodes.filter((node) => hasEngine(node) && node.status.state === "READY"));
+}
+
+/** Nodes with another executor report its name instead of an engine version. */
+function hasEngine({ description }: Node): boolean {
+  return /^\d/.test(description?.engine?.engineVersion ?? "");
 }

@@ -103,6 +103,7 @@ describe("node", () => {
       "node activate a",
       "node drain b",
       "node pause c",
+      "node activate a b c",
     ];
     await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("availability"));
   });

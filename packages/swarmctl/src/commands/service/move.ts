@@ -3,6 +3,7 @@ import { isWanted } from "@swarmkit/spec";
 import { findUnawareManagers } from "@swarmkit/spec/policies";
 import {
   isMoveOver,
+  localVolumesOf,
   type MoveRecord,
   moveRecords,
   newMove,
@@ -15,6 +16,7 @@ import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { CliError, usageError } from "../../errors.ts";
 import { describeMove, describeOldCopies } from "../../format/moves.ts";
 import { type NamesById, nameSome } from "../../format/names.ts";
+import { warnOfReaders, warnOfUncopied } from "../../format/uncopied-mounts.ts";
 import { changeNewest } from "../change-newest.ts";
 import { findNode, findService } from "../find-object.ts";
 import { toNodeNames } from "../load-names.ts";
@@ -41,7 +43,7 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
       throw usageError("the node is missing", "a move needs a target", "name it after the task");
     }
     const { client } = context;
-    const [{ serviceId, slot, key }, target, { nodes }] = await Promise.all([
+    const [{ task, key }, target, { nodes }] = await Promise.all([
       findSlot(context, wanted),
       findNode(context, nodeName),
       client.call("ListNodes", {}),
@@ -58,10 +60,11 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
     }
     await clearEarlierMove(client, key);
     const skipsCopy = flags.noCopy === true;
+    if (!skipsCopy) await warnOfLeftData(context, task, target.id);
     await createRecord(client, moveRecords, key, {
       ...newMove,
-      serviceId,
-      slot,
+      serviceId: task.serviceId,
+      slot: task.slot,
       targetId: target.id,
       skipsCopy,
     });
@@ -78,7 +81,7 @@ export const serviceMove: AnyCommand = defineCommand<Flags>({
 async function findSlot(
   context: CommandContext,
   wanted: string,
-): Promise<{ readonly serviceId: string; readonly slot: number; readonly key: string }> {
+): Promise<{ readonly task: Task; readonly key: string }> {
   const [, name = wanted, number] = /^(.+)\.(\d+)$/.exec(wanted) ?? [];
   const { id: serviceId, spec } = await findService(context, name);
   const what = `cannot move ${wanted}`;
@@ -94,14 +97,32 @@ async function findSlot(
     .sort((left, right) => left - right)
     .map((slot) => slotKey(spec.annotations.name, slot));
   const slot = number === undefined && slots.length === 1 ? slots[0] : Number(number);
-  if (slot !== undefined && slots.includes(slot)) {
-    return { serviceId, slot, key: slotKey(spec.annotations.name, slot) };
-  }
+  const task = tasks.find((other) => isWanted(other) && other.slot === slot);
+  if (task !== undefined) return { task, key: slotKey(spec.annotations.name, task.slot) };
   throw new CliError(number === undefined ? "failed" : "not-found", {
     what,
     why: number === undefined ? `the service has ${slots.length} tasks` : "there is no such task",
     remedy: slots.length === 0 ? "scale the service up first" : `specify one of ${nameSome(keys)}`,
   });
+}
+
+async function warnOfLeftData(
+  { client, tell }: CommandContext,
+  task: Task,
+  targetId: string,
+): Promise<void> {
+  if (!task.spec.container?.mounts.length) return;
+  const { tasks } = await client.call("ListTasks", {
+    filters: { nodeIds: [task.nodeId, targetId] },
+  });
+  const tasksOn = (id: string): readonly Task[] =>
+    tasks.filter((other) => isWanted(other) && other.nodeId === id);
+  const provided = tasksOn(targetId).flatMap(({ spec }) => localVolumesOf(spec));
+  const warnings = [
+    warnOfUncopied(task, provided) ?? [],
+    warnOfReaders(task, tasksOn(task.nodeId)),
+  ].flat();
+  for (const warning of warnings) tell(`Warning: ${warning}\n`);
 }
 
 async function clearEarlierMove(client: ControlClient, key: string): Promise<void> {

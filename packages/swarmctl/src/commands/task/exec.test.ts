@@ -13,6 +13,8 @@ const cluster = fakeCluster({
   tasks: [
     aTask("web", 1, container("c1")),
     aTask("web", 2, container("c2")),
+    // Its node was lost, so it still counts as running.
+    aTask("api", 1, { id: "lost", desiredState: "SHUTDOWN", ...container("c0") }),
     aTask("api", 1, container("c3")),
     aTask("idle", 1, { status: { state: "PREPARING" } }),
   ],

@@ -1,4 +1,5 @@
 import type { Task } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
 import type { CommandContext } from "../../context.ts";
 import { CliError } from "../../errors.ts";
 import { nameSome } from "../../format/names.ts";
@@ -45,7 +46,9 @@ async function findOnlyTask({ client }: CommandContext, name: string): Promise<T
   const [service] = services;
   if (service === undefined || services.length > 1) return undefined;
   const { tasks } = await client.call("ListTasks", { filters: { serviceIds: [service.id] } });
-  const running = tasks.filter((task) => toRunning(task) !== undefined);
+  const reported = tasks.filter((task) => toRunning(task) !== undefined);
+  // A task on a lost node stays RUNNING after it has been replaced.
+  const running = reported.some(isWanted) ? reported.filter(isWanted) : reported;
   const [only] = running;
   if (running.length === 1) return only;
   if (only === undefined) {

@@ -1,4 +1,6 @@
 import type { DeepPartial, Node, Service, Task } from "@swarmkit/proto/types";
+import { taskMarkers } from "@swarmkit/spec/labels";
+import { moveRecords, newMove } from "@swarmkit/spec/stateful";
 import { expect, test } from "vitest";
 import { aNode, aService, aTask, secondsAgo } from "../../testing/builders.ts";
 import { fakeCluster } from "../../testing/fake-cluster.ts";
@@ -117,4 +119,24 @@ test("why says what keeps a task from running, and what to do", async () => {
   ];
   const handlers = fakeCluster({ nodes, services, tasks });
   await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden);
+});
+
+test("names the reason why the slot's last move failed", async () => {
+  const withdrawn = web("withdrawn", {
+    annotations: { labels: { [taskMarkers.move]: "abandoned" } },
+    desiredState: "SHUTDOWN",
+    status: { state: "SHUTDOWN" },
+  });
+  const annotations = moveRecords.write("web.1", {
+    ...newMove,
+    phase: "failed",
+    error: "disk full",
+  });
+  const handlers = {
+    ...fakeCluster({ nodes, services, tasks: [web("runs", {}), withdrawn] }),
+    ListResources: () => ({ resources: [{ annotations }] }),
+  };
+  expect(await transcribe(["task why runs"], { handlers })).toContain(
+    "its last move failed: disk full",
+  );
 });

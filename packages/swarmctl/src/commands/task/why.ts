@@ -1,5 +1,7 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
+import { moveMarkerOf, moveRecords, slotKey } from "@swarmkit/spec/stateful";
+import { listRecords } from "../../client/records.ts";
 import type { CommandContext } from "../../context.ts";
 import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { CliError } from "../../errors.ts";
@@ -27,7 +29,14 @@ export const taskWhy: AnyCommand = defineCommand<ReportFlags>({
     const task = asked ?? chooseTask(facts);
     if (task === undefined) throw noTasks(wanted, service, nodes);
     const siblings = tasks.filter((other) => placeOf(other) === placeOf(task));
-    const explanation = explainTask(task, { ...facts, siblings });
+    const move = siblings.some((other) => moveMarkerOf(other) !== undefined)
+      ? await listRecords(
+          context.client,
+          moveRecords,
+          slotKey(task.serviceAnnotations.name, task.slot),
+        )
+      : [];
+    const explanation = explainTask(task, { ...facts, siblings, move: move[0]?.record });
     const name = placeName(
       task,
       task.slot === 0 && service !== undefined && isGlobal(service.spec),

@@ -1,7 +1,7 @@
 import { parseName } from "../../args/text.ts";
 import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { usageError } from "../../errors.ts";
-import { callVolume, findVolumeNode, nodeFlag } from "./local-volume.ts";
+import { callVolume, findVolumeNode, nodeFlag, noteOtherCopy } from "./local-volume.ts";
 
 interface Flags {
   readonly node: string;
@@ -13,7 +13,7 @@ export const volumeExport: AnyCommand = defineCommand<Flags>({
   summary: "Write the contents of a local volume as a tar archive",
   argument: { name: "volume" },
   flags: {
-    node: nodeFlag("node that has the volume (required if several do)"),
+    node: nodeFlag("node that has the volume (default: the one with its current data)"),
     output: {
       kind: "value",
       short: "o",
@@ -31,6 +31,7 @@ export const volumeExport: AnyCommand = defineCommand<Flags>({
       throw usageError("cannot write the archive", "standard output is a terminal", remedy);
     }
     const node = await findVolumeNode(context, volume, flags.node);
+    await noteOtherCopy(context, volume, node);
     const file = path && (await context.createFile(path, { replaces: flags.force === true }));
     try {
       const { body } = await callVolume(context, { node, volume, operation: "export" });

@@ -1,7 +1,7 @@
 import { json } from "node:stream/consumers";
 import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { nodeName } from "../../format/names.ts";
-import { callVolume, findVolumeNode, nodeFlag } from "./local-volume.ts";
+import { callVolume, findVolumeNode, nodeFlag, noteOtherCopy } from "./local-volume.ts";
 
 interface Flags {
   readonly node: string;
@@ -13,7 +13,7 @@ export const volumeImport: AnyCommand = defineCommand<Flags>({
   argument: { name: "volume" },
   moreArguments: [{ name: "file" }],
   flags: {
-    node: nodeFlag("node for the volume (required unless exactly one node has it)"),
+    node: nodeFlag("node for the volume (default: the one with its current data)"),
     replace: {
       kind: "switch",
       summary: "import into a volume that has data, and keep that data in another volume",
@@ -21,6 +21,7 @@ export const volumeImport: AnyCommand = defineCommand<Flags>({
   },
   async run(context, { names: [volume], more: [path = "-"], flags }) {
     const node = await findVolumeNode(context, volume, flags.node);
+    await noteOtherCopy(context, volume, node);
     const upload = await (await context.openLocalFiles()).readArchive(path);
     const query = flags.replace === true ? "?replace" : "";
     const { body } = await callVolume(context, {

@@ -13,9 +13,9 @@ import {
   toLocalVolumes,
   toLocalVolumeTable,
 } from "../../format/local-volumes.ts";
-import { nodeName } from "../../format/names.ts";
+import { nameSome, nodeName } from "../../format/names.ts";
 import { askEngine } from "../ask-engine.ts";
-import { askDiskUsage, askNodes } from "../node/engine-nodes.ts";
+import { askDiskUsage, askNodes, findAbsentNodes } from "../node/engine-nodes.ts";
 import { type ListFlags, writeList } from "../output-flags.ts";
 
 export async function listLocalVolumes(
@@ -32,6 +32,13 @@ export async function listLocalVolumes(
   }
   const names = flags.node === undefined ? [] : [flags.node];
   const all = (await askNodes(context, names, (node) => readVolumes(context, node))).flat();
+  if (flags.node === undefined) {
+    const absent = findAbsentNodes((await context.client.call("ListNodes", {})).nodes).map(
+      nodeName,
+    );
+    if (absent.length > 0)
+      context.tell(`Note: the list omits ${nameSome(absent)}, which cannot be asked\n`);
+  }
   const described = all.map((volume) => ({
     id: volume.name,
     spec: { annotations: volume },

@@ -10,13 +10,14 @@ import { CliError, usageError } from "../../errors.ts";
 import { nameSome, nodeName } from "../../format/names.ts";
 import { askEngine, toRefusal } from "../ask-engine.ts";
 import { findNode } from "../find-object.ts";
-import { askNodes } from "../node/engine-nodes.ts";
+import { askNodes, findAbsentNodes } from "../node/engine-nodes.ts";
+import { findVolumeOwners } from "./volume-owners.ts";
 
 export function nodeFlag(summary: string): ValueFlag<string> {
   return { kind: "value", placeholder: "node", summary, completes: "node", parse: parseName };
 }
 
-/** Without a node's name, exactly one node must have the volume. */
+/** Without a node's name, a service's current data takes precedence. Otherwise exactly one node must have the volume. */
 export async function findVolumeNode(
   context: CommandContext,
   volume: string,
@@ -27,20 +28,54 @@ export async function findVolumeNode(
     throw usageError(`invalid volume name ${volume}`, "Docker does not allow it", remedy);
   }
   if (wanted !== undefined) return await findNode(context, wanted);
+  const [owners, { nodes }] = await Promise.all([
+    findVolumeOwners(context.client, volume),
+    context.client.call("ListNodes", {}),
+  ]);
+  const current = nodes.filter(({ id }) => owners.some(({ record }) => record.nodeId === id));
+  const [only, ...others] = current.length > 0 ? current : await findCopies(context, volume, nodes);
+  if (only !== undefined && others.length === 0) return only;
+  if (only === undefined) throw cannotChoose("not-found", volume, "no node has it");
+  throw cannotChoose("failed", volume, `it exists on ${nameSome([only, ...others].map(nodeName))}`);
+}
+
+/** Asks every node, since the one that cannot answer may have the current data. */
+async function findCopies(
+  context: CommandContext,
+  volume: string,
+  nodes: readonly Node[],
+): Promise<readonly Node[]> {
+  const absent = findAbsentNodes(nodes);
+  if (absent.length > 0)
+    throw cannotChoose("failed", volume, `${nameSome(absent.map(nodeName))} cannot be asked`);
   const found = await askNodes(context, [], async (node) => {
     const filters = encodeURIComponent(JSON.stringify({ name: [volume] }));
     const call = { nodeId: node.id, method: "GET", path: `/volumes?filters=${filters}` } as const;
     const { Volumes } = (await askEngine(context, call)) as { Volumes: { Name: string }[] | null };
     return Volumes?.some(({ Name }) => Name === volume) ? [node] : [];
   });
-  const [only, ...others] = found.flat();
-  if (only !== undefined && others.length === 0) return only;
-  throw new CliError(only === undefined ? "not-found" : "failed", {
+  return found.flat();
+}
+
+function cannotChoose(kind: "failed" | "not-found", volume: string, why: string): CliError {
+  return new CliError(kind, {
     what: `cannot tell which node's volume ${volume} to use`,
-    why: only ? `it exists on ${nameSome([only, ...others].map(nodeName))}` : "no node has it",
+    why,
     remedy:
       "choose a node with --node; 'swarmctl volume ls --local' shows the volumes and their users",
   });
+}
+
+/** Tells the user if a service's current data is in the same volume on another node. */
+export async function noteOtherCopy(
+  { client, tell }: CommandContext,
+  volume: string,
+  node: Node,
+): Promise<void> {
+  const owners = await findVolumeOwners(client, volume);
+  const [owner] = owners;
+  if (owner === undefined || owners.some(({ record }) => record.nodeId === node.id)) return;
+  tell(`Note: the current data of ${owner.key} is not on ${nodeName(node)}\n`);
 }
 
 interface VolumeCall {

@@ -1,13 +1,13 @@
 // `volume rm --node`, which removes a volume from one node's engine.
 import { isTerminal } from "@swarmkit/spec";
-import { slotRecords } from "@swarmkit/spec/stateful";
-import { listRecords, removeRecord } from "../../client/records.ts";
+import { removeRecord } from "../../client/records.ts";
 import type { CommandContext } from "../../context.ts";
 import { CliError } from "../../errors.ts";
 import type { EngineContainer } from "../../format/local-volumes.ts";
 import { nodeName } from "../../format/names.ts";
 import { askEngine } from "../ask-engine.ts";
 import { findVolumeNode } from "./local-volume.ts";
+import { findVolumeOwners } from "./volume-owners.ts";
 
 interface Removal {
   readonly volume: string;
@@ -23,8 +23,8 @@ export async function removeLocalVolume(context: CommandContext, removal: Remova
   const what = `cannot remove volume ${volume} from ${nodeName(node)}`;
   const ask = (method: "GET" | "DELETE", path: string): Promise<unknown> =>
     askEngine(context, { nodeId: node.id, method, path });
-  const slots = (await listRecords(client, slotRecords)).filter(
-    ({ record }) => record.nodeId === node.id && record.volumes.split(",").includes(volume),
+  const slots = (await findVolumeOwners(client, volume)).filter(
+    ({ record }) => record.nodeId === node.id,
   );
   const { services } = await client.call("ListServices", {});
   const owner = slots.find(({ record }) => services.some(({ id }) => id === record.serviceId));

@@ -1,4 +1,5 @@
 import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { CliError } from "../../errors.ts";
 import { findVolume } from "../find-object.ts";
 import { removeEach } from "../remove-each.ts";
 import { nodeFlag } from "./local-volume.ts";
@@ -25,8 +26,14 @@ export const volumeRemove: AnyCommand = defineCommand<Flags>({
     await removeEach(context, names, async (wanted) => {
       if (node !== undefined)
         return await removeLocalVolume(context, { volume: wanted, node, force });
-      const { id: volumeId } = await findVolume(context, wanted);
+      const { id: volumeId } = await findVolume(context, wanted).catch(suggestNode);
       await context.client.call("RemoveVolume", { volumeId, force });
     });
   },
 });
+
+function suggestNode(error: unknown): never {
+  if (!(error instanceof CliError && error.kind === "not-found")) throw error;
+  const remedy = `${error.parts.remedy}; for a local volume, add --node`;
+  throw new CliError(error.kind, { ...error.parts, remedy });
+}

@@ -1,0 +1,71 @@
+import { slotRecords } from "@swarmkit/spec/stateful";
+import { describe, expect, test } from "vitest";
+import { aNode, aService, statefulEngine } from "../../testing/builders.ts";
+import type { Handlers } from "../../testing/fake-client.ts";
+import { fakeCluster } from "../../testing/fake-cluster.ts";
+import { runSwarmctl } from "../../testing/run-swarmctl.ts";
+import { findVolumeOwners } from "./volume-owners.ts";
+
+const node = (hostname: string, state: "READY" | "DOWN") =>
+  aNode(hostname, {
+    description: { hostname, engine: { ...statefulEngine(), engineVersion: "28.5" } },
+    status: { state },
+  });
+const slot = (volumes: string) => ({
+  annotations: slotRecords.write("db.1", {
+    serviceId: "dbid",
+    slot: 1,
+    nodeId: "nodebid",
+    volumes,
+  }),
+});
+
+/** Node b is down. */
+async function run(words: string, resources: ReturnType<typeof slot>[]) {
+  const nodes = [node("a", "READY"), node("b", "DOWN")];
+  const asked: string[] = [];
+  const handlers: Handlers = {
+    ...fakeCluster({ nodes, services: [aService("db")] }),
+    ListResources: () => ({ resources }),
+    callEngine: ({ nodeId }) => {
+      asked.push(nodeId);
+      return { status: 200 };
+    },
+  };
+  return { ...(await runSwarmctl(words, { handlers })), asked };
+}
+
+describe("volume export", () => {
+  test("asks the node with the current data, even if only an old copy is reachable", async () => {
+    expect((await run("volume export data-1", [slot("data-{{.Task.Slot}}")])).asked).toEqual([
+      "nodebid",
+    ]);
+  });
+
+  test("does not guess while a node is down", async () => {
+    expect(await run("volume export data", [])).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining("b cannot be asked"),
+      asked: [],
+    });
+  });
+
+  test("notes that a named node has an old copy", async () => {
+    expect(await run("volume export data --node a", [slot("data")])).toMatchObject({
+      exitCode: 0,
+      stderr: "Note: the current data of db.1 is not on a\n",
+    });
+  });
+});
+
+test.each([
+  ["wal,data", "data", 1],
+  ["data", "data-old", 0],
+  ["a.b", "axb", 0],
+  ["{{.Service.Name}}-{{ .Task.Slot }}", "db-1", 1],
+  ["{{.Service.Name}}-{{ .Task.Slot }}", "db-2", 0],
+  ["data-{{.Node.Hostname}}", "data-b", 1],
+])("a slot with %s owns %s: %i", async (volumes, name, count) => {
+  const client = { call: async () => ({ resources: [slot(volumes)] }) };
+  expect(await findVolumeOwners(client as never, name)).toHaveLength(count);
+});

@@ -1,0 +1,27 @@
+// Finds the slots whose current data is in a local volume. Other nodes can have outdated copies of the same name.
+import { type SlotRecord, slotRecords } from "@swarmkit/spec/stateful";
+import type { ControlClient } from "../../client/control-client.ts";
+import { listRecords, type Stored } from "../../client/records.ts";
+
+export async function findVolumeOwners(
+  client: ControlClient,
+  volume: string,
+): Promise<readonly Stored<SlotRecord>[]> {
+  return (await listRecords(client, slotRecords)).filter((slot) =>
+    slot.record.volumes.split(",").some((source) => toPattern(source, slot).test(volume)),
+  );
+}
+
+/** Templates that the record cannot expand match any text. */
+function toPattern(source: string, { key, record }: Stored<SlotRecord>): RegExp {
+  const known: Readonly<Record<string, string>> = {
+    "{{.Task.Slot}}": String(record.slot),
+    "{{.Service.Name}}": key.slice(0, key.lastIndexOf(".")),
+    "{{.Service.ID}}": record.serviceId,
+  };
+  const parts = source.split(/(\{\{.*?\}\})/).map((part) => {
+    const text = part.startsWith("{{") ? known[part.replaceAll(" ", "")] : part;
+    return text?.replace(/\W/g, "\\$&") ?? ".*";
+  });
+  return new RegExp(`^${parts.join("")}$`);
+}

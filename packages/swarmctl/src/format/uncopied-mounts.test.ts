@@ -1,0 +1,40 @@
+import { getCodec } from "@swarmkit/proto";
+import { expect, test } from "vitest";
+import { aTask } from "../testing/builders.ts";
+import { warnOfReaders, warnOfUncopied } from "./uncopied-mounts.ts";
+
+const taskWith = (name: string, mount: object) =>
+  getCodec("Task").create(
+    aTask(name, 1, {
+      spec: { container: { mounts: [{ type: "VOLUME", target: "/d", ...mount }] } },
+    }),
+  );
+const nfs = { driverConfig: { name: "local", options: { type: "nfs" } } };
+
+test.each([
+  [{ source: "" }, "the anonymous volume at /d"],
+  [{ source: "v-{{.Task.ID}}" }, "per-task volume v-{{.Task.ID}}"],
+  [{ source: "site", readonly: true }, "read-only volume site"],
+  [{ type: "BIND", source: "/srv" }, "bind mount /srv"],
+])("a move warns of %o", (mount, what) => {
+  expect(warnOfUncopied(taskWith("db", mount))).toBe(`db.1 moves without the data in ${what}`);
+});
+
+test.each([
+  { source: "data" },
+  { source: "shared", volumeOptions: nfs },
+  { source: "provided", readonly: true },
+  { type: "TMPFS" },
+])("a move does not warn of %o", (mount) => {
+  expect(warnOfUncopied(taskWith("db", mount), ["provided"])).toBeUndefined();
+});
+
+test("a move warns of a task that keeps reading the original", () => {
+  const [writer, reader] = [
+    taskWith("app", { source: "site" }),
+    taskWith("proxy", { source: "site", readonly: true }),
+  ];
+  expect(warnOfReaders(writer, [writer, reader])).toEqual([
+    expect.stringContaining("proxy.1 keeps reading the old copy of volume site"),
+  ]);
+});
