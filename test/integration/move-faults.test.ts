@@ -2,7 +2,7 @@
 import { spawn } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
-import { readFileSync, writeFileSync } from "node:fs";
+import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
@@ -44,7 +44,8 @@ describe.runIf(isPossible)("a move", () => {
     expect(await interruptMove(async (client) => client.kill("SIGINT"))).toBe(130);
   });
 
-  test.each(["relay", "source", "target"])("fails if swarmd is killed on the %s", async (name) => {
+  // The relay is the leader until it is killed.
+  test.each(["source", "target", "relay"])("fails if swarmd is killed on the %s", async (name) => {
     const exitCode = await interruptMove(
       async () => {
         await nodeOf(name).stop("SIGKILL");
@@ -53,6 +54,19 @@ describe.runIf(isPossible)("a move", () => {
       name === "target" ? "source" : "target",
     );
     expect(exitCode).toBe(1);
+  });
+
+  test("leaves no partial copy on a target that returns after the leader has given up", async () => {
+    await nodeOf("target").stop("SIGKILL");
+    const label = "--label=swarmkit.ts.staging-for=data";
+    await hosts.engine("target").docker("volume", "create", label, "data.incoming-0");
+    nodeOf("target").start();
+    await hosts.until(
+      "its removal",
+      () => hosts.engine("target").docker("volume", "ls", "-q"),
+      /^data\n$/,
+    );
+    await hosts.until("all nodes", () => ctl("node ls --format {{.Status}}"), /^(ready\n){3}$/i);
   });
 
   test("succeeds afterward, and leaves no partial copy", async () => {
@@ -86,7 +100,9 @@ async function interruptMove(
     output += chunk;
   });
   await hosts.until("the copy", async () => output, /copying its volumes/);
-  await hosts.until("the partial copy", listVolumes, /incoming/);
+  // Between two steps, a move would survive a quick restart.
+  const partial = join(hosts.engine("target").path, "data/volumes/*.incoming-*/_data/payload");
+  await hosts.until("the partial copy", async () => globSync(partial).join(), /payload/);
   await fault(client);
   const [exitCode] = await closed;
   expect(output).toContain("the task keeps its node and its data");

@@ -31,6 +31,7 @@ export class EngineExchanges {
   /** The abort controllers of the requests in progress. */
   readonly #exchanges = new Map<string, AbortController>();
   #abort = new AbortController();
+  #cleanUp: Promise<void> | undefined;
 
   constructor(options: EngineExchangesOptions) {
     this.#options = options;
@@ -54,7 +55,14 @@ export class EngineExchanges {
   }
 
   async #listen(connection: ExchangeConnection, signal: AbortSignal): Promise<void> {
-    const { clock, log } = this.#options;
+    const { clock, log, volumes } = this.#options;
+    // No transfer outlives swarmd, so the partial copies from before its start are useless.
+    this.#cleanUp ??= volumes?.unstage(undefined).catch((error: unknown) => {
+      log.warn("cannot remove the partial copies of interrupted transfers", {
+        error: String(error),
+      });
+    });
+    await this.#cleanUp;
     while (!signal.aborted) {
       try {
         for await (const { exchangeId, isOver } of connection.notices(signal)) {

@@ -51,10 +51,13 @@ export class LocalVolumes {
     return Name;
   }
 
-  async unstage(name: string, signal?: AbortSignal): Promise<void> {
-    for (const staging of await this.#engine.listVolumes(`${name}.incoming-`, signal)) {
+  /** Removes the staging volumes of one volume, or of all. */
+  async unstage(name: string | undefined, signal?: AbortSignal): Promise<void> {
+    const names = await this.#engine.listVolumes(name ?? "", signal);
+    for (const staging of names.filter((other) => other.includes(".incoming-"))) {
       const volume = await this.#engine.findVolume(staging, signal);
-      if (readLabel(volume?.Labels ?? undefined, otherMarkers.stagingFor) !== name) continue;
+      const stagedFor = readLabel(volume?.Labels ?? undefined, otherMarkers.stagingFor);
+      if (stagedFor === undefined || stagedFor !== (name ?? stagedFor)) continue;
       await this.#engine.removeVolume(staging, signal);
     }
   }

@@ -25,12 +25,15 @@ printf '%s\\n' 'reverse lookup = no' 'log file = /dev/null' '[volume]' 'path = /
 exec rsync --daemon --config=/rsyncd.conf <&3
 `;
 
+/** Both copies share rsync's socket, so it sees the end of its input only when both have exited. */
+const connectScript = "exec 4<&0; cat <&4 >&3 & cat <&3; kill $! 2> /dev/null";
+
 /**
  * Compression is cheaper than relaying, and rsync would otherwise send the holes of a sparse file as zeros. Status 24
  * means that files disappeared during the transfer, which the next pass corrects.
  */
 const receiveScript = `
-RSYNC_CONNECT_PROG='cat <&3 & exec cat >&3' rsync --archive --hard-links --acls --xattrs --sparse \\
+RSYNC_CONNECT_PROG='${connectScript}' rsync --archive --hard-links --acls --xattrs --sparse \\
   --numeric-ids --delete --inplace --modify-window=-1 --compress --compress-level=1 \\
   --timeout=${stallSecondsMax} --info=progress2 --no-human-readable source::volume/ . || [ $? = 24 ] || exit
 sync -f .
