@@ -1,9 +1,11 @@
 // Stands in for the allocator, scheduler, dispatcher and agents. It advances tasks one state at a time, with the
 // latency and failures that a test specifies.
+
 import type { Node, Task, TaskState } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, nodeMatches, parseConstraints } from "@swarmkit/spec";
 import { DeadlineQueue } from "../core/lib/deadline-queue.ts";
 import { type Millis, toTimestamp } from "../core/lib/time.ts";
+import { startingMessage } from "../core/model/start-failure.ts";
 import type { Batch, Commit } from "../core/store/types.ts";
 import type { Participant } from "./component-harness.ts";
 
@@ -75,7 +77,11 @@ export class FakeWorkers implements Participant {
       }
       if (store.get("node", task.nodeId)?.status.state !== "READY") return;
       const state = nextState(task, this.conductOf(task));
-      if (state !== undefined) transaction.update("task", withState(task, state, now));
+      if (state === undefined) return;
+      const next = withState(task, state, now);
+      const isStartFailure = state === "FAILED" && task.status.state !== "RUNNING";
+      const status = isStartFailure ? { ...next.status, message: startingMessage } : next.status;
+      transaction.update("task", { ...next, status });
     });
   }
 }

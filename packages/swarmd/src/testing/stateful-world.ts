@@ -1,5 +1,6 @@
 // An orchestrated swarm with the real scheduler, for testing drains, moves and the placement of local data.
 import type { DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
+import { isTerminal } from "@swarmkit/spec";
 import { type Labels, labelPrefix, reportedLabels } from "@swarmkit/spec/labels";
 import { statefulFeature } from "@swarmkit/spec/policies";
 import { type MoveRecord, moveRecords, newMove } from "@swarmkit/spec/stateful";
@@ -65,7 +66,7 @@ export class StatefulWorld extends OrchestrationWorld {
   /** Formats each task that has not terminated as `slot node desired/observed`. */
   live(): readonly string[] {
     return this.tasks()
-      .filter(({ status }) => !["SHUTDOWN", "FAILED", "COMPLETE"].includes(status.state))
+      .filter(({ status }) => !isTerminal(status.state))
       .map(
         ({ slot, nodeId, desiredState, status }) =>
           `${slot} ${nodeId || "-"} ${desiredState}/${status.state}`,

@@ -2,12 +2,14 @@
 //
 // Contract: at most one controller call is in flight; the task state never moves backward; and the shell responds to
 // every `call` effect with exactly one `call-finished` input, even if the call was canceled.
+
 import type { Task, TaskState, TaskStatus } from "@swarmkit/proto/types";
 import { compareTaskStates, engineShutdownMessage, isTerminal } from "@swarmkit/spec";
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { carriedNetworkIds } from "../model/carried-networks.ts";
+import { startingMessage } from "../model/start-failure.ts";
 import { isUnhealthy, unhealthyMessage } from "../model/unhealthy.ts";
 import type { CallOutcome, ControllerCall, Observation } from "./call.ts";
 import type { DependencyState } from "./dependencies.ts";
@@ -325,7 +327,7 @@ export class TaskMachine {
       case "PREPARING":
         return this.#askWithDependencies("prepare", now);
       case "READY":
-        this.#moveTo("STARTING", { message: "starting" }, now);
+        this.#moveTo("STARTING", { message: startingMessage }, now);
         return true;
       case "STARTING":
         return this.#askWithDependencies("start", now);

@@ -30,6 +30,19 @@ describe("a task with a local volume", () => {
     ]);
   });
 
+  test("returns to a node where it was still starting when its service was removed", () => {
+    const world = new StatefulWorld(2);
+    world.setNode("node-1", { availability: "PAUSE" });
+    world.workers.conductOf = () => "never-starts";
+    world.deploy(1, { hasVolume: true });
+    world.setNode("node-1", { availability: "ACTIVE" });
+    const { spec } = world.service();
+    world.harness.remove("service", "service-1");
+    world.workers.conductOf = () => "runs";
+    world.createService({ id: "again", spec });
+    expect(world.places("again")).toEqual(["node-2 RUNNING/RUNNING"]);
+  });
+
   test("finds its node again when the service is recreated, once the old task has stopped", () => {
     const world = new StatefulWorld(2);
     world.setNode("node-1", { availability: "PAUSE" });

@@ -9,11 +9,9 @@ import {
   hasStickyVolumes,
   isStateful,
   moveMarkerOf,
-  slotRecords,
 } from "@swarmkit/spec/stateful";
 import { hostOf } from "../model/engine-support.ts";
-import { findRecord } from "../store/records.ts";
-import { findDataNode, keyOfSlot } from "../store/slot-data.ts";
+import { findDataNode, hasEarlierWriter } from "../store/slot-data.ts";
 import type { ReadView } from "../store/types.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
@@ -54,7 +52,8 @@ export function chooseHome(
   if (node === undefined) return home.isRequired ? wait("it was removed") : { kind: "anywhere" };
   const verdict = judge(filters, node);
   if (verdict === undefined) {
-    const isInUse = service !== undefined && home.hasData && hasEarlierWriter(task, service, view);
+    const isInUse =
+      service !== undefined && home.hasData && hasEarlierWriter(view, service, task.slot);
     return isInUse
       ? wait("a task of a removed service is still stopping")
       : { kind: "assign", node };
@@ -86,13 +85,6 @@ function findHome(task: Task, service: Service, view: ReadView): Home | undefine
   const nodeId = findDataNode(view, service, task.slot) ?? findPredecessor(task, view)?.nodeId;
   if (nodeId === undefined) return undefined;
   return { nodeId, hasData: true, isRequired: hasStickyVolumes(service.spec) };
-}
-
-/** Whether a removed service of the same name still has a task that may be writing to the slot's volumes. */
-function hasEarlierWriter(task: Task, service: Service, view: ReadView): boolean {
-  const record = findRecord(view, slotRecords, keyOfSlot(service, task.slot));
-  if (record === undefined || record.serviceId === service.id) return false;
-  return findPredecessor({ ...task, serviceId: record.serviceId }, view)?.nodeId === record.nodeId;
 }
 
 /** Returns another task of the slot that is on a node and has not terminated. */

@@ -1,9 +1,12 @@
 // Finds and records the node that has the local data of a replicated service's slot.
+
 import type { Service } from "@swarmkit/proto/types";
+import { isTerminal } from "@swarmkit/spec";
 import {
   hasStickyVolumes,
   isStateful,
   localVolumesOf,
+  moveMarkerOf,
   slotKey,
   slotRecords,
 } from "@swarmkit/spec/stateful";
@@ -23,6 +26,20 @@ export function findDataNode(view: ReadView, service: Service, slot: number): st
   const recorded = record.volumes.split(",");
   const isUsed = localVolumesOf(service.spec.task).some((name) => recorded.includes(name));
   return isUsed ? record.nodeId : undefined;
+}
+
+/** Whether a removed service of the same name still has a task that may be writing to the slot's volumes. */
+export function hasEarlierWriter(view: ReadView, service: Service, slot: number): boolean {
+  const record = findRecord(view, slotRecords, keyOfSlot(service, slot));
+  if (record === undefined || record.serviceId === service.id) return false;
+  return view
+    .find("task", { by: "slot", serviceId: record.serviceId, slot })
+    .some(
+      (task) =>
+        task.nodeId === record.nodeId &&
+        !isTerminal(task.status.state) &&
+        moveMarkerOf(task) !== "abandoned",
+    );
 }
 
 export function recordDataNode(

@@ -1,14 +1,17 @@
 // The conditions under which a slot can be moved. Each function returns the reason why it cannot.
+
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isWanted, restartCondition } from "@swarmkit/spec";
 import { findUnawareManagers, supportsStateful } from "@swarmkit/spec/policies";
 import {
   hasStickyVolumes,
+  isTemplated,
   isWritableBind,
   localVolumesOf,
   type MoveRecord,
 } from "@swarmkit/spec/stateful";
 import { hostOf } from "../../model/engine-support.ts";
+import { hasEarlierWriter } from "../../store/slot-data.ts";
 import type { ReadView } from "../../store/types.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";
 import { isNodeLost } from "../task-health.ts";
@@ -58,6 +61,8 @@ export function checkSource(
   const source = view.get("node", move.sourceId);
   if (source === undefined) return `the node with its volumes was removed; ${noCopyAdvice}`;
   if (isNodeLost(source)) return `${hostOf(source)} has its volumes and is down; ${noCopyAdvice}`;
+  if (hasEarlierWriter(view, service, move.slot))
+    return "a task of a removed service is still stopping on its volumes";
   return checkAgent(source);
 }
 
@@ -89,8 +94,8 @@ function checkSharing(
   nodeId: string,
 ): string | undefined {
   if (!copiesVolumes(service, move)) return undefined;
-  // A templated name can differ for each task. The nodes check the actual names.
-  const names = localVolumesOf(service.spec.task).filter((name) => !name.includes("{{"));
+  // The nodes check the actual names of templated volumes.
+  const names = localVolumesOf(service.spec.task).filter((name) => !isTemplated(name));
   for (const other of view.find("task", { by: "node", nodeId }).filter(isWanted)) {
     if (other.serviceId === service.id && other.slot === move.slot) continue;
     const shared = localVolumesOf(other.spec).find((name) => names.includes(name));

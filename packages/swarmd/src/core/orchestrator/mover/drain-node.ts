@@ -12,6 +12,7 @@ import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { isNodeLost } from "../task-health.ts";
 import { findHeadroom, isServing, startsFirst } from "./budget.ts";
 import { moveNextVolumes } from "./drain-volumes.ts";
+import { findWriterNode } from "./shared-volumes.ts";
 
 export interface DrainPass {
   readonly store: Batch;
@@ -43,7 +44,13 @@ export function drainNode(pass: DrainPass): DrainWait {
   const services = [...byService.keys()].flatMap((id) => store.get("service", id) ?? []);
   const hasOnlyGlobal = services.every(({ spec }) => isGlobal(spec) && !isJob(spec));
   const times = services.map((service) => {
-    const tasks = (byService.get(service.id) ?? []).filter(isWanted);
+    const followsWriter = (task: Task): boolean =>
+      movesVolumes &&
+      service.spec.replicated !== undefined &&
+      findWriterNode(store, task) !== undefined;
+    const tasks = (byService.get(service.id) ?? []).filter(
+      (task) => isWanted(task) && !followsWriter(task),
+    );
     if (movesVolumes && isStateful(service.spec)) return undefined;
     if (isOverdue || hasOnlyGlobal) for (const task of tasks) stopFirst(pass, service, task);
     else if (service.spec.replicated !== undefined) return moveWithinBudget(pass, service, tasks);

@@ -1,11 +1,13 @@
 // Advances one move by one phase, in one transaction. The slot's data has a single owner throughout: the source until
 // `release`, and the target from then on. docs/inside/stateful.md describes the phases.
+
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { isStateful, type MoveRecord } from "@swarmkit/spec/stateful";
 import type { Millis } from "../../lib/time.ts";
+import { hasFailedToStart } from "../../model/start-failure.ts";
 import { withMoveMarker, withTaskLabels } from "../../model/task-markers.ts";
 import { findDataNode, recordDataNode } from "../../store/slot-data.ts";
 import type { WriteTransaction } from "../../store/types.ts";
@@ -15,6 +17,7 @@ import { isNodeLost, mayRun } from "../task-health.ts";
 import { createTask, mustWrite, setDesiredState } from "../writes.ts";
 import { findHeadroom, isServing, startsFirst } from "./budget.ts";
 import { checkRequest, checkSource, checkTarget, copiesVolumes } from "./check-move.ts";
+import { recordIdleSharers } from "./shared-volumes.ts";
 
 export interface MoveWorld {
   readonly transaction: WriteTransaction;
@@ -110,6 +113,7 @@ function findProblem(world: MoveWorld, move: MoveRecord, incoming: Task): string
   const isDraining =
     source?.spec.availability === "DRAIN" && readPolicy(moveVolumesPolicy, source.spec);
   if (move.isDrain && !isDraining) return "the drain was canceled";
+  if (state === "NEW" && err !== "") return err;
   // A drain waits for capacity, as a replacement task does.
   if (state === "PENDING" && err !== "" && !move.isDrain) return `the new task ${err}`;
   const isPlaced = compareTaskStates(state, "ASSIGNED") >= 0;
@@ -129,7 +133,8 @@ function stopSource(world: MoveWorld, move: MoveRecord, incoming: Task): MoveSte
     if ((isStartFirst ? starts : stops) <= 0) return { waitsUntil: changesAt };
     if (isStartFirst) return release(world, move, incoming);
   }
-  for (const task of others.filter(({ status }) => !isTerminal(status.state))) {
+  // A task that has terminated may still be waiting for its restart.
+  for (const task of others.filter((other) => isWanted(other) || !isTerminal(other.status.state))) {
     // By moving without the data, the user declares that a lost node will not come back with the task.
     const isLost = task.nodeId !== "" && isNodeLost(transaction.get("node", task.nodeId));
     if (isLost && !copiesVolumes(service, move)) abandon(transaction, task);
@@ -150,19 +155,28 @@ function release({ transaction, service }: MoveWorld, move: MoveRecord, incoming
  */
 function awaitStart(world: MoveWorld, move: MoveRecord, incoming: Task | undefined): MoveStep {
   const { transaction, service } = world;
-  if (incoming?.status.state === "RUNNING") return { changes: { phase: "done", error: "" } };
+  if (incoming?.status.state === "RUNNING") return complete(world, move, "");
   const isCurrent = incoming !== undefined && isWanted(incoming);
-  const hasFailed = isCurrent && isTerminal(incoming.status.state);
-  if (hasFailed && move.skipsCopy) {
-    return { changes: { phase: "done", error: `the task failed there: ${incoming.status.err}` } };
+  const hasEnded = isCurrent && isTerminal(incoming.status.state);
+  if (hasEnded && (move.skipsCopy || !hasFailedToStart(incoming.status))) {
+    return complete(
+      world,
+      move,
+      `the task has ended there: ${incoming.status.err || incoming.status.state}`,
+    );
   }
-  if (hasFailed) {
+  if (hasEnded) {
     recordDataNode(transaction, service, move.slot, move.sourceId);
     return abort(world, move, `the task did not start on the target: ${incoming.status.err}`);
   }
   if (isCurrent && !isNodeLost(transaction.get("node", incoming.nodeId))) return waits;
   const cause = isCurrent ? "the target went down" : "the task was replaced";
-  return { changes: { phase: "done", error: `${cause} before the task was running there` } };
+  return complete(world, move, `${cause} before the task was running there`);
+}
+
+function complete({ transaction, service }: MoveWorld, move: MoveRecord, error: string): MoveStep {
+  if (copiesVolumes(service, move)) recordIdleSharers(transaction, service, move);
+  return { changes: { phase: "done", error } };
 }
 
 function abandon(transaction: WriteTransaction, task: Task): void {

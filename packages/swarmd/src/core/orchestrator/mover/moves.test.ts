@@ -1,6 +1,6 @@
 import { moveRecords, newMove } from "@swarmkit/spec/stateful";
 import { describe, expect, test } from "vitest";
-import { StatefulWorld } from "../../../testing/stateful-world.ts";
+import { StatefulWorld, toPolicyLabels } from "../../../testing/stateful-world.ts";
 import { putRecord, removeRecord } from "../../store/records.ts";
 
 const onSource = ["1 node-1 RUNNING/RUNNING"];
@@ -58,6 +58,22 @@ test("a task that does not start on the target returns to the source", () => {
   expect([world.move()?.phase, world.live()]).toEqual(["failed", onSource]);
 });
 
+test.each(["FAILED", "COMPLETE"] as const)(
+  "a task that has run and is %s keeps the target's data",
+  (state) => {
+    const world = aDatabase();
+    world.requestMove("node-2");
+    world.finishCopy();
+    world.workers.conductOf = ({ nodeId }) => (nodeId === "node-2" ? "never-starts" : "runs");
+    world.finishCopy();
+    world.report(world.move()?.taskId ?? "", state);
+    expect([world.move()?.phase, world.wanted().map(({ nodeId }) => nodeId)]).toEqual([
+      "done",
+      ["node-2"],
+    ]);
+  },
+);
+
 test("a task that crashes during the copy restarts on the source, and the move continues", () => {
   const world = aDatabase();
   world.requestMove("node-2");
@@ -68,6 +84,18 @@ test("a task that crashes during the copy restarts on the source, and the move c
   // The restarted task counts against the budget for the monitor period.
   world.harness.advance(5000);
   world.finishCopy();
+  expect(world.live()).toEqual(onTarget);
+});
+
+test("a task that is waiting for its restart is not restarted after the move", () => {
+  const world = aDatabase();
+  world.requestMove("node-2");
+  world.report(world.tasks()[0]?.id ?? "", "FAILED");
+  const waiting = world.wanted().find(({ nodeId }) => nodeId === "node-1");
+  world.report(waiting?.id ?? "", "REJECTED");
+  world.finishCopy();
+  world.finishCopy();
+  world.harness.advance(60_000);
   expect(world.live()).toEqual(onTarget);
 });
 
@@ -124,4 +152,61 @@ test("after a failed move, a drain neither repeats it nor stops the task", () =>
   world.finishCopy("no space left on device");
   world.harness.advance(2 * 3_600_000);
   expect([world.move()?.phase, world.live()]).toEqual(["failed", onSource]);
+});
+
+describe("the users of one volume", () => {
+  const site = { type: "VOLUME", source: "site", target: "/site" } as const;
+
+  function aSite(policies = {}): StatefulWorld {
+    const world = new StatefulWorld(3);
+    for (const id of ["node-2", "node-3"]) world.setNode(id, { availability: "PAUSE" });
+    world.deploy(1, { task: { container: { mounts: [site] } } });
+    const container = { image: "proxy:1", mounts: [{ ...site, readonly: true }] };
+    const annotations = { name: "proxy", labels: toPolicyLabels(policies) };
+    const spec = { annotations, replicated: { replicas: 1 }, task: { container } };
+    world.createService({ id: "service-2", spec });
+    for (const id of ["node-2", "node-3"]) world.setNode(id, { availability: "ACTIVE" });
+    world.drain("node-1", { "drain-move-volumes": "true" });
+    return world;
+  }
+  const nodesOfReader = ({ harness }: StatefulWorld) =>
+    harness.view
+      .find("task", { by: "service", serviceId: "service-2" })
+      .filter(({ desiredState }) => desiredState === "RUNNING")
+      .map(({ nodeId }) => nodeId);
+
+  test.each([{}, { "sticky-volumes": "true" }])(
+    "a drain moves a reader with %o after its writer",
+    (policies) => {
+      const world = aSite(policies);
+      world.harness.advance(3_600_000);
+      expect(nodesOfReader(world)).toEqual(["node-1"]);
+      world.finishCopy();
+      world.finishCopy();
+      expect(nodesOfReader(world)).toEqual([world.move()?.targetId]);
+    },
+  );
+
+  test("a reader stays with a writer that could not be moved", () => {
+    const world = aSite();
+    world.finishCopy("no space left on device");
+    world.harness.advance(3_600_000);
+    expect(nodesOfReader(world)).toEqual(["node-1"]);
+  });
+
+  test("a replica that is scaled up again follows the volume that has moved", () => {
+    const world = new StatefulWorld(3);
+    for (const id of ["node-2", "node-3"]) world.setNode(id, { availability: "PAUSE" });
+    world.deploy(2, {
+      policies: { "sticky-volumes": "true" },
+      task: { container: { mounts: [site] } },
+    });
+    for (const id of ["node-2", "node-3"]) world.setNode(id, { availability: "ACTIVE" });
+    world.updateSpec(() => ({ replicated: { replicas: 1 } }));
+    world.requestMove("node-2");
+    world.finishCopy();
+    world.finishCopy();
+    world.updateSpec(() => ({ replicated: { replicas: 2 } }));
+    expect(world.live()).toEqual([...onTarget, "2 node-2 RUNNING/RUNNING"]);
+  });
 });

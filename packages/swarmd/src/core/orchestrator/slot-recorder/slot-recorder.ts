@@ -1,11 +1,17 @@
 // Records on which node each slot of a stateful service has written its data, so that the scheduler can return to it.
 // Reads tasks, services and nodes, and writes slot records. During a move, the mover writes the record instead.
 import type { Service, Task } from "@swarmkit/proto/types";
-import { isWanted } from "@swarmkit/spec";
-import { isStateful, moveMarkerOf, slotRecords } from "@swarmkit/spec/stateful";
+import { isTerminal, isWanted } from "@swarmkit/spec";
+import {
+  isStateful,
+  localVolumesOf,
+  moveMarkerOf,
+  slotKey,
+  slotRecords,
+} from "@swarmkit/spec/stateful";
 import { compareByCreation } from "../../model/task-time.ts";
 import type { Component } from "../../store/component.ts";
-import { listRecords, removeRecord } from "../../store/records.ts";
+import { findRecord, listRecords, putRecord, removeRecord } from "../../store/records.ts";
 import { findDataNode, recordDataNode } from "../../store/slot-data.ts";
 import type { Batch, Commit, StoreEvent } from "../../store/types.ts";
 
@@ -22,9 +28,10 @@ export class SlotRecorder implements Component {
 
   handle({ events }: Commit, store: Batch): void {
     for (const event of events) {
-      if (event.table === "task" && event.kind === "update" && hasStarted(event.object)) {
+      if (event.table === "task" && event.kind === "update") {
         const service = store.get("service", event.object.serviceId);
-        if (service !== undefined) recordTask(store, service, event.object);
+        if (service === undefined) recordLeftover(store, event.object);
+        else if (hasStarted(event.object)) recordTask(store, service, event.object);
       } else if (event.table === "service" && event.kind === "update") {
         const service = store.get("service", event.object.id);
         if (service !== undefined && !isStateful(event.old.spec)) recordService(store, service);
@@ -59,6 +66,26 @@ function recordTask(store: Batch, service: Service, task: Task): void {
     .some((other) => compareByCreation(other, task) > 0);
   if (!isOutdated)
     store.update((transaction) => recordDataNode(transaction, service, slot, nodeId));
+}
+
+/** A service can be removed while a slot's first task is starting, and be created again before that is reported. */
+function recordLeftover(store: Batch, task: Task): void {
+  const { jobIteration, nodeId, serviceAnnotations, serviceId, slot, spec, status } = task;
+  const volumes = localVolumesOf(spec).join(",");
+  if (
+    volumes === "" ||
+    slot === 0 ||
+    jobIteration !== undefined ||
+    store.get("node", nodeId) === undefined
+  )
+    return;
+  const mayHaveData =
+    hasStarted(task) || (!isTerminal(status.state) && moveMarkerOf(task) === undefined);
+  const key = slotKey(serviceAnnotations.name, slot);
+  if (!mayHaveData || findRecord(store, slotRecords, key) !== undefined) return;
+  store.update((transaction) =>
+    putRecord(transaction, slotRecords, key, { serviceId, slot, nodeId, volumes }),
+  );
 }
 
 /** A report can skip states, so a task that has exited may never have been seen starting. */

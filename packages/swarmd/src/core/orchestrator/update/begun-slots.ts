@@ -1,5 +1,6 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates } from "@swarmkit/spec";
+import { isHeld } from "@swarmkit/spec/stateful";
 import type { ReadView } from "../../store/types.ts";
 import { isSlotDirty, isTaskDirtyIn } from "../dirty-slots.ts";
 import { findInstanceTasks, instanceOf } from "../instance.ts";
@@ -15,7 +16,8 @@ export function findBegun(
   slots: readonly (readonly Task[])[],
 ): readonly Task[] {
   return slots.flatMap((tasks) => {
-    const [task] = tasks;
+    // While the slot's own task runs, a move waits for the update, so the update must not wait for the move.
+    const task = tasks.find((other) => !isHeld(other)) ?? tasks[0];
     if (task === undefined || compareTaskStates(task.status.state, "RUNNING") >= 0) return [];
     if (isSlotDirty(view, service, tasks)) return [];
     // The replaced task may already be deleted, or may have an even older spec that matches the current one.

@@ -2,7 +2,7 @@
 // is not running, so replacing it does not reduce availability.
 import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted, meetsConstraints } from "@swarmkit/spec";
-import { localVolumesOf } from "@swarmkit/spec/stateful";
+import { isHeld, localVolumesOf } from "@swarmkit/spec/stateful";
 import { hostPorts } from "../../model/host-ports.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import type { ReadView } from "../../store/types.ts";
@@ -36,9 +36,11 @@ export function hasGainedPlace(view: ReadView, service: Service, task: Task): bo
   return before !== undefined && hadNoPlace(view, before);
 }
 
-/** Whether the change shows that the task was just scheduled. */
+/** Whether the change shows that the task was just scheduled. A move's task is ignored, since the move waits for the update. */
 export function hasBeenPlaced({ task, before }: TaskChange): boolean {
-  return before !== undefined && !isPlaced(before) && isPlaced(task) && isWanted(task);
+  return (
+    before !== undefined && !isPlaced(before) && isPlaced(task) && isWanted(task) && !isHeld(task)
+  );
 }
 
 function findPredecessor(view: ReadView, service: Service, task: Task): Task | undefined {

@@ -1,0 +1,9 @@
+// Tells a task that never ran from one that ran and failed. Reports can skip states, but a failure keeps the message of
+// the state before it, in Go SwarmKit's agent too.
+import type { TaskStatus } from "@swarmkit/proto/types";
+
+export const startingMessage = "starting";
+
+export function hasFailedToStart({ message, state }: TaskStatus): boolean {
+  return state === "REJECTED" || (state === "FAILED" && message === startingMessage);
+}
