@@ -12,7 +12,7 @@ echo 'postgres:x:999:999::/var/lib/postgresql:/bin/sh' >> /etc/passwd
 echo 'postgres:x:999:' >> /etc/group
 ln -s /run /var/run
 # The JIT compiler and Perl are more than half of the size.
-rm -r /usr/lib/*/libLLVM* /usr/lib/*/libz3* /usr/lib/postgresql/*/lib/bitcode /usr/lib/*/perl* /usr/share/perl*
+rm -r /usr/lib/*/libLLVM* /usr/lib/*/libz3* /usr/lib/postgresql/*/lib/bitcode /usr/lib/postgresql/*/lib/llvmjit* /usr/lib/*/perl* /usr/share/perl*
 `,
     files: {
       "/entrypoint.sh": readFileSync(new URL("postgres-entrypoint.sh", import.meta.url), "utf8"),
