@@ -31,6 +31,7 @@ function component(name: string, ...more: readonly string[]): Layer {
 export const layers: readonly Layer[] = [
   { path: "packages/proto/gen", mayImport: ["packages/proto/src"] },
   { path: "packages/proto/src", mayImport: ["packages/proto/gen", "protobufjs", "long"] },
+  { path: "packages/proto/src/bulk", mayImport: ["node:"] },
   { path: "packages/raft/src", mayImport: [] },
   { path: "packages/spec/src", mayImport: [], mayImportTypes: wireTypes },
   {
@@ -38,6 +39,7 @@ export const layers: readonly Layer[] = [
     mayImport: ["packages/spec/src", "yaml"],
     mayImportTypes: wireTypes,
   },
+  { path: "packages/spec/src/cdi", mayImport: ["packages/spec/src", "yaml"] },
   { path: `${core}/lib`, mayImport: [], mayImportTypes: wireTypes },
   { path: `${core}/model`, mayImport: [`${core}/lib`, spec], mayImportTypes: wireTypes },
   {
@@ -63,6 +65,7 @@ export const layers: readonly Layer[] = [
   component("log-broker"),
   component("network", `${core}/gossip`, "@swarmkit/proto"),
   component("orchestrator"),
+  component("images"),
   component("role-manager"),
   component("scheduler"),
   component("volume-copy", `${core}/container`),

@@ -20,7 +20,9 @@ export const newestEngineTests: readonly string[] = [
   "test/integration/application.test.ts",
   "test/integration/dockerd-joins.test.ts",
   "test/integration/engine-overlays.test.ts",
+  "test/integration/host-access.test.ts",
   "test/integration/name-resolution.test.ts",
+  "test/integration/pushed-images.test.ts",
 ];
 
 /** These are quick, so CI runs them on both engines. `npm run engines` runs every engine test on every engine. */

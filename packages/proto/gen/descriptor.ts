@@ -352,6 +352,14 @@ export const messages: Readonly<Record<string, string>> = {
   AwaitDrainedResponse: `swarmkit.extension.v1.AwaitDrainedResponse`,
   BlacklistedCertificate: `docker.swarmkit.v1.BlacklistedCertificate
 1 expiry Timestamp`,
+  BlobData: `swarmkit.extension.v1.BlobData
+1 data bytes`,
+  BlobReference: `swarmkit.extension.v1.BlobReference
+1 digest string
+2 size uint64`,
+  BlobState: `swarmkit.extension.v1.BlobState
+1 is_complete bool
+2 received_bytes uint64`,
   BoolValue: `google.protobuf.BoolValue
 1 value bool`,
   CAConfig: `docker.swarmkit.v1.CAConfig
@@ -434,6 +442,11 @@ export const messages: Readonly<Record<string, string>> = {
 6 ca_config CAConfig non-nullable
 7 task_defaults TaskDefaults non-nullable
 8 encryption_config EncryptionConfig non-nullable`,
+  CommitImageRequest: `swarmkit.extension.v1.CommitImageRequest
+1 name string
+2 manifest BlobReference`,
+  CommitImageResponse: `swarmkit.extension.v1.CommitImageResponse
+1 image string`,
   Config: `docker.swarmkit.v1.Config
 1 id string
 2 meta Meta non-nullable
@@ -711,11 +724,19 @@ export const messages: Readonly<Record<string, string>> = {
 2 url string
 3 options string map
 4 ca_cert bytes`,
+  FetchBlobRequest: `swarmkit.extension.v1.FetchBlobRequest
+1 digest string
+2 offset uint64
+3 image_digest string`,
   FileTarget: `docker.swarmkit.v1.FileTarget
 1 name string
 2 uid string
 3 gid string
 4 mode uint32`,
+  FindBlobsRequest: `swarmkit.extension.v1.FindBlobsRequest
+1 digests string repeated`,
+  FindBlobsResponse: `swarmkit.extension.v1.FindBlobsResponse
+1 blobs BlobState repeated`,
   FollowEndpointsRequest: `swarmkit.extension.v1.FollowEndpointsRequest
 1 index uint64`,
   GenericResource: `docker.swarmkit.v1.GenericResource
@@ -1235,6 +1256,13 @@ export const messages: Readonly<Record<string, string>> = {
 2 messages LogMessage repeated
 3 close bool`,
   PublishLogsResponse: `docker.swarmkit.v1.PublishLogsResponse`,
+  PushBlobHead: `swarmkit.extension.v1.PushBlobHead
+1 blob BlobReference
+2 offset uint64`,
+  PushBlobRequest: `swarmkit.extension.v1.PushBlobRequest
+1 head PushBlobHead oneof=part
+2 data bytes oneof=part`,
+  PushBlobResponse: `swarmkit.extension.v1.PushBlobResponse`,
   RaftConfig: `docker.swarmkit.v1.RaftConfig
 1 snapshot_interval uint64
 2 keep_old_snapshots uint64
@@ -1313,6 +1341,10 @@ export const messages: Readonly<Record<string, string>> = {
   RemoveExtensionRequest: `docker.swarmkit.v1.RemoveExtensionRequest
 1 extension_id string`,
   RemoveExtensionResponse: `docker.swarmkit.v1.RemoveExtensionResponse`,
+  RemoveImageRequest: `swarmkit.extension.v1.RemoveImageRequest
+1 name string
+2 digest string`,
+  RemoveImageResponse: `swarmkit.extension.v1.RemoveImageResponse`,
   RemoveNetworkRequest: `docker.swarmkit.v1.RemoveNetworkRequest
 1 name string
 2 network_id string`,
@@ -1341,6 +1373,9 @@ export const messages: Readonly<Record<string, string>> = {
 1 certificate bytes
 2 csr bytes`,
   RenewExpiredResponse: `swarmkit.extension.v1.RenewExpiredResponse`,
+  ReplicateBlobsRequest: `swarmkit.extension.v1.ReplicateBlobsRequest
+1 blobs BlobReference repeated`,
+  ReplicateBlobsResponse: `swarmkit.extension.v1.ReplicateBlobsResponse`,
   ReplicatedJob: `docker.swarmkit.v1.ReplicatedJob
 1 max_concurrent uint64
 2 total_completions uint64`,

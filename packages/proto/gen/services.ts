@@ -31,6 +31,24 @@ export interface Services {
      */
     readonly SaveSnapshot: Method<"SaveSnapshotRequest", "SnapshotChunk">;
   };
+  /** Transfers blobs. Every manager serves this locally. */
+  readonly Blobs: {
+    /** Reports how much of each blob this manager has, and protects the blobs from garbage collection for an hour. */
+    readonly FindBlobs: Method<"FindBlobsRequest", "FindBlobsResponse">;
+    /**
+     * Uploads a blob, or the rest of one. The first message has `head`, and the others have `data`. Returns ABORTED if
+     * the offset is not what this manager has, DATA_LOSS if the data does not match the digest, and
+     * FAILED_PRECONDITION if the disk is too full.
+     */
+    readonly PushBlob: Method<"PushBlobRequest", "PushBlobResponse">;
+    /** Makes this manager copy the blobs that it lacks from other managers. Returns when it has all of them on disk. */
+    readonly ReplicateBlobs: Method<"ReplicateBlobsRequest", "ReplicateBlobsResponse">;
+    /**
+     * Downloads a blob. Returns NOT_FOUND if this manager lacks it, and PERMISSION_DENIED to a worker that has no task
+     * with the image.
+     */
+    readonly FetchBlob: Method<"FetchBlobRequest", "BlobData">;
+  };
   /** Serves the root CA certificate to joining nodes and the unlock key to managers. */
   readonly CA: {
     /** Returns the root CA certificate. The client verifies it against the digest in its join token. */
@@ -317,6 +335,19 @@ export interface Services {
     /** Blocks until the certificate has been issued or the request has been rejected. */
     readonly NodeCertificateStatus: Method<"NodeCertificateStatusRequest", "NodeCertificateStatusResponse">;
   };
+  /** Changes the set of pushed images. Served by the leader. */
+  readonly PushedImages: {
+    /**
+     * Names an image whose blobs have been uploaded to any manager. Responds once, after a majority of the managers has
+     * the blobs. Returns FAILED_PRECONDITION if they cannot get them, or if no node can run the image.
+     */
+    readonly CommitImage: Method<"CommitImageRequest", "CommitImageResponse">;
+    /**
+     * Removes a name, and its image unless it has another name. With only a digest, removes all names of the image.
+     * Returns FAILED_PRECONDITION if a service runs the image or would roll back to it.
+     */
+    readonly RemoveImage: Method<"RemoveImageRequest", "RemoveImageResponse">;
+  };
   /** Transports Raft messages between members. Requests are never forwarded to another manager. */
   readonly Raft: {
     /** Receives one Raft message. */
@@ -404,6 +435,56 @@ export const services: Services = {
       isDeprecated: false,
       authorization: {
         roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  Blobs: {
+    FindBlobs: {
+      path: "/swarmkit.extension.v1.Blobs/FindBlobs",
+      request: "FindBlobsRequest",
+      response: "FindBlobsResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    PushBlob: {
+      path: "/swarmkit.extension.v1.Blobs/PushBlob",
+      request: "PushBlobRequest",
+      response: "PushBlobResponse",
+      clientStreaming: true,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    ReplicateBlobs: {
+      path: "/swarmkit.extension.v1.Blobs/ReplicateBlobs",
+      request: "ReplicateBlobsRequest",
+      response: "ReplicateBlobsResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    FetchBlob: {
+      path: "/swarmkit.extension.v1.Blobs/FetchBlob",
+      request: "FetchBlobRequest",
+      response: "BlobData",
+      clientStreaming: false,
+      serverStreaming: true,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-worker","swarm-manager"],
         insecure: false,
       },
     },
@@ -1319,6 +1400,32 @@ export const services: Services = {
       authorization: {
         roles: [],
         insecure: true,
+      },
+    },
+  },
+  PushedImages: {
+    CommitImage: {
+      path: "/swarmkit.extension.v1.PushedImages/CommitImage",
+      request: "CommitImageRequest",
+      response: "CommitImageResponse",
+      clientStreaming: false,
+      serverStreaming: true,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    RemoveImage: {
+      path: "/swarmkit.extension.v1.PushedImages/RemoveImage",
+      request: "RemoveImageRequest",
+      response: "RemoveImageResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
       },
     },
   },

@@ -498,6 +498,24 @@ export interface BlacklistedCertificate extends Message {
   readonly expiry?: Timestamp | undefined;
 }
 
+/** The next bytes of a blob. */
+export interface BlobData extends Message {
+  readonly data: Uint8Array;
+}
+
+/** Identifies a manifest, an image configuration or a layer. */
+export interface BlobReference extends Message {
+  readonly digest: string;
+  readonly size: number;
+}
+
+/** What a manager has of a blob. */
+export interface BlobState extends Message {
+  readonly isComplete: boolean;
+  /** The offset at which an interrupted upload continues. */
+  readonly receivedBytes: number;
+}
+
 /** An optional boolean. */
 export interface BoolValue extends Message {
   readonly value: boolean;
@@ -669,6 +687,20 @@ export interface ClusterSpec extends Message {
   readonly caConfig: CAConfig;
   readonly taskDefaults: TaskDefaults;
   readonly encryptionConfig: EncryptionConfig;
+}
+
+/** Describes a pushed image. */
+export interface CommitImageRequest extends Message {
+  /** The name that services will use, such as shop/web:1. */
+  readonly name: string;
+  /** An OCI image manifest for one platform. */
+  readonly manifest?: BlobReference | undefined;
+}
+
+/** Confirms that the image is stored. */
+export interface CommitImageResponse extends Message {
+  /** The reference with its digest, for ContainerSpec. */
+  readonly image: string;
 }
 
 /** A stored config. */
@@ -1273,6 +1305,14 @@ export interface ExternalCA extends Message {
   readonly caCert: Uint8Array;
 }
 
+/** Selects a blob, or the rest of one. */
+export interface FetchBlobRequest extends Message {
+  readonly digest: string;
+  readonly offset: number;
+  /** The manifest digest of an image that has the blob. Only workers must set it. */
+  readonly imageDigest: string;
+}
+
 /** The file through which a container accesses a secret or config. */
 export interface FileTarget extends Message {
   readonly name: string;
@@ -1280,6 +1320,16 @@ export interface FileTarget extends Message {
   readonly gid: string;
   /** The permission bits, encoded as a plain integer. */
   readonly mode: number;
+}
+
+/** At most 256 blobs. */
+export interface FindBlobsRequest extends Message {
+  readonly digests: readonly string[];
+}
+
+/** Has one entry for each digest of the request, in the same order. */
+export interface FindBlobsResponse extends Message {
+  readonly blobs: readonly BlobState[];
 }
 
 /** Subscribes to updates for the calling node's networks. */
@@ -2400,6 +2450,26 @@ export interface PublishLogsMessage extends Message {
 /** An empty response. */
 export interface PublishLogsResponse extends Message {}
 
+/** Describes an upload. */
+export interface PushBlobHead extends Message {
+  readonly blob?: BlobReference | undefined;
+  readonly offset: number;
+}
+
+/** One part of an upload. */
+export interface PushBlobRequest extends Message {
+  /** At most one of `part` is set. */
+  readonly head?: PushBlobHead | undefined;
+  /**
+   * A part of one Zstandard stream, which holds the blob from the offset on.
+   * At most one of `part` is set.
+   */
+  readonly data?: Uint8Array | undefined;
+}
+
+/** Confirms that the blob is on this manager's disk. */
+export interface PushBlobResponse extends Message {}
+
 /** The Raft settings of the managers. */
 export interface RaftConfig extends Message {
   /** The number of log entries between snapshots. 0 disables snapshots. */
@@ -2583,6 +2653,15 @@ export interface RemoveExtensionRequest extends Message {
 /** An empty response. */
 export interface RemoveExtensionResponse extends Message {}
 
+/** Exactly one of the fields is set. */
+export interface RemoveImageRequest extends Message {
+  readonly name: string;
+  readonly digest: string;
+}
+
+/** Confirms the removal. */
+export interface RemoveImageResponse extends Message {}
+
 /** Identifies the network to delete by ID, or by name if the ID is empty. */
 export interface RemoveNetworkRequest extends Message {
   readonly name: string;
@@ -2654,6 +2733,14 @@ export interface RenewExpiredRequest extends Message {
 
 /** Empty, because the node already knows its ID. */
 export interface RenewExpiredResponse extends Message {}
+
+/** At most 256 blobs. */
+export interface ReplicateBlobsRequest extends Message {
+  readonly blobs: readonly BlobReference[];
+}
+
+/** Confirms that the blobs are on this manager's disk. */
+export interface ReplicateBlobsResponse extends Message {}
 
 /** Runs a fixed number of tasks to completion. */
 export interface ReplicatedJob extends Message {
@@ -3544,6 +3631,9 @@ export interface MessageTypes {
   readonly AwaitDrainedRequest: AwaitDrainedRequest;
   readonly AwaitDrainedResponse: AwaitDrainedResponse;
   readonly BlacklistedCertificate: BlacklistedCertificate;
+  readonly BlobData: BlobData;
+  readonly BlobReference: BlobReference;
+  readonly BlobState: BlobState;
   readonly BoolValue: BoolValue;
   readonly CAConfig: CAConfig;
   readonly CapacityRange: CapacityRange;
@@ -3557,6 +3647,8 @@ export interface MessageTypes {
   readonly Cluster: Cluster;
   readonly ClusterSnapshot: ClusterSnapshot;
   readonly ClusterSpec: ClusterSpec;
+  readonly CommitImageRequest: CommitImageRequest;
+  readonly CommitImageResponse: CommitImageResponse;
   readonly Config: Config;
   readonly ConfigReference: ConfigReference;
   readonly ConfigSpec: ConfigSpec;
@@ -3643,7 +3735,10 @@ export interface MessageTypes {
   readonly ExchangeNotice: ExchangeNotice;
   readonly Extension: Extension;
   readonly ExternalCA: ExternalCA;
+  readonly FetchBlobRequest: FetchBlobRequest;
   readonly FileTarget: FileTarget;
+  readonly FindBlobsRequest: FindBlobsRequest;
+  readonly FindBlobsResponse: FindBlobsResponse;
   readonly FollowEndpointsRequest: FollowEndpointsRequest;
   readonly GenericResource: GenericResource;
   readonly GenericRuntimeSpec: GenericRuntimeSpec;
@@ -3791,6 +3886,9 @@ export interface MessageTypes {
   readonly ProcessRaftMessageResponse: ProcessRaftMessageResponse;
   readonly PublishLogsMessage: PublishLogsMessage;
   readonly PublishLogsResponse: PublishLogsResponse;
+  readonly PushBlobHead: PushBlobHead;
+  readonly PushBlobRequest: PushBlobRequest;
+  readonly PushBlobResponse: PushBlobResponse;
   readonly RaftConfig: RaftConfig;
   readonly RaftLinkRequest: RaftLinkRequest;
   readonly RaftLinkResponse: RaftLinkResponse;
@@ -3810,6 +3908,8 @@ export interface MessageTypes {
   readonly RemoveConfigResponse: RemoveConfigResponse;
   readonly RemoveExtensionRequest: RemoveExtensionRequest;
   readonly RemoveExtensionResponse: RemoveExtensionResponse;
+  readonly RemoveImageRequest: RemoveImageRequest;
+  readonly RemoveImageResponse: RemoveImageResponse;
   readonly RemoveNetworkRequest: RemoveNetworkRequest;
   readonly RemoveNetworkResponse: RemoveNetworkResponse;
   readonly RemoveNodeRequest: RemoveNodeRequest;
@@ -3826,6 +3926,8 @@ export interface MessageTypes {
   readonly RemoveVolumeResponse: RemoveVolumeResponse;
   readonly RenewExpiredRequest: RenewExpiredRequest;
   readonly RenewExpiredResponse: RenewExpiredResponse;
+  readonly ReplicateBlobsRequest: ReplicateBlobsRequest;
+  readonly ReplicateBlobsResponse: ReplicateBlobsResponse;
   readonly ReplicatedJob: ReplicatedJob;
   readonly ReplicatedService: ReplicatedService;
   readonly ReportContainerNamesRequest: ReportContainerNamesRequest;

@@ -68,11 +68,12 @@ test("a service of our own bears its package's name, and is for managers unless 
   expect(own.map(([name]) => name)).not.toEqual([]);
   for (const [name, methods] of own) {
     expect(serviceOf(methods)).toBe(`${EXTENSION}.${name}`);
-    for (const { authorization } of Object.values(methods)) {
+    for (const { authorization, path } of Object.values(methods)) {
       const isDoor = name === "Admission";
-      const nodes = /^(ContainerNames|Drains|Endpoints|EngineExchanges|Leftovers)$/.test(name)
-        ? ["swarm-worker"]
-        : [];
+      const nodes =
+        /\.(ContainerNames|Drains|Endpoints|EngineExchanges|Leftovers)\/|FetchBlob/.test(path)
+          ? ["swarm-worker"]
+          : [];
       const roles = isDoor ? [] : [...nodes, "swarm-manager"];
       expect(authorization).toEqual({ roles, insecure: isDoor });
     }

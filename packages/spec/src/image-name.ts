@@ -17,6 +17,8 @@ export interface ImageName {
 
 /** The registry of images whose name does not specify one. */
 export const defaultRegistry = "docker.io";
+/** Stands for the swarm itself. The domain is reserved, so it never names a public registry. */
+export const pushedRegistry = "swarm.localhost";
 /** The legacy name of the default registry. */
 const oldDefaultRegistry = "index.docker.io";
 /** The namespace of Docker Hub's official images. */
@@ -51,10 +53,11 @@ export function formatImageName({ registry, repository, tag, digest }: ImageName
   return `${isRegistryDomain(first) ? `${registry}/` : ""}${shortest}${version}`;
 }
 
-/** Shortens an image name for tables by dropping the digest if there is a tag. */
+/** Shortens an image name for tables by dropping the digest if there is a tag, and the prefix of a pushed image. */
 export function shortenImageName(text: string): string {
   const name = parseImageName(text);
   if (name?.tag === undefined || name.digest === undefined) return text;
+  if (name.registry === pushedRegistry) return `${name.repository}:${name.tag}`;
   return formatImageName({ ...name, digest: undefined });
 }
 

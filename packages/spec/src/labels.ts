@@ -14,6 +14,7 @@ export function readLabel(labels: Labels | undefined, key: string): string | und
 export const reportedLabels = {
   version: "swarmkit.ts.version",
   features: "swarmkit.ts.features",
+  feature: "swarmkit.ts.feature.",
   standalone: "swarmkit.ts.standalone",
   pressure: "swarmkit.ts.pressure",
   meshCallers: "swarmkit.ts.mesh-callers",
@@ -53,6 +54,7 @@ export const otherMarkers = {
   allocated: "swarmkit.ts.allocated",
   missingOutput: "swarmkit.ts.missing-output",
   networkId: "swarmkit.ts.network-id",
+  signatures: "swarmkit.ts.signatures",
   stagingFor: "swarmkit.ts.staging-for",
 } as const;
 
@@ -65,4 +67,6 @@ export const resourceKinds = {
   move: "swarmkit.ts.move",
   drain: "swarmkit.ts.drain",
   backup: "swarmkit.ts.backup",
+  image: "swarmkit.ts.image",
+  imageTag: "swarmkit.ts.image-tag",
 } as const;

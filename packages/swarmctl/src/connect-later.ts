@@ -43,6 +43,8 @@ export function connectLater(
       yield* (await connect()).watch(request);
     },
     callEngine: async (call) => await (await connect()).callEngine(call),
+    pushBlob: async (head, data) => await (await connect()).pushBlob(head, data),
+    commitImage: async (request) => await (await connect()).commitImage(request),
     leaveSwarm: async (request, timeoutMs) =>
       await (await connect()).leaveSwarm(request, timeoutMs),
     findStatus: async () => await (await connect()).findStatus(),

@@ -3,6 +3,7 @@ import type { ControlClient } from "./client/control-client.ts";
 import type { ContextStore } from "./contexts/context-store.ts";
 import type { FoundFile } from "./find-file.ts";
 import type { HostAccess } from "./hosts/run/host-access.ts";
+import type { LocalEngine } from "./images/local-engine.ts";
 import type { LocalFiles } from "./local-files.ts";
 import type { CreateFile } from "./new-file.ts";
 import type { ManagerPlace } from "./ssh/manager-place.ts";
@@ -28,6 +29,7 @@ export interface CommandContext {
   /** Reads a whole file, or standard input for `-`. Throws CliError. */
   readonly readInput: (path: string) => Promise<Uint8Array>;
   readonly openLocalFiles: () => Promise<LocalFiles>;
+  readonly openLocalEngine: () => Promise<LocalEngine>;
   /** The absolute path of the working directory. */
   readonly folder: string;
   /** The user's saved contexts. */

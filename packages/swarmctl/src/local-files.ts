@@ -1,4 +1,5 @@
 // Streams local files and directories, for commands whose data can be larger than memory.
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { createReadStream } from "node:fs";
@@ -9,6 +10,7 @@ import { pipeline } from "node:stream/promises";
 import { createGunzip } from "node:zlib";
 import { CliError } from "./errors.ts";
 import { describeFileTrouble } from "./file-trouble.ts";
+import { listTree, type Tree } from "./list-tree.ts";
 
 type Bytes = AsyncIterable<Uint8Array>;
 
@@ -20,9 +22,10 @@ export interface LocalFiles {
   pack(path: string, name: string): Promise<Bytes>;
   /** Extracts a tar stream with one top entry, following the rules of `cp -a`. */
   unpack(archive: Bytes, destination: string): Promise<void>;
+  listTree(root: string, filesMax: number): Promise<Tree>;
 }
 
-export const localFiles: LocalFiles = { readArchive, pack, unpack };
+export const localFiles: LocalFiles = { readArchive, pack, unpack, listTree };
 
 async function readArchive(path: string): Promise<Bytes> {
   const stream = path === "-" ? process.stdin : createReadStream(path);

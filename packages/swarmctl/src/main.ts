@@ -55,6 +55,7 @@ const world: World = {
     const { ShellHost } = await import("./hosts/shell-host.ts");
     return new ShellHost(interruption.signal);
   },
+  openLocalEngine: async () => (await import("./images/local-engine.ts")).localEngine,
   openLocalFiles: async () => (await import("./local-files.ts")).localFiles,
   openKeyboard: async () => {
     const { openKeyboard } = await import("./keyboard.ts");

@@ -69,6 +69,7 @@ async function runCommand(
         client,
         connectAgain: () =>
           connectLater({ ...world, signal: new AbortController().signal }, globals),
+        openLocalEngine: () => world.openLocalEngine(),
         openLocalFiles: () => world.openLocalFiles(),
         write: (text) => world.writeOutput(text),
         widthMax: world.outputs.stdout.isTerminal ? world.columns : Infinity,

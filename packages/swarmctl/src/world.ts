@@ -3,6 +3,7 @@ import type { ControlClient } from "./client/control-client.ts";
 import type { ContextStore } from "./contexts/context-store.ts";
 import type { FoundFile } from "./find-file.ts";
 import type { HostAccess } from "./hosts/run/host-access.ts";
+import type { LocalEngine } from "./images/local-engine.ts";
 import type { LocalFiles } from "./local-files.ts";
 import type { CreateFile } from "./new-file.ts";
 import type { ManagerPlace } from "./ssh/manager-place.ts";
@@ -85,6 +86,7 @@ export interface World {
   /** Reads a file that may be missing. */
   findFile(path: string): Promise<FoundFile>;
   openLocalFiles(): Promise<LocalFiles>;
+  openLocalEngine(): Promise<LocalEngine>;
   openKeyboard(): Promise<Keyboard>;
   readonly hosts: HostAccess;
   /** Asks the user a yes/no question. Undefined if there is no terminal. */

@@ -7,6 +7,7 @@ import { findKept, isOnPath } from "./debian-packages.ts";
 
 /** The package of each program, which must be a single static executable. */
 const packages = {
+  cosign: "cosign=3",
   docker: "docker-cli=29",
   "docker-compose": "docker-compose=5",
   traefik: "traefik=3.7",

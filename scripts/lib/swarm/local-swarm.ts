@@ -46,15 +46,20 @@ interface ListedNode {
 }
 
 /** Returns the Node.js arguments and environment that run swarmctl against a manager's socket. */
-export function toNodeCommand(
-  node: LocalNode,
-  commandArguments: readonly string[],
-): { readonly words: readonly string[]; readonly environment: NodeJS.ProcessEnv } {
-  const socket = ["--socket", node.controlSocket];
+export function toNodeCommand(node: LocalNode, commandArguments: readonly string[]): NodeCommand {
+  return toSwarmctlCommand(["--socket", node.controlSocket, ...commandArguments]);
+}
+
+export function toSwarmctlCommand(commandArguments: readonly string[]): NodeCommand {
   return {
-    words: [...swarmctlOptions, swarmctlPath, ...socket, ...commandArguments],
+    words: [...swarmctlOptions, swarmctlPath, ...commandArguments],
     environment: { NODE_COMPILE_CACHE: compiledFolder, ...process.env },
   };
+}
+
+interface NodeCommand {
+  readonly words: readonly string[];
+  readonly environment: NodeJS.ProcessEnv;
 }
 
 export class LocalSwarm {

@@ -69,7 +69,7 @@ export async function startDockerRegistry(): Promise<DockerRegistry> {
     stop: async () => {
       child.kill();
       await exited;
-      rmSync(folder, { recursive: true });
+      rmSync(folder, { recursive: true, force: true });
     },
   };
 }

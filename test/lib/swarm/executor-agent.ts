@@ -9,7 +9,10 @@ import { systemClock } from "../../../packages/swarmd/src/shell/base/clock.ts";
 import { type LogFields, silentLogger } from "../../../packages/swarmd/src/shell/base/log.ts";
 import { Agent } from "../../../packages/swarmd/src/shell/worker/agent/agent.ts";
 import { Journal } from "../../../packages/swarmd/src/shell/worker/agent/journal.ts";
-import { DockerExecutor } from "../../../packages/swarmd/src/shell/worker/docker/docker-executor.ts";
+import {
+  DockerExecutor,
+  type DockerExecutorOptions,
+} from "../../../packages/swarmd/src/shell/worker/docker/docker-executor.ts";
 import type { Executor } from "../../../packages/swarmd/src/shell/worker/executor/port.ts";
 import { ProcessExecutor } from "../../../packages/swarmd/src/shell/worker/process/process-executor.ts";
 import { aNode, aTask } from "../../../packages/swarmd/src/testing/builders.ts";
@@ -33,8 +36,13 @@ export class ExecutorAgent {
   }
 
   /** Runs tasks as containers on the engine at this socket. */
-  static onEngine(socketPath: string): Promise<ExecutorAgent> {
-    return ExecutorAgent.#start(() => new DockerExecutor({ socketPath, ...surroundings }));
+  static onEngine(
+    socketPath: string,
+    options: Pick<DockerExecutorOptions, "signatureKeys"> = {},
+  ): Promise<ExecutorAgent> {
+    return ExecutorAgent.#start(
+      () => new DockerExecutor({ socketPath, ...surroundings, ...options }),
+    );
   }
 
   /** Runs tasks as local processes. */

@@ -6,8 +6,10 @@ import { type Labels, labelPrefix, nodeMarkers, readLabel, serviceMarkers } from
 import { modeOf } from "../service-mode.ts";
 import { suggest } from "../words/suggest.ts";
 import { clusterPolicies } from "./cluster-policies.ts";
+import { containerPolicies, loopbackPortsPolicy, networkModePolicy } from "./container-policies.ts";
+import { formatLoopbackPort, isSamePort } from "./loopback-ports-type.ts";
 import { nodePolicies } from "./node-policies.ts";
-import { type Labeled, type Policy, showPolicy } from "./policy.ts";
+import { type Labeled, type Policy, readPolicy, showPolicy } from "./policy.ts";
 import { servicePolicies } from "./service-policies.ts";
 
 type Owner = "service" | "node" | "cluster";
@@ -35,7 +37,9 @@ export function checkServicePolicies(
   return (
     checkLabels("service", spec, before) ??
     checkModes(spec, before) ??
-    checkContainerLabels(spec.task.container?.labels ?? {}, before?.task.container?.labels)
+    checkContainerLabels(spec, before?.task.container?.labels) ??
+    checkLoopbackPorts(spec, before) ??
+    checkNetworkMode(spec)
   );
 }
 
@@ -108,12 +112,48 @@ function checkModes(spec: ServiceSpec, before: ServiceSpec | undefined): SpecRef
 }
 
 /** In a Compose file, `labels` is easily confused with `deploy.labels`. */
-function checkContainerLabels(labels: Labels, before: Labels | undefined): SpecRefusal | undefined {
+function checkContainerLabels(
+  { annotations, task }: ServiceSpec,
+  before: Labels | undefined,
+): SpecRefusal | undefined {
+  const isCopy = (name: string): boolean =>
+    containerPolicies.some(hasLabel(name)) && readLabel(annotations.labels, name) !== undefined;
   const [key] =
-    findChanged(labels, before).find(([name]) => servicePolicies.some(hasLabel(name))) ?? [];
+    findChanged(task.container?.labels ?? {}, before).find(
+      ([name]) => servicePolicies.some(hasLabel(name)) && !isCopy(name),
+    ) ?? [];
   if (key === undefined) return undefined;
   const remedy = "set it with --label, or under deploy.labels in a Compose file";
   return refuse("invalid-argument", `label ${key} has no effect on a container: ${remedy}`);
+}
+
+/** A port that the label does not match would be open to everyone. An entry may outlive its port, though. */
+function checkLoopbackPorts(
+  spec: ServiceSpec,
+  before: ServiceSpec | undefined,
+): SpecRefusal | undefined {
+  const earlier = before === undefined ? [] : readPolicy(loopbackPortsPolicy, before);
+  const mismatch = readPolicy(loopbackPortsPolicy, spec).find((entry) => {
+    const port = spec.endpoint?.ports.find((other) => isSamePort(other, entry));
+    return port === undefined
+      ? !earlier.some((old) => isSamePort(old, entry))
+      : port.publishMode !== "HOST";
+  });
+  if (mismatch === undefined) return undefined;
+  const what = `label ${loopbackPortsPolicy.label} lists ${formatLoopbackPort(mismatch)}`;
+  return refuse(
+    "invalid-argument",
+    `${what}: publish that port with mode=host, or remove it from the label`,
+  );
+}
+
+function checkNetworkMode(spec: ServiceSpec): SpecRefusal | undefined {
+  const uses = [spec.networks, spec.task.networks, spec.endpoint?.ports ?? []].flat();
+  if (readPolicy(networkModePolicy, spec) !== "none" || uses.length === 0) return undefined;
+  return refuse(
+    "invalid-argument",
+    "a service with network mode none cannot have networks or published ports",
+  );
 }
 
 function findChanged(labels: Labels, before: Labels | undefined): readonly [string, string][] {

@@ -1,6 +1,8 @@
 // The policies of the swarm as a whole.
+
 import { accept, refuse } from "../words/parsed.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
+import { publicKeysType } from "./public-keys-type.ts";
 import { booleanType, countType, durationOrNever, durationType } from "./types.ts";
 
 const minuteMs = 60_000;
@@ -77,6 +79,23 @@ export const mixedManagersPolicy: Policy<boolean> = definePolicy({
   default: false,
 });
 
+export const signatureKeysPolicy: Policy<readonly string[]> = definePolicy({
+  name: "signature-keys",
+  title: "Signature Keys",
+  summary:
+    "accept only images that cosign has signed with one of these public keys; '' accepts all",
+  type: publicKeysType,
+  default: [],
+});
+
+export const unsignedPushesPolicy: Policy<boolean> = definePolicy({
+  name: "allow-unsigned-pushes",
+  title: "Allow Unsigned Pushes",
+  summary: "exempt the images that are pushed to the swarm from --signature-keys",
+  type: booleanType,
+  default: false,
+});
+
 export const clusterPolicies: readonly Policy[] = [
   backupDirectoryPolicy,
   backupIntervalPolicy,
@@ -84,4 +103,6 @@ export const clusterPolicies: readonly Policy[] = [
   expiryGracePolicy,
   mixedManagersPolicy,
   removeDownNodesPolicy,
+  signatureKeysPolicy,
+  unsignedPushesPolicy,
 ];

@@ -13,18 +13,52 @@ export {
   clusterPolicies,
   expiryGracePolicy,
   removeDownNodesPolicy,
+  signatureKeysPolicy,
+  unsignedPushesPolicy,
 } from "./cluster-policies.ts";
+export {
+  cgroupnsPolicy,
+  containerPolicies,
+  devicesPolicy,
+  ipcPolicy,
+  loopbackPortsPolicy,
+  networkModePolicy,
+  type PullPolicy,
+  pidPolicy,
+  privilegedPolicy,
+  pullPolicy,
+  usernsPolicy,
+  utsPolicy,
+} from "./container-policies.ts";
+export { isCdiName } from "./devices-type.ts";
+export { isLoopbackAddress, isSamePort } from "./loopback-ports-type.ts";
 export {
   checkManagersSupport,
   findUnawareManagers,
+  imagesFeature,
+  pullsFirst,
   statefulFeature,
+  storesImages,
   supportsStateful,
 } from "./mixed-managers.ts";
+export {
+  builtInFeatures,
+  featureLabel,
+  featureOfConstraint,
+  hasFeature,
+  isPermission,
+  type NodeFeature,
+  type Permission,
+  parsePermissions,
+  permissions,
+} from "./node-features.ts";
 export { drainDeadlinePolicy, moveVolumesPolicy, nodePolicies } from "./node-policies.ts";
 export { type Labeled, type Policy, readPolicy, showPolicy, withPolicy } from "./policy.ts";
+export { parsePublicKeys } from "./public-keys-type.ts";
 export {
   maxUnavailablePolicy,
   replaceAfterPolicy,
   servicePolicies,
   stickyVolumesPolicy,
 } from "./service-policies.ts";
+export { findRequiredFeatures, readTaskPolicy, withTaskPolicies } from "./task-policies.ts";

@@ -6,13 +6,27 @@ import { readLabel, reportedLabels } from "../labels.ts";
 import { mixedManagersPolicy } from "./cluster-policies.ts";
 import { type Policy, readPolicy } from "./policy.ts";
 
-/** The value that this release reports in the `features` engine label, a comma-separated list. */
+/** The values that this release reports in the `features` engine label, a comma-separated list. */
 export const statefulFeature = "stateful";
+export const imagesFeature = "images";
 
 /** Whether the node can enforce the policies as a leader, and copy volumes as an agent. */
-export function supportsStateful({ description }: Node): boolean {
-  const features = readLabel(description?.engine?.labels, reportedLabels.features) ?? "";
-  return features.split(",").includes(statefulFeature);
+export function supportsStateful(node: Node): boolean {
+  return listFeatures(node).includes(statefulFeature);
+}
+
+/** Whether the node, as a manager, keeps the blobs of pushed images. */
+export function storesImages(node: Node): boolean {
+  return listFeatures(node).includes(imagesFeature);
+}
+
+/** Whether the node, as a leader, keeps a task that is pulling its image from starting beside its predecessor. */
+export function pullsFirst(node: Node): boolean {
+  return listFeatures(node).includes(imagesFeature);
+}
+
+function listFeatures({ description }: Node): readonly string[] {
+  return (readLabel(description?.engine?.labels, reportedLabels.features) ?? "").split(",");
 }
 
 /** Returns the names of the managers that would ignore the policies. A node that has not reported yet is skipped. */

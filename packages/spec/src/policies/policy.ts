@@ -3,14 +3,19 @@
 import { type Labels, labelPrefix, readLabel } from "../labels.ts";
 import type { ServiceMode } from "../service-mode.ts";
 import type { Parsed } from "../words/parsed.ts";
+import type { NodeFeature } from "./node-features.ts";
 
 export interface PolicyType<T> {
   /** Stands for the value in help. Undefined for a boolean, whose flag takes no value. */
   readonly placeholder: string | undefined;
   /** Values that completion offers. */
   readonly choices?: readonly string[];
+  /** Whether the value is a comma-separated list, whose flag can be repeated. */
+  readonly isList?: boolean;
   /** Parses the value of a label. */
   parse(text: string): Parsed<T>;
+  /** For a list whose flag names files: parses the items in one file. */
+  parseFile?(text: string): Parsed<T>;
   /** Returns the canonical label value. */
   format(value: T): string;
   /** The form in flags and `inspect` output, if it differs from the form in the label. */
@@ -32,6 +37,8 @@ interface PolicyRecord<T> {
   readonly modes?: readonly ServiceMode[];
   /** True if a leader that ignores the policy could lose or corrupt data. */
   readonly protectsData?: boolean;
+  /** For a policy that nodes apply to containers: what a node needs for a value other than the default. */
+  requires?(value: T): NodeFeature;
 }
 
 export interface Policy<T = unknown> extends PolicyRecord<T> {
@@ -59,10 +66,19 @@ export function readPolicy<T>(policy: Policy<T>, { annotations }: Labeled): T {
 /** Sets a policy. The default is stored as no label, so that setting it undoes an earlier value completely. */
 export function withPolicy<T, Spec extends Labeled>(spec: Spec, policy: Policy<T>, value: T): Spec {
   const { [policy.label]: _, ...others } = spec.annotations.labels;
-  const text = policy.type.format(value);
-  const isDefault = text === policy.type.format(policy.default);
-  const labels = isDefault ? others : { ...others, [policy.label]: text };
+  const labels = { ...others, ...toPolicyLabel(policy, value) };
   return { ...spec, annotations: { ...spec.annotations, labels } };
+}
+
+/** Empty for the default. */
+export function toPolicyLabel<T>({ default: standard, label, type }: Policy<T>, value: T): Labels {
+  const text = type.format(value);
+  return text === type.format(standard) ? {} : { [label]: text };
+}
+
+/** Whether the policy has a value other than its default. */
+export function isPolicySet(policy: Policy, spec: Labeled): boolean {
+  return policy.label in toPolicyLabel(policy, readPolicy(policy, spec));
 }
 
 /** Formats the current value for people. Empty if the label is not set. */

@@ -1,7 +1,8 @@
 // The policies of a service. The leader reads them from the current service, never from a task's copy of the labels,
-// so a change takes effect without replacing tasks.
+// so a change takes effect without replacing tasks. The container policies are the exception.
 import { replicasMax } from "../replicas.ts";
 import { accept, refuse } from "../words/parsed.ts";
+import { containerPolicies } from "./container-policies.ts";
 import { type Dependencies, dependenciesType } from "./dependencies-type.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
 import { booleanType, durationOrNever, parseCount } from "./types.ts";
@@ -76,4 +77,5 @@ export const servicePolicies: readonly Policy[] = [
   replaceAfterPolicy,
   stickyPolicy,
   stickyVolumesPolicy,
+  ...containerPolicies,
 ];

@@ -50,3 +50,40 @@ export function parseCount(text: string, countMax: number): Parsed<number> {
   if (count >= 1 && count <= countMax) return accept(count);
   return refuse("it is not a valid count", `use a whole number from 1 to ${countMax}`);
 }
+
+export function choiceType<T extends string>(choices: readonly T[]): PolicyType<T> {
+  return {
+    placeholder: choices.join("|"),
+    choices,
+    parse: (text) => {
+      const choice = choices.find((word) => word === text.toLowerCase());
+      return choice === undefined
+        ? refuse("it is not a known value", `use one of: ${choices.join(", ")}`)
+        : accept(choice);
+    },
+    format: String,
+  };
+}
+
+/** Sorted and without duplicates, so that reordering a list changes nothing. */
+export function listType<T>(
+  placeholder: string,
+  parse: (text: string) => Parsed<T>,
+  format: (item: T) => string,
+): PolicyType<readonly T[]> {
+  return {
+    placeholder,
+    isList: true,
+    parse: (text) => {
+      const items: T[] = [];
+      for (const word of text.split(",").filter((part) => part.trim() !== "")) {
+        const item = parse(word.trim());
+        if (!item.ok) return item;
+        items.push(item.value);
+      }
+      const byText = new Map(items.map((item) => [format(item), item]));
+      return accept([...byText.keys()].sort().flatMap((key) => byText.get(key) ?? []));
+    },
+    format: (items) => [...new Set(items.map(format))].sort().join(","),
+  };
+}

@@ -6,10 +6,11 @@ import { isWanted } from "../task-wish.ts";
 
 /**
  * - `stop-first` and `start-first`: created by a drain, in that order.
+ * - `pull-first`: created by a stop-first update. The old task runs until this one is prepared.
  * - `planned`: created for a move record. It stays READY until the move releases it.
  * - `abandoned`: no other task waits for this one to stop, because it never started or its node was given up.
  */
-export type MoveMarker = "stop-first" | "start-first" | "planned" | "abandoned";
+export type MoveMarker = "stop-first" | "start-first" | "pull-first" | "planned" | "abandoned";
 
 export function moveMarkerOf({ annotations }: Task): MoveMarker | undefined {
   return readLabel(annotations.labels, taskMarkers.move) as MoveMarker | undefined;

@@ -1,6 +1,7 @@
 // swarmd's settings, and the validation that does not depend on a host. `shell/node/setting-definitions.test.ts` in
 // swarmd checks that they match what swarmd accepts. Messages never include a value, which may be a secret.
 import { findLeadingZero, parseAddress } from "../ip-address.ts";
+import { parsePermissions, permissions } from "../policies/node-features.ts";
 import { parseGenericResources } from "./generic-resources.ts";
 import { type KnownSetting, refuseValue } from "./parse-settings.ts";
 
@@ -108,6 +109,11 @@ const genericResources: Rule = {
   accepts: (value) => parseGenericResources(value).ok,
 };
 
+const allowed: Rule = {
+  expected: `a list of: ${permissions.join(", ")}, or all`,
+  accepts: (value) => parsePermissions(value) !== undefined,
+};
+
 const definitions: readonly Definition[] = [
   {
     name: "log-level",
@@ -139,6 +145,8 @@ const definitions: readonly Definition[] = [
   { name: "heartbeat-tick", kind: "value", rule: ticks },
   { name: "election-tick", kind: "value", rule: ticks },
   { name: "generic-node-resources", kind: "value", rule: genericResources },
+  { name: "allow", kind: "values", rule: allowed },
+  { name: "signature-keys", kind: "values" },
   { name: "csi-dir", kind: "value" },
   { name: "listen-docker-api", kind: "values", rule: dockerApiAddress },
   { name: "listen-docker-api-readonly", kind: "values", rule: dockerApiAddress },

@@ -23,6 +23,8 @@ test.each([
   ["8000-8001:80", ["8000:80/TCP", "8001:80/TCP"]],
   ["80-81", ["0:80/TCP", "0:81/TCP"]],
   ["published=8080,target=80,protocol=udp,mode=host", ["8080:80/UDP HOST"]],
+  ["127.0.0.1:8080:80/udp", ["8080:80/UDP HOST"]],
+  ["[::1]::80", ["0:80/TCP HOST"]],
   ["Target=80, Mode=Ingress", ["0:80/TCP INGRESS"]],
 ])("%j", (text, ports) => {
   expect(read(text)).toEqual(ports);
@@ -35,8 +37,8 @@ test.each([
   ["8080:0", /target port is missing or invalid/],
   ["65536", /target port is missing or invalid/],
   ["80/icmp", /unknown protocol/],
-  ["127.0.0.1:8080:80", /includes an IP address/],
-  ["[::1]:8080:80", /includes an IP address/],
+  ["10.0.0.1:8080:80", /includes an IP address/],
+  ["[fd00::1]:8080:80", /includes an IP address/],
   ["8000-8002:80-81", /different lengths/],
   ["8080:80,8081:81", /repeat the flag/],
   ["published=8080", /no target/],

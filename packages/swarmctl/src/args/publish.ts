@@ -1,5 +1,7 @@
 // Docker's `--publish`: 8080:80/udp, 8000-8002:80-82, or published=8080,target=80,protocol=udp,mode=host.
+
 import type { PortConfig, PortConfigProtocol, PortConfigPublishMode } from "@swarmkit/proto/types";
+import { isLoopbackAddress } from "@swarmkit/spec/policies";
 import {
   accept,
   type Parsed,
@@ -11,6 +13,8 @@ import {
 
 /** A port whose publish mode may be unspecified. */
 export interface WantedPort extends Omit<PortConfig, "publishMode"> {
+  /** Set if the port is published only on a loopback address. */
+  readonly address?: string;
   readonly publishMode: PortConfigPublishMode | undefined;
 }
 
@@ -27,7 +31,14 @@ const modes: Readonly<Record<string, PortConfigPublishMode>> = { ingress: "INGRE
 /** Parses one flag value. A range yields several ports. */
 export function parsePublish(given: string): Parsed<readonly WantedPort[]> {
   const text = given.trim();
-  return text.includes("=") ? parseLong(text) : parseShort(text);
+  if (text.includes("=")) return parseLong(text);
+  const [, version4, version6, rest = ""] = /^(?:([\d.]+)|\[(.*)\]):(.*:.*)$/.exec(text) ?? [];
+  const address = version4 ?? version6 ?? "";
+  if (!isLoopbackAddress(address)) return parseShort(text);
+  const ports = parseShort(rest);
+  return ports.ok
+    ? accept(ports.value.map((port) => ({ ...port, address, publishMode: "HOST" })))
+    : ports;
 }
 
 function parseShort(text: string): Parsed<readonly WantedPort[]> {
@@ -41,7 +52,7 @@ function parseShort(text: string): Parsed<readonly WantedPort[]> {
   if (parts.length > 2) {
     return refuse(
       "it includes an IP address",
-      "remove the address: services publish on every address of a node",
+      "remove the address, or use 127.0.0.1: other addresses differ between nodes",
     );
   }
   if (targets === undefined || targets.first === 0)

@@ -1,11 +1,13 @@
 import type { Services } from "@swarmkit/proto";
 import type {
+  CommitImageRequest,
   DeepPartial,
   LeaveSwarmRequest,
   LeaveSwarmResponse,
   ListServicesInPagesRequest,
   ListTasksInPagesRequest,
   MessageTypes,
+  PushBlobHead,
   ServicePage,
   SnapshotChunk,
   SubscribeLogsMessage,
@@ -18,13 +20,15 @@ import type { EngineCall, EngineReply } from "./engine-call.ts";
 import type { NodeStatus } from "./node-status.ts";
 
 /**
- * SwarmKit's Control API, the CA service's one user-facing call, and swarmd's extensions: dry runs, image resolution
+ * SwarmKit's Control API, the CA service's one user-facing call, and swarmd's extensions: dry runs, images
  * and task counts.
  */
 type Methods = Services["Control"] &
   Pick<Services["CA"], "GetUnlockKey"> &
   Services["DryRun"] &
   Services["Images"] &
+  Pick<Services["Blobs"], "FindBlobs"> &
+  Pick<Services["PushedImages"], "RemoveImage"> &
   Pick<Services["Lists"], "CountTasks">;
 
 /** The RPCs that a manager serves on its control socket. */
@@ -67,6 +71,10 @@ export interface ControlClient {
    * response. An upgraded connection has no timeout.
    */
   callEngine(call: EngineCall): Promise<EngineReply>;
+  /** Uploads a blob as a Zstandard stream. Throws like `call`, and has no timeout. */
+  pushBlob(head: PushBlobHead, data: AsyncIterable<Uint8Array>): Promise<void>;
+  /** Throws like `call`. It has no timeout, because the managers may still be copying blobs. */
+  commitImage(request: CommitImageRequest): Promise<void>;
   /**
    * Makes the connected node leave its swarm, whether it is a manager or a worker. Throws like `call`. It has its own
    * timeout, because tasks can be slow to stop.

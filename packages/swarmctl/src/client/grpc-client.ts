@@ -29,27 +29,7 @@ export interface ClientOptions extends ConnectOptions {
  */
 export function createGrpcClient(options: ClientOptions): ControlClient {
   const { socketPath, timeoutMs, signal, replyBytesMax = defaultReplyBytesMax } = options;
-  const { isThroughSsh = false } = options;
-  let connection: Promise<Http2Connection> | undefined;
-  // The next call reconnects.
-  const forget = (): void => {
-    connection = undefined;
-  };
-  const open = async (): Promise<Http2Connection> => {
-    connection ??= openConnection(options).then(
-      (opened) => {
-        void opened.closed.then(forget);
-        return opened;
-      },
-      (error: unknown) => {
-        forget();
-        throw error;
-      },
-    );
-    const opened = await connection;
-    if (isThroughSsh) keepAwake(opened);
-    return opened;
-  };
+  const { close, open } = shareConnection(options);
   const call = async (name: ManagerMethod, request: object): Promise<unknown> => {
     const method = findMethod(name);
     const requestCodec = getCodec<MessageName>(method.request);
@@ -106,14 +86,47 @@ export function createGrpcClient(options: ClientOptions): ControlClient {
       const limits = ofPieces(engineCall.input !== undefined || engineCall.isTransfer);
       return await readEngineReply(stream(services.Engines.CallEngine, first, limits, more));
     },
+    pushBlob: (head, data) =>
+      finish(stream(services.Blobs.PushBlob, { head }, ofPieces(true), toDataMessages(data))),
+    commitImage: (request) =>
+      finish(stream(services.PushedImages.CommitImage, request, ofPieces(true))),
     leaveSwarm: (request, limitMs) => leaveSwarm(options, request, limitMs),
     findStatus: () => readNodeStatus(socketPath),
     findNodeId: async () => (await readNodeStatus(socketPath))?.nodeId,
-    close: () => {
-      // A connection error was already reported by the call that triggered it.
-      connection?.then((opened) => opened.destroy()).catch(() => undefined);
-    },
+    close,
   };
+}
+
+function shareConnection(options: ClientOptions): {
+  readonly open: () => Promise<Http2Connection>;
+  readonly close: () => void;
+} {
+  const { isThroughSsh = false } = options;
+  let connection: Promise<Http2Connection> | undefined;
+  // The next call reconnects.
+  const forget = (): void => {
+    connection = undefined;
+  };
+  const open = async (): Promise<Http2Connection> => {
+    connection ??= openConnection(options).then(
+      (opened) => {
+        void opened.closed.then(forget);
+        return opened;
+      },
+      (error: unknown) => {
+        forget();
+        throw error;
+      },
+    );
+    const opened = await connection;
+    if (isThroughSsh) keepAwake(opened);
+    return opened;
+  };
+  const close = (): void => {
+    // A connection error was already reported by the call that triggered it.
+    connection?.then((opened) => opened.destroy()).catch(() => undefined);
+  };
+  return { close, open };
 }
 
 async function* encodeAll<T>(
@@ -121,4 +134,14 @@ async function* encodeAll<T>(
   messages: AsyncIterable<DeepPartial<T>>,
 ): AsyncGenerator<Uint8Array, void, undefined> {
   for await (const message of messages) yield codec.encode(codec.create(message));
+}
+
+async function* toDataMessages(
+  chunks: AsyncIterable<Uint8Array>,
+): AsyncGenerator<{ readonly data: Uint8Array }, void, undefined> {
+  for await (const data of chunks) yield { data };
+}
+
+async function finish(responses: AsyncIterable<unknown>): Promise<void> {
+  for await (const _ of responses);
 }

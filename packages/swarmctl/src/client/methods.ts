@@ -5,6 +5,8 @@ import type { ManagerMethod } from "./control-client.ts";
 export function findMethod(name: ManagerMethod): Method {
   if (name === "GetUnlockKey") return services.CA.GetUnlockKey;
   if (name === "ResolveImage") return services.Images.ResolveImage;
+  if (name === "FindBlobs") return services.Blobs.FindBlobs;
+  if (name === "RemoveImage") return services.PushedImages.RemoveImage;
   if (name === "CountTasks") return services.Lists.CountTasks;
   if (name === "CheckChanges") return services.DryRun.CheckChanges;
   return services.Control[name];

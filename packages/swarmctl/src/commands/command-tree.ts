@@ -72,6 +72,17 @@ export const nouns: readonly Noun[] = [
     ],
   },
   {
+    name: "image",
+    aliases: [],
+    summary: "Manage images that are stored in the swarm",
+    verbs: [
+      verb("ls", async () => (await import("./image/ls.ts")).imageLs, "list"),
+      verb("prune", async () => (await import("./image/prune.ts")).imagePrune),
+      verb("push", async () => (await import("./image/push.ts")).imagePush),
+      verb("remove", async () => (await import("./image/remove.ts")).imageRemove, "rm"),
+    ],
+  },
+  {
     name: "network",
     aliases: [],
     summary: "Manage networks",

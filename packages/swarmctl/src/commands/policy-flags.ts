@@ -1,11 +1,32 @@
 // Derives flags from policy records, and applies their values to a spec.
+
 import { type Labeled, type Policy, withPolicy } from "@swarmkit/spec/policies";
+import { accept } from "@swarmkit/spec/words";
+import { noComma } from "../args/commas.ts";
 import type { AnyFlag } from "../define-command.ts";
 
 export function policyFlag({ otherFlags, summary, type }: Policy): AnyFlag {
-  const { choices, parse, placeholder } = type.forPeople ?? type;
+  const { choices, isList, parse, parseFile, placeholder } = type.forPeople ?? type;
   const names = otherFlags && { otherNames: otherFlags };
   if (placeholder === undefined) return { kind: "switch", summary, ...names };
+  if (parseFile)
+    return {
+      kind: "list",
+      placeholder: "file",
+      summary,
+      commas: noComma,
+      parse: (paths) => accept(paths),
+      ...names,
+    };
+  if (isList)
+    return {
+      kind: "list",
+      placeholder,
+      summary,
+      commas: noComma,
+      parse: (items) => parse(items.join(",")),
+      ...names,
+    };
   return { kind: "value", placeholder, summary, parse, ...names, ...(choices && { choices }) };
 }
 

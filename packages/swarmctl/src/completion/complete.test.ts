@@ -29,6 +29,7 @@ const firstWords: readonly string[] = [
   "cluster",
   "config",
   "context",
+  "image",
   "network",
   "node",
   "secret",

@@ -1,6 +1,8 @@
 // Explains the scheduler's reasons for not placing a task, with a remedy for each.
+
 import type { Node, PortConfig, Task } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
+import { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
 import { describeMissingOverlays } from "./explain-networks.ts";
 import { adviseOnFull, fullNetworksIn } from "./explain-subnets.ts";
 import { findLocalData, type LocalData, warnOfMove } from "./local-data.ts";
@@ -20,6 +22,8 @@ interface Home {
   /** The nodes that meet the task's constraints. If one of them holds its data, only that node. */
   readonly nodes: readonly Node[];
   readonly data: LocalData | undefined;
+  /** The nodes that meet the constraints that the user has written. */
+  readonly candidates: readonly Node[];
 }
 
 const unavailablePattern = /not available for new tasks/;
@@ -49,7 +53,8 @@ const schedulerReasons: readonly SchedulerReason[] = [
   {
     pattern: constraintsPattern,
     detail: ({ spec }) => `the task requires ${(spec.placement?.constraints ?? []).join(" and ")}`,
-    remedy: (update, task, _part, home) => adviseOnConstraints(update, task, home),
+    remedy: (update, task, _part, home) =>
+      adviseOnFeatures(task.spec, home.candidates) ?? adviseOnConstraints(update, task, home),
   },
   {
     pattern: /unsupported platform/,
@@ -110,7 +115,8 @@ export function explainPlacement(
   const data = findLocalData(task, { nodes, places });
   const eligible = nodes.filter((node) => meetsConstraints(task.spec, node));
   const withData = eligible.filter((node) => node === data?.node);
-  const home = { data, nodes: withData.length > 0 ? withData : eligible };
+  const candidates = nodes.filter((node) => meetsOwnConstraints(task.spec, node));
+  const home = { candidates, data, nodes: withData.length > 0 ? withData : eligible };
   const parts = placementParts(task.status.err).toSorted(
     (left, right) => rankPart(left, home) - rankPart(right, home),
   );
@@ -184,7 +190,10 @@ function adviseOnResources(update: string, task: Task, part: string): string {
   ];
   const [first = "--reserve-memory", ...more] = flags;
   const less = [`'${update} ${first}'`, ...more.map((flag) => `'${flag}'`)].join(" or ");
-  const node = lacking.length === 0 ? "a node" : `a node that has ${lacking.join(" and ")}`;
+  const node =
+    lacking.length === 0
+      ? "a node"
+      : `a node that has ${lacking.join(" and ")} (swarmd advertises CDI devices only with --allow cdi)`;
   return `lower the reservations (${less}), or add ${node}`;
 }
 

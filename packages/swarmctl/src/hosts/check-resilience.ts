@@ -7,6 +7,8 @@ import {
   findUnawareManagers,
   readPolicy,
   servicePolicies,
+  signatureKeysPolicy,
+  storesImages,
 } from "@swarmkit/spec/policies";
 import { type BackupRecord, pressuresOf } from "@swarmkit/spec/stateful";
 import { nameSome, nodeName, serviceName } from "../format/names.ts";
@@ -28,6 +30,7 @@ export function checkResilience(facts: ResilienceFacts, nowMs: number): readonly
     ...checkBackups(facts, nowMs),
     ...checkZones(facts),
     ...checkPolicies(facts),
+    ...checkSignatures(facts),
     ...checkPressure(facts),
   ];
 }
@@ -98,6 +101,25 @@ function checkPolicies({ nodes, services }: ResilienceFacts): readonly Finding[]
       what: `the data of ${nameSome(exposed.map(serviceName))} is not protected under every leader`,
       why: `${nameSome(unaware)} would ignore --sticky-volumes and --replace-after`,
       remedy: "upgrade or demote these managers",
+    },
+  ];
+}
+
+function checkSignatures({ cluster, nodes }: ResilienceFacts): readonly Finding[] {
+  const unaware = nodes.filter((node) => node.description !== undefined && !storesImages(node));
+  if (
+    cluster === undefined ||
+    readPolicy(signatureKeysPolicy, cluster.spec).length === 0 ||
+    unaware.length === 0
+  )
+    return [];
+  return [
+    {
+      subject: "managers",
+      weight: unaware.some(({ role }) => role === "MANAGER") ? "limits" : "note",
+      what: `image signatures are not checked on ${nameSome(unaware.map(nodeName))}`,
+      why: "Docker and older versions of swarmd ignore --signature-keys, as a worker and as the leader",
+      remedy: "run a current swarmd on these nodes",
     },
   ];
 }

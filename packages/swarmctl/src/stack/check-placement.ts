@@ -1,7 +1,9 @@
 // Detects constraints that match no node. Managers accept a mistyped constraint, which stops every task of the service,
 // and "0/0 tasks" looks like success.
+
 import { isGlobal, isWanted, meetsConstraints } from "@swarmkit/spec";
 import type { Problems } from "@swarmkit/spec/compose";
+import { adviseOnFeatures, meetsOwnConstraints } from "../format/explain-features.ts";
 import type { StackPlan } from "./plan.ts";
 import type { Present } from "./present.ts";
 
@@ -25,7 +27,9 @@ export function checkPlacement(
     const at = keyPlaces.get("deploy.placement") ?? place;
     const what = `services.${key}.deploy.placement matches no node`;
     const none = `no node meets ${constraints.join(", ")}`;
-    const remedy = "fix the constraints, or label a node";
+    const candidates = members.filter((node) => meetsOwnConstraints(spec.task, node));
+    const remedy =
+      adviseOnFeatures(spec.task, candidates) ?? "fix the constraints, or label a node";
     const stopsTasks =
       step.kind !== "create" && step.kind !== "keep" && running.has(step.service.id);
     if (stopsTasks || (isAwaited && isGlobal(spec))) {

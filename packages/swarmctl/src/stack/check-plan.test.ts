@@ -138,7 +138,7 @@ describe("a folder beside the file", () => {
       ? ({ ok: true, bytes: Buffer.of() } as const)
       : ({ ok: false, isMissing: false, why: "it is a folder" } as const);
     const service = aStackService("web", {
-      bindSources: [{ path: "/shop/site", written, place }],
+      bindSources: [{ path: "/shop/site", written, target: "/site", isReadOnly: true, place }],
       spec: { task: { placement: { constraints } } },
     });
     const context = { findFile: async () => answer };
@@ -171,9 +171,9 @@ describe("a folder beside the file", () => {
     expect(await check("/shop/site", [])).toEqual([]);
   });
 
-  test("that is a file had better be a config", async () => {
+  test("that is a file can be uploaded", async () => {
     expect(await check("./site", [], true)).toEqual([
-      expect.stringContaining("; use a config: 'configs: {site: {file: ./site}}'"),
+      expect.stringContaining("; use --upload-binds to send it to the nodes, or "),
     ]);
   });
 });

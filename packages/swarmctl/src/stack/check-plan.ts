@@ -180,15 +180,18 @@ export async function checkBinds(
       const [only, second] = nodes;
       if (only !== undefined && second === undefined) {
         const why = `the service runs on ${nodeName(only)} and mounts that node's path`;
-        problems.warn(bind.place, {
-          what,
-          why,
-          remedy: "make sure that it exists there, or use a volume",
-        });
+        const remedy = await findRemedy(
+          context,
+          "make sure that it exists there, or use a volume",
+          bind,
+        );
+        problems.warn(bind.place, { what, why, remedy });
         continue;
       }
       const why = `${nodes.length} nodes can run the service, but your files are only on this host`;
-      problems.cannot(bind.place, { what, why, remedy: await findRemedy(context, bind) });
+      const pin =
+        "use a volume, or pin the service to one node: deploy.placement.constraints: [node.hostname == …]";
+      problems.cannot(bind.place, { what, why, remedy: await findRemedy(context, pin, bind) });
     }
   }
 }
@@ -200,11 +203,12 @@ function findNodes({ spec }: StackService, nodes: readonly Node[]): readonly Nod
 
 async function findRemedy(
   context: Pick<CommandContext, "findFile">,
-  { path, written }: BindSource,
+  otherwise: string,
+  bind: BindSource,
 ): Promise<string> {
-  const found = await context.findFile(path);
-  if (found.ok) {
-    return `use a config: 'configs: {site: {file: ${written}}}', and 'configs: [{source: site, target: …}]' in the service definition`;
-  }
-  return "use a volume or a config, or pin the service to one node: deploy.placement.constraints: [node.hostname == …]";
+  const found = await context.findFile(bind.path);
+  const isThere = (found.ok || found.entries !== undefined) && bind.written.startsWith(".");
+  if (!isThere) return otherwise;
+  const upload = `${bind.isReadOnly ? "" : "add :ro and "}use --upload-binds to send it to the nodes`;
+  return `${upload}, or ${otherwise}`;
 }

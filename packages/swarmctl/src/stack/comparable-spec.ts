@@ -4,6 +4,7 @@
 import { getCodec } from "@swarmkit/proto";
 import type { ContainerSpec, Mount, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { insertDefaults } from "@swarmkit/spec";
+import { otherMarkers } from "@swarmkit/spec/labels";
 import { restartsLabel } from "@swarmkit/spec/stack";
 
 export type Comparable =
@@ -36,7 +37,9 @@ export function toComparableValue(value: unknown): Comparable {
 function tidyContainer(container: ContainerSpec): ContainerSpec {
   // Registry credentials do not affect what runs.
   const { pullOptions, ...rest } = container;
-  return { ...rest, mounts: container.mounts.map(tidyMount) };
+  // The manager adds the signatures.
+  const { [otherMarkers.signatures]: _, ...labels } = container.labels;
+  return { ...rest, labels, mounts: container.mounts.map(tidyMount) };
 }
 
 /** Ignores `createmountpoint`, which has no effect once the directory exists. */

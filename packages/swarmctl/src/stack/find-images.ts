@@ -1,11 +1,15 @@
 // Resolves the image and registry credentials of each service in a stack.
+
 import type { Platform, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { defaultPlacement, parseImageName } from "@swarmkit/spec";
 import type { StackService } from "@swarmkit/spec/compose";
+import { isPushedImage } from "@swarmkit/spec/images";
+import { pullPolicy } from "@swarmkit/spec/policies";
 import { imageLabel } from "@swarmkit/spec/stack";
 import { findImageChange, type ImageChange } from "../commands/service/find-image-change.ts";
 import type { CommandContext } from "../context.ts";
 import { CliError, usageError } from "../errors.ts";
+import { toMs } from "../format/time.ts";
 
 /** When to resolve a tag to a digest: on every deployment, when the image in the file changes, or never. */
 export type ImageLookup = "always" | "changed" | "never";
@@ -82,15 +86,20 @@ function chooseLookup({ noResolveImage, resolveImage }: ImageFlags): ImageLookup
 
 async function findImage(
   context: CommandContext,
-  { spec, isAlwaysPulled }: StackService,
+  { spec, isAlwaysPulled, refreshAfterMs }: StackService,
   service: Service | undefined,
   { when, withRegistryAuth, repositories }: Lookup,
 ): Promise<ImageChange["apply"]> {
   const name = spec.task?.container?.image ?? "";
   const known = service?.spec;
   const isSame = known?.annotations.labels[imageLabel] === name;
-  const isWanted = when === "always" || (when === "changed" && !isSame);
-  const isLookedUp = isAlwaysPulled || isWanted;
+  // A period in the file is more specific than the default of resolving every time.
+  const isEveryTime = when === "always" && !Number.isFinite(refreshAfterMs);
+  const isWanted = isEveryTime || (when !== "never" && !isSame);
+  const isStale =
+    service !== undefined && context.nowMs - toMs(service.meta.updatedAt) >= refreshAfterMs;
+  const isLocal = spec.annotations?.labels?.[pullPolicy.label] === "never" && !isPushedImage(name);
+  const isLookedUp = !isLocal && (isAlwaysPulled || isWanted || isStale);
   const keeps = isSame && !isLookedUp;
   const image = keeps ? {} : { image: name };
   const change = await findImageChange(
@@ -99,7 +108,7 @@ async function findImage(
       ...image,
       noResolveImage: !isLookedUp,
       withRegistryAuth,
-      mayBeMissing: when === "never",
+      mayBeMissing: when === "never" || isLocal,
       // A renamed service counts as new, and --prune may remove the old one.
       isKnownRepository: service === undefined && repositories.has(repositoryOf(name)),
     },

@@ -1,18 +1,23 @@
 // Builds a plan from the command line. `deploy` applies it, and `diff` only prints it.
 
+import type { Node } from "@swarmkit/proto/types";
 import { parseChoice } from "../args/choice.ts";
 import type { CommandContext } from "../context.ts";
 import type { FlagRecords, FlagValues } from "../define-command.ts";
 import { usageError } from "../errors.ts";
+import type { LocalImage } from "../images/push-image.ts";
+import { BuiltImages } from "./build-images.ts";
 import { type FileFlags, fileFlags } from "./file-flags.ts";
 import { findImages, type ImageLookup } from "./find-images.ts";
 import { findRetries } from "./find-retries.ts";
 import { loadData, loadSeccompProfiles } from "./load-data.ts";
 import { loadStackFiles } from "./load-files.ts";
+import { omitForbidden } from "./omit-forbidden.ts";
 import { type PlanInput, planAllData } from "./plan.ts";
 import { type Prepared, planAndCheck } from "./plan-and-check.ts";
 import { byName, loadPresent, ofStack } from "./present.ts";
 import { reportProblems } from "./report-problems.ts";
+import { uploadBinds } from "./upload-binds.ts";
 import { compareSecrets } from "./validate-changes.ts";
 
 export interface PlanFlags extends FileFlags {
@@ -20,6 +25,8 @@ export interface PlanFlags extends FileFlags {
   readonly resolveImage: ImageLookup;
   readonly noResolveImage: boolean;
   readonly withRegistryAuth: boolean;
+  readonly build: boolean;
+  readonly uploadBinds: boolean;
   readonly lenient: boolean;
 }
 
@@ -41,28 +48,70 @@ export const planFlags: FlagRecords<PlanFlags> = {
     kind: "switch",
     summary: "send your 'docker login' credentials to the nodes",
   },
+  build: {
+    kind: "switch",
+    summary: "also build the services that name an image, and push them to the swarm",
+  },
+  uploadBinds: {
+    kind: "switch",
+    summary: "send the files of read-only bind mounts such as ./nginx.conf to the nodes",
+  },
   lenient: {
     kind: "switch",
     summary: "ignore Compose options that a swarm does not support instead of failing",
   },
 };
 
-export async function prepareStack(
+/** The built images exist only until `use` has finished. */
+export async function withPreparedStack(
   context: CommandContext,
-  flags: FlagValues<PlanFlags>,
+  {
+    flags,
+    name,
+  }: {
+    readonly flags: FlagValues<PlanFlags & { readonly quiet: boolean }>;
+    readonly name: string | undefined;
+  },
+  use: (prepared: Prepared, images: readonly LocalImage[]) => Promise<void>,
+): Promise<void> {
+  const built = new BuiltImages();
+  try {
+    await use(await prepareStack(context, flags, name, built), built.all);
+  } finally {
+    await built.discard();
+  }
+}
+
+async function prepareStack(
+  context: CommandContext,
+  flags: FlagValues<PlanFlags & { readonly quiet: boolean }>,
   name: string | undefined,
+  built: BuiltImages,
 ): Promise<Prepared> {
   checkName(name);
   const { compose, loaded } = await loadStackFiles(context, flags, name);
   const problems = new compose.Problems();
   const isLenient = flags.lenient === true;
-  const stack = compose.toStack(loaded, problems);
+  const written = compose.toStack(loaded, problems, { buildsAll: flags.build === true });
+  const listNodes = async (): Promise<readonly Node[]> =>
+    (await context.client.call("ListNodes", {})).nodes;
+  const allowed = isLenient ? omitForbidden(written, await listNodes(), problems) : written;
+  const stack =
+    flags.uploadBinds === true ? await uploadBinds(context, allowed, problems) : allowed;
   const data = await loadData(context, stack, problems);
   const profiles = await loadSeccompProfiles(context, stack.services, problems);
   reportProblems(context, problems, { isLenient });
+  if (stack.services.some(({ build }) => build !== undefined)) {
+    await built.build(context, stack.services, await listNodes(), flags.quiet === true);
+  }
   const present = await loadPresent(context, stack.name);
   const known = byName(ofStack(present.services, stack.name));
-  const images = await findImages(context, stack.services, { flags, present: known });
+  const { changes } = built;
+  const pulled = stack.services.filter((service) => !changes.has(service.name));
+  const images = new Map([
+    ...(await findImages(context, pulled, { flags, present: known })),
+    ...changes,
+  ]);
   const dataSteps = planAllData({ data, present, comparisons: new Map() });
   const input: PlanInput = {
     stack,

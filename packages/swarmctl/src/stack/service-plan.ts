@@ -4,6 +4,7 @@ import { getCodec } from "@swarmkit/proto";
 import type { Service, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { isJob, modeOf } from "@swarmkit/spec";
 import type { StackService } from "@swarmkit/spec/compose";
+import { withTaskPolicies } from "@swarmkit/spec/policies";
 import { findOwedRestart, withOwedRestarts } from "./dependent-restarts.ts";
 import { type Changes, findChanges } from "./find-changes.ts";
 import type { Retry } from "./find-retries.ts";
@@ -178,9 +179,8 @@ function toSpec({ name, spec }: StackService, facts: ServiceFacts): ServiceSpec 
           },
         };
   const found = facts.images.get(name);
-  return found === undefined
-    ? { ...complete, task: guarded }
-    : found({ ...complete, task: guarded });
+  const converted = { ...complete, task: guarded };
+  return withTaskPolicies(found?.(converted) ?? converted);
 }
 
 /** Replaces the names from the files with IDs. */

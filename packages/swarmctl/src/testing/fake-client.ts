@@ -1,11 +1,15 @@
 // A fake manager client that responds through the test's handlers and records every request.
+import { buffer } from "node:stream/consumers";
+import { zstdDecompressSync } from "node:zlib";
 import { type Codec, getCodec } from "@swarmkit/proto";
 import type {
+  CommitImageRequest,
   DeepPartial,
   LeaveSwarmResponse,
   ListServicesInPagesRequest,
   ListTasksInPagesRequest,
   MessageName,
+  PushBlobHead,
   ServicePage,
   SnapshotChunk,
   SubscribeLogsMessage,
@@ -51,6 +55,9 @@ export interface Handlers extends ControlHandlers {
   readonly watch?: (request: WatchRequest) => AsyncIterable<DeepPartial<WatchMessage>>;
   /** Handles a Docker Engine request. `input` is the complete request body. */
   readonly callEngine?: (call: EngineCall, input: string) => FakeEngineReply;
+  /** `data` is decompressed. */
+  readonly pushBlob?: (head: PushBlobHead, data: Buffer) => void;
+  readonly commitImage?: (request: CommitImageRequest) => void;
   readonly leaveSwarm?: (force: boolean) => DeepPartial<LeaveSwarmResponse>;
   /** The manager's node ID. */
   readonly nodeId?: string;
@@ -140,6 +147,7 @@ export function fakeClient(handlers: Handlers): FakeClient {
       }
       return await answerAsEngine(engineCall, handlers.callEngine);
     },
+    ...fakeImageCalls(handlers),
     leaveSwarm: async (request) => {
       const { leaveSwarm } = handlers;
       if (leaveSwarm === undefined) throw new RpcError("UNIMPLEMENTED", "leaving is not built yet");
@@ -152,6 +160,16 @@ export function fakeClient(handlers: Handlers): FakeClient {
     close: () => {
       isClosed = true;
     },
+  };
+}
+
+function fakeImageCalls(handlers: Handlers): Pick<ControlClient, "commitImage" | "pushBlob"> {
+  return {
+    pushBlob: async (head, data) => {
+      const bytes = zstdDecompressSync(await buffer(data));
+      handlers.pushBlob?.(head, bytes);
+    },
+    commitImage: async (request) => handlers.commitImage?.(request),
   };
 }
 

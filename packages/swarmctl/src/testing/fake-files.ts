@@ -23,6 +23,17 @@ export function fakeLocalFiles(files: Map<string, Uint8Array>): LocalFiles {
   return {
     readArchive: async (path) => read(path),
     pack: async (path) => read(path),
+    listTree: async (root) => {
+      const below = [...files].filter(([path]) => path === root || path.startsWith(`${root}/`));
+      const listed = below.map(([path, { length }]) => ({
+        path: path.slice(root.length + 1),
+        size: length,
+        isExecutable: path.endsWith(".sh"),
+      }));
+      return listed.length > 0
+        ? { ok: true, files: listed }
+        : { ok: false, why: "it does not exist" };
+    },
     unpack: async (archive, path) => void files.set(path, await buffer(archive)),
   };
 }

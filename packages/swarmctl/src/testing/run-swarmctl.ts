@@ -7,6 +7,7 @@ import type { ManagerPlace } from "../ssh/manager-place.ts";
 import type { ShowTop, Terminal, World } from "../world.ts";
 import { testNowMs } from "./builders.ts";
 import { type Call, type FakeClient, fakeClient, type Handlers } from "./fake-client.ts";
+import { FakeEngine } from "./fake-engine.ts";
 import { createFakeFiles, fakeLocalFiles } from "./fake-files.ts";
 import { type FakeHostOptions, fakeHost } from "./fake-host.ts";
 import { noHosts } from "./fake-hosts.ts";
@@ -102,6 +103,7 @@ export async function runSwarmctl(line: string, options: RunOptions = {}): Promi
       return { ok: false, isMissing: true, why: "it does not exist" };
     },
     findHost: async () => fakeHost(options.host),
+    openLocalEngine: async () => new FakeEngine(),
     openLocalFiles: async () => fakeLocalFiles(files),
     openKeyboard: async () => {
       const { isTerminal: isTyped = false, size } = options.keyboard ?? {};

@@ -1,7 +1,10 @@
 // A small, realistic swarm with full-length IDs and a few failures.
+
 import { createHash } from "node:crypto";
 import type { DeepPartial, Node, Task, WatchRequest } from "@swarmkit/proto/types";
-import { aNode, aService, aTask, secondsAgo, statefulEngine } from "./builders.ts";
+import { imageRecords, tagRecords } from "@swarmkit/spec/images";
+import { featureLabel } from "@swarmkit/spec/policies";
+import { aNode, aService, aTask, secondsAgo, statefulEngine, testNowMs } from "./builders.ts";
 import type { FakeEngineReply, Handlers } from "./fake-client.ts";
 import { fakeCluster } from "./fake-cluster.ts";
 
@@ -10,6 +13,23 @@ const [manager1, worker1, waiting] = [
   "qfj97yb4dcxoryot2bamswlic",
   "sjztxfljs0oxyq54cj3fwukin",
 ] as const;
+
+const engine = statefulEngine("20.10.24");
+const digest = `sha256:${createHash("sha256").update("shop").digest("hex")}`;
+const image = {
+  name: "shop:1",
+  os: "linux",
+  architecture: "amd64",
+  blobs: `${digest}=52000000`,
+  pushedAt: testNowMs - 7_200_000,
+};
+const resources = [
+  { kind: imageRecords.kind, annotations: imageRecords.write(digest, image) },
+  {
+    kind: tagRecords.kind,
+    annotations: tagRecords.write(image.name, { name: image.name, digest }),
+  },
+];
 
 const nodes: readonly DeepPartial<Node>[] = [
   aNode("manager-1", {
@@ -20,7 +40,7 @@ const nodes: readonly DeepPartial<Node>[] = [
       hostname: "manager-1",
       platform: { os: "linux", architecture: "x86_64" },
       resources: { nanoCpus: 2e9, memoryBytes: 8 * 2 ** 30 },
-      engine: statefulEngine("20.10.24"),
+      engine: { ...engine, labels: { ...engine.labels, [featureLabel("pushed-images")]: "true" } },
     },
   }),
   aNode("worker-1", {
@@ -163,6 +183,11 @@ export const smallSwarm: Handlers = {
   CreateService: () => ({ service }),
   CreateExtension: () => ({}),
   CreateResource: () => ({}),
+  ListResources: ({ filters }) => ({
+    resources: resources.filter(({ kind }) => kind === filters?.kind),
+  }),
+  FindBlobs: () => ({}),
+  RemoveImage: () => ({}),
   GetUnlockKey: () => ({ unlockKey: new Uint8Array(32) }),
   leaveSwarm: () => ({ nodeId: "rsozg9hh4mc6rmbwmkfjs8qs8", isManager: true }),
   async *watch({ entries }: WatchRequest) {

@@ -42,6 +42,7 @@ export function aStackService(
     seccompPath: undefined,
     isAwaited: false,
     isAlwaysPulled: false,
+    refreshAfterMs: Infinity,
     bindSources: [],
     dependencies: new Map(),
     keyPlaces: new Map(),

@@ -50,6 +50,9 @@ export function storingCluster(initial: Objects): Handlers {
     CreateExtension: () => ({}),
     ListResources: () => ({ resources }),
     CreateResource: (request) => ({ resource: create(resources, request as Stored) }),
+    UpdateResource: ({ resourceId, ...change }) => ({
+      resource: update(resources, resourceId, change as Stored),
+    }),
     RemoveResource: ({ resourceId }) => remove(resources, resourceId),
   };
 }

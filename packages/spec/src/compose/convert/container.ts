@@ -11,6 +11,7 @@ import type { FileReference } from "../model/file-references.ts";
 import type { ComposeService } from "../model/service.ts";
 import type { ComposeData } from "../model/storage.ts";
 import { placeOf } from "../shape/origin.ts";
+import { imageOf } from "./build.ts";
 import { toWireDuration } from "./lifecycle.ts";
 import type { ConvertedMounts } from "./mounts.ts";
 import { withStackLabel } from "./names.ts";
@@ -20,14 +21,14 @@ import type { ServiceReport } from "./service-report.ts";
 import type { ServiceInput } from "./types.ts";
 
 export function convertContainer(
-  { service, project }: ServiceInput,
+  { key, service, project }: ServiceInput,
   mounts: ConvertedMounts["mounts"],
   report: ServiceReport,
 ): DeepPartial<ContainerSpec> {
   const { stop_grace_period: grace, init, oom_score_adj = 0 } = service;
   const isolated = convertCapabilities(service, report);
   return {
-    image: service.image ?? "",
+    image: imageOf(project, key),
     labels: withStackLabel(project.name, service.labels),
     ...convertCommand(service, report),
     env: convertEnvironment(service),

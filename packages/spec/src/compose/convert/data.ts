@@ -1,9 +1,11 @@
 // Converts the secrets and configs of a stack.
+
 import type { ConfigSpec, DeepPartial, SecretSpec } from "@swarmkit/proto/types";
 import type { LoadedProject } from "../load/project.ts";
 import type { ComposeData } from "../model/storage.ts";
 import { placeOf } from "../shape/origin.ts";
 import type { Problems } from "../source/problems.ts";
+import { findBuildSecrets } from "./build.ts";
 import { withStackLabel } from "./names.ts";
 import type { DataSource, StackData } from "./types.ts";
 
@@ -13,7 +15,9 @@ export function convertData<Spec extends SecretSpec | ConfigSpec>(
   problems: Problems,
 ): readonly StackData<Spec>[] {
   const { project } = loaded;
-  return [...project[section]].map(([key, data]) => {
+  const local = section === "secrets" ? findBuildSecrets(project) : new Set();
+  const deployed = [...project[section]].filter(([key]) => !local.has(key));
+  return deployed.map(([key, data]) => {
     const place = placeOf(project[section], key);
     const isExternal = data.external !== undefined && data.external !== false;
     const name = data.name ?? key;

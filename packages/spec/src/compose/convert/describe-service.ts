@@ -1,4 +1,5 @@
 // Converts a running service back to a Compose service definition.
+
 import type {
   ContainerSpec,
   Duration,
@@ -9,6 +10,7 @@ import type {
   UpdateConfig,
 } from "@swarmkit/proto/types";
 import { dependenciesLabel, dependenciesOf } from "../../dependencies.ts";
+import { omitDerivedConstraints, omitDerivedLabels } from "../../policies/task-policies.ts";
 import { isJob } from "../../service-mode.ts";
 import { imageLabel, restartsLabel } from "../../stack/labels.ts";
 import { isVersion6 } from "../../version6.ts";
@@ -96,7 +98,7 @@ function describeContainer(container: ContainerSpec, used: UsedParts): ComposeSe
     ...(container.command.length === 0 ? {} : { entrypoint: container.command }),
     ...(container.args.length === 0 ? {} : { command: container.args }),
     environment: new Map(environment),
-    labels: withoutStackLabel(container.labels),
+    labels: withoutStackLabel(omitDerivedLabels(container.labels)),
     user: container.user,
     working_dir: container.dir,
     hostname: container.hostname,
@@ -237,7 +239,7 @@ function describeDeploy(spec: ServiceSpec): ComposeDeploy {
           },
         }),
     placement: {
-      constraints: placement?.constraints ?? [],
+      constraints: omitDerivedConstraints(spec.task),
       preferences: (placement?.preferences ?? []).map(({ spread }) => ({
         spread: spread?.spreadDescriptor ?? "",
       })),

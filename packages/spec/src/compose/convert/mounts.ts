@@ -38,7 +38,13 @@ export function convertMounts(
     mounts.push(convertMount(mount, project));
     if (mount.type === "bind" && mount.source !== undefined) {
       const written = writtenAs(mount, "source") ?? mount.source;
-      binds.push({ path: mount.source, written, place });
+      binds.push({
+        path: mount.source,
+        written,
+        target: mount.target,
+        isReadOnly: mount.read_only === true,
+        place,
+      });
     }
   }
   for (const [index, text] of tmpfs.entries()) {

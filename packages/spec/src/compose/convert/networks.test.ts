@@ -68,8 +68,12 @@ describe("a network", () => {
     ],
     [
       "{driver_opts: {com.docker.network.bridge.name: br0}}",
+      "warning: compose.yaml:3:11: networks.front.driver_opts: com.docker.network.bridge.name is ignored",
+    ],
+    [
+      "{driver_opts: {com.docker.network.bridge.enable_icc: 'false'}}",
       "unsupported: compose.yaml:3:11: networks.front.driver_opts cannot be used: " +
-        "com.docker.network.bridge.name is a bridge option",
+        "com.docker.network.bridge.enable_icc is a bridge option",
     ],
     [
       "{ipam: {options: {a: b}}}",
@@ -120,7 +124,6 @@ networks: {front: , back: , node: {external: true, name: host}}
   });
 
   test.each([
-    ["network_mode: none", "network_mode", '"none" is not supported'],
     ["network_mode: 'service:proxy'", "network_mode", '"service:proxy" is not supported'],
     [
       "networks: {front: {mac_address: '02:42:ac:11:00:02'}}",

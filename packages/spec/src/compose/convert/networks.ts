@@ -15,6 +15,8 @@ import type { ServiceInput, StackNetwork } from "./types.ts";
 /** Docker Engine's predefined networks, which have no service discovery. */
 const nodeNetworks: ReadonlySet<string> = new Set(["host", "bridge", "none", "default", "nat"]);
 
+const bridgeNameOption = "com.docker.network.bridge.name";
+
 /** Converts the networks that a service uses. Unused networks are not created. */
 export function convertNetworks(
   project: ComposeProject,
@@ -42,8 +44,19 @@ export function convertNetworks(
         remedy: "remove driver",
       });
     }
+    if (isOverlay(network) && network.driver_opts?.has(bridgeNameOption)) {
+      problems.warn(placeOf(network, "driver_opts") ?? place, {
+        what: `networks.${key}.driver_opts: ${bridgeNameOption} is ignored`,
+        why: "an overlay network has no bridge on the host",
+        remedy: "remove it, and change any firewall rules that name the interface",
+      });
+    }
     return [{ key, name: network.name ?? key, spec, place }];
   });
+}
+
+function isOverlay({ driver = "" }: ComposeNetwork): boolean {
+  return [overlayDriver, "bridge", ""].includes(driver);
 }
 
 type Report = (key: string, why: string, remedy: string) => void;
@@ -61,10 +74,10 @@ function toNetworkSpec(
     labels,
     enable_ipv4 = true,
   } = network;
-  const isOverlay = driver === overlayDriver || driver === "bridge" || driver === "";
   const options = new Map(driver_opts);
+  if (isOverlay(network)) options.delete(bridgeNameOption);
   for (const option of options.keys()) {
-    if (!isOverlay || !option.startsWith("com.docker.network.bridge.")) continue;
+    if (!isOverlay(network) || !option.startsWith("com.docker.network.bridge.")) continue;
     report(
       "driver_opts",
       `${option} is a bridge option, but this is an overlay network`,
@@ -78,7 +91,7 @@ function toNetworkSpec(
   return {
     annotations: { name, labels: withStackLabel(stack, labels) },
     driverConfig: {
-      name: isOverlay ? overlayDriver : driver,
+      name: isOverlay(network) ? overlayDriver : driver,
       options: Object.fromEntries(options),
     },
     internal: network.internal ?? false,
@@ -127,9 +140,11 @@ export function convertAttachments(
 ): readonly DeepPartial<NetworkAttachmentConfig>[] {
   const { network_mode, networks, container_name } = service;
   const nodeNetwork = nodeNetworkOf(service, project);
-  if (network_mode !== undefined && (nodeNetwork === undefined || nodeNetwork === "none")) {
+  // This is a policy, because a swarm has no such network.
+  if (network_mode === "none") return [];
+  if (network_mode !== undefined && nodeNetwork === undefined) {
     const why = `"${network_mode}" is not supported: each swarm task has its own network namespace`;
-    const remedy = "remove it, or use host; to isolate a container, use an internal network";
+    const remedy = "put both services on one network, and connect by name instead of localhost";
     report.cannot("network_mode", [why, remedy]);
     return [];
   }

@@ -31,8 +31,7 @@ describe("a published port", () => {
 
 describe("a port that would be open to more than the file says is left out", () => {
   test.each([
-    ["'127.0.0.1:8080:80'", "127.0.0.1"],
-    ["'[::1]:8080:80'", "::1"],
+    ["'[fd00::1]:8080:80'", "fd00::1"],
     ["'10.0.0.5::80'", "10.0.0.5"],
   ])("%s", (port, address) => {
     const { spec, messages } = convertService(`ports: ['443:443', ${port}]`);
@@ -46,7 +45,7 @@ describe("a port that would be open to more than the file says is left out", () 
   });
 
   test("also one of the node itself", () => {
-    const port = "{target: 80, published: 8080, mode: host, host_ip: 127.0.0.1}";
+    const port = "{target: 80, published: 8080, mode: host, host_ip: 10.0.0.5}";
     const { spec, messages } = convertService(`ports: [${port}]`);
     expect(spec.endpoint?.ports).toEqual([]);
     expect(messages).toEqual([expect.stringMatching(/^unsupported: compose.yaml:4:55: /)]);
@@ -68,4 +67,14 @@ test("ports mean nothing on the node's own network", () => {
   expect(messages).toEqual([
     expect.stringMatching(/^warning: compose\.yaml:5:5: services.web.ports is ignored: /),
   ]);
+});
+
+test.each([
+  ["'127.0.0.1:8080:80'", "127.0.0.1:8080:80"],
+  ["'[::1]:8080:80', '127.0.0.1:8080:80'", "127.0.0.1:8080:80,[::1]:8080:80"],
+])("the loopback port %s is published once, in host mode", (ports, label) => {
+  const { spec, messages } = convertService(`ports: [${ports}]`);
+  expect(messages).toEqual([]);
+  expect(spec.endpoint?.ports).toMatchObject([{ publishedPort: 8080, publishMode: "HOST" }]);
+  expect(spec.annotations?.labels?.["swarmkit.ts.loopback-ports"]).toBe(label);
 });

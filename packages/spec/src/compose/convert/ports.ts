@@ -1,4 +1,8 @@
 import type { DeepPartial, PortConfig } from "@swarmkit/proto/types";
+import type { Labels } from "../../labels.ts";
+import { loopbackPortsPolicy } from "../../policies/container-policies.ts";
+import { isLoopbackAddress, isSamePort } from "../../policies/loopback-ports-type.ts";
+import { toPolicyLabel } from "../../policies/policy.ts";
 import type { ComposePort } from "../model/ports.ts";
 import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
@@ -6,34 +10,69 @@ import type { ServiceReport } from "./service-report.ts";
 
 const protocols = { tcp: "TCP", udp: "UDP", sctp: "SCTP" } as const;
 
+interface ConvertedPorts {
+  readonly ports: readonly DeepPartial<PortConfig>[];
+  readonly labels: Labels;
+}
+
 /** `isOnNode` means that the containers use a node-local network, where ports are not published. */
 export function convertPorts(
+  service: ComposeService,
+  isOnNode: boolean,
+  report: ServiceReport,
+): ConvertedPorts {
+  const usable = findUsable(service, isOnNode, report);
+  const loopback = usable
+    .filter(isLoopback)
+    .map((port) => ({ ...convertPort(port), address: port.host_ip ?? "" }));
+  // The same port can be listed for IPv4 and for IPv6.
+  const distinct = usable.filter(
+    (port, index) =>
+      !isLoopback(port) ||
+      !usable
+        .slice(0, index)
+        .some((other) => isLoopback(other) && isSamePort(convertPort(other), convertPort(port))),
+  );
+  return {
+    ports: distinct.map(convertPort).sort(comparePorts),
+    labels: toPolicyLabel(loopbackPortsPolicy, loopback),
+  };
+}
+
+function isLoopback({ host_ip = "" }: ComposePort): boolean {
+  return isLoopbackAddress(host_ip);
+}
+
+function findUsable(
   { ports = [] }: ComposeService,
   isOnNode: boolean,
   report: ServiceReport,
-): readonly DeepPartial<PortConfig>[] {
+): readonly ComposePort[] {
   if (isOnNode) {
     if (ports.length === 0) return [];
     const why = "the containers use the node's network, so their ports are already open there";
     report.warn("ports", "is ignored", [why, "remove it"]);
     return [];
   }
-  const usable = ports.filter((port, index) => {
+  return ports.filter((port, index) => {
     const place = placeOf(port, "host_ip") ?? placeOf(ports, index);
     const reason = findUnsupportedReason(port);
     if (reason !== undefined) report.cannot("ports", reason, place);
     return reason === undefined;
   });
-  return usable.map(convertPort).sort(comparePorts);
 }
 
-/** A swarm publishes on every address of every node, so a port bound to one address is rejected, not widened. */
+/** The only address that all nodes share is loopback, so a port bound to another one is rejected, not widened. */
 function findUnsupportedReason({
   host_ip,
   published,
   mode,
 }: ComposePort): readonly [string, string] | undefined {
-  if (host_ip !== undefined && !["0.0.0.0", "::"].includes(host_ip)) {
+  if (
+    host_ip !== undefined &&
+    !["0.0.0.0", "::"].includes(host_ip) &&
+    !isLoopbackAddress(host_ip)
+  ) {
     const why = `the port would be published on every address of the nodes, not only on ${host_ip}`;
     const inside =
       "remove the port, since services do not need published ports to reach each other";
@@ -51,13 +90,14 @@ function findUnsupportedReason({
   return undefined;
 }
 
-function convertPort({ name, protocol = "tcp", target, published = "0", mode }: ComposePort) {
+function convertPort(port: ComposePort) {
+  const { name, protocol = "tcp", target, published = "0", mode } = port;
   return {
     ...(name === undefined ? {} : { name }),
     protocol: protocols[protocol],
     targetPort: target,
     publishedPort: Number(published),
-    publishMode: mode === "host" ? ("HOST" as const) : ("INGRESS" as const),
+    publishMode: mode === "host" || isLoopback(port) ? ("HOST" as const) : ("INGRESS" as const),
   };
 }
 

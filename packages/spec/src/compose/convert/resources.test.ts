@@ -59,6 +59,7 @@ test.each([
   ],
   ["gpus: [{count: 2}]", { kind: "gpu", value: 2 }],
   [device("{capabilities: [gpu], count: 1}"), { kind: "gpu", value: 1 }],
+  [device("{capabilities: [tpu], count: 1}"), { kind: "tpu", value: 1 }],
 ])("what nodes offer: %s", (lines, discreteResourceSpec) => {
   const { spec, messages } = convertService(lines);
   expect(messages).toEqual([]);
@@ -66,13 +67,12 @@ test.each([
 });
 
 test.each([
-  ["gpus: all", "gpus"],
-  [device("{capabilities: [gpu], device_ids: ['0']}"), "deploy.resources.reservations.devices"],
-  [device("{capabilities: [tpu], count: 1}"), "deploy.resources.reservations.devices"],
-])("%s is no number of GPUs", (lines, key) => {
-  expect(convertService(lines).messages).toEqual([
-    `unsupported: compose.yaml:4:5: services.web.${key} cannot be used: ` +
-      "swarm tasks can request GPUs only by count, from those that nodes advertise; " +
-      "use count: 1, and start the nodes with --generic-node-resources gpu=…",
-  ]);
+  ["gpus: all", "nvidia.com/gpu=all"],
+  [device("{capabilities: [gpu], device_ids: ['0']}"), "nvidia.com/gpu=0"],
+  [device("{driver: cdi, capabilities: [gpu], device_ids: [amd.com/gpu=1]}"), "amd.com/gpu=1"],
+])("%s shares a device instead of reserving one", (lines, name) => {
+  const { spec, messages } = convertService(lines);
+  expect(messages).toEqual([]);
+  expect(spec.annotations?.labels?.["swarmkit.ts.devices"]).toBe(name);
+  expect(spec.task?.resources?.reservations?.generic ?? []).toEqual([]);
 });

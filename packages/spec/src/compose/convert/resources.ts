@@ -2,14 +2,12 @@
 import type { DeepPartial, GenericResource, ResourceRequirements } from "@swarmkit/proto/types";
 import type { DeviceRequest } from "../model/devices.ts";
 import type { ComposeService } from "../model/service.ts";
-import type { ServiceReport } from "./service-report.ts";
 
 const periodDefault = 100_000;
+/** NVIDIA's driver capabilities, which imply a GPU. */
+const gpuCapabilities = ["gpu", "compute", "utility", "video", "graphics", "display", "compat32"];
 
-export function convertResources(
-  service: ComposeService,
-  report: ServiceReport,
-): DeepPartial<ResourceRequirements> {
+export function convertResources(service: ComposeService): DeepPartial<ResourceRequirements> {
   const { deploy, mem_limit, mem_reservation, memswap_limit, mem_swappiness } = service;
   const { limits, reservations } = deploy?.resources ?? {};
   const nanoCpus = toNanoCpus(limits?.cpus ?? service.cpus) || quotaOf(service);
@@ -17,7 +15,7 @@ export function convertResources(
   const kept = {
     nanoCpus: toNanoCpus(reservations?.cpus),
     memoryBytes: toBytes(reservations?.memory ?? mem_reservation),
-    generic: [...findGeneric(service), ...findGpus(service, report)],
+    generic: [...findGeneric(service), ...findCountedDevices(service)],
   };
   const hasLimits =
     limits !== undefined || nanoCpus + memoryBytes > 0 || service.pids_limit !== undefined;
@@ -62,33 +60,30 @@ function findGeneric({ deploy }: ComposeService): readonly DeepPartial<GenericRe
   }));
 }
 
-/** Nodes advertise GPUs as a generic resource of kind `gpu`, and tasks request a count. */
-function findGpus(
-  { deploy, gpus = [] }: ComposeService,
-  report: ServiceReport,
-): readonly DeepPartial<GenericResource>[] {
-  const devices = deploy?.resources?.reservations?.devices ?? [];
-  const requests = [
-    ...gpus.map((request) => ["gpus", request] as const),
-    ...devices.map((request) => ["deploy.resources.reservations.devices", request] as const),
-  ];
-  return requests.flatMap(([key, request]) => {
-    const count = countGpus(request);
-    if (count !== undefined) return [{ discreteResourceSpec: { kind: "gpu", value: count } }];
-    const why = "swarm tasks can request GPUs only by count, from those that nodes advertise";
-    report.cannot(key, [
-      why,
-      "use count: 1, and start the nodes with --generic-node-resources gpu=…",
-    ]);
-    return [];
+/** Nodes advertise devices as generic resources, and a task that requests a count gets them for itself. */
+function findCountedDevices(service: ComposeService): readonly DeepPartial<GenericResource>[] {
+  return listDeviceRequests(service).flatMap(({ request }) => {
+    const value = countDevices(request);
+    const { capabilities = [] } = request;
+    const kind = capabilities.find((name) => !gpuCapabilities.includes(name)) ?? "gpu";
+    return !value
+      ? []
+      : [{ discreteResourceSpec: { kind: capabilities.includes("gpu") ? "gpu" : kind, value } }];
   });
 }
 
-function countGpus({
-  capabilities = ["gpu"],
-  count = -1,
-  device_ids,
-}: DeviceRequest): number | undefined {
-  const isGpu = capabilities.includes("gpu") && device_ids === undefined;
-  return isGpu && count > 0 ? count : undefined;
+export function listDeviceRequests({
+  deploy,
+  gpus = [],
+}: ComposeService): readonly { readonly key: string; readonly request: DeviceRequest }[] {
+  const devices = deploy?.resources?.reservations?.devices ?? [];
+  return [
+    ...gpus.map((request) => ({ key: "gpus", request })),
+    ...devices.map((request) => ({ key: "deploy.resources.reservations.devices", request })),
+  ];
+}
+
+/** Returns undefined if the request names its devices or asks for all of them. */
+export function countDevices({ count = -1, device_ids }: DeviceRequest): number | undefined {
+  return device_ids === undefined && count >= 0 ? count : undefined;
 }

@@ -83,10 +83,6 @@ describe("is told", () => {
       "warning: compose.yaml:4:20: services.web.labels has traefik.enable: " +
         "these labels are set on containers, but reverse proxies in a swarm read service labels",
     ],
-    [
-      "pull_policy: never",
-      "unsupported: compose.yaml:4:5: services.web.pull_policy cannot be used: ",
-    ],
   ])("%s", (lines, message) => {
     const { messages } = convertService(lines);
     expect(messages).toEqual([expect.stringContaining(message)]);
@@ -95,15 +91,6 @@ describe("is told", () => {
   test("nothing of labels that the service has as well", () => {
     const lines = "labels: [traefik.enable=true]\ndeploy: {labels: [traefik.enable=true]}";
     expect(convertService(lines).messages).toEqual([]);
-  });
-
-  test("a service without an image, though it could be built", () => {
-    const { stack, messages } = convertText("services:\n  web:\n    build: .\n");
-    expect(stack.services).toEqual([]);
-    expect(messages).toEqual([
-      "error: compose.yaml:3:5: services.web.build cannot be used: a swarm does not build images, and the service has no image; " +
-        "add image: NAME, and push the image to a registry: docker compose build --push",
-    ]);
   });
 
   test("a name that is too long for DNS", () => {
@@ -122,4 +109,15 @@ test.each([
   const { service, messages } = convertService(`pull_policy: ${policy}`);
   expect(messages).toEqual([]);
   expect(service).toMatchObject({ isAlwaysPulled });
+});
+
+test.each([
+  ["always", { isAlwaysPulled: true }],
+  ["missing", { isAlwaysPulled: false, refreshAfterMs: Infinity }],
+  ["if_not_present", { isAlwaysPulled: false, refreshAfterMs: Infinity }],
+  ["daily", { refreshAfterMs: 86_400_000 }],
+  ["every_1h30m", { refreshAfterMs: 5_400_000 }],
+  ["never", { spec: { annotations: { labels: { "swarmkit.ts.pull": "never" } } } }],
+])("pull_policy: %s", (policy, service) => {
+  expect(convertService(`pull_policy: ${policy}`)).toMatchObject({ service, messages: [] });
 });

@@ -1,13 +1,18 @@
 // Converts a Compose service to a service spec. Derived values and their order match the Docker CLI's output, so that
 // either client can update a stack that the other deployed.
+
 import type { DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
 import { dependenciesLabel, formatDependencies } from "../../dependencies.ts";
+import { pullPolicy } from "../../policies/container-policies.ts";
+import { toPolicyLabel } from "../../policies/policy.ts";
 import { imageLabel } from "../../stack/labels.ts";
 import type { ComposeService } from "../model/service.ts";
 import { placeOf } from "../shape/origin.ts";
 import type { Place } from "../source/place.ts";
+import { convertBuild, imageOf, isBuilt } from "./build.ts";
 import { convertContainer } from "./container.ts";
 import { checkEngineValues } from "./engine-values.ts";
+import { convertHostAccess } from "./host-access.ts";
 import { convertMode, convertRestart, convertRollout } from "./lifecycle.ts";
 import { convertMounts } from "./mounts.ts";
 import { toServiceName, withStackLabel } from "./names.ts";
@@ -27,7 +32,7 @@ export function convertService(input: ServiceInput): StackService | undefined {
   const place = placeOf(project.services, key);
   const report = new ServiceReport(problems, key, service, place);
   reportUnsupported(service, report);
-  if (!checkImage(service, report)) return undefined;
+  if (!checkImage(input, report)) return undefined;
   checkLabels(service, report);
   checkEngineValues(service, report);
   const name = toServiceName(project.name, key);
@@ -46,6 +51,8 @@ export function convertService(input: ServiceInput): StackService | undefined {
     seccompPath: findSeccompPath(service, input.folder),
     isAwaited: input.isJob,
     isAlwaysPulled: service.pull_policy === "always",
+    refreshAfterMs: findRefreshPeriod(service),
+    build: convertBuild(input, report),
     bindSources: binds,
     keyPlaces: new Map([...placesOf(service, ""), ...placesOf(service.deploy ?? {}, "deploy.")]),
   };
@@ -68,24 +75,27 @@ interface Converted {
 function toSpec(input: ServiceInput, converted: Converted): DeepPartial<ServiceSpec> {
   const { service, project, isJob } = input;
   const { name, dependencies, mounts, report } = converted;
-  const { deploy = {}, image = "", logging } = service;
+  const { deploy = {}, logging } = service;
   const mode = convertMode(service, isJob, report);
   const isEnding = mode.replicatedJob !== undefined || mode.globalJob !== undefined;
   const needed = [...dependencies].filter(([, { isRequired }]) => isRequired);
   const conditions = new Map(needed.map(([other, { condition }]) => [other, condition]));
-  const isOnNode = isOfNode(service, project);
+  const { ports, labels: portLabels } = convertPorts(service, isOfNode(service, project), report);
   return {
     annotations: {
       name,
       labels: {
         ...withStackLabel(project.name, deploy.labels),
-        [imageLabel]: image,
+        ...convertHostAccess(service, report),
+        ...portLabels,
+        ...toPolicyLabel(pullPolicy, service.pull_policy === "never" ? "never" : "missing"),
+        [imageLabel]: imageOf(project, input.key),
         ...(conditions.size === 0 ? {} : { [dependenciesLabel]: formatDependencies(conditions) }),
       },
     },
     task: {
       container: convertContainer(input, mounts, report),
-      resources: convertResources(service, report),
+      resources: convertResources(service),
       restart: convertRestart(service, report),
       placement: convertPlacement(service, report),
       ...(logging === undefined
@@ -103,32 +113,44 @@ function toSpec(input: ServiceInput, converted: Converted): DeepPartial<ServiceS
     rollback: convertRollout(deploy.rollback_config),
     endpoint: {
       mode: deploy.endpoint_mode === "dnsrr" ? "DNSRR" : "VIP",
-      ports: convertPorts(service, isOnNode, report),
+      ports,
     },
   };
 }
 
 function checkImage(
-  { image = "", build, pull_policy = "" }: ComposeService,
+  { buildsAll, key, project, service }: ServiceInput,
   report: ServiceReport,
 ): boolean {
-  if (image === "" && build !== undefined) {
-    const remedy = "add image: NAME, and push the image to a registry: docker compose build --push";
-    report.refuse("build", ["a swarm does not build images, and the service has no image", remedy]);
-    return false;
-  }
-  if (build !== undefined) {
-    const why = "a swarm does not build images; nodes pull the specified image";
+  if (service.build !== undefined && !isBuilt(service, buildsAll)) {
+    const remedy =
+      "use --build to build it and push it to the swarm, or push it to a registry: docker compose build --push";
     report.warn("build", "is ignored", [
-      why,
-      "push the image to a registry: docker compose build --push",
+      "the service names an image, which the nodes pull",
+      remedy,
     ]);
   }
-  if (!["", "always", "missing"].includes(pull_policy)) {
-    const why = `"${pull_policy}" is not supported: nodes pull any image that they do not have`;
-    report.cannot("pull_policy", [why, "remove it, or use always"]);
-  }
-  return image !== "";
+  return imageOf(project, key) !== "";
+}
+
+const unitsMs: Readonly<Record<string, number>> = { s: 1e3, m: 6e4, h: 36e5, d: 864e5, w: 6048e5 };
+
+function findRefreshPeriod({
+  pull_policy = "",
+  pull_refresh_after = "0s",
+}: ComposeService): number {
+  const named: Readonly<Record<string, string>> = {
+    daily: "1d",
+    weekly: "1w",
+    refresh: pull_refresh_after,
+  };
+  const period = named[pull_policy] ?? /^every_(.+)/.exec(pull_policy)?.[1];
+  if (period === undefined) return Number.POSITIVE_INFINITY;
+  const parts = [...period.matchAll(/(\d+)([smhdw])/g)];
+  return parts.reduce(
+    (total, [, count, unit = ""]) => total + Number(count) * (unitsMs[unit] ?? 0),
+    0,
+  );
 }
 
 /** In a swarm, reverse proxies that discover services by label read service labels, not container labels. */

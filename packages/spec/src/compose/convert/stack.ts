@@ -5,11 +5,15 @@ import type { Problems } from "../source/problems.ts";
 import { convertData } from "./data.ts";
 import { convertNetworks } from "./networks.ts";
 import { convertService } from "./service.ts";
-import type { Stack } from "./types.ts";
+import type { Stack, StackService } from "./types.ts";
 import { convertClusterVolumes, listVolumes } from "./volumes.ts";
 
-export function toStack(loaded: LoadedProject, problems: Problems): Stack {
-  const { project, folder } = loaded;
+export function toStack(
+  loaded: LoadedProject,
+  problems: Problems,
+  { buildsAll = false }: { readonly buildsAll?: boolean } = {},
+): Stack {
+  const { project, folder, lookupAt } = loaded;
   const { name } = project;
   const jobs = new Set(
     [...project.services.values()].flatMap(({ depends_on }) =>
@@ -20,8 +24,11 @@ export function toStack(loaded: LoadedProject, problems: Problems): Stack {
   );
   const services = [...project.services].flatMap(([key, service]) => {
     const isJob = jobs.has(key);
-    return convertService({ key, service, isJob, project, folder, problems }) ?? [];
+    return (
+      convertService({ key, service, isJob, project, folder, buildsAll, lookupAt, problems }) ?? []
+    );
   });
+  checkSharedImages(services, problems);
   return {
     name,
     services,
@@ -31,4 +38,19 @@ export function toStack(loaded: LoadedProject, problems: Problems): Stack {
     volumes: convertClusterVolumes(project, problems),
     declaredVolumes: listVolumes(project),
   };
+}
+
+/** An image is built once, so the services that share it must agree on how. */
+function checkSharedImages(services: readonly StackService[], problems: Problems): void {
+  const describe = ({ build }: StackService): string =>
+    JSON.stringify([build?.words, build?.input, build?.platform]);
+  for (const service of services.filter(({ build }) => build !== undefined)) {
+    const first = services.find(({ build }) => build?.image === service.build?.image) ?? service;
+    if (describe(first) === describe(service)) continue;
+    problems.refuse(service.keyPlaces.get("build"), {
+      what: `services.${service.key}.build cannot be used`,
+      why: `services.${first.key} builds image ${first.build?.image} differently`,
+      remedy: "give the two services different images",
+    });
+  }
 }

@@ -7,7 +7,7 @@ import type {
   ServiceSpec,
   VolumeSpec,
 } from "@swarmkit/proto/types";
-import type { ComposeProject } from "../load/project.ts";
+import type { ComposeProject, LoadedProject } from "../load/project.ts";
 import type { ComposeService } from "../model/service.ts";
 import type { Place } from "../source/place.ts";
 import type { Problems } from "../source/problems.ts";
@@ -71,6 +71,10 @@ export interface StackService {
   readonly isAwaited: boolean;
   /** Whether the tag is resolved on every deploy, regardless of the user's image resolution option. */
   readonly isAlwaysPulled: boolean;
+  /** The tag is also resolved if the service has not been updated for this long. Infinity if there is no such period. */
+  readonly refreshAfterMs: number;
+  /** Set if the deployment builds the image. */
+  readonly build?: StackBuild | undefined;
   /** The source paths of the service's bind mounts. */
   readonly bindSources: readonly BindSource[];
   readonly place: Place | undefined;
@@ -78,11 +82,30 @@ export interface StackService {
   readonly keyPlaces: ReadonlyMap<string, Place>;
 }
 
+export interface StackBuild {
+  /** The name of the result on this machine. */
+  readonly image: string;
+  /** Its name in the swarm. `image` may be a registry's, which a build must not hide from later deployments. */
+  readonly pushedName: string;
+  /** The arguments of `docker build`, without the platform. */
+  readonly words: readonly string[];
+  /** For standard input: an inline Dockerfile. */
+  readonly input: string;
+  /** Environment variables with the values of build secrets. */
+  readonly variables: Readonly<Record<string, string>>;
+  /** Undefined to build for the nodes. */
+  readonly platform: string | undefined;
+  /** The keys of the services whose images the build uses. */
+  readonly needs: readonly string[];
+}
+
 export interface BindSource {
   /** The absolute path. */
   readonly path: string;
   /** The path as written in the file, possibly relative. */
   readonly written: string;
+  readonly target: string;
+  readonly isReadOnly: boolean;
   readonly place: Place | undefined;
 }
 
@@ -102,5 +125,8 @@ export interface ServiceInput {
   readonly project: ComposeProject;
   /** The base directory for the project's relative paths. */
   readonly folder: string;
+  /** Whether to build the image even if the service names one. */
+  readonly buildsAll: boolean;
+  readonly lookupAt: LoadedProject["lookupAt"];
   readonly problems: Problems;
 }

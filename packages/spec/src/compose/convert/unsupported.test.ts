@@ -3,11 +3,6 @@ import { convertService } from "../testing/convert-text.ts";
 
 test.each([
   [
-    "privileged: true",
-    "a swarm does not run privileged containers; grant the capabilities that the service needs",
-  ],
-  ["devices: ['/dev/kvm']", "swarm tasks cannot access host devices"],
-  [
     "domainname: example.com",
     "swarm tasks do not support this setting; include the domain in hostname",
   ],
@@ -17,9 +12,11 @@ test.each([
   ["volumes_from: ['container:db']", "the other service's containers may run on a different node"],
   ["post_start: [{command: a}]", "a swarm does not run lifecycle hooks"],
   ["runtime: runsc", "each node uses the same runtime for all tasks"],
-  ["pid: host", '"host" is not supported: swarm tasks cannot share this namespace'],
-  ["ipc: host", '"host" is not supported'],
-  ["userns_mode: host", '"host" is not supported'],
+  [
+    "pid: container:db",
+    '"container:db" is not supported: a task can share a namespace only with its host',
+  ],
+  ["devices: [ttyUSB0]", '"ttyUSB0:ttyUSB0:rwm" is not a device'],
 ])("%s is refused with a remedy", (line, why) => {
   const { service, messages } = convertService(line);
   const [key] = line.split(":");

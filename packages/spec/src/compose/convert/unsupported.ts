@@ -4,7 +4,6 @@ import type { Reason, ServiceReport } from "./service-report.ts";
 
 const noField = "swarm tasks do not support this setting";
 const leaveOut = "remove it";
-const oneHost = "swarm tasks cannot share this namespace";
 
 type Keys = keyof ComposeService;
 
@@ -19,11 +18,7 @@ const reasons: { readonly [Key in Keys]?: Reason } = {
   cpu_shares: [noField, "use deploy.resources.reservations.cpus"],
   cpuset: [noField, "use deploy.resources.limits.cpus"],
   credential_spec: ["it applies only to Windows", leaveOut],
-  device_cgroup_rules: [noField, "run the container outside the swarm"],
-  devices: [
-    "swarm tasks cannot access host devices",
-    "run the container outside the swarm, or advertise the device as a generic resource on the nodes",
-  ],
+  device_cgroup_rules: [noField, "list the devices under devices"],
   domainname: [noField, "include the domain in hostname, as in hostname: web.example.com"],
   external_links: [
     "containers outside the stack are not attached to its networks",
@@ -42,10 +37,6 @@ const reasons: { readonly [Key in Keys]?: Reason } = {
     "make the step a separate service, and depend on it with service_completed_successfully",
   ],
   pre_stop: ["a swarm does not run lifecycle hooks", "handle the stop signal in the container"],
-  privileged: [
-    "a swarm does not run privileged containers",
-    "grant the capabilities that the service needs with cap_add, for example NET_ADMIN",
-  ],
   provider: ["a swarm runs only containers, not services from external providers", leaveOut],
   runtime: [
     "each node uses the same runtime for all tasks",
@@ -59,24 +50,9 @@ const reasons: { readonly [Key in Keys]?: Reason } = {
   ],
 };
 
-/** Values that are accepted because they match what a swarm does anyway. */
-const harmless: { readonly [Key in Keys]?: readonly string[] } = {
-  cgroup: ["private"],
-  cgroupns_mode: ["private"],
-  ipc: ["private", "shareable", ""],
-  pid: [""],
-  uts: [""],
-  userns_mode: [""],
-};
-
 export function reportUnsupported(service: ComposeService, report: ServiceReport): void {
   for (const [key, reason] of Object.entries(reasons)) {
     if (isSaid(service[key as Keys])) report.cannot(key, reason);
-  }
-  for (const [key, accepted] of Object.entries(harmless)) {
-    const value = service[key as Keys];
-    if (typeof value !== "string" || accepted.includes(value)) continue;
-    report.cannot(key, [`"${value}" is not supported: ${oneHost}`, leaveOut]);
   }
 }
 

@@ -59,9 +59,11 @@ export class UsedParts {
   useConfig(id: string, name: string): string {
     const found = this.#running.configs.find((config) => config.id === id);
     const content = found === undefined ? undefined : toText(found.spec.data);
+    const driver = found?.spec.templating?.name;
+    const templating = driver === undefined ? {} : { template_driver: driver };
     const isOwn = found !== undefined && stackOf(found) === this.stack && content !== undefined;
     const key = findKey(this.configs, name, isOwn ? this.#keyOf(name) : name);
-    this.configs.set(key, isOwn ? { name, content } : { name, external: true });
+    this.configs.set(key, isOwn ? { name, content, ...templating } : { name, external: true });
     return key;
   }
 }

@@ -1,4 +1,4 @@
-// The `build` section. A swarm does not build images; it is parsed only so that `config` prints it as Compose does.
+// The `build` section.
 import { type Pairs, pairs, variables } from "../shape/dictionary.ts";
 import { textOrTexts, texts } from "../shape/list.ts";
 import { record } from "../shape/record.ts";

@@ -148,7 +148,10 @@ const pullPolicy: Shape<string> = scalar((written) => {
   const isKnown =
     /^(?:always|never|build|if_not_present|missing|refresh|daily|weekly|every_(?:[0-9]+[wdhms])+)$/;
   if (!isKnown.test(written)) {
-    return refuse(`"${written}" is not a valid pull policy`, "use always, missing or never");
+    return refuse(
+      `"${written}" is not a valid pull policy`,
+      "use always, missing, never, build, daily, weekly, or a period such as every_12h",
+    );
   }
   return accept(written === "if_not_present" ? "missing" : written);
 });

@@ -22,6 +22,7 @@ import { CliError, usageError } from "../../errors.ts";
 import { formatManagerLock } from "../../format/unlock-key.ts";
 import { findCluster } from "../find-object.ts";
 import { keyValueFlag } from "../key-value-flag.ts";
+import { readPolicyFiles } from "../policy-files.ts";
 import { applyPolicyFlags, policyFlags } from "../policy-flags.ts";
 import { type AuthorityFlags, applyAuthorityFlags, authorityFlags } from "./authority-flags.ts";
 import { writeJoinToken } from "./join-token.ts";
@@ -112,7 +113,8 @@ export const clusterUpdate: AnyCommand = defineCommand<Flags>({
   },
   async run(context, { more: [wanted], flags }) {
     const cluster = await findCluster(context, wanted);
-    const changed = applyPolicyFlags(applyFlags(cluster.spec, flags), clusterPolicies, flags);
+    const values = await readPolicyFiles(context, clusterPolicies, flags);
+    const changed = applyPolicyFlags(applyFlags(cluster.spec, flags), clusterPolicies, values);
     const caConfig = await applyAuthorityFlags(changed.caConfig, flags, context);
     const spec = { ...changed, caConfig };
     const rotation = {

@@ -1,4 +1,5 @@
 // Waits until drained nodes have no tasks and their volumes have moved, and shows what the drain is waiting for.
+
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
@@ -17,7 +18,8 @@ import { describeWait, isOccupying } from "../../format/drain.ts";
 import { describeMove, describeOldCopies } from "../../format/moves.ts";
 import { nodeName } from "../../format/names.ts";
 import { toNodeNames } from "../load-names.ts";
-import { type PollResult, type ProgressLine, poll } from "../poll.ts";
+import { type PollResult, poll } from "../poll.ts";
+import type { ProgressLine } from "../progress-output.ts";
 
 interface Outcome {
   readonly lines: readonly string[];

@@ -1,5 +1,6 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import { parseImageName } from "@swarmkit/spec";
+import { toEngineImage } from "@swarmkit/spec/images";
 import type { CommandContext } from "../../context.ts";
 import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { CliError } from "../../errors.ts";
@@ -75,7 +76,7 @@ async function readImages(context: CommandContext, { id }: Node): Promise<ImageU
 
 /** An image that no registry has could not be pulled again for a restart or a rollback. */
 function imagesOf({ spec, previousSpec }: Service): readonly string[] {
-  return [spec, previousSpec].flatMap((one) => one?.task.container?.image ?? []);
+  return [spec, previousSpec].flatMap((one) => one?.task.container?.image ?? []).map(toEngineImage);
 }
 
 function namesOf({ RepoTags, RepoDigests }: Image): readonly string[] {

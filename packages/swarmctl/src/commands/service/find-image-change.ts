@@ -1,6 +1,8 @@
 // Resolves a service's image to a digest and finds the registry credentials that nodes pull it with.
+
 import type { ContainerSpec, Placement, Platform, ServiceSpec } from "@swarmkit/proto/types";
 import { defaultPlacement, isSameTag, parseImageName } from "@swarmkit/spec";
+import { isPushedImage } from "@swarmkit/spec/images";
 import { RpcError } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../context.ts";
 import { CliError } from "../../errors.ts";
@@ -110,6 +112,7 @@ async function findVersion(
     // Keep the existing digest. Dropping it could leave nodes on different versions, and no newer one is known.
     const isKnown = present !== undefined && isPinnedVersionOf(present.image, image);
     const isMissing = error instanceof RpcError && error.status === "NOT_FOUND";
+    if (isMissing && isPushedImage(image)) throw missingPush(image);
     if (isMissing && !isKnown && mustExist) throw missingImage(image, why);
     const result = isKnown
       ? "the service keeps its current digest"
@@ -137,6 +140,14 @@ function missingImage(image: string, why: string): CliError {
     what: `cannot update to image ${image}`,
     why,
     remedy: "fix the name or push the image; if the nodes already have it, use --no-resolve-image",
+  });
+}
+
+function missingPush(image: string): CliError {
+  return new CliError("not-found", {
+    what: `cannot use image ${image}`,
+    why: "it has not been pushed to the swarm",
+    remedy: "see 'swarmctl image ls' and 'swarmctl image push'",
   });
 }
 

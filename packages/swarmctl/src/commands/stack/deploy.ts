@@ -1,10 +1,11 @@
 import type { CommandContext } from "../../context.ts";
 import { type AnyCommand, defineCommand, type FlagRecords } from "../../define-command.ts";
 import { CliError } from "../../errors.ts";
+import { pushImage } from "../../images/push-image.ts";
 import { applyPlan } from "../../stack/apply.ts";
 import { formatPlan } from "../../stack/format-plan.ts";
 import type { StackPlan } from "../../stack/plan.ts";
-import { type PlanFlags, planFlags, prepareStack } from "../../stack/prepare.ts";
+import { type PlanFlags, planFlags, withPreparedStack } from "../../stack/prepare.ts";
 import { type WaitFlags, waitFlags } from "../service/wait-flags.ts";
 import { type YesFlag, yesFlag } from "./yes-flag.ts";
 
@@ -24,15 +25,17 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
   moreArguments: [{ name: "stack" }],
   flags: flagRecords,
   async run(context, { more: [name], flags }) {
-    const prepared = await prepareStack(context, flags, name);
-    const { plan } = prepared;
-    if (flags.quiet !== true || flags.dryRun === true) context.write(formatPlan(plan));
-    if (flags.detach === true) warnOfUnorderedUpdates(context, plan);
-    if (flags.dryRun === true) return;
-    if (flags.yes !== true) await askFirst(context, plan);
-    await applyPlan(context, prepared, {
-      isDetached: flags.detach === true,
-      isQuiet: flags.quiet === true,
+    await withPreparedStack(context, { flags, name }, async (prepared, images) => {
+      const { plan } = prepared;
+      if (flags.quiet !== true || flags.dryRun === true) context.write(formatPlan(plan));
+      if (flags.detach === true) warnOfUnorderedUpdates(context, plan);
+      if (flags.dryRun === true) return;
+      if (flags.yes !== true) await askFirst(context, plan);
+      for (const image of images) await pushImage(context, image, flags.quiet === true);
+      await applyPlan(context, prepared, {
+        isDetached: flags.detach === true,
+        isQuiet: flags.quiet === true,
+      });
     });
   },
 });

@@ -128,8 +128,8 @@ test("what does not go with the swarm is told before anything is done", { timeou
 services:
   web:
     image: web
-    privileged: true
-    ports: ["127.0.0.1:80:80", "81:81"]
+    runtime: runsc
+    ports: ["10.0.0.1:80:80", "81:81"]
     volumes: ["./site:/site", "/var/run:/run"]
     networks: [front, back]
     secrets: [key]

@@ -1,8 +1,9 @@
-import type { Driver, RootCA, UpdateClusterRequest } from "@swarmkit/proto/types";
+import type { Driver, RootCA, ServiceSpec, UpdateClusterRequest } from "@swarmkit/proto/types";
 import type { IdSource } from "../lib/ids.ts";
 import type { Outcome, Refusal } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import type { ClusterMember } from "../model/cluster-member.ts";
+import type { FoundSignatures } from "./image-signatures.ts";
 import type { CheckRoot } from "./root-change.ts";
 
 export type { ClusterMember };
@@ -23,14 +24,18 @@ export interface ControlContext {
   readonly preparedRoot?: Outcome<RootCA> | undefined;
   /** The error from checking a new secret's driver. Undefined if the driver is usable or the secret has none. */
   readonly driverRefusal?: Refusal | undefined;
+  /** The signatures of a service's image. Undefined if none were required. */
+  readonly signatures?: Outcome<FoundSignatures> | undefined;
 }
 
 /** Work that must be done before a request's transaction, because it is too slow to run inside one. */
 export type Need =
   /** Check that the driver of a new secret is usable. */
   | { readonly kind: "driver"; readonly driver: Driver }
+  /** Fetch and verify the signatures of a service's image, if the swarm requires them. */
+  | { readonly kind: "signatures"; readonly spec: ServiceSpec; readonly serviceId: string }
   /** Carry out the plan for the swarm's root CA. */
   | { readonly kind: "root"; readonly request: UpdateClusterRequest };
 
 /** The result of the work described by a `Need`. */
-export type Prepared = Pick<ControlContext, "preparedRoot" | "driverRefusal">;
+export type Prepared = Pick<ControlContext, "preparedRoot" | "driverRefusal" | "signatures">;

@@ -122,8 +122,17 @@ export const controlHandlers: { readonly [M in ControlMethod]: ControlHandler<M>
   RemoveTask: { kind: "write", run: removeTask },
   GetService: { kind: "read", run: getService },
   ListServices: { kind: "read", run: listServices },
-  CreateService: { kind: "write", run: createService },
-  UpdateService: { kind: "write", run: updateService },
+  CreateService: {
+    kind: "write",
+    needs: ({ spec }) => spec && { kind: "signatures", spec, serviceId: "" },
+    run: createService,
+  },
+  UpdateService: {
+    kind: "write",
+    needs: ({ rollback, serviceId, spec }) =>
+      rollback === "PREVIOUS" ? undefined : spec && { kind: "signatures", spec, serviceId },
+    run: updateService,
+  },
   RemoveService: { kind: "write", run: removeService },
   ListServiceStatuses: { kind: "read", run: listServiceStatuses },
   GetNetwork: { kind: "read", run: getNetwork },

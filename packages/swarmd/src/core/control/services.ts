@@ -21,6 +21,7 @@ import {
   modeOf,
   runtimeName,
 } from "@swarmkit/spec";
+import { withTaskPolicies } from "@swarmkit/spec/policies";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { toTimestamp } from "../lib/time.ts";
@@ -29,6 +30,7 @@ import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { checkServiceLabels } from "./check-policies.ts";
 import type { ControlContext } from "./context.ts";
 import { checkContainerFiles } from "./file-references.ts";
+import { withSignatures } from "./image-signatures.ts";
 import { checkPortConflicts } from "./port-conflicts.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
 import { passes, selectAll, type Traits } from "./select.ts";
@@ -74,10 +76,12 @@ export function createService(
     checkContainerChange(spec, undefined) ??
     checkServiceLabels(spec, undefined, tx);
   if (refusal !== undefined) return refusal;
+  const signed = withSignatures(spec, undefined, tx, context.signatures);
+  if (!signed.ok) return signed;
   const service: Service = {
     id: context.ids(),
     meta: emptyMeta,
-    spec,
+    spec: withTaskPolicies(signed.value),
     pendingDelete: false,
     specVersion: { index: 0 },
     jobStatus: isJob(spec) ? startJob(undefined, context) : undefined,
@@ -118,10 +122,18 @@ export function updateService(
     ? undefined
     : (checkContainerChange(spec, service.spec) ?? checkServiceLabels(spec, service.spec, tx));
   if (misplaced !== undefined) return misplaced;
+  const signed = isRollback
+    ? succeed(spec)
+    : withSignatures(spec, service.spec, tx, context.signatures);
+  if (!signed.ok) return signed;
   const moment = { view: tx, now: context.now };
   const next = isRollback
     ? rollBack(service, moment)
-    : replaceSpec(service, { spec, specVersion: serviceVersion }, moment);
+    : replaceSpec(
+        service,
+        { spec: withTaskPolicies(signed.value), specVersion: serviceVersion },
+        moment,
+      );
   const changed = isJob(next.spec) ? startAnew(next, context) : next;
   const { endpoint } = changed.spec;
   const hasSamePorts = isEqual(endpoint, service.spec.endpoint);

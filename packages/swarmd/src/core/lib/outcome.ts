@@ -12,7 +12,8 @@ export type ApiCode =
   | "unavailable"
   /** The request was not processed because this manager is not the leader. It can be retried on the leader. */
   | "not-leader"
-  | "aborted";
+  | "aborted"
+  | "data-loss";
 
 /** An API error. Clients match on some messages, so SwarmKit's wording is used where it has an equivalent. */
 export interface Refusal {

@@ -1,5 +1,7 @@
 // The parsed command-line configuration, shared by all components of the node.
+
 import type { ExternalCA, GenericResource } from "@swarmkit/proto/types";
+import type { Permission } from "@swarmkit/spec/policies";
 import type { HostPort } from "./address.ts";
 import type { LogLevel } from "./log.ts";
 
@@ -61,6 +63,10 @@ export interface SwarmdFlags {
   readonly heartbeatTicks: number;
   readonly electionTicks: number;
   readonly genericResources: readonly GenericResource[];
+  /** The host access that tasks on this node may have. */
+  readonly allowed: readonly Permission[];
+  /** If there are any, a task's image must be signed with one of these keys, given as base64 DER. */
+  readonly signatureKeys: readonly string[];
   readonly mustBeManager: boolean;
   /** Enables autolock in a swarm that this node initializes. */
   readonly autolock: boolean;

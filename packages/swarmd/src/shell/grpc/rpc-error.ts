@@ -35,6 +35,7 @@ const statusOfCode: Readonly<Record<ApiCode, status>> = {
   unavailable: status.UNAVAILABLE,
   "not-leader": status.UNAVAILABLE,
   aborted: status.ABORTED,
+  "data-loss": status.DATA_LOSS,
 };
 
 /** Maps an API code to its gRPC status. */

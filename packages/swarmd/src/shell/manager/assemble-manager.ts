@@ -1,7 +1,9 @@
 // Creates and wires the components of a manager. manager.ts controls when they start and stop.
+
 import { randomBytes } from "node:crypto";
 import { ManagerCore, type ManagerObserver } from "../../core/manager/manager-core.ts";
 import { findCluster } from "../../core/store/find-cluster.ts";
+import type { ReadView } from "../../core/store/types.ts";
 import { readPastChanges } from "../../core/watch/past-changes.ts";
 import { DeadlineTimer } from "../base/deadline-timer.ts";
 import { readHostSubnets } from "../base/host-subnets.ts";
@@ -15,6 +17,9 @@ import { RootChanges } from "./ca/root-changes.ts";
 import { ClusterFollower } from "./cluster/cluster-follower.ts";
 import { EngineHosts } from "./cluster/engine-hosts.ts";
 import { KeyKeeper } from "./cluster/key-keeper.ts";
+import { BlobFiles } from "./images/blob-files.ts";
+import { BlobKeeper } from "./images/blob-keeper.ts";
+import { BlobPeers } from "./images/blob-peers.ts";
 import { LeaderServices } from "./leader/leader-services.ts";
 import { LeaderTracker } from "./leader/leader-tracker.ts";
 import { ManagerLog } from "./manager-log.ts";
@@ -58,6 +63,13 @@ export interface ManagerParts {
   readonly keyKeeper: KeyKeeper;
   readonly cluster: ClusterFollower;
   readonly raftLog: ManagerLog;
+  readonly blobs: BlobParts;
+}
+
+interface BlobParts {
+  readonly files: BlobFiles;
+  readonly keeper: BlobKeeper;
+  readonly peers: BlobPeers;
 }
 
 /** Creates the components without starting them. */
@@ -114,6 +126,7 @@ export function assembleManager(options: ManagerOptions, links: ManagerLinks): M
     membership,
     keyKeeper,
     cluster: new ClusterFollower({ flags, log, keyKeeper, listeners }),
+    blobs: createBlobParts(options, links, { core, store }),
     raftLog: createLog(options, links, { core, store, keyKeeper, membership }),
   };
 }
@@ -162,6 +175,29 @@ function createLeaderServices(
     facts: createServiceFacts({ core, store, clock, ids, security }),
     backupDirectory: options.paths.backups,
   });
+}
+
+function createBlobParts(
+  options: ManagerOptions,
+  { signal }: ManagerLinks,
+  { core, store }: Pick<ManagerParts, "core" | "store">,
+): BlobParts {
+  const { clock, log, paths, security } = options;
+  const files = new BlobFiles(paths.blobs);
+  const view = (): ReadView => store.view();
+  const { nodeId } = security.identity;
+  const peers = new BlobPeers({
+    nodeId,
+    members: () => core.members(),
+    view,
+    trust: () => trustOf(options),
+    signal,
+  });
+  return {
+    files,
+    peers,
+    keeper: new BlobKeeper({ files, view, peers: () => peers.list(), signal, clock, log }),
+  };
 }
 
 function createMembership(

@@ -1,8 +1,10 @@
 // Creates a manager's APIs. Each exists once, so its limits apply across all listeners.
+
 import { TaskCounter } from "../../core/control/task-counter.ts";
 import { engineSocketOf } from "../base/swarmd-flags.ts";
 import { AdmissionApi } from "./api/admission-api.ts";
 import { AttachmentApi } from "./api/attachment-api.ts";
+import { BlobApi } from "./api/blob-api.ts";
 import { ControlApi } from "./api/control-api.ts";
 import { EngineApi } from "./api/engine-api.ts";
 import { ImageApi } from "./api/image-api.ts";
@@ -10,6 +12,7 @@ import { LeftoversApi } from "./api/leftovers-api.ts";
 import { ListApi } from "./api/list-api.ts";
 import { ManagerApi } from "./api/manager-api.ts";
 import { MembershipApi } from "./api/membership-api.ts";
+import { PushedImageApi } from "./api/pushed-image-api.ts";
 import { type ManagerParts, trustOf } from "./assemble-manager.ts";
 import type { ManagerOptions } from "./manager-options.ts";
 import { createServiceFacts } from "./service-facts.ts";
@@ -27,13 +30,20 @@ export function assembleServices(
   const wallNow = Date.now;
   const counter = new TaskCounter();
   core.store.onCommit((commit) => counter.observe(commit, core.store.view()));
+  const images = new ImageApi(
+    () => store.view(),
+    mayHaveEngine ? engineSocketOf(flags) : undefined,
+  );
+  const blobs = new BlobApi({ ...parts.blobs, view: () => store.view() });
   return {
+    blobs,
+    pushedImages: new PushedImageApi({ store, blobs, peers: parts.blobs.peers, wallNow }),
     admission: new AdmissionApi({ store, log, context, wallNow }),
     attachments: new AttachmentApi({ store, context }),
     backups: leaderServices.backups,
-    control: new ControlApi({ store, roots, secrets, context }),
+    control: new ControlApi({ store, roots, secrets, images, context }),
     engines: new EngineApi({ exchanges: leaderServices.exchanges, leader, authorization, log }),
-    images: new ImageApi(() => store.view(), mayHaveEngine ? engineSocketOf(flags) : undefined),
+    images,
     leaderServices,
     leftovers: new LeftoversApi(store),
     lists: new ListApi(store, counter),

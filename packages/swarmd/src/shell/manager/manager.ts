@@ -93,6 +93,7 @@ export class Manager {
     // Apply the swarm's autolock setting to the key file before local clients can connect.
     await keyKeeper.settled();
     signal.throwIfAborted();
+    await this.#parts.blobs.keeper.start();
     await listeners.serveLocally();
     signal.throwIfAborted();
     const shown = { remote: this.#address, control: flags.listenControlApi };
@@ -226,6 +227,7 @@ export class Manager {
     this.#parts.watches.handle(commit);
     this.#parts.endpoints.handle(commit);
     this.#parts.engineHosts.handle(commit);
+    this.#parts.blobs.keeper.handle(commit);
     if (!this.#parts.core.isLeading) return;
     this.#parts.leaderServices.handle(commit);
     for (const delayMs of schedulingDelays(commit)) {

@@ -1,9 +1,11 @@
 // Wires the agent to the node's other components: manager selection, certificate renewal and storage plugins.
+
 import { systemClock } from "../base/clock.ts";
 import type { SwarmdError } from "../base/errors.ts";
 import type { Logger } from "../base/log.ts";
 import type { SwarmdFlags } from "../base/swarmd-flags.ts";
 import type { SwarmGossip } from "../gossip/swarm-gossip.ts";
+import { fetchBlob } from "../grpc/client/fetch-blob.ts";
 import { NodePlugins } from "../plugins/csi/node-plugins.ts";
 import { Agent } from "../worker/agent/agent.ts";
 import { Journal } from "../worker/agent/journal.ts";
@@ -11,7 +13,7 @@ import { PressureGauge } from "../worker/agent/pressure-gauge.ts";
 import { journalPath, type NodeParts } from "./assemble-node.ts";
 import type { ConditionKeeper } from "./condition-keeper.ts";
 import { describeNode } from "./describe-node.ts";
-import { connectDispatcher } from "./manager-calls.ts";
+import { connectDispatcher, listBlobHolders } from "./manager-calls.ts";
 import { recoverRoot } from "./root-recovery.ts";
 
 export interface NodeAgentOptions {
@@ -44,6 +46,9 @@ export async function createAgent(parts: NodeParts, options: NodeAgentOptions): 
     await supervisor.firstStart;
     return await connectDispatcher(route.next(), security.identity);
   };
+  executor.connectImages?.((request, signal) =>
+    fetchBlob(listBlobHolders(route.renewalTargets(), security.identity), request, signal),
+  );
   return new Agent({
     executor,
     journal: await Journal.open(journalPath(paths), log),

@@ -1,8 +1,8 @@
 import { hostname } from "node:os";
-import type { NodeDescription } from "@swarmkit/proto/types";
+import type { GenericResource, NodeDescription } from "@swarmkit/proto/types";
 import { reportedLabels } from "@swarmkit/spec/labels";
 import { withNodeAddresses } from "@swarmkit/spec/overlay";
-import { statefulFeature } from "@swarmkit/spec/policies";
+import { imagesFeature, isCdiName, statefulFeature } from "@swarmkit/spec/policies";
 import { withSwarmdVersion } from "@swarmkit/spec/swarmd-version";
 import { standaloneLabel } from "../../core/model/engine-support.ts";
 import { readHostSubnets } from "../base/host-subnets.ts";
@@ -48,14 +48,14 @@ export async function describeNode(
   const labels = {
     ...engine?.labels,
     [standaloneLabel]: "true",
-    [reportedLabels.features]: statefulFeature,
+    [reportedLabels.features]: [statefulFeature, imagesFeature].join(","),
     ...(pressure && { [reportedLabels.pressure]: pressure }),
   };
   const { genericResources: given } = flags;
   return {
     ...withSwarmdVersion({ ...description, engine: engine && { ...engine, labels } }, version),
     hostname: flags.hostname ?? (description.hostname || hostname()),
-    resources: resources && { ...resources, ...(given.length > 0 && { generic: given }) },
+    resources: resources && { ...resources, generic: mergeResources(resources.generic, given) },
     tlsInfo: {
       trustRoot: Buffer.from(identity.rootPem),
       certIssuerSubject: issuer.name,
@@ -64,4 +64,20 @@ export async function describeNode(
     fips: false,
     csiInfo: csiInfo ?? [],
   };
+}
+
+/** The flag replaces the resources that are configured in the engine, but not the CDI devices of other kinds. */
+function mergeResources(
+  found: readonly GenericResource[],
+  given: readonly GenericResource[],
+): readonly GenericResource[] {
+  if (given.length === 0) return found;
+  const kinds = given.map(
+    (resource) => (resource.namedResourceSpec ?? resource.discreteResourceSpec)?.kind,
+  );
+  const devices = found.filter(
+    ({ namedResourceSpec: named }) =>
+      named && isCdiName(named.value) && !kinds.includes(named.kind),
+  );
+  return [...given, ...devices];
 }

@@ -22,6 +22,8 @@ function refusalOf(...argv: readonly string[]): string {
 describe("defaults", () => {
   test("without flags all is as in SwarmKit", () => {
     expect(run()).toEqual({
+      allowed: [],
+      signatureKeys: [],
       logLevel: "info",
       stateDir: "/var/lib/swarmd",
       join: undefined,

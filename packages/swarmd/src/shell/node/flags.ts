@@ -1,4 +1,5 @@
 // swarmd's command line: SwarmKit's flags and defaults (swarmkit cmd/swarmd/main.go), plus a few additions.
+
 import { resolve } from "node:path";
 import type { ExternalCA, GenericResource } from "@swarmkit/proto/types";
 import { findLeadingZero } from "@swarmkit/spec";
@@ -21,6 +22,11 @@ import {
 import { findGroupId, readTextFile, unlockKeyVariable } from "./flag-sources.ts";
 import { checkHostname } from "./hostname-flag.ts";
 import { resolveDataPath } from "./node-addresses.ts";
+import {
+  defineTaskPolicyFlags,
+  type RawTaskPolicyFlags,
+  readTaskPolicyFlags,
+} from "./task-policy-flags.ts";
 
 /** The action that the command line requests. */
 export type SwarmdCommand =
@@ -36,7 +42,7 @@ export type SwarmdCommand =
 
 const logLevels = ["debug", "info", "warn", "error", "fatal", "panic"] as const;
 
-interface RawFlags extends RawDockerApiFlags {
+interface RawFlags extends RawDockerApiFlags, RawTaskPolicyFlags {
   readonly logLevel: (typeof logLevels)[number];
   readonly stateDir: string;
   readonly joinToken: string;
@@ -126,6 +132,7 @@ function defineCommand(): Command {
   defineListenFlags(command);
   defineSwarmFlags(command);
   defineTuningFlags(command);
+  defineTaskPolicyFlags(command);
   return defineDockerApiFlags(command).addHelpText("after", examples);
 }
 
@@ -294,6 +301,7 @@ function check(command: Command, environment: Environment): SwarmdFlags {
     heartbeatTicks,
     electionTicks,
     genericResources: checkGenericResources(raw.genericNodeResources),
+    ...readTaskPolicyFlags(raw),
     csiDir: resolve(raw.csiDir),
     mustBeManager: raw.manager === true,
     autolock: raw.autolock === true,

@@ -5,6 +5,7 @@ import type { Millis } from "../../core/lib/time.ts";
 import { SwarmdError } from "../base/errors.ts";
 import { RpcClient } from "../grpc/client/client.ts";
 import { meaningOf } from "../grpc/client/failure-meaning.ts";
+import type { BlobHolder } from "../grpc/client/fetch-blob.ts";
 import { RpcError } from "../grpc/rpc-error.ts";
 import { type RenewalTarget, renewIdentity } from "../identity/join/renew.ts";
 import type { NodeIdentity } from "../identity/node-identity.ts";
@@ -24,11 +25,25 @@ export async function connectDispatcher(
       "no manager is known: start swarmd with --join-addr set to a manager's host:port";
     throw new DispatcherError("unavailable", message);
   }
-  const { nodeId, rootPem } = identity;
+  const { address, trust } = toDialTarget(target, identity);
+  return dialDispatcher(address, trust, identity.nodeId);
+}
+
+export function listBlobHolders(
+  targets: readonly RenewalTarget[],
+  identity: NodeIdentity,
+): readonly BlobHolder[] {
+  return targets.map((target) => toDialTarget(target, identity));
+}
+
+function toDialTarget(target: RenewalTarget, identity: NodeIdentity): BlobHolder {
   if (target.kind === "local")
-    return dialDispatcher(`unix:${target.socketPath}`, { kind: "local" }, nodeId);
-  const trust = { kind: "swarm", serverName: "swarm-manager", rootPem, identity } as const;
-  return dialDispatcher(target.address, trust, nodeId);
+    return { address: `unix:${target.socketPath}`, trust: { kind: "local" } };
+  const { rootPem } = identity;
+  return {
+    address: target.address,
+    trust: { kind: "swarm", serverName: "swarm-manager", rootPem, identity },
+  };
 }
 
 /**

@@ -47,7 +47,7 @@ function isValid(lines: Lines): boolean {
 
 const key = `SWMKEY-1-${"A".repeat(43)}`;
 const values = [
-  "debug info warn error fatal panic DEBUG auto docker process fake worker manager yes TRUE",
+  "debug info warn error fatal panic DEBUG auto docker process fake worker manager yes TRUE all pid,IPC",
   "0 1 9 10 11 1e3 1.5 -1 10000 10001 eth0 wg0:1 'a' a#b",
   "10.0.0.1 127.0.0.1 010.0.0.1 fd00::1 fe80::1 :: 10.0.0.1:4242 0.0.0.0:4242 010.0.0.1:1",
   ":9000 a:0 a:65536 [fd00::1]:4242 [::]:4242 [x]:1 fd00::1:4242",

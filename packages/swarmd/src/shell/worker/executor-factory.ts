@@ -24,7 +24,14 @@ export function createExecutorFactory(
     docker: () => {
       const overlays = (engine: NetworkedEngine): OverlayNetworks =>
         new OverlayNetworks({ clock, log, engine, gossip });
-      return new DockerExecutor({ socketPath, clock, log, overlays });
+      return new DockerExecutor({
+        socketPath,
+        clock,
+        log,
+        overlays,
+        allowed: flags.allowed,
+        signatureKeys: flags.signatureKeys,
+      });
     },
     process: ({ keepsImagesOut }) =>
       new ProcessExecutor({

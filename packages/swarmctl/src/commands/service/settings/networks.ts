@@ -1,10 +1,13 @@
 // Network settings: published ports, networks, hosts entries and DNS.
+
 import type {
   EndpointSpecResolutionMode,
   NetworkAttachmentConfig,
   PortConfig,
   Service,
+  ServiceSpec,
 } from "@swarmkit/proto/types";
+import { isSamePort, loopbackPortsPolicy, readPolicy, withPolicy } from "@swarmkit/spec/policies";
 import { accept, type Parsed } from "@swarmkit/spec/words";
 import { everyComma, noComma } from "../../../args/commas.ts";
 import { parseHostEntry, withoutHostEntry } from "../../../args/host-entry.ts";
@@ -26,7 +29,10 @@ import { changeTask, containerPart, dnsPart } from "./parts.ts";
 import { type Setting, spell, type Topic } from "./setting.ts";
 import { valueSetting } from "./value-setting.ts";
 
-const portWords: ListWords<WantedPort, PortConfig> = {
+/** A port from the command line may have a loopback address. */
+type BoundPort = PortConfig & { readonly address?: string };
+
+const portWords: ListWords<WantedPort, BoundPort> = {
   name: "publish",
   noun: "published ports",
   placeholder: "port",
@@ -50,7 +56,7 @@ const olderPortWords: ListWords<PortConfig, PortConfig> = {
 };
 const olderPorts = { key: "ports", commas: everyComma };
 
-const ports: Setting = listSetting<PortConfig>({
+const ports: Setting = listSetting<BoundPort>({
   field: "endpoint.ports",
   isCommon: true,
   spellings: [
@@ -76,8 +82,25 @@ const ports: Setting = listSetting<PortConfig>({
     isPort({ ...added, publishMode: undefined }, old) &&
     (added.name === "" || added.name === old.name),
   read: ({ endpoint }) => endpoint?.ports ?? [],
-  write: (spec, all) => ({ ...spec, endpoint: { mode: "VIP", ...spec.endpoint, ports: all } }),
+  write: writePorts,
 });
+
+/** A port that has been removed or replaced loses its loopback addresses. */
+function writePorts(spec: ServiceSpec, all: readonly BoundPort[]): ServiceSpec {
+  const unchanged = all.filter((port) => spec.endpoint?.ports.includes(port));
+  const loopback = [
+    ...readPolicy(loopbackPortsPolicy, spec).filter((entry) =>
+      unchanged.some((port) => isSamePort(port, entry)),
+    ),
+    ...all.flatMap(({ address, ...port }) => (address === undefined ? [] : [{ ...port, address }])),
+  ];
+  const plain = all.map(({ address: _, ...port }) => port);
+  return withPolicy(
+    { ...spec, endpoint: { mode: "VIP", ...spec.endpoint, ports: plain } },
+    loopbackPortsPolicy,
+    loopback,
+  );
+}
 
 function parsePorts(items: readonly string[]): Parsed<readonly WantedPort[]> {
   const parsed = each(parsePublish)(items);

@@ -1,6 +1,13 @@
 // Resource settings: reservations, which the scheduler accounts for, and limits, which the node enforces.
 import type { ContainerSpecUlimit, GenericResource } from "@swarmkit/proto/types";
-import { accept, type Parsed, parseBytes, parseCpus, parseUlimit } from "@swarmkit/spec/words";
+import {
+  accept,
+  type Parsed,
+  parseBytes,
+  parseCpus,
+  parseUlimit,
+  refuse,
+} from "@swarmkit/spec/words";
 import { everyComma } from "../../../args/commas.ts";
 import { parseGenericResources } from "../../../args/generic-resources.ts";
 import { parseNumberWithin, parseWholeNumber } from "../../../args/whole-number.ts";
@@ -165,6 +172,16 @@ const generic: Setting = listSetting<GenericResource>({
   field: "task.resources.reservations.generic",
   spellings: [
     giving(genericWords, { summary: "reserve a generic resource, for example gpu=3" }),
+    {
+      key: "gpus",
+      does: "add",
+      uses: ["create", "update"],
+      flag: value(
+        "count",
+        "reserve GPUs for each task; same as --generic-resource gpu=COUNT",
+        parseGpus,
+      ),
+    },
     { ...genericList, uses: ["create"] },
     { ...genericList, uses: ["update"], flag: { ...genericList.flag, group: wholeListGroup } },
     ...changing(genericWords),
@@ -180,6 +197,16 @@ const generic: Setting = listSetting<GenericResource>({
   read: (spec) => reservationsPart.read(spec)?.generic ?? [],
   write: (spec, all) => reservationsPart.change(spec, { generic: all }),
 });
+
+function parseGpus(text: string): Parsed<FindItems<GenericResource>> {
+  if (!/^[1-9]\d{0,3}$/.test(text)) {
+    return refuse(
+      "it is not a count",
+      "use a number, or share all GPUs with --device nvidia.com/gpu=all",
+    );
+  }
+  return accept(async () => [{ discreteResourceSpec: { kind: "gpu", value: Number(text) } }]);
+}
 
 function kindOf({ discreteResourceSpec, namedResourceSpec }: GenericResource): string {
   return (discreteResourceSpec ?? namedResourceSpec)?.kind ?? "";

@@ -83,6 +83,16 @@ const samples: Readonly<Record<string, string>> = {
   dependsOn: "db=healthy",
   maxUnavailable: "25%",
   replaceAfter: "never",
+  gpus: "2",
+  cgroupns: "host",
+  device: "/dev/fuse",
+  ipc: "none",
+  loopbackPorts: "9090:90",
+  networkMode: "none",
+  pid: "host",
+  pull: "always",
+  userns: "host",
+  uts: "host",
   // What the service of the updates has.
   labelRm: "tier",
   containerLabelRm: "a",
@@ -243,6 +253,8 @@ const emptySpec = specAfter("service create -d --name x y");
 
 /** What it takes for a flag to have an effect at all. */
 const neededFlags: Readonly<Record<string, string>> = {
+  loopbackPorts: "--publish-add published=9090,target=90,mode=host",
+  networkMode: "--network-rm back --publish-rm 80",
   memorySwap: "--limit-memory 1g",
   noResolveImage: "--force",
   withRegistryAuth: "--force",

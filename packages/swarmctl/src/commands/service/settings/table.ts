@@ -1,5 +1,7 @@
 // All service settings, in the order in which they are applied and documented.
+
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { withTaskPolicies } from "@swarmkit/spec/policies";
 import type { CommandContext } from "../../../context.ts";
 import type { AnyFlag } from "../../../define-command.ts";
 import type { Detail } from "../../../format/details.ts";
@@ -67,7 +69,7 @@ export async function findChange(
     const change = await setting.findChange(context, values, before);
     if (change !== undefined) changes.push(change);
   }
-  return (spec) => changes.reduce((changed, change) => change(changed), spec);
+  return (spec) => withTaskPolicies(changes.reduce((changed, change) => change(changed), spec));
 }
 
 /** Returns the lines of one section of `service inspect`. */

@@ -23,6 +23,7 @@ const statuses: Readonly<Record<ApiCode, readonly [status: number, name: string]
   unavailable: [503, "Unavailable"],
   "not-leader": [503, "Unavailable"],
   aborted: [500, "Aborted"],
+  "data-loss": [500, "DataLoss"],
   internal: [500, "Internal"],
   "resource-exhausted": [500, "ResourceExhausted"],
   unknown: [500, "Unknown"],

@@ -51,7 +51,8 @@ type ClientStreaming =
   | "Link"
   | "CallEngine"
   | "RequestExchange"
-  | "AnswerExchange";
+  | "AnswerExchange"
+  | "PushBlob";
 
 type MessageOf<Name> = Name extends keyof MessageTypes ? MessageTypes[Name] : never;
 

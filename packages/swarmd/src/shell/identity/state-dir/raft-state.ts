@@ -67,6 +67,7 @@ export async function becomeWorker(paths: StatePaths, keys: KeyStore): Promise<v
     await keys.changeUnlockKey({ key: undefined, version: 0 });
   }
   if (keys.dataKeys !== undefined || hasLog(paths)) await clearRaftState(paths, keys);
+  await rm(paths.blobs, { recursive: true, force: true });
   await unmarkJoining(paths);
 }
 

@@ -19,6 +19,8 @@ export interface StatePaths {
   readonly worker: string;
   /** The default directory for scheduled backups. */
   readonly backups: string;
+  /** A manager's blobs of pushed images. */
+  readonly blobs: string;
 }
 
 /** The paths below `root`. */
@@ -38,5 +40,6 @@ export function statePaths(root: string): StatePaths {
     snapshots: join(raft, "snap-v3-encrypted"),
     worker: join(root, "worker"),
     backups: join(root, "backups"),
+    blobs: join(root, "blobs"),
   };
 }

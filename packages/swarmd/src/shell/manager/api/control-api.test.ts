@@ -9,6 +9,7 @@ import type { ManualLog } from "../../../testing/manual-log.ts";
 import { systemClock } from "../../base/clock.ts";
 import { StoreClient } from "../store/store-client.ts";
 import { ControlApi } from "./control-api.ts";
+import { ImageApi } from "./image-api.ts";
 
 let log: ManualLog;
 let store: ReplicatedStore;
@@ -24,6 +25,7 @@ beforeEach(() => {
   }));
   const context = aControlContext();
   api = new ControlApi({
+    images: new ImageApi(() => store.view()),
     store: new StoreClient(store, systemClock),
     context: () => context,
     roots: {

@@ -1,9 +1,11 @@
 // The Control API, independent of the protocol. Runs the core's handlers on the replicated store.
+
 import { setImmediate } from "node:timers/promises";
 import { getCodec } from "@swarmkit/proto";
 import type {
   CheckChangesRequest,
   CheckChangesResponse,
+  PlannedChange,
   RefusedChange,
   Service,
 } from "@swarmkit/proto/types";
@@ -20,11 +22,13 @@ import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { SecretProvider } from "../../plugins/secret-provider.ts";
 import type { RootChanges } from "../ca/root-changes.ts";
 import type { StoreClient } from "../store/store-client.ts";
+import type { ImageApi } from "./image-api.ts";
 
 export interface ControlApiOptions {
   readonly store: StoreClient;
   readonly roots: Pick<RootChanges, "prepare">;
   readonly secrets: Pick<SecretProvider, "check">;
+  readonly images: Pick<ImageApi, "findSignatures">;
   /** Returns the current context. Called for each request. */
   context(): ControlContext;
 }
@@ -35,6 +39,13 @@ const changesPerTurn = 10;
 
 function measure(service: Service): number {
   return getCodec("Service").encode(service).length;
+}
+
+function findNeed({ createSecret, createService, updateService }: PlannedChange): Need | undefined {
+  const driver = createSecret?.spec?.driver;
+  if (driver !== undefined) return { kind: "driver", driver };
+  const spec = (createService ?? updateService)?.spec;
+  return spec && { kind: "signatures", spec, serviceId: updateService?.serviceId ?? "" };
 }
 
 export class ControlApi {
@@ -76,8 +87,8 @@ export class ControlApi {
     const common = { ...this.#options.context(), measure };
     const refusals: RefusedChange[] = [];
     for (const [index, change] of changes.entries()) {
-      const driver = change.createSecret?.spec?.driver;
-      const prepared = driver && (await this.#prepare({ kind: "driver", driver }));
+      const need = findNeed(change);
+      const prepared = need && (await this.#prepare(need));
       const refusal = scratch.value((tx) => checkChange(change, tx, { ...common, ...prepared }));
       if (refusal !== undefined) refusals.push({ ...refusal, index });
       if ((index + 1) % changesPerTurn === 0) await setImmediate();
@@ -86,10 +97,12 @@ export class ControlApi {
   }
 
   async #prepare(need: Need): Promise<Prepared> {
-    const { context, roots, secrets } = this.#options;
+    const { context, images, roots, secrets } = this.#options;
     switch (need.kind) {
       case "root":
         return { preparedRoot: await roots.prepare(need.request, context()) };
+      case "signatures":
+        return { signatures: await images.findSignatures(need.spec, need.serviceId) };
       case "driver":
         return { driverRefusal: await secrets.check(need.driver) };
     }

@@ -1,9 +1,29 @@
-// Resolves image references to a digest and the supported platforms.
-import type { Platform, ResolveImageRequest, ResolveImageResponse } from "@swarmkit/proto/types";
-import { formatImageName, parseImageName } from "@swarmkit/spec";
+// Resolves image references to a digest and the supported platforms, and finds their signatures.
+
+import type { ResolveImageRequest, ResolveImageResponse, ServiceSpec } from "@swarmkit/proto/types";
+import { formatImageName, type ImageName, parseImageName } from "@swarmkit/spec";
+import {
+  isPushedImage,
+  manifestMediaType,
+  toPlacementPlatform,
+  toPushedReference,
+} from "@swarmkit/spec/images";
+import {
+  type FoundSignatures,
+  findRequiredKeys,
+  findUnverifiable,
+  refuseImage,
+} from "../../../core/control/image-signatures.ts";
+import { findPushedImage } from "../../../core/images/pushed-images.ts";
+import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
 import type { ReadView } from "../../../core/store/types.ts";
+import { isSignedBy, type VerifiedSignature } from "../../base/image-signature.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
-import { readRegistryCredentials, registryAuthFor } from "../../base/registry-credentials.ts";
+import {
+  type RegistryCredentials,
+  readRegistryCredentials,
+  registryAuthFor,
+} from "../../base/registry-credentials.ts";
 import { type ImageDescription, RegistryClient } from "../registry/registry-client.ts";
 
 /** The engine versions reported by nodes that do not use Docker Engine. */
@@ -22,7 +42,14 @@ export class ImageApi {
   /** Throws a `RefusalError` that names the registry. */
   async resolve(request: ResolveImageRequest, signal: AbortSignal): Promise<ResolveImageResponse> {
     const { image } = request;
-    if (!this.#isPulled()) return { image, platforms: [] };
+    const pushed = findPushedImage(this.#view(), image);
+    if (pushed !== undefined) {
+      return {
+        image: toPushedReference(pushed.name, pushed.digest),
+        platforms: [toPlacementPlatform(pushed.platform)],
+      };
+    }
+    if (!isPushedImage(image) && !this.#isPulled()) return { image, platforms: [] };
     const { digest, platforms } = await this.describe(request, signal);
     const name = parseImageName(image);
     const pinned = name === undefined ? image : formatImageName({ ...name, digest });
@@ -31,20 +58,77 @@ export class ImageApi {
 
   /** Queries the registry. Throws a `RefusalError` that names it. */
   async describe(request: ResolveImageRequest, signal: AbortSignal): Promise<ImageDescription> {
+    if (isPushedImage(request.image)) return this.#describePushed(request.image);
+    return await this.#ask(request, (name, credentials) =>
+      this.#registries.describe(name, { credentials, signal }),
+    );
+  }
+
+  /** Returns undefined if the swarm does not require a signature for this request. */
+  async findSignatures(
+    spec: ServiceSpec,
+    serviceId: string,
+  ): Promise<Outcome<FoundSignatures> | undefined> {
+    const view = this.#view();
+    const keys = findRequiredKeys(view, spec, view.get("service", serviceId)?.spec);
+    if (keys.length === 0) return undefined;
+    const { image = "", pullOptions } = spec.task.container ?? {};
+    const obstacle = findUnverifiable(image);
+    if (obstacle !== undefined) return refuseImage(image, obstacle);
+    try {
+      const request = { image, registryAuth: pullOptions?.registryAuth ?? "" };
+      const { signal } = new AbortController();
+      const found = await this.#ask(request, (name, credentials) =>
+        this.#registries.readSignatures(name, { credentials, signal }),
+      );
+      const digest = parseImageName(image)?.digest ?? "";
+      const valid = keys.flatMap((key): readonly VerifiedSignature[] => {
+        const signature = found.find((other) => isSignedBy(key, digest, other));
+        return signature === undefined ? [] : [{ ...signature, key }];
+      });
+      if (valid.length > 0) return succeed({ keys, label: JSON.stringify(valid) });
+      const why =
+        found.length === 0
+          ? "it is not signed"
+          : "it has only attestations, or signatures by other keys or of another image";
+      return refuseImage(image, `${why}; sign it with 'cosign sign --key'`);
+    } catch (error) {
+      if (!(error instanceof RefusalError)) throw error;
+      return refuseImage(image, `its signatures cannot be read: ${error.message}`);
+    }
+  }
+
+  async #ask<T>(
+    request: ResolveImageRequest,
+    ask: (name: ImageName, credentials: RegistryCredentials | undefined) => Promise<T>,
+  ): Promise<T> {
     const name = parseImageName(request.image);
     if (name === undefined) {
       throw new RefusalError("invalid-argument", `"${request.image}" is not a valid image name`);
     }
-    const credentials = readRegistryCredentials(
-      registryAuthFor(request.image, request.registryAuth),
-    );
     try {
-      return await this.#registries.describe(name, { credentials, signal });
+      return await ask(
+        name,
+        readRegistryCredentials(registryAuthFor(request.image, request.registryAuth)),
+      );
     } catch (error) {
       if (!(error instanceof RefusalError)) throw error;
       const message = `registry ${name.registry}: ${error.message}`;
       throw new RefusalError(error.code, message, { cause: error });
     }
+  }
+
+  #describePushed(reference: string): ImageDescription {
+    const pushed = findPushedImage(this.#view(), reference);
+    if (pushed === undefined)
+      throw new RefusalError("not-found", "no such image has been pushed to the swarm");
+    const { blobs, digest, platform } = pushed;
+    return {
+      digest,
+      mediaType: manifestMediaType,
+      size: blobs[0]?.size ?? 0,
+      platforms: [platform],
+    };
   }
 
   /** If no node uses Docker Engine, images are only names and no registry is contacted. */
@@ -56,14 +140,4 @@ export class ImageApi {
       engines.every(({ engineVersion }) => enginesThatPullNothing.has(engineVersion))
     );
   }
-}
-
-/**
- * Nodes report `arm` with its variant, such as `armv7l`, which schedulers do not match. Docker also leaves it
- * unconstrained.
- */
-function toPlacementPlatform(platform: Platform): Platform {
-  return platform.architecture.toLowerCase() === "arm"
-    ? { ...platform, architecture: "" }
-    : platform;
 }

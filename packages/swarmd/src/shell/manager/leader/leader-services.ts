@@ -1,4 +1,5 @@
 // The services that only the leader provides, such as the dispatcher, the log broker and the CA.
+
 import type { IdSource } from "../../../core/lib/ids.ts";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Prng } from "../../../core/lib/prng.ts";
@@ -17,6 +18,7 @@ import { ExchangeApi } from "../api/exchange-api.ts";
 import { LogApi } from "../api/log-api.ts";
 import { BackupSchedule } from "../backup/backup-schedule.ts";
 import { CertificateSigner } from "../ca/certificate-signer.ts";
+import { ImageCollector } from "../images/image-collector.ts";
 import type { ServiceFacts } from "../service-facts.ts";
 import type { StoreClient } from "../store/store-client.ts";
 import { CopyService } from "../volumes/copy-service.ts";
@@ -104,6 +106,7 @@ export class LeaderServices implements LeaderService {
       volumes,
       schedule,
       reaper,
+      new ImageCollector(store, clock),
     ];
   }
 

@@ -1,11 +1,14 @@
 // Resolves image references with a registry (Distribution API, version 2).
+
 import { createHash } from "node:crypto";
 import type { Platform } from "@swarmkit/proto/types";
 import type { ImageName } from "@swarmkit/spec";
+import type { ImageSignature } from "../../base/image-signature.ts";
 import { RefusalError } from "../../base/refusal-error.ts";
 import type { RegistryCredentials } from "../../base/registry-credentials.ts";
 import type { EngineSettings } from "./insecure-registries.ts";
 import { manifestTypes, readConfigPlatform, readManifest } from "./manifest.ts";
+import { readSignatures } from "./read-signatures.ts";
 import { RegistryConnections } from "./registry-connections.ts";
 import { RepositoryReader } from "./repository-reader.ts";
 
@@ -38,7 +41,20 @@ export class RegistryClient {
    * `failed-precondition` for missing credentials, or `unavailable`. The message is meant to follow "registry NAME: "
    * and contains no secrets.
    */
-  async describe(name: ImageName, options: DescribeOptions): Promise<ImageDescription> {
+  describe(name: ImageName, options: DescribeOptions): Promise<ImageDescription> {
+    return this.#read(name, options, (reader, signal) => readImage(reader, name, signal));
+  }
+
+  /** Returns the unverified signatures of the image with the name's digest. Throws like `describe`. */
+  readSignatures(name: ImageName, options: DescribeOptions): Promise<readonly ImageSignature[]> {
+    return this.#read(name, options, (reader) => readSignatures(reader, name.digest ?? ""));
+  }
+
+  async #read<T>(
+    name: ImageName,
+    options: DescribeOptions,
+    read: (reader: RepositoryReader, signal: AbortSignal) => Promise<T>,
+  ): Promise<T> {
     const timeout = AbortSignal.timeout(totalTimeoutMs);
     const signal = AbortSignal.any([options.signal, timeout]);
     const { registry, repository } = name;
@@ -46,7 +62,7 @@ export class RegistryClient {
       const connection = await this.#connections.open(registry);
       const { credentials } = options;
       const reader = new RepositoryReader({ connection, repository, credentials, signal });
-      return await readImage(reader, name, signal);
+      return await read(reader, signal);
     } catch (error) {
       // The user may correct the engine's settings and retry immediately.
       this.#connections.forget(registry);

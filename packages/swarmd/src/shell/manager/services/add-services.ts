@@ -1,4 +1,5 @@
 // Defines a manager's gRPC services, the listeners that serve them, and which are routed to the leader.
+
 import type { Server } from "@grpc/grpc-js";
 import type { AuthorizationContext } from "../../../core/ca/authorize.ts";
 import type { Logger } from "../../base/log.ts";
@@ -7,6 +8,7 @@ import type { Gate } from "../../grpc/server/call-context.ts";
 import type { AdmissionApi } from "../api/admission-api.ts";
 import type { AttachmentApi } from "../api/attachment-api.ts";
 import type { BackupApi } from "../api/backup-api.ts";
+import type { BlobApi } from "../api/blob-api.ts";
 import type { ControlApi } from "../api/control-api.ts";
 import type { EndpointApi } from "../api/endpoint-api.ts";
 import type { EngineApi } from "../api/engine-api.ts";
@@ -14,6 +16,7 @@ import type { ImageApi } from "../api/image-api.ts";
 import type { LeftoversApi } from "../api/leftovers-api.ts";
 import type { ListApi } from "../api/list-api.ts";
 import type { MembershipApi } from "../api/membership-api.ts";
+import type { PushedImageApi } from "../api/pushed-image-api.ts";
 import type { WatchApi } from "../api/watch-api.ts";
 import type { LeaderServices } from "../leader/leader-services.ts";
 import { addRaftService, type RaftInbox } from "../transport/raft-service.ts";
@@ -32,6 +35,7 @@ import { addImageService } from "./image-service.ts";
 import { addLeftoversService } from "./leftovers-service.ts";
 import { addListService } from "./list-service.ts";
 import { addLogServices } from "./log-service.ts";
+import { addBlobService, addPushedImageService } from "./pushed-image-service.ts";
 import { addRaftMembershipService } from "./raft-membership-service.ts";
 import { addWatchService } from "./watch-service.ts";
 
@@ -39,7 +43,9 @@ export interface ManagerServices {
   readonly admission: AdmissionApi;
   readonly attachments: AttachmentApi;
   readonly backups: BackupApi;
+  readonly blobs: BlobApi;
   readonly control: ControlApi;
+  readonly pushedImages: PushedImageApi;
   readonly engines: EngineApi;
   readonly health: HealthService;
   readonly images: ImageApi;
@@ -91,6 +97,8 @@ export function addServices(
   addEndpointService(server, services.endpoints, { gate, log });
   addEngineService(server, services.engines, { gate, log });
   addImageService(server, services.images, { gate, log });
+  addBlobService(server, services.blobs, { gate, log });
+  addPushedImageService(server, services.pushedImages, proxied);
   if (!side.isRemote) return;
   addRaftService(server, { gate: raftGate, log, inbox: services.inbox });
   addRaftMembershipService(server, services.members, proxied);

@@ -34,7 +34,9 @@ const ownRules = Object.values(services)
   .filter(({ path }) => /^\/swarmkit\.extension\.(?!v1\.LocalNode\/)/.test(path))
   .map(({ path }): Rule => {
     const insecure = path.includes(".Admission/");
-    const nodes = /\.(ContainerNames|Drains|Endpoints|EngineExchanges|Leftovers)\//.test(path)
+    const nodes = /\.(ContainerNames|Drains|Endpoints|EngineExchanges|Leftovers)\/|FetchBlob/.test(
+      path,
+    )
       ? ["swarm-worker"]
       : [];
     return { path, roles: insecure ? [] : [...nodes, "swarm-manager"], insecure };
@@ -42,7 +44,7 @@ const ownRules = Object.values(services)
 const rules: readonly Rule[] = [...wireRules, ...ownRules];
 
 /** Every manager answers these itself; all others are passed on to the leader. */
-const answeredByEach = /\.(Endpoints|Engines|Health|Images|Raft|RaftLink|Watch)\//;
+const answeredByEach = /\.(Blobs|Endpoints|Engines|Health|Images|Raft|RaftLink|Watch)\//;
 
 /** No field of any message has the wire type 7. */
 const malformed = Buffer.from([0x0f]);
@@ -167,7 +169,7 @@ const callers: readonly Caller[] = [
     speaksFor: () => someNode("manager9", "swarm-manager"),
     mayCall: (rule) => (/\.(Health|Raft|RaftLink)\//.test(rule.path) ? asManager : nothing)(rule),
     mayCallThere: notTwice((rule) =>
-      (/\.(Endpoints|Engines|Images|Watch)\//.test(rule.path) ? nothing : asManager)(rule),
+      (/\.(Blobs|Endpoints|Engines|Images|Watch)\//.test(rule.path) ? nothing : asManager)(rule),
     ),
   },
   {

@@ -164,6 +164,7 @@ function attacks(ownSessionId: string): readonly Attack[] {
     attack(NodeCA.NodeCertificateStatus, { nodeId }),
     attack(ResourceAllocator.AttachNetwork, { containerId: taskId }),
     attack(ResourceAllocator.DetachNetwork, { attachmentId: taskId }),
+    attack(services.Blobs.FetchBlob, { digest: `sha256:${"0".repeat(64)}` }),
     attack(Endpoints.FollowEndpoints, {}),
     attack(EngineExchanges.ListenExchanges, {}),
     attack(EngineExchanges.AnswerExchange, { exchangeId: taskId }),

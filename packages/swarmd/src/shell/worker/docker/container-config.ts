@@ -1,6 +1,8 @@
 // Converts a task to the engine's container configuration. The conversion is pure, so that every field can be tested.
+
 import type { HealthConfig, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
+import { toEngineImage } from "@swarmkit/spec/images";
 import type { ContainerCreateOptions } from "dockerode";
 import { runNameOf } from "../../../core/model/run-labels.ts";
 import { stopGraceMs } from "../../../core/model/stop-grace.ts";
@@ -34,7 +36,7 @@ export function toContainerConfig(
   const { command, args, healthcheck } = container;
   return {
     name: taskName(task),
-    Image: container.image,
+    Image: toEngineImage(container.image),
     Env: [...container.env, ...resourceVariables(task.assignedGenericResources)],
     Labels: toLabels(task),
     Tty: container.tty,

@@ -1,7 +1,9 @@
 // Runs one task as one container. The container has the task's name and a label with the task's ID, so inspecting that
 // name always yields the task's current state.
+
 import type { ContainerStatus, PortStatus, Task } from "@swarmkit/proto/types";
 import { taskName } from "@swarmkit/spec";
+import { type Permission, pullPolicy, readTaskPolicy } from "@swarmkit/spec/policies";
 import type { ContainerCreateOptions, ContainerInspectInfo } from "dockerode";
 import { stopGraceMs } from "../../../core/model/stop-grace.ts";
 import { endingFiles, memoryDirectory, removeFiles, writeFiles } from "../executor/memory-files.ts";
@@ -12,12 +14,14 @@ import {
   type TaskFile,
   UnhealthyError,
 } from "../executor/port.ts";
+import { findUnsigned } from "./check-signature.ts";
 import { taskLabels, toContainerConfig } from "./container-config.ts";
 import type { Engine } from "./engine.ts";
 import { reasonOf, refused, statusCodeOf } from "./engine-error.ts";
 import type { ContainerWatch, EngineEvents } from "./engine-events.ts";
 import { wasStoppedByShutdown } from "./engine-shutdown.ts";
 import { type FileRules, readFileRules } from "./file-rules.ts";
+import { adviseOnDevices, findForbidden, toHostAccess } from "./host-access.ts";
 import type { ImagePuller } from "./image-puller.ts";
 import type { LocalNetworks } from "./local-networks.ts";
 import { driverVolumes } from "./mounts.ts";
@@ -39,6 +43,8 @@ export interface DockerControllerOptions {
   readonly events: EngineEvents;
   readonly images: ImagePuller;
   readonly networks: LocalNetworks;
+  readonly allowed: readonly Permission[];
+  readonly signatureKeys: readonly string[];
 }
 
 export class DockerController implements Controller {
@@ -67,7 +73,8 @@ export class DockerController implements Controller {
     const { engine } = this.#options;
     const { hasOverlays } = this.#options.networks;
     const hasSubpaths = usesSubpath(this.#task) && (await engine.hasApi(subpathApi));
-    const unsupported = findUnsupported(this.#task, { hasOverlays, hasSubpaths });
+    const unsupported =
+      findUnsupported(this.#task, { hasOverlays, hasSubpaths }) ?? this.#findForbidden();
     if (unsupported !== undefined) throw new ExecutorError("rejected", unsupported);
     for (const volume of driverVolumes(this.#task.spec.container?.mounts ?? [])) {
       const conflict = await ensureVolume(engine, volume, signal);
@@ -147,6 +154,14 @@ export class DockerController implements Controller {
     return taskName(this.#task);
   }
 
+  #findForbidden(): string | undefined {
+    const { container } = this.#task.spec;
+    const { allowed, signatureKeys } = this.#options;
+    return (
+      container && (findForbidden(container, allowed) ?? findUnsigned(container, signatureKeys))
+    );
+  }
+
   async #start(signal: AbortSignal): Promise<void> {
     const watch = this.#openWatch();
     if (!this.#isFresh) {
@@ -162,6 +177,9 @@ export class DockerController implements Controller {
   }
 
   async #startContainer(signal: AbortSignal): Promise<void> {
+    // The container may have been created before swarmd was restarted with fewer permissions.
+    const forbidden = this.#findForbidden();
+    if (forbidden !== undefined) throw new ExecutorError("rejected", forbidden);
     this.#info = undefined;
     // From here on, only an inspection can tell whether the container was started. The response may be lost, and a task
     // that has since exited must not run twice.
@@ -173,6 +191,9 @@ export class DockerController implements Controller {
       } catch (error) {
         if (error instanceof ExecutorError && error.retryable) throw error;
         signal.throwIfAborted();
+        const advice = adviseOnDevices(reasonOf(error));
+        if (advice !== undefined)
+          throw new ExecutorError("rejected", `${reasonOf(error)}; ${advice}`);
         const isMended = start < startsMax && (await this.#mendNetworks(signal));
         if (!isMended) throw refused("failed", "starting container failed", error);
       }
@@ -219,10 +240,12 @@ export class DockerController implements Controller {
     const container = this.#task.spec.container;
     if (container === undefined) throw new Error(`task ${this.#task.id} has no container spec`);
     const { image, pullOptions } = container;
-    const ensuring = this.#options.images.ensure(image, pullOptions?.registryAuth ?? "");
+    const policy = readTaskPolicy(pullPolicy, container);
+    const ensuring = this.#options.images.ensure(image, pullOptions?.registryAuth ?? "", policy);
     const task = nameVolumes(leaveMovedVolumesEmpty(this.#task), await orAborted(ensuring, signal));
     const config = toContainerConfig(task, files, rules);
-    await this.#create(config, signal);
+    const HostConfig = { ...config.HostConfig, ...toHostAccess(task, this.#options.allowed) };
+    await this.#create({ ...config, HostConfig }, signal);
   }
 
   async #create(config: ContainerCreateOptions, signal: AbortSignal): Promise<void> {

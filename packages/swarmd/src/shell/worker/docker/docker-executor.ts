@@ -1,6 +1,7 @@
-import type { Node, Task } from "@swarmkit/proto/types";
+import type { GenericResource, Node, Task } from "@swarmkit/proto/types";
 import { withMeshCallers } from "@swarmkit/spec";
 import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
+import type { Permission } from "@swarmkit/spec/policies";
 import type { ContainerInfo } from "dockerode";
 import type { Clock } from "../../base/clock.ts";
 import type { Logger } from "../../base/log.ts";
@@ -9,6 +10,7 @@ import type {
   Controller,
   Executor,
   ExecutorDescription,
+  FetchBlob,
   OutputOptions,
   OutputPiece,
   TaskTrace,
@@ -17,6 +19,7 @@ import type { VolumeEngine } from "../executor/volume-engine.ts";
 import type { NetworkedEngine } from "../network/networked-engine.ts";
 import type { OverlayNetworks } from "../network/overlay-networks.ts";
 import { AttachmentController } from "./attachment-controller.ts";
+import type { CdiDevices } from "./cdi-devices.ts";
 import { taskLabels } from "./container-config.ts";
 import { readContainerLogs } from "./container-logs.ts";
 import { listSandboxes, readContainerNames } from "./container-names.ts";
@@ -24,11 +27,12 @@ import { isRunning } from "./container-state.ts";
 import { DockerController } from "./docker-controller.ts";
 import { Engine } from "./engine.ts";
 import { containerNameEvents, EngineEvents } from "./engine-events.ts";
+import type { DockerInfo } from "./engine-info.ts";
 import { readHostAddresses } from "./host-addresses.ts";
 import { ImagePuller } from "./image-puller.ts";
 import { LocalNetworks } from "./local-networks.ts";
 import { reconnect } from "./lost-endpoints.ts";
-import { toDescription } from "./node-description.ts";
+import { toDescription, withFeatures } from "./node-description.ts";
 import { SharedEngine } from "./shared-engine.ts";
 import { SocketMounts } from "./socket-mounts.ts";
 import { StandaloneController } from "./standalone-controller.ts";
@@ -39,6 +43,10 @@ export interface DockerExecutorOptions {
   readonly socketPath: string;
   readonly clock: Clock;
   readonly log: Logger;
+  /** The host access that tasks may have. None by default. */
+  readonly allowed?: readonly Permission[];
+  /** If there are any, only images that are signed with one of these keys can run. */
+  readonly signatureKeys?: readonly string[];
   /** Creates this host's overlay network support. If omitted, tasks cannot join overlay networks. */
   readonly overlays?: (engine: NetworkedEngine) => OverlayNetworks;
 }
@@ -59,9 +67,21 @@ export class DockerExecutor implements Executor {
   readonly #images: ImagePuller;
   readonly #localNetworks: LocalNetworks;
   readonly #socketMounts: SocketMounts;
+  readonly #allowed: readonly Permission[];
+  readonly #signatureKeys: readonly string[];
+  #cdi: CdiDevices | undefined;
   #nodeId: string | undefined;
 
-  constructor({ socketPath, clock, log, overlays }: DockerExecutorOptions) {
+  constructor({
+    socketPath,
+    clock,
+    log,
+    overlays,
+    allowed = [],
+    signatureKeys = [],
+  }: DockerExecutorOptions) {
+    this.#allowed = allowed;
+    this.#signatureKeys = signatureKeys;
     this.engineSocket = socketPath;
     this.#engine = new Engine(socketPath);
     this.volumeEngine = this.#engine;
@@ -93,7 +113,7 @@ export class DockerExecutor implements Executor {
     const [info, plugins] = await Promise.all([this.#engine.info(), this.#engine.plugins()]);
     this.dataDirectory = info.DockerRootDir;
     const hasOverlays = (await this.networks?.isOffered()) ?? false;
-    const description = toDescription(info, plugins, {
+    const plain = toDescription(info, plugins, {
       hasOverlays,
       hindrance: this.networks?.unavailableReason,
       pathFaults: this.networks?.pathFaults,
@@ -101,7 +121,15 @@ export class DockerExecutor implements Executor {
       takenPorts: this.networks?.takenPorts,
       problems: this.networks?.problems.all,
     });
+    const description = withFeatures(plain, this.#allowed, await this.#findCdiDevices(info));
     return this.networks?.preservesSourceIps ? withMeshCallers(description) : description;
+  }
+
+  async #findCdiDevices({ CDISpecDirs }: DockerInfo): Promise<readonly GenericResource[]> {
+    if (!this.#allowed.includes("cdi")) return [];
+    // Loaded on demand, so that other nodes do not pay for a YAML parser.
+    this.#cdi ??= new (await import("./cdi-devices.ts")).CdiDevices(this.#log);
+    return await this.#cdi.discover(CDISpecDirs ?? []);
   }
 
   async configure(node: Node): Promise<void> {
@@ -128,6 +156,8 @@ export class DockerExecutor implements Executor {
       engine: this.#engine,
       events: this.#events,
       images: this.#images,
+      allowed: this.#allowed,
+      signatureKeys: this.#signatureKeys,
       networks: this.#localNetworks,
     });
   }
@@ -145,6 +175,10 @@ export class DockerExecutor implements Executor {
     ]);
     const running = new Set(containers.filter(({ State }) => isRunning(State)).map(idOf));
     return [...taskIds].map((taskId) => ({ taskId, isRunning: running.has(taskId) }));
+  }
+
+  connectImages(fetchBlob: FetchBlob): void {
+    this.#images.fetchBlob = fetchBlob;
   }
 
   watch(listener: () => void): void {

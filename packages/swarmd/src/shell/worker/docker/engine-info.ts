@@ -14,6 +14,8 @@ export interface DockerInfo {
   readonly Swarm?: { readonly NodeID: string };
   /** From the engine's `node-generic-resources`. */
   readonly GenericResources?: readonly DockerGenericResource[] | null;
+  /** Empty unless CDI is enabled. */
+  readonly CDISpecDirs?: readonly string[] | null;
   /** For example, `name=userns`. */
   readonly SecurityOptions?: readonly string[] | null;
   readonly Plugins: Readonly<Record<string, readonly string[] | null>>;

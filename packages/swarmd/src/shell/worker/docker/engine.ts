@@ -167,6 +167,14 @@ export class Engine {
     }
   }
 
+  /** `to` has a tag. */
+  async renameImage(from: string, to: string): Promise<void> {
+    const at = to.lastIndexOf(":");
+    const image = (): Docker.Image => this.#api.short.getImage(encodeURIComponent(from));
+    await this.#api.call({}, () => image().tag({ repo: to.slice(0, at), tag: to.slice(at + 1) }));
+    await this.#api.find({ tolerated: [404, 409] }, () => image().remove({ noprune: true }));
+  }
+
   async createVolume(options: Docker.VolumeCreateOptions, signal: AbortSignal): Promise<void> {
     await this.#api.call({ signal }, (abortSignal) =>
       this.#api.short.createVolume({ ...options, abortSignal }),

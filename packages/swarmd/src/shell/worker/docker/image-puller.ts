@@ -1,9 +1,14 @@
+import { isPushedImage, toEngineImage } from "@swarmkit/spec/images";
+import type { PullPolicy } from "@swarmkit/spec/policies";
 import { registryAuthFor } from "../../base/registry-credentials.ts";
-import { ExecutorError } from "../executor/port.ts";
+import { ExecutorError, type FetchBlob } from "../executor/port.ts";
 import type { Engine } from "./engine.ts";
+import { pullPushedImage } from "./pull-pushed-image.ts";
 
 /** Pulls the images of tasks. Concurrent requests for the same image share one pull. */
 export class ImagePuller {
+  /** Undefined until the node can reach managers. */
+  fetchBlob: FetchBlob | undefined;
   readonly #engine: Engine;
   readonly #ensuring: Map<string, Promise<readonly string[]>> = new Map();
 
@@ -18,30 +23,49 @@ export class ImagePuller {
    *
    * Returns the volume paths that the image declares. Throws a `rejected` error if the pull fails.
    */
-  async ensure(reference: string, authentication: string): Promise<readonly string[]> {
+  async ensure(
+    reference: string,
+    authentication: string,
+    policy: PullPolicy = "missing",
+  ): Promise<readonly string[]> {
     // Whether a pull succeeds depends on the credentials, so only tasks with the same credentials share one.
-    const key = JSON.stringify([reference, authentication]);
+    const key = JSON.stringify([reference, authentication, policy]);
     const ensuring =
       this.#ensuring.get(key) ??
-      this.#ensure(reference, authentication).finally(() => this.#ensuring.delete(key));
+      this.#ensure(reference, authentication, policy).finally(() => this.#ensuring.delete(key));
     this.#ensuring.set(key, ensuring);
     return await ensuring;
   }
 
-  async #ensure(reference: string, authentication: string): Promise<readonly string[]> {
-    const there = await this.#engine.findImage(reference);
-    if (there === undefined) await this.#pull(reference, authentication);
-    const image = there ?? (await this.#engine.findImage(reference));
+  async #ensure(
+    reference: string,
+    authentication: string,
+    policy: PullPolicy,
+  ): Promise<readonly string[]> {
+    // A digest always refers to the same image.
+    const isRefreshed = policy === "always" && !reference.includes("@");
+    const there = isRefreshed ? undefined : await this.#engine.findImage(toEngineImage(reference));
+    // The policy is about registries. A pushed image is as local as an image can be in a swarm.
+    if (there === undefined && policy === "never" && !isPushedImage(reference)) {
+      const why = "it is not on this node, and the service's pull policy is never";
+      throw new ExecutorError("rejected", `No such image: ${reference} (${why})`);
+    }
+    if (there === undefined) await this.#pull(reference, authentication, isRefreshed);
+    const image = there ?? (await this.#engine.findImage(toEngineImage(reference)));
     return Object.keys(image?.Config.Volumes ?? {});
   }
 
-  async #pull(reference: string, authentication: string): Promise<void> {
+  async #pull(reference: string, authentication: string, isRefreshed: boolean): Promise<void> {
+    if (isPushedImage(reference) && this.fetchBlob !== undefined) {
+      return await pullPushedImage(this.#engine, this.fetchBlob, reference);
+    }
     const credentials = registryAuthFor(reference, authentication);
     const reason = await this.#engine.pullImage(withTag(reference), credentials);
     if (reason === undefined) return;
+    const need = isRefreshed ? "the service's pull policy is always" : "it is not on this node";
     throw new ExecutorError(
       "rejected",
-      `No such image: ${reference} (it is not on this node, and pulling it failed: ${reason}${adviceFor(reason)})`,
+      `No such image: ${reference} (${need}, and pulling it failed: ${reason}${adviceFor(reason)})`,
     );
   }
 }

@@ -10,6 +10,7 @@ import {
   withTakenPorts,
   withTunnelKey,
 } from "@swarmkit/spec/overlay";
+import { builtInFeatures, featureLabel, type Permission } from "@swarmkit/spec/policies";
 import type { PluginInfo } from "dockerode";
 import type { ExecutorDescription } from "../executor/port.ts";
 import type { DockerGenericResource, DockerInfo } from "./engine-info.ts";
@@ -57,6 +58,20 @@ export function toDescription(
       generic: (info.GenericResources ?? []).map(toGenericResource),
     },
     engine: withOverlayFacts(engine, overlays),
+  };
+}
+
+export function withFeatures(
+  description: ExecutorDescription,
+  allowed: readonly Permission[],
+  devices: readonly GenericResource[],
+): ExecutorDescription {
+  const { engine, resources } = description;
+  const labels = [...builtInFeatures, ...allowed].map((feature) => [featureLabel(feature), "true"]);
+  return {
+    ...description,
+    engine: engine && { ...engine, labels: { ...engine.labels, ...Object.fromEntries(labels) } },
+    resources: resources && { ...resources, generic: [...resources.generic, ...devices] },
   };
 }
 

@@ -1,5 +1,6 @@
 import type { PortConfig, PortStatus, Task } from "@swarmkit/proto/types";
-import type { ContainerInspectInfo } from "dockerode";
+import { isSamePort, loopbackPortsPolicy, readTaskPolicy } from "@swarmkit/spec/policies";
+import type { ContainerInspectInfo, PortBinding } from "dockerode";
 import { hostPorts } from "../executor/host-ports.ts";
 
 /** The engine's name of a container's port, e.g. `80/tcp`. */
@@ -8,11 +9,19 @@ export function portKey({ targetPort, protocol }: PortConfig): string {
 }
 
 /** Builds the engine's port bindings. If no published port is set, the engine chooses one. */
-export function toPortBindings(task: Task): Record<string, { HostPort: string }[]> {
-  const bindings: Record<string, { HostPort: string }[]> = {};
+export function toPortBindings(task: Task): Record<string, PortBinding[]> {
+  const { container } = task.spec;
+  const loopback = container === undefined ? [] : readTaskPolicy(loopbackPortsPolicy, container);
+  const bindings: Record<string, PortBinding[]> = {};
   for (const port of hostPorts(task)) {
-    const hostPort = port.publishedPort === 0 ? "" : String(port.publishedPort);
-    bindings[portKey(port)] = [...(bindings[portKey(port)] ?? []), { HostPort: hostPort }];
+    const HostPort = port.publishedPort === 0 ? "" : String(port.publishedPort);
+    const local = loopback
+      .filter((entry) => isSamePort(entry, port))
+      .map(({ address }) => ({ HostIp: address, HostPort }));
+    bindings[portKey(port)] = [
+      ...(bindings[portKey(port)] ?? []),
+      ...(local.length > 0 ? local : [{ HostPort }]),
+    ];
   }
   return bindings;
 }

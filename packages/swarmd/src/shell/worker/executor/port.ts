@@ -11,6 +11,7 @@ import type {
   DetachNetworkRequest,
   EncryptionKey,
   EndpointsMessage,
+  FetchBlobRequest,
   FollowEndpointsRequest,
   LogMessage,
   Node,
@@ -110,8 +111,16 @@ export interface HostNetworks {
   watch(listener: () => void): void;
 }
 
+/** Downloads a blob of a pushed image from the managers. Throws a `RefusalError`. */
+export type FetchBlob = (
+  request: FetchBlobRequest,
+  signal: AbortSignal,
+) => AsyncIterable<Uint8Array>;
+
 /** Runs tasks on this host. */
 export interface Executor {
+  /** Called before the first task, if the executor can run pushed images. */
+  connectImages?(fetchBlob: FetchBlob): void;
   readonly kind: ExecutorKind;
   /** Undefined where tasks cannot join networks. */
   readonly networks?: HostNetworks;

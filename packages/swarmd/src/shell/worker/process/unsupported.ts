@@ -1,4 +1,5 @@
 // Finds task settings that are invalid or that require a container.
+
 import type {
   ContainerSpec,
   HealthConfig,
@@ -7,6 +8,7 @@ import type {
   Task,
 } from "@swarmkit/proto/types";
 import { fromDuration, lacksCommand } from "@swarmkit/spec";
+import { findRequiredFeatures } from "@swarmkit/spec/policies";
 import { isFileName } from "../../base/file-name.ts";
 import { hostPorts, lacksRoutingMesh } from "../executor/host-ports.ts";
 import { hasUnknownSettings, unknownSettings } from "../executor/unknown-settings.ts";
@@ -15,6 +17,7 @@ import { parseSignal } from "./stop-signal.ts";
 type Check = readonly [string, (container: ContainerSpec) => boolean];
 
 const containerOnly: readonly Check[] = [
+  ["a container policy", (container) => findRequiredFeatures(container).length > 0],
   ["a mount", ({ mounts }) => mounts.length > 0],
   ["a hostname", ({ hostname }) => hostname !== ""],
   ["a terminal", ({ tty }) => tty],

@@ -1,0 +1,34 @@
+// Images that users push to the swarm instead of a registry.
+export { isPlatform } from "../platform.ts";
+export {
+  type Blob,
+  blobsMax,
+  blobsOf,
+  formatManifest,
+  isDigest,
+  type Layer,
+  type LayerCompression,
+  type Manifest,
+  manifestMediaType,
+  metadataBytesMax,
+  parseManifest,
+  parsePlatform,
+} from "./manifest.ts";
+export { findUnrunnable, formatPlatform, toPlacementPlatform } from "./platforms.ts";
+export {
+  findPushedDigest,
+  isPushedImage,
+  toEngineImage,
+  toPushedName,
+  toPushedReference,
+} from "./pushed-names.ts";
+export {
+  formatBlobs,
+  type ImageRecord,
+  imageRecords,
+  parseBlobs,
+  type TagRecord,
+  tagKey,
+  tagRecords,
+} from "./records.ts";
+export { findUsers } from "./users.ts";

@@ -1,0 +1,89 @@
+// The service policies that a node applies to a task's container. `task-policies.ts` copies them into the task spec.
+import { type Device, devicesType } from "./devices-type.ts";
+import { type LoopbackPort, loopbackPortsType } from "./loopback-ports-type.ts";
+import type { Permission } from "./node-features.ts";
+import { definePolicy, type Policy } from "./policy.ts";
+import { booleanType, choiceType } from "./types.ts";
+
+export const privilegedPolicy: Policy<boolean> = definePolicy({
+  name: "privileged",
+  title: "Privileged",
+  summary: "give the containers all capabilities and devices of the host",
+  type: booleanType,
+  default: false,
+  requires: () => "privileged",
+});
+
+export const devicesPolicy: Policy<readonly Device[]> = definePolicy({
+  name: "devices",
+  flag: "device",
+  title: "Devices",
+  summary: "share a host device with the containers: /dev/ttyUSB0[:TARGET][:rwm], or a CDI name",
+  type: devicesType,
+  default: [],
+  requires: () => "device",
+});
+
+function defineNamespace(
+  name: Permission,
+  title: string,
+  others: readonly string[] = [],
+): Policy<string> {
+  return definePolicy({
+    name,
+    title: `${title} Namespace`,
+    summary: `the containers' ${title} namespace; host shares the node's`,
+    type: choiceType(["host", ...others, "default"]),
+    default: "default",
+    requires: (mode) => (mode === "host" ? name : "container-options"),
+  });
+}
+
+export const pidPolicy: Policy<string> = defineNamespace("pid", "PID");
+export const ipcPolicy: Policy<string> = defineNamespace("ipc", "IPC", ["none"]);
+export const cgroupnsPolicy: Policy<string> = defineNamespace("cgroupns", "Cgroup", ["private"]);
+export const utsPolicy: Policy<string> = defineNamespace("uts", "UTS");
+export const usernsPolicy: Policy<string> = defineNamespace("userns", "User");
+
+export const networkModePolicy: Policy<string> = definePolicy({
+  name: "network-mode",
+  title: "Network Mode",
+  summary: "with none, the containers have only a loopback interface",
+  type: choiceType<string>(["none", "default"]),
+  default: "default",
+  requires: () => "container-options",
+});
+
+export const loopbackPortsPolicy: Policy<readonly LoopbackPort[]> = definePolicy({
+  name: "loopback-ports",
+  title: "Loopback Ports",
+  summary:
+    "host-mode ports to publish only on the node's loopback address; -p 127.0.0.1:8080:80 sets this",
+  type: loopbackPortsType,
+  default: [],
+  requires: () => "container-options",
+});
+
+export type PullPolicy = "missing" | "always" | "never";
+
+export const pullPolicy: Policy<PullPolicy> = definePolicy<PullPolicy>({
+  name: "pull",
+  title: "Pull",
+  summary: "when a node pulls the image: missing (default), always, or never",
+  type: choiceType(["missing", "always", "never"]),
+  default: "missing",
+  requires: () => "container-options",
+});
+
+export const containerPolicies: readonly Policy[] = [
+  cgroupnsPolicy,
+  devicesPolicy,
+  ipcPolicy,
+  loopbackPortsPolicy,
+  networkModePolicy,
+  pidPolicy,
+  privilegedPolicy,
+  pullPolicy,
+  usernsPolicy,
+  utsPolicy,
+];

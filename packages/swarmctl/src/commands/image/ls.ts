@@ -1,0 +1,20 @@
+import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
+import { type ListedImage, toImageRows, toImageTable } from "../../format/images.ts";
+import { listImages } from "../../images/list-images.ts";
+import { type ListFlags, listFlags, writeList } from "../output-flags.ts";
+
+const keys: FilterKeys<ListedImage> = { name: prefixKey(({ name }) => name) };
+
+export const imageLs: AnyCommand = defineCommand<ListFlags>({
+  summary: "List the images that have been pushed to the swarm",
+  flags: listFlags(keys),
+  async run(context, { flags }) {
+    const images = filterObjects(keys, flags.filter, await listImages(context));
+    await writeList(context, flags, {
+      objects: images,
+      makeTable: () => toImageTable(images, context.nowMs),
+      makeRows: async () => toImageRows(images, context.nowMs),
+    });
+  },
+});

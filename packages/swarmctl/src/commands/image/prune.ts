@@ -1,0 +1,28 @@
+import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { CliError } from "../../errors.ts";
+import { shortenDigest } from "../../format/images.ts";
+import { listImages } from "../../images/list-images.ts";
+import { type YesFlag, yesFlag } from "../stack/yes-flag.ts";
+
+export const imagePrune: AnyCommand = defineCommand<YesFlag & { readonly dryRun: boolean }>({
+  summary: "Remove the pushed images that no service runs or would roll back to",
+  flags: {
+    dryRun: { kind: "switch", summary: "list the images without removing them" },
+    ...yesFlag,
+  },
+  async run(context, { flags }) {
+    const unused = (await listImages(context)).filter(({ services }) => services.length === 0);
+    for (const { id, name } of unused) context.write(`${name}  ${shortenDigest(id)}\n`);
+    if (unused.length === 0) context.tell("There are no unused images\n");
+    if (unused.length === 0 || flags.dryRun === true) return;
+    if (flags.yes !== true && (await context.confirm?.("Remove these images?")) === false) {
+      throw new CliError("failed", {
+        what: "nothing was removed",
+        why: "you did not confirm",
+        remedy: "answer y, or use --yes",
+      });
+    }
+    for (const digest of new Set(unused.map(({ id }) => id)))
+      await context.client.call("RemoveImage", { digest });
+  },
+});

@@ -1,0 +1,31 @@
+// Reads the swarm's pushed images.
+import { findUsers, imageRecords, parseBlobs, tagRecords } from "@swarmkit/spec/images";
+import { listRecords } from "../client/records.ts";
+import type { CommandContext } from "../context.ts";
+import type { ListedImage } from "../format/images.ts";
+
+/** Returns one entry for each name, and one for each image that has lost its name. The newest comes first. */
+export async function listImages({ client }: CommandContext): Promise<readonly ListedImage[]> {
+  const [images, tags, { services }] = await Promise.all([
+    listRecords(client, imageRecords),
+    listRecords(client, tagRecords),
+    client.call("ListServices", {}),
+  ]);
+  const users = findUsers(services);
+  const tagsByDigest = Map.groupBy(tags, ({ record }) => record.digest);
+  return images
+    .toSorted((left, right) => right.record.pushedAt - left.record.pushedAt)
+    .flatMap(({ key: digest, record }) => {
+      const names = tagsByDigest.get(digest)?.map((tag) => tag.record.name) ?? [
+        record.name.replace(/[^:]*$/, "<none>"),
+      ];
+      return names.sort().map((name) => ({
+        id: digest,
+        name,
+        platform: `${record.os}/${record.architecture}`,
+        bytes: parseBlobs(record).reduce((total, { size }) => total + size, 0),
+        pushedAt: new Date(record.pushedAt).toISOString(),
+        services: users.get(digest) ?? [],
+      }));
+    });
+}

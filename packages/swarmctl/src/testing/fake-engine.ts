@@ -1,0 +1,46 @@
+// A local Docker Engine whose images have one small layer each.
+import { createHash } from "node:crypto";
+import { type Blob, formatManifest } from "@swarmkit/spec/images";
+import type { BuildCommand, LocalEngine } from "../images/local-engine.ts";
+import type { SavedImage } from "../images/saved-image.ts";
+
+export class FakeEngine implements LocalEngine {
+  readonly builds: BuildCommand[] = [];
+  /** The number of saved images that have not been discarded. */
+  openCount = 0;
+  /** The content of every image's layer. */
+  content = "layer";
+  architecture = "amd64";
+  buildError: Error | undefined;
+
+  async build(command: BuildCommand): Promise<void> {
+    this.builds.push(command);
+    if (this.buildError !== undefined) throw this.buildError;
+  }
+
+  async save(): Promise<SavedImage> {
+    const contents = new Map<string, Uint8Array>();
+    const add = (text: string): Blob => {
+      const digest = `sha256:${createHash("sha256").update(text).digest("hex")}`;
+      contents.set(digest, Buffer.from(text));
+      return { digest, size: Buffer.byteLength(text) };
+    };
+    const platform = { architecture: this.architecture, os: "linux" };
+    const manifest = {
+      config: add(JSON.stringify(platform)),
+      layers: [{ ...add(this.content), compression: "none" as const }],
+    };
+    this.openCount += 1;
+    return {
+      manifest,
+      manifestBlob: add(formatManifest(manifest)),
+      platform,
+      async *read(digest, offset) {
+        yield (contents.get(digest) ?? new Uint8Array()).subarray(offset);
+      },
+      discard: async () => {
+        this.openCount -= 1;
+      },
+    };
+  }
+}

@@ -1,0 +1,170 @@
+// Tests signatures from real cosign in a real registry, on a manager and on a node. The tests run in order.
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { runOrThrow } from "../../scripts/lib/base/run.ts";
+import {
+  ensureCondaProgram,
+  hasCondaProgramsFor,
+} from "../../scripts/lib/debian/conda-programs.ts";
+import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
+import { hasEngineFor, testEngine } from "../lib/base/test-engine.ts";
+import { type DockerRegistry, startDockerRegistry } from "../lib/servers/docker-registry.ts";
+import { ExecutorAgent } from "../lib/swarm/executor-agent.ts";
+import { TestSwarm } from "../lib/swarm/test-swarm.ts";
+import { dockerWorkload } from "../lib/swarm/workload.ts";
+
+const title = "signed images";
+const isPossible =
+  hasEngineFor(title) &&
+  hasProgramsFor(title, ["docker-registry"]) &&
+  hasCondaProgramsFor(title, ["cosign"]);
+const label = "swarmkit.ts.signatures";
+/** These keep cosign away from the public Sigstore services. */
+const formats = {
+  bundle: ["--signing-config", "config.sigstore", "--trusted-root", "root.sigstore"],
+  simple: ["--new-bundle-format=false", "--use-signing-config=false", "--tlog-upload=false"],
+};
+
+let swarm: TestSwarm;
+let registry: DockerRegistry;
+const keyOf = (name: string) => join(registry.loginFolder, `${name}.pub`);
+const push = (name: string, version: 0 | 1 = 0) =>
+  registry.push(testEngine, swarm.workload.images[version], `${name}:1`);
+const create = (name: string, ...flags: string[]) =>
+  swarm.local.ctl(
+    "service",
+    "create",
+    "--with-registry-auth",
+    "--name",
+    name,
+    ...flags,
+    `${registry.address}/${name}:1`,
+  );
+
+async function cosign(...words: string[]) {
+  // Only loopback bypasses the proxy, which does not exist.
+  const environment = {
+    ...process.env,
+    COSIGN_PASSWORD: "",
+    HTTPS_PROXY: "http://127.0.0.1:1",
+    HOME: registry.loginFolder,
+  };
+  await runOrThrow(await ensureCondaProgram("cosign"), words, {
+    cwd: registry.loginFolder,
+    environment,
+  });
+}
+
+beforeAll(async () => {
+  if (!isPossible) return;
+  registry = await startDockerRegistry();
+  process.env["DOCKER_CONFIG"] = registry.loginFolder;
+  swarm = await TestSwarm.start(await dockerWorkload(testEngine), 0);
+  for (const name of ["ours", "theirs"])
+    await cosign("generate-key-pair", "--output-key-prefix", name);
+  await cosign("signing-config", "create", "--out", "config.sigstore");
+  await cosign("trusted-root", "create", "--out", "root.sigstore");
+  await swarm.local.mustCtl("cluster", "update", "--signature-keys", keyOf("ours"));
+}, 400_000);
+
+afterAll(async () => {
+  await swarm?.destroy();
+  await registry?.stop();
+});
+
+describe.runIf(isPossible).each(Object.entries(formats))(
+  "in the %s format, an image",
+  (format, flags) => {
+    const sign = (image: string, key: string) =>
+      cosign("sign", "--yes", "--key", `${key}.key`, ...flags, image);
+
+    test("runs only once the right key has signed it", async () => {
+      const image = await push(format);
+      expect((await create(format)).stderr).toContain("it is not signed");
+      await sign(image, "theirs");
+      expect((await create(format)).stderr).toContain("signatures by other keys");
+      await sign(image, "ours");
+      expect(await create(format)).toMatchObject({ status: 0 });
+    });
+
+    test("that has changed since it was signed is rejected", async () => {
+      await push(format, 1);
+      const update = ["service", "update", format, "--image", `${registry.address}/${format}:1`];
+      expect(await swarm.local.ctl(...update)).toMatchObject({
+        status: 1,
+        stderr: expect.stringContaining("it is not signed"),
+      });
+    });
+
+    test("with only an attestation is rejected", async () => {
+      const name = `${format}-attested`;
+      writeFileSync(join(registry.loginFolder, "report.json"), "{}");
+      await cosign(
+        "attest",
+        "--yes",
+        "--key",
+        "ours.key",
+        "--predicate",
+        "report.json",
+        ...flags,
+        await push(name),
+      );
+      expect(await create(name)).toMatchObject({
+        status: 1,
+        stderr: expect.stringContaining("requires signed images"),
+      });
+    });
+
+    test("is checked again by a node, with the node's own keys", async () => {
+      const { container } = JSON.parse(
+        await swarm.local.mustCtl("service", "inspect", format, "--format", "json"),
+      ).spec.task;
+      const [{ key }] = JSON.parse(container.labels[label]);
+      const run = async (signatureKeys: string[], changes: object) => {
+        const agent = await ExecutorAgent.onEngine(testEngine, { signatureKeys });
+        agent.assign(`signed-${format}`, {
+          container: { image: container.image, labels: container.labels, ...changes },
+        });
+        const { state } = await agent.dispatcher.reported(`signed-${format}`, "READY");
+        await agent.leave();
+        return state === "REJECTED" ? "rejected" : "accepted";
+      };
+      const modified = { image: await push(format, 1) };
+      const otherKey = readFileSync(keyOf("theirs"), "utf8").replace(/-.*-|\s/g, "");
+      expect({
+        signed: await run([key], {}),
+        unsigned: await run([key], { labels: {} }),
+        otherKey: await run([otherKey], {}),
+        modified: await run([key], modified),
+        modifiedWithoutOwnKeys: await run([], modified),
+      }).toEqual({
+        signed: "accepted",
+        unsigned: "rejected",
+        otherKey: "rejected",
+        modified: "rejected",
+        modifiedWithoutOwnKeys: "rejected",
+      });
+    });
+  },
+);
+
+describe.runIf(isPossible)("without its registry", () => {
+  test("a new image is rejected, and an existing service can still be changed", async () => {
+    const pinned = await push("late");
+    await registry.stop();
+    expect((await create("late")).stderr).toContain("it has no digest");
+    expect(
+      (await swarm.local.ctl("service", "create", "--no-resolve-image", pinned)).stderr,
+    ).toContain("its signatures cannot be read");
+    await swarm.local.mustCtl(
+      "service",
+      "update",
+      "bundle",
+      "--env-add",
+      "A=1",
+      "--update-monitor",
+      "0.1s",
+    );
+  });
+});
