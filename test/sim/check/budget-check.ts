@@ -17,11 +17,16 @@ export function checkBudgets({ events }: Commit, view: ReadView): void {
     if (!Number.isFinite(budget)) continue;
     const all = view.find("task", { by: "service", serviceId: task.serviceId });
     const slots = Map.groupBy(all, ({ slot }) => slot);
-    const isMoved = slots.get(task.slot)?.some((other) => isWanted(other) && moveMarkerOf(other));
+    const isMoved = slots.get(task.slot)?.some(isMoveTask);
     const down = [...slots.values()].filter((tasks) => isDown(view, tasks));
     if (!isMoved || down.length <= budget) continue;
     throw new Violation("budget", `stopping ${task.id} leaves ${down.length} slots unavailable`);
   }
+}
+
+/** An update marks its tasks too, but has a budget of its own. */
+function isMoveTask(task: Task): boolean {
+  return isWanted(task) && (moveMarkerOf(task) ?? "pull-first") !== "pull-first";
 }
 
 function isDown(view: ReadView, tasks: readonly Task[]): boolean {

@@ -1,11 +1,14 @@
 // Checks that no node is overcommitted on CPU, memory, discrete or named resources, host ports or replicas per node.
 // Sums the reservations of a node's tasks whenever a task is assigned to it.
+
 import type { Node, Task } from "../../../packages/proto/gen/types.ts";
 import { compareTaskStates } from "../../../packages/spec/src/index.ts";
+import { moveMarkerOf } from "../../../packages/spec/src/stateful/index.ts";
 import type { StoreEvent } from "../../../packages/swarmd/src/core/store/types.ts";
 import { findTwice } from "../../../packages/swarmd/src/testing/network-numbers.ts";
 import {
   capacityOf,
+  hostPortsOf,
   type NodeShare,
   namedResourcesOf,
   reservedBy,
@@ -67,10 +70,23 @@ export class NodeCheck {
       if (amount === 0 || total <= limit) continue;
       fail(`${nodeId} has ${limit} of ${kind}, and its tasks have ${total}`);
     }
-    const [twice] = findTwice(holders.flatMap(({ share }) => share.names));
+    // TaskCheck ensures that a task that pulls first never runs beside its predecessor.
+    const isWaiting = ({ task: one }: Holder): boolean =>
+      moveMarkerOf(one) === "pull-first" &&
+      holders.some(
+        ({ task: other }) =>
+          other.id !== one.id && other.serviceId === one.serviceId && other.slot === one.slot,
+      );
+    const namesOf = (holder: Holder): readonly string[] =>
+      holder.share.names.filter(
+        (name) => !isWaiting(holder) || !hostPortsOf(holder.task).includes(name),
+      );
+    const [twice] = findTwice(holders.flatMap(namesOf));
     if (twice !== undefined) fail(`${twice} of ${nodeId} is given to two tasks`);
     const { maxReplicas = 0 } = spec.placement ?? {};
-    const replicas = holders.filter(({ task: other }) => isReplica(other, serviceId)).length;
+    const replicas = holders.filter(
+      (holder) => !isWaiting(holder) && isReplica(holder.task, serviceId),
+    ).length;
     if (maxReplicas === 0 || replicas <= maxReplicas) return;
     fail(`${nodeId} has ${replicas} replicas of a service that allows ${maxReplicas}`);
   }

@@ -10,7 +10,13 @@ import type { Batch, Commit } from "../core/store/types.ts";
 import type { Participant } from "./component-harness.ts";
 
 /** How a task behaves on its node. A test may change this while the task runs. */
-export type Conduct = "runs" | "completes" | "fails" | "never-starts" | "never-stops";
+export type Conduct =
+  | "runs"
+  | "completes"
+  | "fails"
+  | "never-prepares"
+  | "never-starts"
+  | "never-stops";
 
 export interface FakeWorkersOptions {
   readonly conductOf?: (task: Task) => Conduct;
@@ -98,7 +104,7 @@ function nextState(task: Task, conduct: Conduct): TaskState | undefined {
     return conduct === "never-stops" ? undefined : "SHUTDOWN";
   }
   if (state === "NEW") return "ASSIGNED";
-  if (state === "ASSIGNED") return "READY";
+  if (state === "ASSIGNED") return conduct === "never-prepares" ? undefined : "READY";
   if (state === "RUNNING") {
     if (conduct === "completes") return "COMPLETE";
     return conduct === "fails" ? "FAILED" : undefined;

@@ -1,5 +1,6 @@
 import type { DeepPartial, NodeSpec, Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal } from "@swarmkit/spec";
+import { moveMarkerOf } from "@swarmkit/spec/stateful";
 import { expect, test } from "vitest";
 import { aCluster, aNode, aService } from "../../testing/builders.ts";
 import type { FakeAgent } from "../../testing/fake-agent.ts";
@@ -342,7 +343,9 @@ function expectSound({ world }: Swarm): void {
     const exclusive = new Set<string>();
     const slots = new Set<string>();
     for (const task of view.find("task", { by: "all" })) {
-      if (isWanted(task) && task.serviceAnnotations.name !== startFirstName) {
+      // A task that is pulling its image is not allowed to start yet.
+      const isPulling = moveMarkerOf(task) === "pull-first" && task.desiredState === "READY";
+      if (isWanted(task) && !isPulling && task.serviceAnnotations.name !== startFirstName) {
         const key = `${task.serviceId} ${placeOf(task)}`;
         expect(slots.has(key), `two wanted tasks at ${key}`).toBe(false);
         slots.add(key);

@@ -1,7 +1,9 @@
 // The scheduler's node filters. They are created once per group of equivalent tasks and evaluated against many nodes.
 // Their messages match SwarmKit's.
-import type { Platform, Task } from "@swarmkit/proto/types";
+
+import type { Task } from "@swarmkit/proto/types";
 import { nodeMatches, parseConstraints } from "@swarmkit/spec";
+import { isPlatform } from "@swarmkit/spec/images";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import { supportsStateful } from "@swarmkit/spec/policies";
 import { pressuresOf } from "@swarmkit/spec/stateful";
@@ -14,20 +16,23 @@ import { type GenericRequest, toGenericRequest } from "./generic-resources.ts";
 import { pluginFilter } from "./plugin-filter.ts";
 import type { VolumeSet } from "./volume-set.ts";
 
-/** Returns the filters that apply to a task, in evaluation order. */
+/** Returns the filters that apply to a task, in evaluation order. For `sharedNodeId`, see `findSharedNode`. */
 export function filtersFor(
   task: Task,
   volumes: VolumeSet,
   addresses: NodeAddresses,
+  sharedNodeId?: string,
 ): readonly Filter[] {
+  const unlessShared = (filter: Filter | undefined): Filter | undefined =>
+    filter && { ...filter, passes: (node) => node.id === sharedNodeId || filter.passes(node) };
   const filters = [
     readyFilter,
     resourceFilter(task),
     pluginFilter(task),
     constraintFilter(task),
     platformFilter(task),
-    hostPortFilter(task),
-    maxReplicasFilter(task),
+    unlessShared(hostPortFilter(task)),
+    unlessShared(maxReplicasFilter(task)),
     volumeFilter(task, volumes),
     addressFilter(task, addresses),
     copyFilter(task),
@@ -122,24 +127,6 @@ function platformFilter(task: Task): Filter | undefined {
     },
     explain: onNodes("unsupported platform"),
   };
-}
-
-/** An empty architecture or OS in the image's platform matches any node. */
-function isPlatform(wanted: Platform, actual: Platform): boolean {
-  const [image, node] = [toArchitecture(wanted.architecture), toArchitecture(actual.architecture)];
-  const isArchitecture = image === "" || image === node || (image === "386" && node === "amd64");
-  return isArchitecture && (wanted.os === "" || wanted.os === actual.os);
-}
-
-/**
- * Normalizes architecture names, which differ between kernels and images. A MIPS kernel does not report its byte order.
- */
-function toArchitecture(name: string): string {
-  if (name === "x86_64") return "amd64";
-  if (name === "aarch64") return "arm64";
-  if (name === "loongarch64") return "loong64";
-  if (name === "mips64le" || name === "mipsle") return name.slice(0, -2);
-  return /^i[3-6]86$/.test(name) ? "386" : name;
 }
 
 function hostPortFilter(task: Task): Filter | undefined {

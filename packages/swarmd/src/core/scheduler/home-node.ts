@@ -1,5 +1,6 @@
 // Decides whether a task must run on, or should prefer, one particular node: the target of its move, or the node that
 // has its slot's local volumes.
+
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
@@ -16,6 +17,7 @@ import type { ReadView } from "../store/types.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
 import type { NodeSet } from "./node-set.ts";
+import { findSharedNode } from "./shared-place.ts";
 
 export type HomeDecision =
   | { readonly kind: "assign"; readonly node: NodeInfo }
@@ -32,7 +34,12 @@ interface Home {
 /** Whether `chooseHome` could ever return anything but `anywhere` for the task, given the service's current spec. */
 export function mayHaveHome(task: Task, view: ReadView): boolean {
   const service = view.get("service", task.serviceId);
-  return service !== undefined && (isStateful(service.spec) || moveMarkerOf(task) === "planned");
+  if (service === undefined) return false;
+  return (
+    isStateful(service.spec) ||
+    moveMarkerOf(task) === "planned" ||
+    findSharedNode(task, view) !== undefined
+  );
 }
 
 export function chooseHome(
@@ -80,7 +87,10 @@ function findHome(task: Task, service: Service, view: ReadView): Home | undefine
     const nodeId = readLabel(task.annotations.labels, taskMarkers.moveTarget);
     return nodeId === undefined ? undefined : { nodeId, hasData: false, isRequired: true };
   }
-  if (!isStateful(service.spec)) return undefined;
+  if (!isStateful(service.spec)) {
+    const nodeId = findSharedNode(task, view);
+    return nodeId === undefined ? undefined : { nodeId, hasData: false, isRequired: false };
+  }
   // A first task may have started and written data without having reported that yet.
   const nodeId = findDataNode(view, service, task.slot) ?? findPredecessor(task, view)?.nodeId;
   if (nodeId === undefined) return undefined;

@@ -4,6 +4,7 @@
 // Reads nodes, services, tasks, volumes and slot records. Writes Task.Annotations, Task.NodeID,
 // Task.Status (PENDING to ASSIGNED or SHUTDOWN),
 // Task.AssignedGenericResources, Task.Volumes and the volumes' publish statuses.
+
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
 import { isStateful, moveMarkerOf, pressuresOf } from "@swarmkit/spec/stateful";
@@ -23,6 +24,7 @@ import type { NodeInfo } from "./node-info.ts";
 import { NodeSet } from "./node-set.ts";
 import { PlacementTree } from "./placement-tree.ts";
 import { ReplacedTasks } from "./replaced-tasks.ts";
+import { findSharedNode } from "./shared-place.ts";
 import { groupKey, type Rejection, TaskGroup } from "./task-group.ts";
 import { VolumeSet } from "./volume-set.ts";
 import { withdrawVolume } from "./volume-writes.ts";
@@ -272,7 +274,7 @@ export class Scheduler implements Component {
       const node = this.#nodes.get(nodeId);
       // If the node does not exist, the task waits until the node appears or the orchestrator removes the task.
       if (task === undefined || node === undefined) continue;
-      const filters = filtersFor(task, this.#volumes, this.#addresses);
+      const filters = filtersFor(task, this.#volumes, this.#addresses, findSharedNode(task, store));
       const verdict = judge(filters, node);
       if (verdict === undefined) this.#assign(task, node, store, now);
       else describeFailure(taskId, explainFailures(filters, [verdict]), store, now);
@@ -285,7 +287,7 @@ export class Scheduler implements Component {
     for (const taskId of [...this.#homed]) {
       const task = store.get("task", taskId);
       if (task === undefined) continue;
-      const filters = filtersFor(task, this.#volumes, this.#addresses);
+      const filters = filtersFor(task, this.#volumes, this.#addresses, findSharedNode(task, store));
       const decision = chooseHome(task, store, this.#nodes, filters);
       if (decision.kind === "anywhere") {
         if (!this.#groupOf.has(taskId)) this.#joinGroup(task);

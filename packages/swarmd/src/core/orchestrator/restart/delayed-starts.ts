@@ -4,6 +4,7 @@ import { stopGraceMs } from "../../model/stop-grace.ts";
 import type { ReadView } from "../../store/types.ts";
 import { findInstanceTasks, type Instance, instanceKey } from "../instance.ts";
 import { isStopping, mustConfirmStop } from "../task-health.ts";
+import { findSpared, isPulling } from "./pull-first.ts";
 
 /** A new task waits at least this long for its predecessors to stop (SwarmKit's TaskTimeout). */
 const predecessorWaitMsMin = 60_000;
@@ -74,9 +75,9 @@ export class DelayedStarts {
     }
   }
 
-  /** Removes and returns the tasks that are ready to start. */
-  takeReady(view: ReadView, now: Millis): readonly string[] {
-    const ready: string[] = [];
+  /** Removes and returns the starts that are due. */
+  takeReady(view: ReadView, now: Millis): readonly DelayedStart[] {
+    const ready: DelayedStart[] = [];
     for (const taskId of this.#deadlines.takeDue(now)) {
       const pending = this.#pending.get(taskId);
       if (pending === undefined) continue;
@@ -85,7 +86,7 @@ export class DelayedStarts {
         if (Number.isFinite(startAt)) this.#deadlines.set(taskId, startAt);
       } else {
         this.cancel(taskId);
-        ready.push(taskId);
+        ready.push(pending);
       }
     }
     return ready;
@@ -98,13 +99,18 @@ export class DelayedStarts {
 
 /** Returns when to stop waiting for the predecessors that may still be running. */
 function findGiveUpTime(pending: PendingStart, view: ReadView): Millis {
+  const task = view.get("task", pending.taskId);
+  const spared = task === undefined ? [] : findSpared(view, task, pending.instance);
+  if (task !== undefined && spared.length > 0) {
+    return isPulling(view, task, spared) ? Number.POSITIVE_INFINITY : pending.addedAt;
+  }
   if (!pending.waitsForStop) return pending.addedAt;
   const waits = findInstanceTasks(view, pending.instance)
-    .filter((task) => task.id !== pending.taskId && isStopping(view, task))
-    .map((task) =>
-      mustConfirmStop(view, task)
+    .filter((other) => other.id !== pending.taskId && isStopping(view, other))
+    .map((other) =>
+      mustConfirmStop(view, other)
         ? Number.POSITIVE_INFINITY
-        : Math.max(predecessorWaitMsMin, stopGraceMs(task) + stopMarginMs),
+        : Math.max(predecessorWaitMsMin, stopGraceMs(other) + stopMarginMs),
     );
   return pending.addedAt + Math.max(0, ...waits);
 }

@@ -1,6 +1,7 @@
 // Decides whether and when to replace a task that terminated or lost its node. The replacement uses the same slot or,
 // for a global service, the same node. Writes only desired states and new tasks. Each new leader rebuilds the restart
 // counts and pending starts in `task-init.ts`.
+
 import type { Service, Task } from "@swarmkit/proto/types";
 import {
   compareTaskStates,
@@ -25,11 +26,13 @@ import { withMoveMarker } from "../../model/task-markers.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import { findCluster } from "../../store/find-cluster.ts";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/types.ts";
+import { isTaskDirtyIn } from "../dirty-slots.ts";
 import { findInstanceTasks, type Instance, instanceOf } from "../instance.ts";
 import { isOpen } from "../node-fitness.ts";
-import { isDone, isNodeLost, needsRestart } from "../task-health.ts";
+import { isDone, isNodeInvalid, isNodeLost, needsRestart } from "../task-health.ts";
 import { createTask, mustWrite, setDesiredState } from "../writes.ts";
 import { type DelayedStart, DelayedStarts } from "./delayed-starts.ts";
+import { findSpared } from "./pull-first.ts";
 import { RestartHistory } from "./restart-history.ts";
 
 export class RestartSupervisor {
@@ -52,7 +55,7 @@ export class RestartSupervisor {
     setDesiredState(transaction, task.id, "SHUTDOWN");
     const instance = instanceOf(task, service);
     if (!this.shouldRestart(task, service) || !isOpen(transaction, service, instance)) return;
-    const others = task.slot > 0 ? findInstanceTasks(transaction, instance).filter(isWanted) : [];
+    const others = findInstanceTasks(transaction, instance).filter(isWanted);
     // A move has already created the replacement.
     if (others.some((other) => isIncoming(other) && !isHeld(other))) return;
     const marker = inheritMarker(transaction, task, others);
@@ -144,7 +147,7 @@ export class RestartSupervisor {
       for (const task of view.find("task", { by: "service", serviceId: event.object.id })) {
         this.#observeTask(task, view, now);
       }
-    } else if (event.table === "node" && isNodeLost(view.get("node", event.object.id))) {
+    } else if (event.table === "node" && isNodeInvalid(view.get("node", event.object.id))) {
       for (const task of view.find("task", { by: "node", nodeId: event.object.id })) {
         this.#observeTask(task, view, now);
       }
@@ -157,8 +160,8 @@ export class RestartSupervisor {
     for (;;) {
       const ready = this.#starts.takeReady(store, now);
       if (ready.length === 0) return;
-      for (const taskId of ready) {
-        store.update((transaction) => this.#start(transaction, taskId, now));
+      for (const start of ready) {
+        store.update((transaction) => this.#start(transaction, start, now));
       }
     }
   }
@@ -172,30 +175,36 @@ export class RestartSupervisor {
     if (service !== undefined) this.#starts.wake(instanceOf(task, service), now);
   }
 
-  #start(transaction: WriteTransaction, taskId: string, now: Millis): void {
+  #start(transaction: WriteTransaction, { instance, taskId }: DelayedStart, now: Millis): void {
     const task = transaction.get("task", taskId);
     if (task === undefined || compareTaskStates(task.desiredState, "RUNNING") >= 0) return;
     if (isHeld(task)) return;
     const service = transaction.get("service", task.serviceId);
     if (service === undefined) return;
-    if (isDoneByOther(transaction, task, service)) {
+    const spared = findSpared(transaction, task, instance);
+    const isObsolete = spared.length > 0 && isTaskDirtyIn(transaction, service, task);
+    if (isObsolete || isDoneByOther(transaction, task, service)) {
       setDesiredState(transaction, taskId, "SHUTDOWN");
     } else if (needsRestart(transaction, task)) this.restart(transaction, task, service, now);
-    else {
+    else if (spared.length > 0) {
+      for (const { id } of spared) setDesiredState(transaction, id, "SHUTDOWN");
+      this.#starts.add({ taskId, instance, delayMs: 0, waitsForStop: true }, now);
+    } else {
       const desiredState = task.jobIteration === undefined ? "RUNNING" : "COMPLETE";
       mustWrite(transaction.update("task", { ...task, desiredState }));
     }
   }
 }
 
-/** Marks the replacement of a drained task, or the next attempt of a start-first move whose old task still runs. */
+/** Marks the replacement of a drained task, or the next attempt of a replacement whose old task still runs. */
 function inheritMarker(
   view: ReadView,
   task: Task,
   others: readonly Task[],
 ): MoveMarker | undefined {
   const isRetry = others.some(({ status }) => status.state === "RUNNING");
-  if (isRetry) return moveMarkerOf(task) === "start-first" ? "start-first" : undefined;
+  const marker = moveMarkerOf(task);
+  if (isRetry) return marker === "start-first" || marker === "pull-first" ? marker : undefined;
   const isDrained = view.get("node", task.nodeId)?.spec.availability === "DRAIN";
   return isDrained && task.slot > 0 && task.jobIteration === undefined ? "stop-first" : undefined;
 }

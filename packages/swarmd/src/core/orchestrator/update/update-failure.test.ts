@@ -131,9 +131,10 @@ test("a rollback uses the rollback's configuration", () => {
     update: { failureAction: "ROLLBACK", parallelism: 0 },
     rollback: { parallelism: 1, delay: { seconds: 10 } },
   });
+  world.workers.conductOf = ({ id }) => (id === "t00005" ? "fails" : "runs");
   world.setImage("bad:1");
-  world.workers.conductOf = () => "runs";
   const rolledBack = () => images(world).filter((image) => image === old).length;
+  world.harness.advance(5 * second);
   const before = rolledBack();
   world.harness.advance(10 * second);
   expect(rolledBack()).toBe(before + 1);
@@ -148,7 +149,7 @@ test.each(["PAUSE", "ROLLBACK"] as const)("a rollback that fails pauses (%s)", (
   });
   world.workers.conductOf = (task) => (Number(task.id.slice(1)) > 4 ? "fails" : "runs");
   world.setImage("bad:1");
-  world.harness.advance(1);
+  world.harness.advance(10 * second);
   expect(world.service().updateStatus).toMatchObject({
     state: "ROLLBACK_PAUSED",
     message: `rollback paused due to failure or early termination of task ${failedTask(world, old)}`,

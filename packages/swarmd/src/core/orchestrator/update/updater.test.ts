@@ -233,7 +233,7 @@ test("stop-first waits for what an earlier update is still stopping", () => {
 
 test.each([
   ["PAUSE", "PAUSED", [old]],
-  ["CONTINUE", "UPDATING", []],
+  ["CONTINUE", "UPDATING", [old, "new:1"]],
 ] as const)(
   "a task that takes the place which the update has given up, and fails, is a failure: %s",
   (failureAction, state, left) => {
@@ -251,9 +251,16 @@ test.each([
       replicated: { replicas: 3 },
       task: { ...task, container: { image: "new:1" } },
     }));
+    const { status } = aTask({ status: { state: "PENDING", err: "no suitable node" } });
+    world.harness.patch("task", world.tasks()[1]?.id ?? "", { status });
     world.report(world.tasks()[0]?.id ?? "", "SHUTDOWN");
     world.report(place(world.tasks().at(-1)), "FAILED");
     expect(world.service().updateStatus?.state).toBe(state);
-    expect(images(world).filter((image) => image === old)).toEqual(left);
+    expect(
+      world
+        .wanted()
+        .filter(({ slot }) => slot === 2)
+        .map(({ spec }) => spec.container?.image),
+    ).toEqual(left);
   },
 );

@@ -7,14 +7,18 @@
 // When all slots are done, the update monitors for failures for a while and then completes. Each slot is checked when
 // it is reached, so one that has been removed or is already up to date is skipped. A new spec ends the updater, and the
 // next updater resumes from the current state.
+
 import type { Service, ServiceSpec, Task } from "@swarmkit/proto/types";
 import { isTerminal, isUpdatePaused, isWanted } from "@swarmkit/spec";
+import { moveMarkerOf } from "@swarmkit/spec/stateful";
 import { isEqual } from "../../lib/equal.ts";
 import { earliest, type Millis } from "../../lib/time.ts";
+import { withMoveMarker } from "../../model/task-markers.ts";
 import type { Batch, ReadView } from "../../store/types.ts";
 import { isSlotDirty } from "../dirty-slots.ts";
 import { findInstanceTasks, type Instance, instanceOf } from "../instance.ts";
 import { isOpen } from "../node-fitness.ts";
+import { hasStoppedSpared, shouldPullFirst } from "../restart/pull-first.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { createTask } from "../writes.ts";
 import { makeRoom } from "./make-room.ts";
@@ -212,10 +216,17 @@ export class Updater {
     }
     const isStopFirst = this.#plan.order === "STOP_FIRST" || !standing.some(isPlaced);
     const reused = findReusable(store, service, standing);
-    const task = reused ?? this.#restarts.newReadyTask(store, instance, service, now);
+    const plain = reused ?? this.#restarts.newReadyTask(store, instance, service, now);
+    const isMarked =
+      isStopFirst && reused === undefined && shouldPullFirst(store, service, standing);
+    const task = isMarked ? withMoveMarker(plain, "pull-first") : plain;
+    const isPulling = moveMarkerOf(task) === "pull-first" && task.desiredState === "READY";
+    const stopped = isPulling
+      ? standing.filter(({ status }) => status.state !== "RUNNING")
+      : standing;
     store.update((transaction) => {
       if (reused === undefined) createTask(transaction, task);
-      if (isStopFirst) shutDownOthers(transaction, standing, task);
+      if (isStopFirst) shutDownOthers(transaction, stopped, task);
     });
     if (task.desiredState === "READY" && !this.#restarts.isStartDelayed(task.id)) {
       const start = { taskId: task.id, instance, delayMs: 0, waitsForStop: isStopFirst };
@@ -259,6 +270,9 @@ export class Updater {
   #awaitStart(world: World, slot: Slot, task: Task): void {
     const { store, service, now } = world;
     if (isPlaced(task)) this.#places.note(store, slot, task);
+    else if (slot.state.name === "replacing" && hasStoppedSpared(store, task, slot.instance)) {
+      this.#places.give(slot);
+    }
     if (task.status.state === "RUNNING") {
       this.#hasRun = true;
       this.#watched.noteStart(task.id, now);

@@ -1,0 +1,49 @@
+// Lets a stop-first update pull the new image while the old task is still running. The new task is created with the
+// desired state READY, and its delayed start stops the old task once it is prepared.
+import type { Service, Task } from "@swarmkit/proto/types";
+import { compareTaskStates, isWanted } from "@swarmkit/spec";
+import { pullsFirst } from "@swarmkit/spec/policies";
+import { moveMarkerOf } from "@swarmkit/spec/stateful";
+import type { ReadView } from "../../store/types.ts";
+import { findInstanceTasks, type Instance } from "../instance.ts";
+import { isNodeLost, needsRestart } from "../task-health.ts";
+
+/** A leader without this logic would start the new task beside the old one, so every manager must have it. */
+export function shouldPullFirst(
+  view: ReadView,
+  { spec }: Service,
+  standing: readonly Task[],
+): boolean {
+  const image = spec.task.container?.image;
+  if (!standing.some((task) => isRunning(view, task) && task.spec.container?.image !== image))
+    return false;
+  return view.find("node", { by: "role", role: "MANAGER" }).every(pullsFirst);
+}
+
+/** Returns the tasks that are still meant to run because `task` has yet to replace them. */
+export function findSpared(view: ReadView, task: Task, instance: Instance): readonly Task[] {
+  if (moveMarkerOf(task) !== "pull-first") return [];
+  return findInstanceTasks(view, instance).filter(
+    (other) => other.id !== task.id && isWanted(other),
+  );
+}
+
+/** Whether the task was meant to pull first, and its predecessors have been stopped since. */
+export function hasStoppedSpared(view: ReadView, task: Task, instance: Instance): boolean {
+  return moveMarkerOf(task) === "pull-first" && findSpared(view, task, instance).length === 0;
+}
+
+/** Whether it is worth keeping the spared tasks. A task without a node may need the room that they take. */
+export function isPulling(view: ReadView, task: Task, spared: readonly Task[]): boolean {
+  const { err, state } = task.status;
+  if (needsRestart(view, task) || !spared.some((other) => isRunning(view, other))) return false;
+  return compareTaskStates(state, "ASSIGNED") < 0
+    ? err === ""
+    : compareTaskStates(state, "READY") < 0;
+}
+
+function isRunning(view: ReadView, task: Task): boolean {
+  return (
+    isWanted(task) && task.status.state === "RUNNING" && !isNodeLost(view.get("node", task.nodeId))
+  );
+}
