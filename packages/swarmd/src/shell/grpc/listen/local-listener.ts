@@ -1,5 +1,7 @@
 // The control socket. It serves both TLS, which Go clients expect, and unencrypted HTTP/2, distinguished by the first
 // byte. Access is controlled by file permissions, so no client certificate is requested.
+
+import type { ServerHttp2Stream } from "node:http2";
 import { createServer, type Server as NetServer, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { createSecureContext, type SecureContext, TLSSocket } from "node:tls";
@@ -9,8 +11,10 @@ import type { Millis } from "../../../core/lib/time.ts";
 import type { Logger } from "../../base/log.ts";
 import { listenOnSocket } from "../../base/unix-socket.ts";
 import type { ServerIdentity } from "../../tls/server-identity.ts";
+import { exchangeWindowBytes, isUploadPath } from "../exchange-traffic.ts";
 import { createInjector, type Inject } from "../server/injector.ts";
 import { repairAuthority } from "./authority-repair.ts";
+import { growWindowWith } from "./growing-window.ts";
 
 /** First byte of a TLS connection: a handshake record. */
 const tlsHandshake = 0x16;
@@ -38,7 +42,7 @@ export class LocalListener {
     this.#path = options.path;
     this.#group = options.group;
     this.#log = options.log;
-    this.#inject = createInjector(grpcServer, options.log);
+    this.#inject = createInjector(grpcServer, options.log, growUploadWindow);
     this.#secureContext = toSecureContext(options.identity);
     this.#server = createServer((socket) => this.#accept(socket));
     this.#server.maxConnections = connectionsMax;
@@ -111,6 +115,13 @@ export class LocalListener {
     });
     connection.once("close", () => this.#connections.delete(connection));
   }
+}
+
+/** A client may reach this socket through ssh, from far away. */
+function growUploadWindow(stream: ServerHttp2Stream, path: string | undefined): void {
+  const { session } = stream;
+  if (session !== undefined && isUploadPath(path))
+    growWindowWith(stream, session, exchangeWindowBytes);
 }
 
 function toSecureContext({ certificatePem, keyPem }: ServerIdentity): SecureContext {
