@@ -1,7 +1,9 @@
 name: shop
 
 x-app: &app
-  image: ${REGISTRY:-registry.example.com}/shop-web:${TAG:-1}
+  image: shop-web
+  build: web
+  pull_policy: build
   secrets: [db-password]
 
 services:
@@ -29,9 +31,6 @@ services:
 
   web:
     <<: *app
-    build: web
-    environment:
-      RELEASE: ${TAG:-1}
     ports: ["8000:8000"]
     networks: [frontend, backend]
     depends_on:

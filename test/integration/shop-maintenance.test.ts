@@ -6,14 +6,14 @@ import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 import { hasGoEngine } from "../../scripts/lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { buildPostgresImage } from "../../scripts/lib/images/postgres-image.ts";
-import { hasTraefikFor } from "../lib/apps/shop-images.ts";
+import { hasShopProgramsFor } from "../lib/apps/shop-images.ts";
 import { databaseHost, hostNames, ports, ShopLab } from "../lib/apps/shop-lab.ts";
 
 const what = "maintenance of the reference application";
 const isPossible =
   hasGoEngine("shop-maintenance.test.ts") &&
   hasNetworkLabFor(what) &&
-  hasTraefikFor(what) &&
+  hasShopProgramsFor(what) &&
   hasProgramsFor(what, ["rsync"]);
 /** The size of the database's filler table. `pnpm bench --only volume-move` moves a full gigabyte. */
 const megabytes = Number(process.env["SWARMKIT_TEST_DATABASE_MB"] ?? 50);
@@ -26,7 +26,7 @@ const query = (sql: string) => lab.hosts.exec("shop_db", "psql", "-qAt", "-U", "
 describe.runIf(isPossible)(what, { timeout: 300_000 }, () => {
   beforeAll(async () => {
     lab = await ShopLab.start({ managers: 3 });
-    await lab.deploy({ COMPOSE_FILE: "compose.yaml" });
+    await lab.deploy(["preloaded.yaml"]);
     const others = hostNames.filter((name) => name !== databaseHost);
     await lab.importImage(await buildPostgresImage(), others);
     for (const name of others) await ctl(`node update ${name} --label-add shop-db=true`);

@@ -8,13 +8,14 @@ import { hasNetworkLabFor } from "../../scripts/lib/hosts/network-lab.ts";
 import { buildDebianImage } from "../../scripts/lib/images/debian-image.ts";
 import type { LocalNode } from "../../scripts/lib/swarm/local-node.ts";
 import { buildRelease, hasReleaseFor } from "../../scripts/lib/swarm/previous-release.ts";
-import { hasTraefikFor } from "../lib/apps/shop-images.ts";
+import { hasShopProgramsFor } from "../lib/apps/shop-images.ts";
 import { databaseHost, external, ports, ShopLab } from "../lib/apps/shop-lab.ts";
 import { type Lookup, listSeries, readLookups } from "../lib/apps/shop-probes.ts";
 import { readTutorialStep } from "../lib/apps/shop-tutorial.ts";
 
 const what = "the reference application";
-const isPossible = hasGoEngine("shop.test.ts") && hasNetworkLabFor(what) && hasTraefikFor(what);
+const isPossible =
+  hasGoEngine("shop.test.ts") && hasNetworkLabFor(what) && hasShopProgramsFor(what);
 const canUpgrade = isPossible && (await hasReleaseFor(`the upgrade of ${what}`));
 
 let lab: ShopLab;
@@ -24,7 +25,7 @@ describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
     lab = await ShopLab.start({ swarmd: canUpgrade ? (await buildRelease()).swarmd : undefined });
     // The previous release ignores the database's sticky-volumes policy.
     if (canUpgrade) await ctl("cluster", "update", "--allow-mixed-managers");
-    await lab.deploy();
+    await lab.deploy(["probes.yaml", "preloaded.yaml"]);
     await lab.untilServing();
     expect(await lab.runStep(readTutorialStep("Send requests"))).toMatch(
       /^\{"order": 1\}\n\{"release": "1", "replica": "\w+", "orders": 1, "visits": \d+\}\n$/,
@@ -43,8 +44,10 @@ describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
     expect(await listContainers()).toEqual(containers);
   });
 
-  test.runIf(canUpgrade)("resolves every name in tasks that start after the upgrade", async () => {
-    await lab.deploy({ PROBE_GENERATION: "2" });
+  test("is built from its directory, and its new tasks resolve every name", async () => {
+    await lab.startWorkstation();
+    await lab.deploy(["probes.yaml"], { PROBE_GENERATION: "2" });
+    expect(await ctl("image", "ls")).toMatch(/shop-web:latest .* shop_migrate, shop_web\n/);
     expect((await readLookups(lab.hosts, 0)).filter(hasFailed)).toEqual([]);
   });
 
@@ -57,7 +60,10 @@ describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
 
   test("fails no request or lookup in a rolling update", async () => {
     await expectNoFailure("rolling update", async () => {
-      await lab.runStep(readTutorialStep("Perform a rolling update"));
+      const output = await lab.runStep(
+        `exec 2>&1\n${readTutorialStep("Perform a rolling update")}`,
+      );
+      expect(output).toMatch(/sent 1 of \d layers/);
       await expectRelease("2");
     });
   });
@@ -78,9 +84,9 @@ describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
     const url = `${lab.urlsOf(ports.traefik)[0]}health`;
     expect(await lab.request(url)).toMatch(/healthy/);
     await expectNoFailure("update after the restart", async () => {
-      await ctl("service", "update", "shop_web", "--label-add", rule, "--env-add", "RELEASE=3");
+      await ctl("service", "update", "shop_web", "--label-add", rule, "--force");
       await lab.hosts.until("Traefik to apply the new rule", () => lab.request(url), /error: 404/);
-      await expectRelease("3");
+      await expectRelease("2");
     });
   });
 
@@ -105,20 +111,7 @@ describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
     }
   });
 
-  test("shares its hosts with an etcd cluster whose members find each other by hostname", async () => {
-    const packages = ["etcd-server", "etcd-client"];
-    await lab.importImage(
-      await buildDebianImage({ name: "etcd:3", packages, changes: ['CMD ["etcd"]'] }),
-    );
-    await lab.deployStack("etcd", ["test/stacks/etcd/compose.yaml"]);
-    const etcdctl = (slot: number, ...words: readonly string[]): Promise<string> =>
-      lab.hosts.exec(`etcd_member.${slot}`, "etcdctl", ...words);
-    await etcdctl(1, "put", "greeting", "hello");
-    for (const slot of [1, 2, 3]) {
-      const member = `--endpoints=http://etcd-${(slot % 3) + 1}:2379`;
-      expect(await etcdctl(slot, member, "get", "greeting")).toBe("greeting\nhello\n");
-    }
-  });
+  test("shares its hosts with etcd, whose members find each other by hostname", formEtcdCluster);
 
   test("is removed with its containers and its volume", removeApplication);
 });
@@ -131,6 +124,21 @@ async function inspectApplication(): Promise<void> {
   expect(output).toMatch(/shop_db\.1 .*RUNNING.* host-2/);
   expect(output).toContain("the schema is up to date");
   expect(output).toMatch(/count *\n-+\n +1\n/);
+}
+
+async function formEtcdCluster(): Promise<void> {
+  const packages = ["etcd-server", "etcd-client"];
+  await lab.importImage(
+    await buildDebianImage({ name: "etcd:3", packages, changes: ['CMD ["etcd"]'] }),
+  );
+  await lab.deployStack("etcd", ["test/stacks/etcd/compose.yaml"]);
+  const etcdctl = (slot: number, ...words: readonly string[]): Promise<string> =>
+    lab.hosts.exec(`etcd_member.${slot}`, "etcdctl", ...words);
+  await etcdctl(1, "put", "greeting", "hello");
+  for (const slot of [1, 2, 3]) {
+    const member = `--endpoints=http://etcd-${(slot % 3) + 1}:2379`;
+    expect(await etcdctl(slot, member, "get", "greeting")).toBe("greeting\nhello\n");
+  }
 }
 
 async function removeApplication(): Promise<void> {

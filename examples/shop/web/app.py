@@ -1,12 +1,13 @@
 """A minimal shop that stores orders in PostgreSQL and counts visits in Redis."""
 
 import json
-import os
 import socket
 
 from redis import Redis
 
 from database import transaction
+
+RELEASE = "1"
 
 
 def show_status():
@@ -16,7 +17,7 @@ def show_status():
     with Redis(host="redis", socket_timeout=5) as redis:
         visits = redis.incr("visits")
     return "200 OK", {
-        "release": os.environ["RELEASE"],
+        "release": RELEASE,
         "replica": socket.gethostname(),
         "orders": orders,
         "visits": visits,

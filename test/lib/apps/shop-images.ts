@@ -8,17 +8,15 @@ import {
   hasCondaProgramsFor,
 } from "../../../scripts/lib/debian/conda-programs.ts";
 import { hasProgramsFor } from "../../../scripts/lib/debian/test-programs.ts";
-import { buildDebianImage } from "../../../scripts/lib/images/debian-image.ts";
+import { buildDebianImage, type DebianImage } from "../../../scripts/lib/images/debian-image.ts";
 import { collectPrograms, searchPath } from "../../../scripts/lib/images/program-image.ts";
 import type { ImportOptions } from "../../../scripts/lib/images/test-image.ts";
 
-export const webRepository = "registry.example.com/shop-web";
-
 const webSources = "examples/shop/web";
 
-/** Whether Traefik can be had. Reports `what` as skipped if not. */
-export function hasTraefikFor(what: string): boolean {
-  return hasProgramsFor(what, ["redis-server"]) && hasCondaProgramsFor(what, ["traefik"]);
+/** Whether the shop's programs are available. Reports `what` as skipped if not. */
+export function hasShopProgramsFor(what: string): boolean {
+  return hasProgramsFor(what, ["redis-server", "sshd"]) && hasCondaProgramsFor(what, ["traefik"]);
 }
 
 export async function buildTraefikImage(): Promise<ImportOptions> {
@@ -30,21 +28,35 @@ export async function buildTraefikImage(): Promise<ImportOptions> {
   };
 }
 
-/** Takes the packages and settings from the example's Dockerfile, so that the test covers them. */
+/** The base of the example's Dockerfile. It already has the packages, and an `apt-get` that does nothing. */
+export function buildBaseImage(): Promise<ImportOptions> {
+  return buildDebianImage(describeBaseImage());
+}
+
+/** The result of the example's Dockerfile, for hosts that cannot run pushed images. */
 export function buildWebImage(): Promise<ImportOptions> {
-  const dockerfile = readFileSync(join(webSources, "Dockerfile"), "utf8");
-  const [, packages = ""] = /--no-install-recommends (.+) \\$/m.exec(dockerfile) ?? [];
   const sources = globSync(join(webSources, "*.py")).map((path) => [
     `/app/${basename(path)}`,
     readFileSync(path, "utf8"),
   ]);
   return buildDebianImage({
-    name: `${webRepository}:1`,
-    packages: packages.split(" "),
-    setup: "python3 -m compileall -q /usr/lib/python3 /usr/lib/python3.*",
+    ...describeBaseImage(),
+    name: "shop-web:preloaded",
     files: Object.fromEntries(sources),
-    changes: dockerfile.match(/^(?:WORKDIR|USER|CMD) .+$/gm) ?? [],
+    changes: readDockerfile().match(/^(?:WORKDIR|USER|CMD) .+$/gm) ?? [],
   });
+}
+
+function describeBaseImage(): DebianImage {
+  const [, name = ""] = /^FROM (.+)$/m.exec(readDockerfile()) ?? [];
+  const [, packages = ""] = /--no-install-recommends (.+) \\$/m.exec(readDockerfile()) ?? [];
+  const setup = `python3 -m compileall -q /usr/lib/python3 /usr/lib/python3.*
+ln -s /bin/true /usr/bin/apt-get`;
+  return { name, packages: packages.split(" "), setup, changes: [] };
+}
+
+function readDockerfile(): string {
+  return readFileSync(join(webSources, "Dockerfile"), "utf8");
 }
 
 export async function buildRedisImage(): Promise<ImportOptions> {

@@ -1,16 +1,24 @@
 // Three hosts that run the reference application of examples/shop, and a fourth machine with its clients and the hosts'
-// upstream DNS server.
+// upstream DNS server. The tutorial's commands use a workstation's engine, and reach the manager through ssh.
+
 import type { ChildProcess } from "node:child_process";
-import { cpSync } from "node:fs";
+import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { formatShellLine } from "../../../packages/swarmctl/src/format/shell-line.ts";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 import { ContainerHosts, type HostsOptions } from "../../../scripts/lib/hosts/container-hosts.ts";
 import { startUpstream } from "../../../scripts/lib/hosts/dns-upstream.ts";
+import { GoEngine } from "../../../scripts/lib/hosts/go-engine.ts";
+import { makeSshHosts } from "../../../scripts/lib/hosts/own-ssh.ts";
 import { buildPostgresImage } from "../../../scripts/lib/images/postgres-image.ts";
 import { type ImportOptions, importImage } from "../../../scripts/lib/images/test-image.ts";
-import { toNodeCommand } from "../../../scripts/lib/swarm/local-swarm.ts";
-import { buildRedisImage, buildTraefikImage, buildWebImage, webRepository } from "./shop-images.ts";
+import { toNodeCommand, toSwarmctlCommand } from "../../../scripts/lib/swarm/local-swarm.ts";
+import {
+  buildBaseImage,
+  buildRedisImage,
+  buildTraefikImage,
+  buildWebImage,
+} from "./shop-images.ts";
 import { readTutorialStep } from "./shop-tutorial.ts";
 import { type CallCounts, SteadyCaller } from "./steady-caller.ts";
 
@@ -42,10 +50,11 @@ export class ShopLab {
   /** A copy of the example. */
   readonly directory: string;
   #upstream: ChildProcess | undefined;
-  /** The environment of the tutorial's shell. It adds the DNS probes to the stack. */
-  readonly #variables: Record<string, string> = {
-    COMPOSE_FILE: "compose.yaml:probes.yaml",
+  readonly #workstation = new GoEngine({ name: "workstation" });
+  /** The environment of the tutorial's shell. */
+  readonly #variables: NodeJS.ProcessEnv = {
     DOCKER_API_DIR: apiDirectory,
+    DOCKER_HOST: `unix://${this.#workstation.socketPath}`,
   };
 
   private constructor(hosts: ContainerHosts) {
@@ -75,13 +84,14 @@ export class ShopLab {
   async destroy(): Promise<void> {
     this.#upstream?.kill();
     await this.hosts.destroy();
+    await this.#workstation.destroy();
   }
 
   async importImage(image: ImportOptions, names: readonly string[] = hostNames): Promise<void> {
     await Promise.all(names.map((name) => importImage(this.hosts.engine(name).socketPath, image)));
   }
 
-  /** Runs the commands of a tutorial step and returns their output. Exported variables apply to later steps too. */
+  /** Runs the commands of a tutorial step and returns their output. */
   async runStep(script: string): Promise<string> {
     const { environment } = toNodeCommand(this.hosts.local.manager, []);
     const { stdout } = await runOrThrow("sh", ["-ec", (await this.#defineCommands()) + script], {
@@ -89,15 +99,13 @@ export class ShopLab {
       environment: { ...environment, ...this.#variables },
       timeoutMs: 2 * deployTimeoutMs,
     });
-    for (const [, name = "", value = ""] of script.matchAll(/^export (\w+)=(\S+)$/gm)) {
-      this.#variables[name] = value;
-    }
     return stdout;
   }
 
-  /** Deploys the example with the DNS probes, and waits until its tasks run. */
-  async deploy(variables: Readonly<Record<string, string>> = {}): Promise<void> {
-    Object.assign(this.#variables, variables);
+  /** Deploys the example with these files of test/stacks/shop, and waits until its tasks run. Later steps use the same files. */
+  async deploy(files: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<void> {
+    const COMPOSE_FILE = ["compose.yaml", ...files].join(":");
+    Object.assign(this.#variables, variables, { COMPOSE_FILE });
     await this.runStep(readTutorialStep("Deploy the stack"));
   }
 
@@ -152,6 +160,12 @@ export class ShopLab {
     return { traefik: counts[0], web: counts[1] };
   }
 
+  /** Lets deployments build the example's image. */
+  async startWorkstation(): Promise<void> {
+    await this.#workstation.start();
+    await importImage(this.#workstation.socketPath, await buildBaseImage());
+  }
+
   /** Large images go only where their tasks can run. */
   async #importImages(): Promise<void> {
     const managers = this.hosts.local.managers.map(({ name }) => name);
@@ -161,15 +175,11 @@ export class ShopLab {
     await this.importImage(await buildRedisImage());
   }
 
-  /**
-   * Shell functions that direct the tutorial's commands to the lab. The lab has no registry, so a deployment does not resolve
-   * tags, and `docker compose build --push` only tags the image that `buildWebImage` has derived from the Dockerfile.
-   */
+  /** Shell functions that direct the tutorial's commands to the lab. It has no registry, so a deployment does not resolve tags. */
   async #defineCommands(): Promise<string> {
-    const { words } = toNodeCommand(this.hosts.local.manager, [
-      "--timeout",
-      `${deployTimeoutMs}ms`,
-    ]);
+    const { manager } = this.hosts.local;
+    const host = `ssh://${manager.name}${manager.controlSocket}`;
+    const { words } = toSwarmctlCommand(["--host", host, "--timeout", `${deployTimeoutMs}ms`]);
     const engines = [...this.hosts.engines];
     const routes = engines.flatMap(([name, { address }]) => [
       "--connect-to",
@@ -183,23 +193,11 @@ export class ShopLab {
       "5",
       ...routes,
     ];
-    const sockets = engines.map(([name, { socketPath }]) => `${name}) socket=${socketPath} ;;`);
     return `swarmctl() {
   [ "$1 $2" != "stack deploy" ] || set -- "$@" --resolve-image never
   ${formatShellLine([process.execPath, ...words])} "$@"
 }
 curl() { ${formatShellLine(curl)} "$@"; }
-ssh() {
-  case $1 in ${sockets.join(" ")} *) return 1 ;; esac
-  shift
-  env DOCKER_HOST="unix://$socket" "$@"
-}
-docker() {
-  [ "$*" = "compose build --push web" ]
-  for host in ${hostNames.join(" ")}; do
-    ssh "$host" docker tag ${webRepository}:1 "$REGISTRY/shop-web:\${TAG:-1}"
-  done
-}
 `;
   }
 
@@ -207,9 +205,12 @@ docker() {
     for (const source of ["examples/shop", "test/stacks/shop"]) {
       cpSync(source, this.directory, { recursive: true });
     }
+    const keys = join(this.hosts.local.directory, "ssh");
+    mkdirSync(keys);
+    const { PATH } = await makeSshHosts(keys, { [this.hosts.local.manager.name]: [] });
+    Object.assign(this.#variables, { PATH });
     for (const node of this.hosts.local.nodes) await node.waitUntilReady();
     await this.runStep(readTutorialStep("Create the database password"));
-    await this.runStep(readTutorialStep("Build the image"));
     await this.runStep(readTutorialStep("Choose a node for the database"));
   }
 }

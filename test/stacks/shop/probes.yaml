@@ -1,6 +1,6 @@
 # Added to examples/shop/compose.yaml: tasks on every node that resolve names all the time.
 x-probe: &probe
-  image: registry.example.com/shop-web:1
+  image: shop-web:preloaded
   configs:
     - { source: probe, target: /probe.py }
   environment:
