@@ -12,6 +12,7 @@ import { measureDockerApi } from "./bench/docker-api.ts";
 import { measureFailover } from "./bench/failover.ts";
 import { measureIdleMemory } from "./bench/idle-memory.ts";
 import { measureImageLookups } from "./bench/image-lookups.ts";
+import { measureImagePush } from "./bench/image-push.ts";
 import { measureLists } from "./bench/lists.ts";
 import type { Place } from "./bench/managers.ts";
 import { measureMassJoin } from "./bench/mass-join.ts";
@@ -61,6 +62,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   churn: measureChurn,
   "docker-api": measureDockerApi,
   failover: measureFailover,
+  "image-push": measureImagePush,
   lists: measureLists,
   "mass-join": measureMassJoin,
   networks: measureNetworks,

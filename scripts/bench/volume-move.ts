@@ -1,18 +1,17 @@
 // Measures moving a PostgreSQL database of 1 GB between two hosts while a client writes to it, compared with
 // `tar | ssh tar` for the same files. Each of the three hosts is a manager, and the leader relays the data.
-import { spawn } from "node:child_process";
-import { mkdirSync, readFileSync, rmSync } from "node:fs";
+import { mkdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { runOrThrow, say } from "../lib/base/run.ts";
 import { hasProgramsFor } from "../lib/debian/test-programs.ts";
 import { ContainerHosts } from "../lib/hosts/container-hosts.ts";
 import { hasGoEngine } from "../lib/hosts/go-engine.ts";
 import { hasNetworkLabFor } from "../lib/hosts/network-lab.ts";
-import { makeSshHosts } from "../lib/hosts/own-ssh.ts";
+import { startSshServer } from "../lib/hosts/own-ssh.ts";
 import { buildPostgresImage } from "../lib/images/postgres-image.ts";
 import { importImage } from "../lib/images/test-image.ts";
-import { readMib } from "./idle-memory.ts";
 import type { Place } from "./managers.ts";
+import { findSwarmdPids, watchGrowth } from "./memory-growth.ts";
 import type { Figure } from "./report.ts";
 import { ratios, summarize } from "./statistics.ts";
 
@@ -22,8 +21,6 @@ const fillerRow = "encode(sha512(random()::text::bytea), 'hex')";
 /** Inserted in batches, because each command has a timeout. */
 const fillerBatches = 21;
 const rowsPerBatch = 300_000;
-const sshPort = 2222;
-const memoryIntervalMs = 100;
 /** Prints the ID of each committed row. The timeout ends a connection attempt that reached no task. */
 const writer = `while :; do
   timeout 1 psql -qAt -c 'INSERT INTO writes DEFAULT VALUES RETURNING id' 2> /dev/null; sleep 0.1
@@ -101,13 +98,9 @@ async function timeTar(hosts: ContainerHosts, from: string, to: string): Promise
   const [source, target] = [hosts.engine(from), hosts.engine(to)];
   const folder = join(target.path, "tar");
   mkdirSync(join(folder, "copy"), { recursive: true });
-  await makeSshHosts(folder, { target: [] });
-  const listen = ["-o", `ListenAddress=${target.address}:${sshPort}`, "-o", "PidFile=none"];
-  const [nsenter = "", ...enter] = target.launcher;
-  const serve = ["/usr/sbin/sshd", "-D", "-f", join(folder, "sshd_config"), ...listen];
-  const server = spawn(nsenter, [...enter, ...serve], { stdio: "ignore" });
-  const options = `-o ProxyCommand=none -o RemoteCommand=none -o HostKeyAlias=target -p ${sshPort}`;
-  const ssh = `ssh -F ${folder}/ssh_config ${options} ${target.address}`;
+  const server = await startSshServer(folder, target);
+  const ssh = `ssh -F ${folder}/ssh_config target`;
+  const [nsenter = ""] = source.launcher;
   const onSource = async (script: string): Promise<string> => {
     const words = [...source.launcher.slice(1), "sh", "-c", script];
     return (await runOrThrow(nsenter, words, { timeoutMs: 600_000 })).stdout;
@@ -129,7 +122,7 @@ async function timeTar(hosts: ContainerHosts, from: string, to: string): Promise
 async function timeMove(hosts: ContainerHosts, to: string): Promise<Omit<Round, "tarMs">> {
   const findLastWrite = (): Promise<string> => query(hosts, "SELECT max(id) FROM writes");
   const first = await hosts.until("a write", findLastWrite, /^\d+$/);
-  const stopWatching = await watchMemory(hosts);
+  const stopWatching = watchGrowth(await findSwarmdPids(hosts));
   const start = performance.now();
   await hosts.local.mustCtl("service", "move", "db", to).catch((error: unknown) => {
     stopWatching();
@@ -142,27 +135,6 @@ async function timeMove(hosts: ContainerHosts, to: string): Promise<Omit<Round, 
   const gaps = `SELECT at - lag(at) OVER (ORDER BY id) AS gap FROM writes WHERE id >= ${first}`;
   const longest = `SELECT round(1000 * extract(epoch FROM max(gap))) FROM (${gaps}) AS gaps`;
   return { moveMs, growthMib, downMs: Number(await query(hosts, longest)) };
-}
-
-/** The returned function stops watching, and returns the largest growth of any swarmd's resident memory. */
-async function watchMemory(hosts: ContainerHosts): Promise<() => number> {
-  const pids = await Promise.all(
-    hosts.local.nodes.map(async ({ stateDirectory }) => {
-      const pattern = `^${process.execPath} .*${stateDirectory}`;
-      return (await runOrThrow("pgrep", ["--newest", "--full", pattern])).stdout.trim();
-    }),
-  );
-  const read = (): readonly number[] =>
-    pids.map((pid) => readMib(readFileSync(`/proc/${pid}/status`, "utf8"), "VmRSS") ?? 0);
-  const before = read();
-  let growthMib = 0;
-  const timer = setInterval(() => {
-    growthMib = Math.max(growthMib, ...read().map((mib, index) => mib - (before[index] ?? 0)));
-  }, memoryIntervalMs);
-  return () => {
-    clearInterval(timer);
-    return growthMib;
-  };
 }
 
 /** A time is meaningless if the move lost data or disturbed the managers. */

@@ -1,11 +1,13 @@
 // Local SSH hosts with their own keys and configuration. Each connection starts a real sshd over a pipe, so no port or
 // service is needed.
+import { type ChildProcess, spawn } from "node:child_process";
 import { chmodSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { userInfo } from "node:os";
 import { join } from "node:path";
 import { runOrThrow } from "../base/run.ts";
 
 const sshd = "/usr/sbin/sshd";
+const sshPort = 2222;
 
 /**
  * Creates the hosts in `folder`, each with its additional sshd options. Returns an environment in which `ssh` reaches
@@ -58,4 +60,32 @@ export async function makeSshHosts(
   chmodSync(at("bin/ssh"), 0o755);
   if (process.getuid?.() === 0) mkdirSync("/run/sshd", { recursive: true, mode: 0o755 });
   return { ...process.env, PATH: `${at("bin")}:${process.env["PATH"]}` };
+}
+
+/** Starts an sshd that listens on a machine's address, for measurements over a network. `folder/bin/ssh` reaches it as `target`. */
+export async function startSshServer(
+  folder: string,
+  { address, launcher }: { readonly address: string; readonly launcher: readonly string[] },
+): Promise<ChildProcess> {
+  await makeSshHosts(folder, { target: [] });
+  const path = join(folder, "ssh_config");
+  // The first value of a setting wins.
+  const settings = [
+    `HostName ${address}`,
+    `Port ${sshPort}`,
+    "HostKeyAlias target",
+    "ProxyCommand none",
+    "RemoteCommand none",
+  ];
+  writeFileSync(path, `Host target\n  ${settings.join("\n  ")}\n${readFileSync(path, "utf8")}`);
+  const listen = ["-o", `ListenAddress=${address}:${sshPort}`, "-o", "PidFile=none"];
+  const [program = "", ...words] = [
+    ...launcher,
+    sshd,
+    "-D",
+    "-f",
+    join(folder, "sshd_config"),
+    ...listen,
+  ];
+  return spawn(program, words, { stdio: "ignore" });
 }
