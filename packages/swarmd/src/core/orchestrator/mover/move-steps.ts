@@ -109,6 +109,7 @@ function findProblem(world: MoveWorld, move: MoveRecord, incoming: Task): string
   const isUpdated = [incoming, ...wanted].some((task) => isTaskDirtyIn(transaction, service, task));
   if (isUpdated || !isWanted(incoming)) return "the service was updated";
   if (isTerminal(state)) return `the target rejected the task: ${err}`;
+  if (hasLeftSource(world, move, wanted)) return "the task was restarted on another node";
   const source = transaction.get("node", move.sourceId);
   const isDraining =
     source?.spec.availability === "DRAIN" && readPolicy(moveVolumesPolicy, source.spec);
@@ -121,6 +122,19 @@ function findProblem(world: MoveWorld, move: MoveRecord, incoming: Task): string
     checkSource(transaction, service, move) ??
     (isPlaced ? checkTarget(transaction, service, move, incoming.nodeId) : undefined)
   );
+}
+
+/** A slot that had no data yet, or is not bound to it, can restart anywhere. The source's copy is then not the current one. */
+function hasLeftSource(
+  { transaction, service }: MoveWorld,
+  move: MoveRecord,
+  wanted: readonly Task[],
+): boolean {
+  const nodeIds = [
+    findDataNode(transaction, service, move.slot) ?? "",
+    ...wanted.map(({ nodeId }) => nodeId),
+  ];
+  return copiesVolumes(service, move) && nodeIds.some((id) => id !== "" && id !== move.sourceId);
 }
 
 function stopSource(world: MoveWorld, move: MoveRecord, incoming: Task): MoveStep {

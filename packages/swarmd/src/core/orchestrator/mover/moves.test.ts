@@ -99,6 +99,20 @@ test("a task that is waiting for its restart is not restarted after the move", (
   expect(world.live()).toEqual(onTarget);
 });
 
+test("a move fails if the slot's first task is rejected and its replacement runs elsewhere", () => {
+  const world = new StatefulWorld(3);
+  world.workers.conductOf = ({ nodeId }) => (nodeId === "node-1" ? "never-prepares" : "runs");
+  world.deploy(1, { hasVolume: true, policies: { "sticky-volumes": "true" } });
+  world.requestMove("node-2");
+  world.setNode("node-1", { availability: "PAUSE" });
+  world.report(world.tasks()[0]?.id ?? "", "REJECTED");
+  world.harness.advance(60_000);
+  expect([world.move()?.error, world.live()]).toEqual([
+    "the task was restarted on another node",
+    ["1 node-3 RUNNING/RUNNING"],
+  ]);
+});
+
 test("only --no-copy moves a slot away from a node that is down", () => {
   const world = aDatabase();
   world.setNode("node-1", { state: "DOWN" });
