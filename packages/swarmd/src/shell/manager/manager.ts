@@ -142,6 +142,7 @@ export class Manager {
     // `start()` may still be waiting for the swarm to be initialized. Unblock it, so that it sees the shutdown.
     this.#settled.resolve("serving");
     if (this.#transport !== undefined) await leaderTracker.handOver();
+    await listeners.drainForwarded();
     timer.cancel();
     leaderServices.stop();
     watches.stop();

@@ -3,6 +3,7 @@
 // grpc-js can either require client certificates or never request them, and its experimental third mode passes on
 // unverified certificates. SwarmKit needs "verify if given", so connections are verified here and injected into grpc-js
 // as plain connections.
+
 import { constants } from "node:crypto";
 import type { ServerHttp2Stream } from "node:http2";
 import type { AddressInfo } from "node:net";
@@ -24,6 +25,7 @@ import { exchangeWindowBytes, isExchangePath } from "../exchange-traffic.ts";
 import { createInjector, type Inject } from "../server/injector.ts";
 import { AdmittedConnections } from "./admitted-connections.ts";
 import { ConnectionSweeper } from "./connection-sweeper.ts";
+import { ForwardingSessions } from "./forwarding-sessions.ts";
 import { growWindowWith, isRaftPath, raftWindowBytes } from "./growing-window.ts";
 import { HandshakeQueue } from "./handshake-queue.ts";
 import { identifyPeer } from "./peer.ts";
@@ -54,6 +56,7 @@ export class RemoteListener {
   });
   readonly #connections = new AdmittedConnections();
   readonly #sweeper = new ConnectionSweeper(this.#connections);
+  readonly #forwarding = new ForwardingSessions();
   readonly #injectMember: Inject;
   readonly #injectUnauthenticated: Inject;
   readonly #log: Logger;
@@ -70,9 +73,10 @@ export class RemoteListener {
   ) {
     this.#log = log;
     this.#rootPem = identity.rootPem;
-    this.#injectMember = createInjector(grpcServer, log, (stream, path) =>
-      this.#growWindow(stream, path),
-    );
+    this.#injectMember = createInjector(grpcServer, log, (stream, path) => {
+      if (stream.session !== undefined) this.#forwarding.observe(stream.session, path);
+      this.#growWindow(stream, path);
+    });
     this.#injectUnauthenticated =
       unauthenticated === grpcServer ? this.#injectMember : createInjector(unauthenticated, log);
     this.#server = createServer({
@@ -159,6 +163,11 @@ export class RemoteListener {
   /** Closes dead and expired connections; see `ConnectionSweeper`. */
   sweep(nowMs: number): void {
     this.#sweeper.sweep(nowMs);
+  }
+
+  /** Lets the requests that other managers have forwarded finish. */
+  async drainForwarded(spanMsMax: number): Promise<void> {
+    await this.#forwarding.drain(spanMsMax);
   }
 
   /** Stops listening and closes all connections. Those in a handshake are closed when it completes. */

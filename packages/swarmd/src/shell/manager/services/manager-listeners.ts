@@ -94,6 +94,11 @@ export class ManagerListeners {
     await this.#local.drain(drainMsMax);
   }
 
+  /** Call after transferring leadership, so that no further requests are forwarded to this manager. */
+  async drainForwarded(): Promise<void> {
+    await this.#remote.drainForwarded(drainMsMax);
+  }
+
   /** Closes the control socket. */
   closeLocal(): void {
     this.#local.close();

@@ -1,0 +1,34 @@
+// The HTTP/2 sessions over which other managers forward users' requests to this one.
+import type { Http2Session } from "node:http2";
+import type { Millis } from "../../../core/lib/time.ts";
+
+const controlPathPrefix = "/docker.swarmkit.v1.Control/";
+
+export class ForwardingSessions {
+  readonly #sessions = new Set<Http2Session>();
+
+  /** Call for each request from another node. */
+  observe(session: Http2Session, path: string | undefined): void {
+    if (!path?.startsWith(controlPathPrefix) || this.#sessions.has(session)) return;
+    this.#sessions.add(session);
+    session.once("close", () => this.#sessions.delete(session));
+  }
+
+  /**
+   * Sends GOAWAY and waits for the requests in progress. If their connection were closed instead, the sender could not
+   * tell whether a write was applied, and so could not retry it on the next leader.
+   */
+  async drain(spanMsMax: Millis): Promise<void> {
+    const closed = [...this.#sessions].map(
+      (session) =>
+        new Promise((resolve) => {
+          session.once("close", resolve);
+          session.close();
+        }),
+    );
+    const overdue = Promise.withResolvers<void>();
+    const timer = setTimeout(overdue.resolve, spanMsMax);
+    await Promise.race([Promise.all(closed), overdue.promise]);
+    clearTimeout(timer);
+  }
+}
