@@ -94,6 +94,8 @@ export class Agent {
     executor.networks?.watch(() => this.describeAgain());
     const tasks = await this.#options.journal.load();
     if (tasks.length > 0) this.#options.log.info("resuming tasks", { tasks: tasks.length });
+    // A resumed task may never change state again, and the networks would not learn of it.
+    for (const { task } of tasks) executor.networks?.taskChanged(task);
     this.#step({ type: "start", tasks });
   }
 
