@@ -24,7 +24,13 @@ describe.runIf(hasGoEngine("control-api.test.ts"))(title, () => {
     // As the engine's own agent has.
     client = new RpcClient(swarm.first.socket, { kind: "local" });
     const request = getCodec("SessionRequest").create({ description: { hostname: "manager" } });
-    await client.stream(services.Dispatcher.Session, request, leaving.signal).next();
+    const { Heartbeat, Session } = services.Dispatcher;
+    const { value } = await client.stream(Session, request, leaving.signal).next();
+    const sessionId = value?.sessionId ?? "";
+    // Without heartbeats the node would be marked as down in the middle of a slow comparison.
+    const beat = () => client.call(Heartbeat, { sessionId }, { timeoutMs: 60_000 });
+    const timer = setInterval(() => void beat().catch(() => undefined), 4000);
+    leaving.signal.addEventListener("abort", () => clearInterval(timer));
   });
   afterAll(async () => {
     leaving.abort();

@@ -1,6 +1,8 @@
 // Tests changes that users and the kernel make to task containers without the agent's knowledge. The engine and the
 // agent are real, and only the manager is a fake.
 
+import { once } from "node:events";
+import { get } from "node:http";
 import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import type { DeepPartial, TaskSpec } from "../../packages/proto/gen/types.ts";
 import { packTar } from "../../scripts/lib/base/tar.ts";
@@ -69,13 +71,28 @@ describe.runIf(hasEngineFor(title))(title, () => {
 
   test("that runs out of memory, or cannot run its program, says so", async () => {
     const resources = { limits: { memoryBytes: 2 ** 23 } };
-    // containerd watches for OOM kills only once the container has started, so the task waits for a file.
-    const script = "until [ -e /tmp/go ]; do sleep 0.1; done; exec tail /dev/zero";
+    // containerd watches for OOM kills only once the container has started, and the engine ignores one that it learns
+    // of after the exit. The task therefore waits for a file before each step.
+    const until = (file: string) => `until [ -e /tmp/${file} ]; do sleep 0.1; done`;
+    const script = `${until("go")}; tail /dev/zero; code=$?; ${until("exit")}; exit $code`;
     agent.assign("greedy", { ...shell(script), resources });
     const { container } = await agent.dispatcher.reported("greedy", "RUNNING");
-    const path = `/containers/${container?.containerId}/archive?path=/tmp`;
-    const body = packTar([{ type: "file", path: "go", data: Buffer.alloc(0) }]);
-    await callEngine(testEngine, { method: "PUT", path, body });
+    const containerId = container?.containerId;
+    const create = (file: string) => {
+      const body = packTar([{ type: "file", path: file, data: Buffer.alloc(0) }]);
+      const path = `/containers/${containerId}/archive?path=/tmp`;
+      return callEngine(testEngine, { method: "PUT", path, body });
+    };
+    const filters = encodeURIComponent(
+      JSON.stringify({ container: [containerId], event: ["oom"] }),
+    );
+    const request = get({ socketPath: testEngine, path: `/events?since=1&filters=${filters}` });
+    const [events] = await once(request, "response");
+    const killed = once(events, "data");
+    await create("go");
+    await killed;
+    events.destroy();
+    await create("exit");
     agent.assign("lost", { container: { image, command: ["no-such-program"] } });
     expect((await agent.dispatcher.reported("greedy", "FAILED")).err).toBe(
       "task: non-zero exit (137): out of memory",
