@@ -61,6 +61,7 @@ export const layers: readonly Layer[] = [
   component("dispatcher"),
   component("endpoints"),
   component("engine-exchange"),
+  component("gateway"),
   component("gossip", "@swarmkit/proto"),
   component("log-broker"),
   component("network", `${core}/gossip`, "@swarmkit/proto"),
@@ -180,6 +181,8 @@ export const layers: readonly Layer[] = [
   {
     path: `${shell}/worker/network`,
     mayImport: [
+      `${core}/gateway`,
+      `${shell}/tls`,
       `${core}/gossip`,
       `${core}/lib`,
       `${core}/network`,

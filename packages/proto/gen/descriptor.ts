@@ -11,6 +11,12 @@ export const enums: Readonly<Record<string, Readonly<Record<string, number>>>> =
     COMPLETE: 0,
     INCREMENTAL: 1,
   },
+  CertificateState: {
+    PENDING: 0,
+    VALID: 1,
+    EXPIRING: 2,
+    EXPIRED: 3,
+  },
   ContainerSpecIsolation: {
     ISOLATION_DEFAULT: 0,
     ISOLATION_PROCESS: 1,
@@ -307,6 +313,17 @@ export const messages: Readonly<Record<string, string>> = {
   AcceptancePolicyRoleAdmissionPolicySecret: `docker.swarmkit.v1.AcceptancePolicy.RoleAdmissionPolicy.Secret
 1 data bytes
 2 alg string`,
+  AcmeSettings: `swarmkit.extension.v1.AcmeSettings
+1 directory_url string
+2 email string
+3 roots_pem string`,
+  AddCertificateRequest: `swarmkit.extension.v1.AddCertificateRequest
+1 name string
+2 chain_pem string
+3 key_pem string`,
+  AddCertificateResponse: `swarmkit.extension.v1.AddCertificateResponse
+1 certificate CertificateStatus
+2 warnings string repeated`,
   Annotations: `docker.swarmkit.v1.Annotations
 1 name string
 2 labels string map
@@ -413,6 +430,20 @@ export const messages: Readonly<Record<string, string>> = {
 3 status IssuanceStatus non-nullable
 4 certificate bytes
 5 cn string`,
+  CertificateStatus: `swarmkit.extension.v1.CertificateStatus
+1 id string
+2 name string
+3 uploaded bool
+4 hosts string repeated
+5 state CertificateState
+6 fingerprint string
+7 issuer string
+8 not_before Timestamp
+9 not_after Timestamp
+10 next_attempt Timestamp
+11 attempts uint32
+12 problem string
+13 in_use bool`,
   CheckChangesRequest: `swarmkit.extension.v1.CheckChangesRequest
 1 changes PlannedChange repeated`,
   CheckChangesResponse: `swarmkit.extension.v1.CheckChangesResponse
@@ -460,6 +491,9 @@ export const messages: Readonly<Record<string, string>> = {
 1 annotations Annotations non-nullable
 2 data bytes
 3 templating Driver`,
+  ConfigureAcmeRequest: `swarmkit.extension.v1.ConfigureAcmeRequest
+1 acme AcmeSettings`,
+  ConfigureAcmeResponse: `swarmkit.extension.v1.ConfigureAcmeResponse`,
   ContainerSpec: `docker.swarmkit.v1.ContainerSpec
 1 image string
 2 labels string map
@@ -739,6 +773,24 @@ export const messages: Readonly<Record<string, string>> = {
 1 blobs BlobState repeated`,
   FollowEndpointsRequest: `swarmkit.extension.v1.FollowEndpointsRequest
 1 index uint64`,
+  FollowGatewayRequest: `swarmkit.extension.v1.FollowGatewayRequest
+1 index uint64`,
+  GatewayCertificate: `swarmkit.extension.v1.GatewayCertificate
+1 fingerprint string
+2 chain_pem string
+3 key_pem string`,
+  GatewayMessage: `swarmkit.extension.v1.GatewayMessage
+1 index uint64
+2 network_id string
+3 thumbprint string
+4 routes GatewayRoute repeated
+5 fingerprints string repeated
+6 certificates GatewayCertificate repeated`,
+  GatewayRoute: `swarmkit.extension.v1.GatewayRoute
+1 host string
+2 path string
+3 port uint32
+4 service_id string`,
   GenericResource: `docker.swarmkit.v1.GenericResource
 1 named_resource_spec NamedGenericResource oneof=resource
 2 discrete_resource_spec DiscreteGenericResource oneof=resource`,
@@ -757,6 +809,12 @@ export const messages: Readonly<Record<string, string>> = {
 1 extension_id string`,
   GetExtensionResponse: `docker.swarmkit.v1.GetExtensionResponse
 1 extension Extension`,
+  GetGatewayRequest: `swarmkit.extension.v1.GetGatewayRequest`,
+  GetGatewayResponse: `swarmkit.extension.v1.GetGatewayResponse
+1 service_id string
+2 acme AcmeSettings
+3 routes RouteStatus repeated
+4 certificates CertificateStatus repeated`,
   GetNetworkRequest: `docker.swarmkit.v1.GetNetworkRequest
 1 name string
 2 network_id string`,
@@ -1335,6 +1393,9 @@ export const messages: Readonly<Record<string, string>> = {
 1 index uint32
 2 message string
 3 field string`,
+  RemoveCertificateRequest: `swarmkit.extension.v1.RemoveCertificateRequest
+1 name string`,
+  RemoveCertificateResponse: `swarmkit.extension.v1.RemoveCertificateResponse`,
   RemoveConfigRequest: `docker.swarmkit.v1.RemoveConfigRequest
 1 config_id string`,
   RemoveConfigResponse: `docker.swarmkit.v1.RemoveConfigResponse`,
@@ -1369,6 +1430,9 @@ export const messages: Readonly<Record<string, string>> = {
 1 volume_id string
 2 force bool`,
   RemoveVolumeResponse: `docker.swarmkit.v1.RemoveVolumeResponse`,
+  RenewCertificateRequest: `swarmkit.extension.v1.RenewCertificateRequest
+1 host string`,
+  RenewCertificateResponse: `swarmkit.extension.v1.RenewCertificateResponse`,
   RenewExpiredRequest: `swarmkit.extension.v1.RenewExpiredRequest
 1 certificate bytes
 2 csr bytes`,
@@ -1432,6 +1496,16 @@ export const messages: Readonly<Record<string, string>> = {
 1 ca_cert bytes
 2 ca_key bytes
 3 cross_signed_ca_cert bytes`,
+  RouteStatus: `swarmkit.extension.v1.RouteStatus
+1 host string
+2 path string
+3 port uint32
+4 service_id string
+5 service_name string
+6 healthy_backends uint32
+7 backends uint32
+8 certificate_id string
+9 owner_name string`,
   RuntimeTarget: `docker.swarmkit.v1.RuntimeTarget`,
   SaveSnapshotRequest: `swarmkit.extension.v1.SaveSnapshotRequest`,
   Secret: `docker.swarmkit.v1.Secret

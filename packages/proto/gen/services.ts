@@ -266,6 +266,30 @@ export interface Services {
      */
     readonly CallEngine: Method<"EngineRequest", "EngineAnswer">;
   };
+  /** Served by the leader. No response contains a private key. */
+  readonly Gateway: {
+    /** Returns the ACME settings, the routes and the certificates. */
+    readonly GetGateway: Method<"GetGatewayRequest", "GetGatewayResponse">;
+    /** Replaces the ACME settings. The first call creates the account key, which never changes. */
+    readonly ConfigureAcme: Method<"ConfigureAcmeRequest", "ConfigureAcmeResponse">;
+    /**
+     * Stores a certificate, or replaces the uploaded certificate with the same name. Returns INVALID_ARGUMENT if the
+     * proxy could not serve it.
+     */
+    readonly AddCertificate: Method<"AddCertificateRequest", "AddCertificateResponse">;
+    /** Deletes an uploaded certificate and its key. */
+    readonly RemoveCertificate: Method<"RemoveCertificateRequest", "RemoveCertificateResponse">;
+    /** Orders a host's certificate now, regardless of its age and of any back-off. */
+    readonly RenewCertificate: Method<"RenewCertificateRequest", "RenewCertificateResponse">;
+  };
+  /** Served by every manager from its local replica of the store. */
+  readonly GatewayNodes: {
+    /**
+     * Streams the proxy's configuration, including private keys. Returns NOT_FOUND unless the calling node has a
+     * gateway task. Waits for the manager's replica to reach the requested index, and returns UNAVAILABLE on timeout.
+     */
+    readonly FollowGateway: Method<"FollowGatewayRequest", "GatewayMessage">;
+  };
   /** Reports whether a manager's service is available. */
   readonly Health: {
     /** Returns the current status immediately. Fails with NOT_FOUND for an unknown service name. */
@@ -1239,6 +1263,82 @@ export const services: Services = {
       isDeprecated: false,
       authorization: {
         roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  Gateway: {
+    GetGateway: {
+      path: "/swarmkit.extension.v1.Gateway/GetGateway",
+      request: "GetGatewayRequest",
+      response: "GetGatewayResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    ConfigureAcme: {
+      path: "/swarmkit.extension.v1.Gateway/ConfigureAcme",
+      request: "ConfigureAcmeRequest",
+      response: "ConfigureAcmeResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    AddCertificate: {
+      path: "/swarmkit.extension.v1.Gateway/AddCertificate",
+      request: "AddCertificateRequest",
+      response: "AddCertificateResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    RemoveCertificate: {
+      path: "/swarmkit.extension.v1.Gateway/RemoveCertificate",
+      request: "RemoveCertificateRequest",
+      response: "RemoveCertificateResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    RenewCertificate: {
+      path: "/swarmkit.extension.v1.Gateway/RenewCertificate",
+      request: "RenewCertificateRequest",
+      response: "RenewCertificateResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  GatewayNodes: {
+    FollowGateway: {
+      path: "/swarmkit.extension.v1.GatewayNodes/FollowGateway",
+      request: "FollowGatewayRequest",
+      response: "GatewayMessage",
+      clientStreaming: false,
+      serverStreaming: true,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-worker","swarm-manager"],
         insecure: false,
       },
     },

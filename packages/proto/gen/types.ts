@@ -36,6 +36,13 @@ export type AssignmentsMessageType =
   | "COMPLETE"
   | "INCREMENTAL";
 
+/** The stage of a certificate's life. */
+export type CertificateState =
+  | "PENDING"
+  | "VALID"
+  | "EXPIRING"
+  | "EXPIRED";
+
 /** The isolation mode of a Windows container. */
 export type ContainerSpecIsolation =
   | "ISOLATION_DEFAULT"
@@ -395,6 +402,30 @@ export interface AcceptancePolicyRoleAdmissionPolicySecret extends Message {
   readonly alg: string;
 }
 
+/** Where and as whom the leader orders certificates. */
+export interface AcmeSettings extends Message {
+  /** An HTTPS URL. Empty if only uploaded certificates are used. */
+  readonly directoryUrl: string;
+  readonly email: string;
+  /** The PEM roots that the directory's HTTPS certificate chains to. Empty for the system's roots. */
+  readonly rootsPem: string;
+}
+
+/** A certificate that the user has obtained elsewhere. */
+export interface AddCertificateRequest extends Message {
+  readonly name: string;
+  /** PEM: the certificate and its intermediates, in any order. */
+  readonly chainPem: string;
+  /** PEM, not encrypted. */
+  readonly keyPem: string;
+}
+
+/** The stored certificate. */
+export interface AddCertificateResponse extends Message {
+  readonly certificate?: CertificateStatus | undefined;
+  readonly warnings: readonly string[];
+}
+
 /** The name and user-defined metadata of an object. */
 export interface Annotations extends Message {
   readonly name: string;
@@ -623,6 +654,29 @@ export interface Certificate extends Message {
   readonly cn: string;
 }
 
+/** A certificate, or the attempts to get one. */
+export interface CertificateStatus extends Message {
+  readonly id: string;
+  /** For ACME, the host name. */
+  readonly name: string;
+  readonly uploaded: boolean;
+  readonly hosts: readonly string[];
+  readonly state: CertificateState;
+  /** SHA-256 in hexadecimal. This and the next three fields are empty until there is a certificate. */
+  readonly fingerprint: string;
+  readonly issuer: string;
+  readonly notBefore?: Timestamp | undefined;
+  readonly notAfter?: Timestamp | undefined;
+  /** When the leader will order next. Absent if it will not. */
+  readonly nextAttempt?: Timestamp | undefined;
+  /** The attempts since the last success. */
+  readonly attempts: number;
+  /** Why the last attempt failed, and what to do about it. */
+  readonly problem: string;
+  /** Whether a route uses the certificate. */
+  readonly inUse: boolean;
+}
+
 /** The changes, in the order in which the client would make them. */
 export interface CheckChangesRequest extends Message {
   readonly changes: readonly PlannedChange[];
@@ -731,6 +785,14 @@ export interface ConfigSpec extends Message {
   /** If the driver name is `golang`, the node renders the data as a template. */
   readonly templating?: Driver | undefined;
 }
+
+/** New ACME settings. */
+export interface ConfigureAcmeRequest extends Message {
+  readonly acme?: AcmeSettings | undefined;
+}
+
+/** Empty. */
+export interface ConfigureAcmeResponse extends Message {}
 
 /** The configuration of a task's container. */
 export interface ContainerSpec extends Message {
@@ -1338,6 +1400,40 @@ export interface FollowEndpointsRequest extends Message {
   readonly index: number;
 }
 
+/** Subscribes to the proxy's configuration. */
+export interface FollowGatewayRequest extends Message {
+  /** The index of the latest message received from any manager, or 0 if there was none. */
+  readonly index: number;
+}
+
+/** A certificate with its private key. */
+export interface GatewayCertificate extends Message {
+  readonly fingerprint: string;
+  readonly chainPem: string;
+  readonly keyPem: string;
+}
+
+/** The whole configuration, except that a stream carries each certificate only once. */
+export interface GatewayMessage extends Message {
+  /** The Raft index of the replica that produced this message. */
+  readonly index: number;
+  readonly networkId: string;
+  /** The thumbprint of the ACME account key. Empty if there is no account. */
+  readonly thumbprint: string;
+  readonly routes: readonly GatewayRoute[];
+  /** The certificates to serve. Apply the message only once all of them have arrived. */
+  readonly fingerprints: readonly string[];
+  readonly certificates: readonly GatewayCertificate[];
+}
+
+/** A route in effect. The node finds the service's tasks among its endpoints. */
+export interface GatewayRoute extends Message {
+  readonly host: string;
+  readonly path: string;
+  readonly port: number;
+  readonly serviceId: string;
+}
+
 /** A user-defined resource that nodes advertise and tasks request. */
 export interface GenericResource extends Message {
   /** At most one of `resource` is set. */
@@ -1381,6 +1477,19 @@ export interface GetExtensionRequest extends Message {
 /** Returns the requested extension. */
 export interface GetExtensionResponse extends Message {
   readonly extension?: Extension | undefined;
+}
+
+/** Empty. */
+export interface GetGatewayRequest extends Message {}
+
+/** The state of the gateway. */
+export interface GetGatewayResponse extends Message {
+  /** Empty if the gateway is disabled. */
+  readonly serviceId: string;
+  /** Absent if the gateway has never been enabled. */
+  readonly acme?: AcmeSettings | undefined;
+  readonly routes: readonly RouteStatus[];
+  readonly certificates: readonly CertificateStatus[];
 }
 
 /** Identifies the network to return by ID, or by name if the ID is empty. */
@@ -2637,6 +2746,14 @@ export interface RefusedChange extends Message {
   readonly field: string;
 }
 
+/** Identifies an uploaded certificate. */
+export interface RemoveCertificateRequest extends Message {
+  readonly name: string;
+}
+
+/** Empty. */
+export interface RemoveCertificateResponse extends Message {}
+
 /** Identifies the config to delete. */
 export interface RemoveConfigRequest extends Message {
   readonly configId: string;
@@ -2722,6 +2839,14 @@ export interface RemoveVolumeRequest extends Message {
 
 /** An empty response. */
 export interface RemoveVolumeResponse extends Message {}
+
+/** Identifies a routed host. */
+export interface RenewCertificateRequest extends Message {
+  readonly host: string;
+}
+
+/** Empty. */
+export interface RenewCertificateResponse extends Message {}
 
 /** A request to renew an expired certificate. */
 export interface RenewExpiredRequest extends Message {
@@ -2875,6 +3000,24 @@ export interface RootRotation extends Message {
    * until all nodes trust the new root.
    */
   readonly crossSignedCaCert: Uint8Array;
+}
+
+/** A route and its backends. */
+export interface RouteStatus extends Message {
+  readonly host: string;
+  /** Empty for the whole host. */
+  readonly path: string;
+  readonly port: number;
+  readonly serviceId: string;
+  readonly serviceName: string;
+  /** The tasks that receive requests. */
+  readonly healthyBackends: number;
+  /** The tasks that should be running. */
+  readonly backends: number;
+  /** The ID of the host's certificate. Empty if it has none and none will be ordered. */
+  readonly certificateId: string;
+  /** Set if the route is not in effect because another service owns the host and path. */
+  readonly ownerName: string;
 }
 
 /** Marks a config that is used by the engine and is not exposed to the container. */
@@ -3616,6 +3759,9 @@ export interface MessageTypes {
   readonly AcceptancePolicy: AcceptancePolicy;
   readonly AcceptancePolicyRoleAdmissionPolicy: AcceptancePolicyRoleAdmissionPolicy;
   readonly AcceptancePolicyRoleAdmissionPolicySecret: AcceptancePolicyRoleAdmissionPolicySecret;
+  readonly AcmeSettings: AcmeSettings;
+  readonly AddCertificateRequest: AddCertificateRequest;
+  readonly AddCertificateResponse: AddCertificateResponse;
   readonly Annotations: Annotations;
   readonly Any: Any;
   readonly ApplyRequest: ApplyRequest;
@@ -3642,6 +3788,7 @@ export interface MessageTypes {
   readonly CarriedService: CarriedService;
   readonly CarriedSubnet: CarriedSubnet;
   readonly Certificate: Certificate;
+  readonly CertificateStatus: CertificateStatus;
   readonly CheckChangesRequest: CheckChangesRequest;
   readonly CheckChangesResponse: CheckChangesResponse;
   readonly Cluster: Cluster;
@@ -3652,6 +3799,8 @@ export interface MessageTypes {
   readonly Config: Config;
   readonly ConfigReference: ConfigReference;
   readonly ConfigSpec: ConfigSpec;
+  readonly ConfigureAcmeRequest: ConfigureAcmeRequest;
+  readonly ConfigureAcmeResponse: ConfigureAcmeResponse;
   readonly ContainerSpec: ContainerSpec;
   readonly ContainerSpecDNSConfig: ContainerSpecDNSConfig;
   readonly ContainerSpecPullOptions: ContainerSpecPullOptions;
@@ -3740,6 +3889,10 @@ export interface MessageTypes {
   readonly FindBlobsRequest: FindBlobsRequest;
   readonly FindBlobsResponse: FindBlobsResponse;
   readonly FollowEndpointsRequest: FollowEndpointsRequest;
+  readonly FollowGatewayRequest: FollowGatewayRequest;
+  readonly GatewayCertificate: GatewayCertificate;
+  readonly GatewayMessage: GatewayMessage;
+  readonly GatewayRoute: GatewayRoute;
   readonly GenericResource: GenericResource;
   readonly GenericRuntimeSpec: GenericRuntimeSpec;
   readonly GetClusterRequest: GetClusterRequest;
@@ -3748,6 +3901,8 @@ export interface MessageTypes {
   readonly GetConfigResponse: GetConfigResponse;
   readonly GetExtensionRequest: GetExtensionRequest;
   readonly GetExtensionResponse: GetExtensionResponse;
+  readonly GetGatewayRequest: GetGatewayRequest;
+  readonly GetGatewayResponse: GetGatewayResponse;
   readonly GetNetworkRequest: GetNetworkRequest;
   readonly GetNetworkResponse: GetNetworkResponse;
   readonly GetNodeRequest: GetNodeRequest;
@@ -3904,6 +4059,8 @@ export interface MessageTypes {
   readonly RaftpbSnapshot: RaftpbSnapshot;
   readonly RaftpbSnapshotMetadata: RaftpbSnapshotMetadata;
   readonly RefusedChange: RefusedChange;
+  readonly RemoveCertificateRequest: RemoveCertificateRequest;
+  readonly RemoveCertificateResponse: RemoveCertificateResponse;
   readonly RemoveConfigRequest: RemoveConfigRequest;
   readonly RemoveConfigResponse: RemoveConfigResponse;
   readonly RemoveExtensionRequest: RemoveExtensionRequest;
@@ -3924,6 +4081,8 @@ export interface MessageTypes {
   readonly RemoveTaskResponse: RemoveTaskResponse;
   readonly RemoveVolumeRequest: RemoveVolumeRequest;
   readonly RemoveVolumeResponse: RemoveVolumeResponse;
+  readonly RenewCertificateRequest: RenewCertificateRequest;
+  readonly RenewCertificateResponse: RenewCertificateResponse;
   readonly RenewExpiredRequest: RenewExpiredRequest;
   readonly RenewExpiredResponse: RenewExpiredResponse;
   readonly ReplicateBlobsRequest: ReplicateBlobsRequest;
@@ -3945,6 +4104,7 @@ export interface MessageTypes {
   readonly RestartPolicy: RestartPolicy;
   readonly RootCA: RootCA;
   readonly RootRotation: RootRotation;
+  readonly RouteStatus: RouteStatus;
   readonly RuntimeTarget: RuntimeTarget;
   readonly SaveSnapshotRequest: SaveSnapshotRequest;
   readonly Secret: Secret;
@@ -4033,6 +4193,7 @@ export type MessageName = keyof MessageTypes;
 export interface EnumTypes {
   readonly AssignmentChangeAssignmentAction: AssignmentChangeAssignmentAction;
   readonly AssignmentsMessageType: AssignmentsMessageType;
+  readonly CertificateState: CertificateState;
   readonly ContainerSpecIsolation: ContainerSpecIsolation;
   readonly CsiControllerServiceCapabilityRPCType: CsiControllerServiceCapabilityRPCType;
   readonly CsiNodeServiceCapabilityRPCType: CsiNodeServiceCapabilityRPCType;

@@ -26,6 +26,7 @@ const csiFacts: Omit<Facts, "services"> = readFacts("csi-facts.json");
 const EXTENSION = "swarmkit.extension.v1";
 
 const ownEnums: readonly string[] = [
+  "CertificateState",
   "EndpointState",
   "EngineRefusalReason",
   "ServiceDetail",
@@ -71,7 +72,9 @@ test("a service of our own bears its package's name, and is for managers unless 
     for (const { authorization, path } of Object.values(methods)) {
       const isDoor = name === "Admission";
       const nodes =
-        /\.(ContainerNames|Drains|Endpoints|EngineExchanges|Leftovers)\/|FetchBlob/.test(path)
+        /\.(ContainerNames|Drains|Endpoints|EngineExchanges|GatewayNodes|Leftovers)\/|FetchBlob/.test(
+          path,
+        )
           ? ["swarm-worker"]
           : [];
       const roles = isDoor ? [] : [...nodes, "swarm-manager"];

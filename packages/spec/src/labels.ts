@@ -34,6 +34,8 @@ export const serviceMarkers = {
   restartDependents: "swarmkit.ts.restart-dependents",
   run: "swarmkit.ts.run",
   runOnce: "swarmkit.ts.run-once",
+  /** Also on the gateway's network and containers. */
+  gateway: "swarmkit.ts.gateway",
 } as const;
 
 /** Node labels that apply to a single request. */
@@ -69,4 +71,6 @@ export const resourceKinds = {
   backup: "swarmkit.ts.backup",
   image: "swarmkit.ts.image",
   imageTag: "swarmkit.ts.image-tag",
+  acme: "swarmkit.ts.acme",
+  certificate: "swarmkit.ts.certificate",
 } as const;

@@ -11,7 +11,10 @@ function onTerminal(columns: number): RunOptions {
 }
 
 const compose = "services: {web: {image: 'busybox:1.37', ports: ['8080:80']}}";
-const files = new Map([["/shop/compose.yaml", Buffer.from(compose)]]);
+const files = new Map([
+  ["/shop/compose.yaml", Buffer.from(compose)],
+  ["/shop/own.pem", Buffer.from("PEM")],
+]);
 
 const views: readonly (readonly [string, string, RunOptions])[] = [
   ["On a terminal of 160 columns", "", onTerminal(160)],

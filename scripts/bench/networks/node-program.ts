@@ -26,6 +26,9 @@ const source = {
       });
     }
   },
+  followGateway: () => {
+    throw new Error("the benchmark has no gateway");
+  },
   reportDrained: async ({ taskIds }: { readonly taskIds: readonly string[] }): Promise<void> =>
     reported(taskIds),
   awaitDrained: async (): Promise<void> => undefined,

@@ -30,6 +30,8 @@ const packageOfProgram = {
   // The DNS clients are linked statically, against both musl and glibc.
   "musl-gcc": "musl-tools gcc libc6-dev",
   nginx: "nginx",
+  openssl: "openssl",
+  pebble: "pebble",
   php: "php-cli php-mysql",
   "redis-server": "redis-server",
   rsync: "rsync",

@@ -10,7 +10,7 @@ import { containerPolicies, loopbackPortsPolicy, networkModePolicy } from "./con
 import { formatLoopbackPort, isSamePort } from "./loopback-ports-type.ts";
 import { nodePolicies } from "./node-policies.ts";
 import { type Labeled, type Policy, readPolicy, showPolicy } from "./policy.ts";
-import { servicePolicies } from "./service-policies.ts";
+import { routesPolicy, servicePolicies } from "./service-policies.ts";
 
 type Owner = "service" | "node" | "cluster";
 
@@ -149,7 +149,11 @@ function checkLoopbackPorts(
 
 function checkNetworkMode(spec: ServiceSpec): SpecRefusal | undefined {
   const uses = [spec.networks, spec.task.networks, spec.endpoint?.ports ?? []].flat();
-  if (readPolicy(networkModePolicy, spec) !== "none" || uses.length === 0) return undefined;
+  if (readPolicy(networkModePolicy, spec) !== "none") return undefined;
+  if (readPolicy(routesPolicy, spec).length > 0) {
+    return refuse("invalid-argument", "a service with network mode none cannot have routes");
+  }
+  if (uses.length === 0) return undefined;
   return refuse(
     "invalid-argument",
     "a service with network mode none cannot have networks or published ports",

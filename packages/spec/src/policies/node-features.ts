@@ -18,7 +18,7 @@ export const permissions = [
 export type Permission = (typeof permissions)[number];
 
 /** Every swarmd of this release has these, provided that it runs containers. */
-export const builtInFeatures = ["container-options", "pushed-images"] as const;
+export const builtInFeatures = ["container-options", "gateway", "pushed-images"] as const;
 
 export type NodeFeature = Permission | (typeof builtInFeatures)[number];
 

@@ -1,10 +1,12 @@
 // The policies of a service. The leader reads them from the current service, never from a task's copy of the labels,
 // so a change takes effect without replacing tasks. The container policies are the exception.
+
 import { replicasMax } from "../replicas.ts";
 import { accept, refuse } from "../words/parsed.ts";
 import { containerPolicies } from "./container-policies.ts";
 import { type Dependencies, dependenciesType } from "./dependencies-type.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
+import { type Route, routesType } from "./routes-type.ts";
 import { booleanType, durationOrNever, parseCount } from "./types.ts";
 
 /** A number of replicas, or a percentage of them. `auto` is the update parallelism. */
@@ -71,10 +73,21 @@ export const replaceAfterPolicy: Policy<number> = definePolicy({
   protectsData: true,
 });
 
+export const routesPolicy: Policy<readonly Route[]> = definePolicy<readonly Route[]>({
+  name: "routes",
+  flag: "route",
+  title: "Routes",
+  summary: "serve a container port over HTTPS at a host name and path, through the gateway",
+  type: routesType,
+  default: [],
+  modes: ["replicated", "global"],
+});
+
 export const servicePolicies: readonly Policy[] = [
   dependsOnPolicy,
   maxUnavailablePolicy,
   replaceAfterPolicy,
+  routesPolicy,
   stickyPolicy,
   stickyVolumesPolicy,
   ...containerPolicies,

@@ -4,7 +4,7 @@
 
 import type { ContainerSpec, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { isPushedImage } from "../images/pushed-names.ts";
-import { type Labels, otherMarkers } from "../labels.ts";
+import { type Labels, otherMarkers, serviceMarkers } from "../labels.ts";
 import { defaultPlacement } from "../service-defaults.ts";
 import { containerPolicies } from "./container-policies.ts";
 import { builtInFeatures, featureConstraint, type NodeFeature } from "./node-features.ts";
@@ -64,6 +64,7 @@ export function findRequiredFeatures(container: ContainerSpec): readonly NodeFea
     ...new Set<NodeFeature>([
       ...features,
       ...(isPushedImage(container.image) ? ["pushed-images" as const] : []),
+      ...(serviceMarkers.gateway in container.labels ? ["gateway" as const] : []),
     ]),
   ];
 }

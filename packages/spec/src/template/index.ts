@@ -12,4 +12,5 @@ export type {
   TemplateScalar,
   TemplateValue,
 } from "./template-values.ts";
+export { decodeUtf8, encodeUtf8 } from "./utf8.ts";
 export { writeJson } from "./write-json.ts";

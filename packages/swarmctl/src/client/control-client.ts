@@ -28,6 +28,7 @@ type Methods = Services["Control"] &
   Services["DryRun"] &
   Services["Images"] &
   Pick<Services["Blobs"], "FindBlobs"> &
+  Services["Gateway"] &
   Pick<Services["PushedImages"], "RemoveImage"> &
   Pick<Services["Lists"], "CountTasks">;
 

@@ -9,5 +9,9 @@ export function findMethod(name: ManagerMethod): Method {
   if (name === "RemoveImage") return services.PushedImages.RemoveImage;
   if (name === "CountTasks") return services.Lists.CountTasks;
   if (name === "CheckChanges") return services.DryRun.CheckChanges;
-  return services.Control[name];
+  return isGatewayMethod(name) ? services.Gateway[name] : services.Control[name];
+}
+
+function isGatewayMethod(name: string): name is keyof typeof services.Gateway {
+  return Object.hasOwn(services.Gateway, name);
 }

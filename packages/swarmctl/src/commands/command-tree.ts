@@ -72,6 +72,33 @@ export const nouns: readonly Noun[] = [
     ],
   },
   {
+    name: "gateway",
+    aliases: [],
+    summary: "Manage the gateway, which serves HTTPS by host name",
+    verbs: [
+      verb("disable", async () => (await import("./gateway/disable.ts")).gatewayDisable),
+      verb("enable", async () => (await import("./gateway/enable.ts")).gatewayEnable),
+      verb("status", async () => (await import("./gateway/status.ts")).gatewayStatus),
+    ],
+  },
+  {
+    name: "route",
+    aliases: [],
+    summary: "Show the gateway's routes",
+    verbs: [verb("ls", async () => (await import("./route/ls.ts")).routeLs, "list")],
+  },
+  {
+    name: "certificate",
+    aliases: ["cert"],
+    summary: "Manage the gateway's certificates",
+    verbs: [
+      verb("add", async () => (await import("./certificate/add.ts")).certificateAdd),
+      verb("ls", async () => (await import("./certificate/ls.ts")).certificateLs, "list"),
+      verb("remove", async () => (await import("./certificate/remove.ts")).certificateRemove, "rm"),
+      verb("renew", async () => (await import("./certificate/renew.ts")).certificateRenew),
+    ],
+  },
+  {
     name: "image",
     aliases: [],
     summary: "Manage images that are stored in the swarm",

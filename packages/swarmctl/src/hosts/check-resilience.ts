@@ -1,5 +1,6 @@
 // Checks whether the swarm as a whole would survive a failure: its backups, its managers' zones, and its policies.
-import type { Cluster, Node, Service } from "@swarmkit/proto/types";
+
+import type { CertificateStatus, Cluster, Node, Service } from "@swarmkit/proto/types";
 import { readLabel } from "@swarmkit/spec/labels";
 import {
   backupIntervalPolicy,
@@ -11,6 +12,7 @@ import {
   storesImages,
 } from "@swarmkit/spec/policies";
 import { type BackupRecord, pressuresOf } from "@swarmkit/spec/stateful";
+import { describeProblems } from "../format/gateway.ts";
 import { nameSome, nodeName, serviceName } from "../format/names.ts";
 import { formatSpan } from "../format/time.ts";
 import type { Finding } from "./finding.ts";
@@ -20,6 +22,7 @@ export interface ResilienceFacts {
   readonly services: readonly Service[];
   readonly cluster?: Cluster | undefined;
   readonly backup?: BackupRecord | undefined;
+  readonly certificates?: readonly CertificateStatus[];
 }
 
 /** Node labels that name a failure domain by convention. */
@@ -28,11 +31,25 @@ const zoneLabels = ["zone", "availability_zone", "topology.kubernetes.io/zone", 
 export function checkResilience(facts: ResilienceFacts, nowMs: number): readonly Finding[] {
   return [
     ...checkBackups(facts, nowMs),
+    ...checkCertificates(facts, nowMs),
     ...checkZones(facts),
     ...checkPolicies(facts),
     ...checkSignatures(facts),
     ...checkPressure(facts),
   ];
+}
+
+function checkCertificates(
+  { certificates = [] }: ResilienceFacts,
+  nowMs: number,
+): readonly Finding[] {
+  return describeProblems(certificates, nowMs).map((why) => ({
+    subject: "managers",
+    weight: "limits",
+    what: "a gateway certificate needs attention",
+    why,
+    remedy: "see 'swarmctl gateway status'",
+  }));
 }
 
 function checkBackups(

@@ -1,4 +1,5 @@
 // Diagnoses this host for `doctor`, using its shell, its swarmd, the managers that swarmd knows, and the swarm state.
+import { isGateway } from "@swarmkit/spec/gateway";
 import { backupKey, backupRecords } from "@swarmkit/spec/stateful";
 import type { NodeStatus } from "../client/node-status.ts";
 import { listRecords } from "../client/records.ts";
@@ -113,5 +114,15 @@ async function readSwarm(client: DiagnosisContext["client"]): Promise<SwarmSnaps
     client.call("ListClusters", {}),
     listRecords(client, backupRecords, backupKey),
   ]);
-  return { kind: "seen", nodes, services, cluster: clusters[0], backup: backup?.record };
+  // Asked only if there is a gateway, because earlier releases do not have the RPC.
+  const hasGateway = services.some(({ spec }) => isGateway(spec.annotations));
+  const certificates = hasGateway ? (await client.call("GetGateway", {})).certificates : [];
+  return {
+    kind: "seen",
+    nodes,
+    services,
+    cluster: clusters[0],
+    backup: backup?.record,
+    certificates,
+  };
 }

@@ -4,6 +4,7 @@
 import { getCodec } from "@swarmkit/proto";
 import type { ContainerSpec, Mount, ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { insertDefaults } from "@swarmkit/spec";
+import { routesOf } from "@swarmkit/spec/gateway";
 import { otherMarkers } from "@swarmkit/spec/labels";
 import { restartsLabel } from "@swarmkit/spec/stack";
 
@@ -21,6 +22,8 @@ export function toComparable(spec: ServiceSpec): Comparable {
     ...task,
     ...(container === undefined ? {} : { container: tidyContainer(container) }),
     networks: task.networks
+      // The manager attaches a routed service to the gateway's network. A stack's own attachments have aliases.
+      .filter(({ aliases }) => aliases.length > 0 || routesOf(spec).length === 0)
       .map((network) => ({ ...network, aliases: [...network.aliases].sort() }))
       .sort((left, right) => (left.target < right.target ? -1 : 1)),
   };

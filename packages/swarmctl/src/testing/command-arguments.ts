@@ -1,5 +1,9 @@
 /** Valid arguments for each command that needs them, for use with `smallSwarm`. */
 export const commandArguments: Readonly<Record<string, string>> = {
+  "certificate add": "own --cert /shop/own.pem",
+  "certificate remove": "own",
+  "certificate renew": "shop.example.com",
+  "gateway enable": "--https-port 8443 --detach",
   "cluster inspect": "default",
   "cluster join": "manager-1",
   "cluster join-token": "worker",

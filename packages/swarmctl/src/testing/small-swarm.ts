@@ -130,6 +130,26 @@ function frame(text: string): Uint8Array {
   return Buffer.from([1, 0, 0, 0, 0, 0, 0, text.length, ...Buffer.from(text)]);
 }
 
+const route = { port: 8080, serviceId, serviceName: "web", healthyBackends: 2, backends: 3 };
+const failedOrder = {
+  id: "acme/shop.example.com",
+  name: "shop.example.com",
+  hosts: ["shop.example.com"],
+  nextAttempt: secondsAgo(-300),
+  attempts: 1,
+  problem: "port 80 of shop.example.com is closed to the CA",
+  inUse: true,
+};
+const uploaded = {
+  id: "uploaded/own",
+  name: "own",
+  uploaded: true,
+  hosts: ["*.example.org"],
+  state: "EXPIRING" as const,
+  notAfter: secondsAgo(-5 * 86_400),
+  inUse: true,
+};
+
 const diskUsage = {
   LayersSize: 300e6,
   Images: [
@@ -188,6 +208,19 @@ export const smallSwarm: Handlers = {
   }),
   FindBlobs: () => ({}),
   RemoveImage: () => ({}),
+  GetGateway: () => ({
+    serviceId,
+    acme: { directoryUrl: "https://ca.example.com/directory", email: "ops@example.com" },
+    routes: [
+      { ...route, host: "shop.example.com", path: "/api", certificateId: "acme/shop.example.com" },
+      { ...route, host: "www.example.org", certificateId: uploaded.id },
+    ],
+    certificates: [failedOrder, uploaded],
+  }),
+  ConfigureAcme: () => ({}),
+  AddCertificate: () => ({ certificate: uploaded }),
+  RemoveCertificate: () => ({}),
+  RenewCertificate: () => ({}),
   GetUnlockKey: () => ({ unlockKey: new Uint8Array(32) }),
   leaveSwarm: () => ({ nodeId: "rsozg9hh4mc6rmbwmkfjs8qs8", isManager: true }),
   async *watch({ entries }: WatchRequest) {

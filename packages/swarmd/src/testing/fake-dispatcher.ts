@@ -194,6 +194,10 @@ class FakeConnection implements DispatcherConnection {
     throw new DispatcherError("unimplemented", "unknown service");
   }
 
+  followGateway(): ReturnType<DispatcherConnection["followGateway"]> {
+    throw new DispatcherError("unimplemented", "unknown service");
+  }
+
   async attachNetwork(): Promise<{ readonly attachmentId: string }> {
     return { attachmentId: "" };
   }

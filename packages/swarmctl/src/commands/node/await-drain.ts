@@ -2,6 +2,7 @@
 
 import type { Node, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
+import { isGatewayTask } from "@swarmkit/spec/gateway";
 import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import {
   isMoveOver,
@@ -128,7 +129,9 @@ async function describeTasks(
   });
   const remaining = listed.tasks.filter(
     (task) =>
-      isOccupying(task) && !options.isAccountedFor(`${task.serviceAnnotations.name}.${task.slot}`),
+      isOccupying(task) &&
+      !isGatewayTask(task) &&
+      !options.isAccountedFor(`${task.serviceAnnotations.name}.${task.slot}`),
   );
   if (remaining.length === 0) return [];
   const serviceIds = [...new Set(remaining.map(({ serviceId }) => serviceId))];

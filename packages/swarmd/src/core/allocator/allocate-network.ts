@@ -13,6 +13,7 @@ import {
   vxlanIdsOption,
 } from "@swarmkit/spec";
 import { chooseVersion6Subnet, findVersion6, isVersion6 } from "@swarmkit/spec/addresses";
+import { isGateway } from "@swarmkit/spec/gateway";
 import { type Allocation, allocated, waitFor } from "./allocation.ts";
 import type { AllocationPool } from "./allocation-pool.ts";
 import { addressSpace, vxlanSpace } from "./claims.ts";
@@ -75,7 +76,7 @@ function allocateSubnets(
   for (const config of wanted.length === 0 ? [anySubnet] : wanted) {
     const chosen =
       config.subnet === ""
-        ? chooseSubnet(taken, defaults, hostSubnets)
+        ? chooseSubnet(taken, sizedFor(network, defaults), hostSubnets)
         : checkSubnet(network, config.subnet, taken);
     if (!chosen.ok) return chosen;
     const subnet = chosen.value;
@@ -128,6 +129,13 @@ function checkSubnet(network: Network, text: string, taken: SubnetsInUse): Alloc
     return waitFor(`${why}: recreate the network with a different subnet`, networkKey(owner));
   }
   return allocated(subnet);
+}
+
+/** Every routed task joins the gateway's network, so it gets a larger subnet if the pools have plenty of room. */
+function sizedFor({ spec }: Network, defaults: DefaultPools): DefaultPools {
+  const hasRoom = defaults.pools.some(({ prefixBits }) => prefixBits <= 16);
+  if (!hasRoom || !isGateway(spec.annotations)) return defaults;
+  return { ...defaults, prefixBits: Math.min(defaults.prefixBits, 20) };
 }
 
 /**

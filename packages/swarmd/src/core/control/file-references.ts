@@ -1,11 +1,14 @@
 // Validates the secrets, configs and templates in a service spec, so that errors are returned to the client instead of
 // surfacing later in a failed task.
+
 import type { ContainerSpec, NodeDescription, Service, TaskSpec } from "@swarmkit/proto/types";
 import { expandContainer } from "../container/expand-container.ts";
 import { resolveFiles } from "../container/task-files.ts";
 import { type Refusal, refuse } from "../lib/outcome.ts";
 import { newTask } from "../model/new-task.ts";
+import { findUserSecret } from "../store/internal-secrets.ts";
 import type { ReadView } from "../store/types.ts";
+import { getById } from "./find-objects.ts";
 
 /** A placeholder node for trial template expansion. */
 const someNode: Pick<NodeDescription, "hostname" | "platform"> = {
@@ -32,7 +35,7 @@ export function checkContainerFiles(service: Service, view: ReadView): Refusal |
   const expanded = expandContainer(task, container, someNode);
   if (!expanded.ok) return refuse("invalid-argument", `ContainerSpec: ${expanded.message}`);
   const sources = {
-    secret: (id: string) => view.get("secret", id),
+    secret: (id: string) => findUserSecret(view, id),
     config: (id: string) => view.get("config", id),
   };
   const files = resolveFiles(task, sources, someNode);
@@ -50,7 +53,7 @@ function checkResourceReferences(
       const why = "only secrets and configs can be referenced";
       return refuse("invalid-argument", `resource reference to ${type} ${resourceId}: ${why}`);
     }
-    if (view.get(table, resourceId) === undefined) return refuseMissing(table, [resourceId]);
+    if (!getById(view, table, resourceId).ok) return refuseMissing(table, [resourceId]);
   }
   return undefined;
 }
@@ -59,7 +62,7 @@ function checkResourceReferences(
 function checkExistence({ secrets, configs }: ContainerSpec, view: ReadView): Refusal | undefined {
   const missingSecrets = secrets.filter(
     ({ secretId, secretName }) =>
-      view.get("secret", secretId)?.spec.annotations.name !== secretName,
+      findUserSecret(view, secretId)?.spec.annotations.name !== secretName,
   );
   const missingConfigs = configs.filter(
     ({ configId, configName }) =>

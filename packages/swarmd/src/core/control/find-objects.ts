@@ -1,4 +1,5 @@
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
+import { findUserSecret } from "../store/internal-secrets.ts";
 import type { ReadView, TableName, Tables } from "../store/types.ts";
 import { invalidArgument, notFound } from "./refusals.ts";
 import type { Traits } from "./select.ts";
@@ -21,7 +22,8 @@ export function getById<T extends TableName>(
 ): Outcome<Tables[T]> {
   if (id === "") return refuseNoId(table);
   const object = view.get(table, id);
-  return object === undefined ? notFound(table, id) : succeed(object);
+  const isHidden = table === "secret" && findUserSecret(view, id) === undefined;
+  return object === undefined || isHidden ? notFound(table, id) : succeed(object);
 }
 
 /** The messages match SwarmKit's. */

@@ -36,7 +36,7 @@ import type { ReadView, Tables, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { findFileUsers } from "./file-users.ts";
 import { getById, mapValue, traitsOf } from "./find-objects.ts";
-import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
+import { invalidArgument, toOutcome } from "./refusals.ts";
 import { selectAny } from "./select.ts";
 
 type Kind = "secret" | "config";
@@ -174,8 +174,9 @@ function updateLabels<K extends Kind>(
   tx: WriteTransaction,
 ): Outcome<Tables[K]> {
   if (id === "" || version === undefined || spec === undefined) return invalidArgument;
-  const object = tx.get(kind, id);
-  if (object === undefined) return notFound(kind, id);
+  const found = getById(tx, kind, id);
+  if (!found.ok) return found;
+  const object = found.value;
   const { annotations, data } = object.spec;
   const isSameData = spec.data.length === 0 || isEqual(spec.data, data);
   if (spec.annotations.name !== annotations.name || !isSameData) {

@@ -33,6 +33,7 @@ import { checkContainerFiles } from "./file-references.ts";
 import { withSignatures } from "./image-signatures.ts";
 import { checkPortConflicts } from "./port-conflicts.ts";
 import { invalidArgument, notFound, toOutcome } from "./refusals.ts";
+import { checkRoutes, withRoutes } from "./routes.ts";
 import { passes, selectAll, type Traits } from "./select.ts";
 import { checkServiceNetworks } from "./service-networks.ts";
 import { replaceSpec, rollBack } from "./service-versions.ts";
@@ -81,12 +82,13 @@ export function createService(
   const service: Service = {
     id: context.ids(),
     meta: emptyMeta,
-    spec: withTaskPolicies(signed.value),
+    spec: withRoutes(withTaskPolicies(signed.value), undefined, tx),
     pendingDelete: false,
     specVersion: { index: 0 },
     jobStatus: isJob(spec) ? startJob(undefined, context) : undefined,
   };
   const conflict =
+    checkRoutes(service.id, service.spec, tx) ??
     checkServiceNetworks(spec, tx) ??
     checkPortConflicts(spec.endpoint, tx, undefined) ??
     checkContainerFiles(service, tx);
@@ -131,7 +133,10 @@ export function updateService(
     ? rollBack(service, moment)
     : replaceSpec(
         service,
-        { spec: withTaskPolicies(signed.value), specVersion: serviceVersion },
+        {
+          spec: withRoutes(withTaskPolicies(signed.value), service.spec, tx),
+          specVersion: serviceVersion,
+        },
         moment,
       );
   const changed = isJob(next.spec) ? startAnew(next, context) : next;
@@ -139,6 +144,7 @@ export function updateService(
   const hasSamePorts = isEqual(endpoint, service.spec.endpoint);
   const unusable =
     (hasSamePorts ? undefined : checkPortConflicts(endpoint, tx, serviceId)) ??
+    checkRoutes(serviceId, changed.spec, tx) ??
     checkServiceNetworks(changed.spec, tx) ??
     checkContainerFiles(changed, tx);
   if (unusable !== undefined) return unusable;

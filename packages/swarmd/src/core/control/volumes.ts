@@ -1,5 +1,6 @@
 // Control API handlers for cluster volumes. Only labels and availability can be updated, so the spec always matches
 // what was requested from the storage plugin. The errors and their order match SwarmKit's.
+
 import type {
   CreateVolumeRequest,
   CreateVolumeResponse,
@@ -18,6 +19,7 @@ import { checkVolumeSpec } from "@swarmkit/spec";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { emptyMeta } from "../model/empty.ts";
+import { findUserSecret } from "../store/internal-secrets.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { getById, mapValue, traitsOf } from "./find-objects.ts";
@@ -116,7 +118,7 @@ export function removeVolume(
 }
 
 function checkSecrets({ secrets }: VolumeSpec, view: ReadView): Refusal | undefined {
-  const found = secrets.map(({ secret: id }) => ({ id, secret: view.get("secret", id) }));
+  const found = secrets.map(({ secret: id }) => ({ id, secret: findUserSecret(view, id) }));
   const missing = found.filter(({ secret }) => secret === undefined).map(({ id }) => id);
   if (missing.length > 0) {
     const plural = missing.length === 1 ? "" : "s";

@@ -1,7 +1,9 @@
 // Decides whether a node is eligible for a global service's task.
+
 import type { Node, Service } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
 import { isEqual } from "../lib/equal.ts";
+import { availabilityFor } from "../model/availability.ts";
 import { isPendingNode } from "../model/pending-node.ts";
 import type { ReadView } from "../store/types.ts";
 import type { Instance } from "./instance.ts";
@@ -14,7 +16,7 @@ export function judgeNode(service: Service, node: Node | undefined): NodeFitness
   if (node === undefined || isNodeLost(node)) return "unfit";
   // Exclude pending nodes. A task there could not start, and would block the service's updates.
   if (isPendingNode(node) || !meetsConstraints(service.spec.task, node)) return "unfit";
-  return node.spec.availability === "ACTIVE" ? "fit" : "paused";
+  return availabilityFor(node, service.spec.annotations) === "ACTIVE" ? "fit" : "paused";
 }
 
 /** Whether the instance can get a new task. An ineligible node gets its task once it becomes eligible again. */

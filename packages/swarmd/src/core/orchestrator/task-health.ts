@@ -1,7 +1,9 @@
 // Predicates on tasks and their nodes, shared by the orchestrator's parts.
+
 import type { Node, Task, TaskState } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import { moveMarkerOf, replaceAfterMs } from "@swarmkit/spec/stateful";
+import { availabilityFor } from "../model/availability.ts";
 import type { ReadView } from "../store/types.ts";
 
 /** Whether the task is a job task that has completed. */
@@ -31,7 +33,9 @@ export function needsRestart(view: ReadView, task: Task): boolean {
   if (node === undefined) return true;
   // The mover decides when to replace the other tasks of these nodes.
   if (isNodeLost(node)) return replaceAfterMsOf(view, task) === 0;
-  return node.spec.availability === "DRAIN" && task.status.state !== "RUNNING";
+  return (
+    availabilityFor(node, task.serviceAnnotations) === "DRAIN" && task.status.state !== "RUNNING"
+  );
 }
 
 /** Whether the task's replacement must wait until the task is known to have stopped, even if its node is down. */

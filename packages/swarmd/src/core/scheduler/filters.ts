@@ -3,6 +3,7 @@
 
 import type { Task } from "@swarmkit/proto/types";
 import { nodeMatches, parseConstraints } from "@swarmkit/spec";
+import { isGatewayTask } from "@swarmkit/spec/gateway";
 import { isPlatform } from "@swarmkit/spec/images";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
 import { supportsStateful } from "@swarmkit/spec/policies";
@@ -26,7 +27,7 @@ export function filtersFor(
   const unlessShared = (filter: Filter | undefined): Filter | undefined =>
     filter && { ...filter, passes: (node) => node.id === sharedNodeId || filter.passes(node) };
   const filters = [
-    readyFilter,
+    isGatewayTask(task) ? upFilter : readyFilter,
     resourceFilter(task),
     pluginFilter(task),
     constraintFilter(task),
@@ -50,6 +51,9 @@ const readyFilter: Filter = {
     return spec.availability === "DRAIN" ? "drained" : "paused";
   },
 };
+
+/** The gateway also runs on drained and paused nodes: see `availabilityFor`. */
+const upFilter: Filter = { ...readyFilter, passes: ({ node }) => node.status.state === "READY" };
 
 /** Applied only while some node without pressure can take the task. */
 export const pressureFilter: Filter = {

@@ -28,7 +28,7 @@ export function toWatchMessage(
   { index, events }: Changes,
   { filter, includeOldObject }: Watched,
 ): WatchMessage | undefined {
-  const wanted = events.filter(filter);
+  const wanted = events.filter((event) => filter(event) && !isInternalSecret(event));
   if (wanted.length === 0) return undefined;
   return {
     events: wanted.map((event) => ({
@@ -40,6 +40,10 @@ export function toWatchMessage(
     })),
     version: { index },
   };
+}
+
+function isInternalSecret(event: Change): boolean {
+  return event.table === "secret" && event.object.internal;
 }
 
 /** Redacts confidential fields in the same way as the Control API. */

@@ -17,6 +17,7 @@ import { RootChanges } from "./ca/root-changes.ts";
 import { ClusterFollower } from "./cluster/cluster-follower.ts";
 import { EngineHosts } from "./cluster/engine-hosts.ts";
 import { KeyKeeper } from "./cluster/key-keeper.ts";
+import { GatewayStreams } from "./gateway/gateway-streams.ts";
 import { BlobFiles } from "./images/blob-files.ts";
 import { BlobKeeper } from "./images/blob-keeper.ts";
 import { BlobPeers } from "./images/blob-peers.ts";
@@ -55,6 +56,7 @@ export interface ManagerParts {
   readonly roots: RootChanges;
   readonly watches: WatchApi;
   readonly endpoints: EndpointApi;
+  readonly gatewayStreams: GatewayStreams;
   readonly listeners: ManagerListeners;
   readonly leader: LeaderConnections;
   readonly leaderTracker: LeaderTracker;
@@ -103,6 +105,7 @@ export function assembleManager(options: ManagerOptions, links: ManagerLinks): M
     renewCertificate: () => options.renewCertificate(),
   });
   const membership = createMembership(options, links, core);
+  const replica = { clock, view: () => store.view(), newestIndex: () => core.replica.appliedIndex };
   return {
     core,
     timer,
@@ -114,11 +117,8 @@ export function assembleManager(options: ManagerOptions, links: ManagerLinks): M
       newestIndex: () => core.replica.appliedIndex,
       readPast: (after) => readPastChanges(core.replica, replicaCodec.decodeEntry, after),
     }),
-    endpoints: new EndpointApi({
-      clock,
-      view: () => store.view(),
-      newestIndex: () => core.replica.appliedIndex,
-    }),
+    endpoints: new EndpointApi(replica),
+    gatewayStreams: new GatewayStreams({ ...replica, wallNow: Date.now }),
     listeners,
     leader,
     leaderTracker: new LeaderTracker({ core, connections: leader, clock }),

@@ -14,6 +14,7 @@ import { ManagerApi } from "./api/manager-api.ts";
 import { MembershipApi } from "./api/membership-api.ts";
 import { PushedImageApi } from "./api/pushed-image-api.ts";
 import { type ManagerParts, trustOf } from "./assemble-manager.ts";
+import { GatewayApi } from "./gateway/gateway-api.ts";
 import type { ManagerOptions } from "./manager-options.ts";
 import { createServiceFacts } from "./service-facts.ts";
 import type { ManagerServices } from "./services/add-services.ts";
@@ -43,6 +44,8 @@ export function assembleServices(
     backups: leaderServices.backups,
     control: new ControlApi({ store, roots, secrets, images, context }),
     engines: new EngineApi({ exchanges: leaderServices.exchanges, leader, authorization, log }),
+    gateway: new GatewayApi(store, wallNow),
+    gatewayStreams: parts.gatewayStreams,
     images,
     leaderServices,
     leftovers: new LeftoversApi(store),

@@ -126,6 +126,7 @@ export class Manager {
     this.#stopping.abort(new Error("the manager was stopped during startup"));
     const {
       endpoints,
+      gatewayStreams,
       keyKeeper,
       leader,
       leaderServices,
@@ -147,6 +148,7 @@ export class Manager {
     leaderServices.stop();
     watches.stop();
     endpoints.stop();
+    gatewayStreams.stop();
     membership.stop();
     listeners.closeLocal();
     leader.close();
@@ -227,6 +229,7 @@ export class Manager {
     this.#parts.cluster.look(findCluster(this.#parts.store.view()));
     this.#parts.watches.handle(commit);
     this.#parts.endpoints.handle(commit);
+    this.#parts.gatewayStreams.handle(commit);
     this.#parts.engineHosts.handle(commit);
     this.#parts.blobs.keeper.handle(commit);
     if (!this.#parts.core.isLeading) return;

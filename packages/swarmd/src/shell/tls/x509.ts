@@ -96,13 +96,34 @@ export function createRootAuthority(nowMs: number, key: KeyObject = createPrivat
   return { certificatePem: toPem("CERTIFICATE", certificate), key };
 }
 
-/** Creates a certificate signing request (CSR) for a node. The subject is empty because the CA sets it. */
-export function createCertificateRequest(key: KeyObject): string {
+/** Creates a self-signed server certificate that no client trusts. */
+export function createSelfSigned(commonName: string, nowMs: number, key: KeyObject): string {
+  const name = distinguishedName([[oids.commonName, commonName]]);
+  const certificate = signCertificate(key, {
+    serial: serialNumber(),
+    issuer: name,
+    subject: name,
+    notBeforeMs: nowMs - leafBackdateMs,
+    notAfterMs: nowMs + rootValidityMs,
+    publicKey: encodePublicKey(key),
+    extensions: [extension(oids.basicConstraints, sequence(), true)],
+  });
+  return toPem("CERTIFICATE", certificate);
+}
+
+/**
+ * Creates a certificate signing request (CSR). The subject is empty because the CA sets it. A node's request has no
+ * DNS names either.
+ */
+export function createCertificateRequest(key: KeyObject, dnsNames: readonly string[] = []): string {
+  const names = sequence(alternativeNames(dnsNames));
+  const attributes =
+    dnsNames.length === 0 ? [] : [sequence(objectIdentifier(oids.extensionRequest), set(names))];
   const info = sequence(
     integer(Uint8Array.of(0)),
     sequence(),
     decodeDer(encodePublicKey(key)),
-    contextTag(0, []),
+    contextTag(0, attributes),
   );
   return toPem("CERTIFICATE REQUEST", encodeDer(signed(key, info)));
 }
@@ -183,10 +204,7 @@ export function issueLeaf(options: LeafOptions): string {
       extension(oids.basicConstraints, sequence(), true),
       extension(oids.subjectKeyIdentifier, octetString(keyIdentifier(spki))),
       extension(oids.authorityKeyIdentifier, sequence(contextTag(0, issuerKey))),
-      extension(
-        oids.subjectAlternativeName,
-        sequence(...names.map((name) => contextTag(2, Buffer.from(name, "ascii")))),
-      ),
+      alternativeNames(names),
     ],
   });
   return toPem("CERTIFICATE", certificate);
@@ -285,4 +303,9 @@ function serialNumber(): Uint8Array {
   const bytes = randomBytes(20);
   bytes[0] = (bytes[0] ?? 0) & 0x7f;
   return bytes;
+}
+
+function alternativeNames(dnsNames: readonly string[]): Asn1 {
+  const names = dnsNames.map((name) => contextTag(2, Buffer.from(name, "ascii")));
+  return extension(oids.subjectAlternativeName, sequence(...names));
 }

@@ -13,6 +13,7 @@ import { flagsOf } from "./table.ts";
 const samples: Readonly<Record<string, string>> = {
   name: "shop",
   replicas: "3",
+  route: "shop.example.com/api:8080",
   mode: "global",
   maxConcurrent: "2",
   l: "tier=a,b=c",

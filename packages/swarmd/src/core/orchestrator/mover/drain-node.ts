@@ -1,10 +1,12 @@
 // One pass over a drained node: moves as many tasks as their services' budgets allow. Jobs may finish, and global
 // tasks stop last. After the deadline, everything stops at once, except tasks that wait for their volumes to move.
+
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isTerminal, isWanted } from "@swarmkit/spec";
 import { drainDeadlinePolicy, moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
 import { drainRecords, isStateful } from "@swarmkit/spec/stateful";
 import { earliest, type Millis } from "../../lib/time.ts";
+import { availabilityFor } from "../../model/availability.ts";
 import { findRecord, putRecord, removeRecord } from "../../store/records.ts";
 import type { Batch } from "../../store/types.ts";
 import { findInstanceTasks, groupTasks, instanceOf } from "../instance.ts";
@@ -65,7 +67,8 @@ export function drainNode(pass: DrainPass): DrainWait {
 function findLiveTasks({ store, node }: DrainPass): readonly Task[] {
   return store
     .find("task", { by: "node", nodeId: node.id })
-    .filter(({ serviceId, status }) => serviceId !== "" && !isTerminal(status.state));
+    .filter(({ serviceId, status }) => serviceId !== "" && !isTerminal(status.state))
+    .filter(({ serviceAnnotations }) => availabilityFor(node, serviceAnnotations) === "DRAIN");
 }
 
 function findStart({ store, node, now }: DrainPass): Millis {

@@ -21,6 +21,7 @@ import {
 } from "@swarmkit/spec/stateful";
 import type { IdSource } from "../../lib/ids.ts";
 import type { Millis } from "../../lib/time.ts";
+import { availabilityFor } from "../../model/availability.ts";
 import { newTask } from "../../model/new-task.ts";
 import { withMoveMarker } from "../../model/task-markers.ts";
 import { compareByCreation } from "../../model/task-time.ts";
@@ -225,6 +226,6 @@ function isDoneByOther(view: ReadView, task: Task, service: Service): boolean {
 function isNodesFault(view: ReadView, task: Task): boolean {
   if (task.nodeId === "") return false;
   const node = view.get("node", task.nodeId);
-  if (node?.spec.availability === "DRAIN") return true;
+  if (node !== undefined && availabilityFor(node, task.serviceAnnotations) === "DRAIN") return true;
   return isNodeLost(node) && !isTerminal(task.status.state);
 }

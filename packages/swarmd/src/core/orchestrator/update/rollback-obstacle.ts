@@ -1,11 +1,14 @@
 // Checks whether tasks of a service's previous spec could start. Objects that only that spec references may have been
-// removed, and another service may have taken its ports.
+// removed, and another service may have taken its ports or routes.
+
 import type { ServiceSpec, TaskSpec } from "@swarmkit/proto/types";
 import { needsIngress, nodeMatches, parseConstraints, wantedNetworks } from "@swarmkit/spec";
+import { routeKey } from "@swarmkit/spec/gateway";
 import { taskReferences } from "../../model/task-references.ts";
 import { clusterMounts, isGroup, sourcesOf } from "../../model/volume-sources.ts";
 import { findIngress } from "../../store/find-ingress.ts";
 import { findPortConflict } from "../../store/find-port-conflict.ts";
+import { findRouteConflict } from "../../store/gateway.ts";
 import type { ReadView } from "../../store/types.ts";
 
 /** Constraint keys that pin a service to one node. */
@@ -23,6 +26,10 @@ export function findRollbackObstacle(
     findMissingVolume(view, spec.task) ??
     findMissingNode(view, spec.task);
   if (missing !== undefined) return `${missing} has been removed`;
+  const route = findRouteConflict(view, serviceId, spec);
+  if (route !== undefined) {
+    return `route ${routeKey(route)} belongs to service ${route.service.spec.annotations.name}`;
+  }
   const conflict = findPortConflict(spec.endpoint, view, serviceId);
   if (conflict === undefined) return undefined;
   const { port, owner } = conflict;

@@ -1,13 +1,15 @@
 // The node's Prometheus metrics, named as in SwarmKit. Loaded only when metrics are enabled, because the library is
 // slow to load.
+
 import type { ServerInterceptor } from "@grpc/grpc-js";
 import { enumNumbers } from "@swarmkit/proto";
 import type { NodeStatusState, TaskState } from "@swarmkit/proto/types";
+import { type CertificateRecord, certificateRecords } from "@swarmkit/spec/gateway";
 import { backupKey, backupRecords, pressures, pressuresOf } from "@swarmkit/spec/stateful";
 import { collectDefaultMetrics, Gauge, Histogram, Registry } from "prom-client";
 import type { Load } from "../../../core/lib/load.ts";
 import type { Millis } from "../../../core/lib/time.ts";
-import { findRecord } from "../../../core/store/records.ts";
+import { findRecord, listRecords } from "../../../core/store/records.ts";
 import type { TableName } from "../../../core/store/types.ts";
 import { countCalls } from "./count-calls.ts";
 import type { ManagerFacts, Meter, Timed } from "./meter.ts";
@@ -90,6 +92,7 @@ export class Metrics implements Meter {
     this.#addNetworks();
     this.#addManager();
     this.#addResilience();
+    this.#addCertificates();
     this.#addLoads();
   }
 
@@ -190,6 +193,33 @@ export class Metrics implements Meter {
         gauge.set(((view && findRecord(view, backupRecords, backupKey))?.savedAt ?? 0) / 1000);
       },
     });
+  }
+
+  #addCertificates(): void {
+    const add = (name: string, help: string, read: (record: CertificateRecord) => number): void =>
+      this.#addGauge({
+        name,
+        help,
+        labelNames: ["name", "source"],
+        collect: (gauge) => {
+          gauge.reset();
+          const view = this.#lookAtManager?.().view;
+          for (const record of view ? listRecords(view, certificateRecords).values() : []) {
+            const source = record.isUploaded ? "uploaded" : "acme";
+            gauge.set({ name: record.name, source }, read(record));
+          }
+        },
+      });
+    add(
+      "swarm_gateway_certificate_expiry_timestamp_seconds",
+      "Unix time at which a gateway certificate expires, or 0 if it has not been issued yet.",
+      ({ notAfter }) => notAfter / 1000,
+    );
+    add(
+      "swarm_gateway_certificate_failures",
+      "Failed attempts to order a gateway certificate since the last success.",
+      ({ attempts, isOrdering }) => attempts - Number(isOrdering),
+    );
   }
 
   #addLoads(): void {

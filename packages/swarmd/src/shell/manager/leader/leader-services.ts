@@ -18,6 +18,7 @@ import { ExchangeApi } from "../api/exchange-api.ts";
 import { LogApi } from "../api/log-api.ts";
 import { BackupSchedule } from "../backup/backup-schedule.ts";
 import { CertificateSigner } from "../ca/certificate-signer.ts";
+import { CertificateOrders } from "../gateway/certificate-orders.ts";
 import { ImageCollector } from "../images/image-collector.ts";
 import type { ServiceFacts } from "../service-facts.ts";
 import type { StoreClient } from "../store/store-client.ts";
@@ -107,6 +108,7 @@ export class LeaderServices implements LeaderService {
       schedule,
       reaper,
       new ImageCollector(store, clock),
+      new CertificateOrders({ store, clock, log, wallNow: Date.now }),
     ];
   }
 

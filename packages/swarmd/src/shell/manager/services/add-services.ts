@@ -18,6 +18,8 @@ import type { ListApi } from "../api/list-api.ts";
 import type { MembershipApi } from "../api/membership-api.ts";
 import type { PushedImageApi } from "../api/pushed-image-api.ts";
 import type { WatchApi } from "../api/watch-api.ts";
+import type { GatewayApi } from "../gateway/gateway-api.ts";
+import type { GatewayStreams } from "../gateway/gateway-streams.ts";
 import type { LeaderServices } from "../leader/leader-services.ts";
 import { addRaftService, type RaftInbox } from "../transport/raft-service.ts";
 import { addAdmissionService } from "./admission-service.ts";
@@ -30,6 +32,7 @@ import { addDrainService } from "./drain-service.ts";
 import { addDryRunService } from "./dry-run-service.ts";
 import { addEndpointService } from "./endpoint-service.ts";
 import { addEngineService, addExchangeService } from "./engine-service.ts";
+import { addGatewayNodeService, addGatewayService } from "./gateway-service.ts";
 import type { HealthService } from "./health-service.ts";
 import { addImageService } from "./image-service.ts";
 import { addLeftoversService } from "./leftovers-service.ts";
@@ -47,6 +50,8 @@ export interface ManagerServices {
   readonly control: ControlApi;
   readonly pushedImages: PushedImageApi;
   readonly engines: EngineApi;
+  readonly gateway: GatewayApi;
+  readonly gatewayStreams: GatewayStreams;
   readonly health: HealthService;
   readonly images: ImageApi;
   readonly leaderServices: Pick<
@@ -95,6 +100,8 @@ export function addServices(
   addListService(server, services.lists, proxied);
   addWatchService(server, services.watches, { gate, log });
   addEndpointService(server, services.endpoints, { gate, log });
+  addGatewayService(server, services.gateway, proxied);
+  addGatewayNodeService(server, services.gatewayStreams, { gate, log });
   addEngineService(server, services.engines, { gate, log });
   addImageService(server, services.images, { gate, log });
   addBlobService(server, services.blobs, { gate, log });

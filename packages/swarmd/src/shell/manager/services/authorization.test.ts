@@ -34,17 +34,19 @@ const ownRules = Object.values(services)
   .filter(({ path }) => /^\/swarmkit\.extension\.(?!v1\.LocalNode\/)/.test(path))
   .map(({ path }): Rule => {
     const insecure = path.includes(".Admission/");
-    const nodes = /\.(ContainerNames|Drains|Endpoints|EngineExchanges|Leftovers)\/|FetchBlob/.test(
-      path,
-    )
-      ? ["swarm-worker"]
-      : [];
+    const nodes =
+      /\.(ContainerNames|Drains|Endpoints|EngineExchanges|GatewayNodes|Leftovers)\/|FetchBlob/.test(
+        path,
+      )
+        ? ["swarm-worker"]
+        : [];
     return { path, roles: insecure ? [] : [...nodes, "swarm-manager"], insecure };
   });
 const rules: readonly Rule[] = [...wireRules, ...ownRules];
 
 /** Every manager answers these itself; all others are passed on to the leader. */
-const answeredByEach = /\.(Blobs|Endpoints|Engines|Health|Images|Raft|RaftLink|Watch)\//;
+const answeredByEach =
+  /\.(Blobs|Endpoints|Engines|GatewayNodes|Health|Images|Raft|RaftLink|Watch)\//;
 
 /** No field of any message has the wire type 7. */
 const malformed = Buffer.from([0x0f]);
@@ -169,7 +171,9 @@ const callers: readonly Caller[] = [
     speaksFor: () => someNode("manager9", "swarm-manager"),
     mayCall: (rule) => (/\.(Health|Raft|RaftLink)\//.test(rule.path) ? asManager : nothing)(rule),
     mayCallThere: notTwice((rule) =>
-      (/\.(Blobs|Endpoints|Engines|Images|Watch)\//.test(rule.path) ? nothing : asManager)(rule),
+      (/\.(Blobs|Endpoints|Engines|GatewayNodes|Images|Watch)\//.test(rule.path)
+        ? nothing
+        : asManager)(rule),
     ),
   },
   {

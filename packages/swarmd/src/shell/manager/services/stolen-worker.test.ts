@@ -166,6 +166,7 @@ function attacks(ownSessionId: string): readonly Attack[] {
     attack(ResourceAllocator.DetachNetwork, { attachmentId: taskId }),
     attack(services.Blobs.FetchBlob, { digest: `sha256:${"0".repeat(64)}` }),
     attack(Endpoints.FollowEndpoints, {}),
+    attack(services.GatewayNodes.FollowGateway, {}),
     attack(EngineExchanges.ListenExchanges, {}),
     attack(EngineExchanges.AnswerExchange, { exchangeId: taskId }),
     attack(ContainerNames.ReportContainerNames, { taskId, names: ["db"] }),

@@ -50,6 +50,8 @@ export function dialDispatcher(
       client.call(Leftovers.JudgeLeftovers, request, { timeoutMs: judgeTimeoutMs }).catch(rethrow),
     followEndpoints: (request, signal) =>
       translated(client.stream(Endpoints.FollowEndpoints, request, signal)),
+    followGateway: (request, signal) =>
+      translated(client.stream(services.GatewayNodes.FollowGateway, request, signal)),
     attachNetwork: (request) =>
       client.call(ResourceAllocator.AttachNetwork, request, options).catch(rethrow),
     detachNetwork: async (request) => {

@@ -7,6 +7,8 @@ import type {
   DetachNetworkRequest,
   EndpointsMessage,
   FollowEndpointsRequest,
+  FollowGatewayRequest,
+  GatewayMessage,
   HeartbeatRequest,
   HeartbeatResponse,
   JudgeLeftoversRequest,
@@ -43,6 +45,8 @@ export interface DispatcherConnection {
     request: FollowEndpointsRequest,
     signal: AbortSignal,
   ): AsyncIterable<EndpointsMessage>;
+  /** Streams the configuration of the gateway's proxy. */
+  followGateway(request: FollowGatewayRequest, signal: AbortSignal): AsyncIterable<GatewayMessage>;
   /** Allocates an endpoint for a standalone container. */
   attachNetwork(request: AttachNetworkRequest): Promise<AttachNetworkResponse>;
   detachNetwork(request: DetachNetworkRequest): Promise<void>;

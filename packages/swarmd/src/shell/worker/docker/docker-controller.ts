@@ -21,6 +21,7 @@ import { reasonOf, refused, statusCodeOf } from "./engine-error.ts";
 import type { ContainerWatch, EngineEvents } from "./engine-events.ts";
 import { wasStoppedByShutdown } from "./engine-shutdown.ts";
 import { type FileRules, readFileRules } from "./file-rules.ts";
+import { type GatewayProxy, prepareProxy } from "./gateway-proxy.ts";
 import { adviseOnDevices, findForbidden, toHostAccess } from "./host-access.ts";
 import type { ImagePuller } from "./image-puller.ts";
 import type { LocalNetworks } from "./local-networks.ts";
@@ -45,6 +46,8 @@ export interface DockerControllerOptions {
   readonly networks: LocalNetworks;
   readonly allowed: readonly Permission[];
   readonly signatureKeys: readonly string[];
+  /** Set if the task is the gateway's. */
+  readonly proxy?: GatewayProxy | undefined;
 }
 
 export class DockerController implements Controller {
@@ -83,9 +86,11 @@ export class DockerController implements Controller {
         throw new ExecutorError("rejected", conflict);
       }
     }
-    const rules = files.length > 0 ? readFileRules(await engine.setup()) : undefined;
+    const { proxy } = this.#options;
+    const rules = files.length > 0 || proxy ? readFileRules(await engine.setup()) : undefined;
     if (rules !== undefined) writeFiles(this.#task, withOwners(files, rules), { owners: true });
-    await endingFiles(this.#task, signal, this.#createWithImage(files, rules, signal));
+    const mounted = proxy && rules ? [...files, prepareProxy(proxy, this.#task, rules)] : files;
+    await endingFiles(this.#task, signal, this.#createWithImage(mounted, rules, signal));
   }
 
   async start(signal: AbortSignal): Promise<void> {
@@ -174,6 +179,10 @@ export class DockerController implements Controller {
     if (this.#isFresh) await this.#startContainer(signal);
     watch.forget();
     await this.#waitUntilHealthy(signal);
+    await this.#options.proxy?.awaitServing(this.#task, signal).catch(async (error: unknown) => {
+      if (!signal.aborted) await this.shutdown(signal);
+      throw error;
+    });
   }
 
   async #startContainer(signal: AbortSignal): Promise<void> {

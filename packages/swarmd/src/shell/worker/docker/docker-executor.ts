@@ -1,6 +1,7 @@
 import type { GenericResource, Node, Task } from "@swarmkit/proto/types";
 import { withMeshCallers } from "@swarmkit/spec";
 import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
+import { isGatewayTask } from "@swarmkit/spec/gateway";
 import type { Permission } from "@swarmkit/spec/policies";
 import type { ContainerInfo } from "dockerode";
 import type { Clock } from "../../base/clock.ts";
@@ -159,6 +160,7 @@ export class DockerExecutor implements Executor {
       allowed: this.#allowed,
       signatureKeys: this.#signatureKeys,
       networks: this.#localNetworks,
+      proxy: isGatewayTask(task) ? this.networks?.gateway : undefined,
     });
   }
 

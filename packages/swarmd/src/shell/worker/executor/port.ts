@@ -13,6 +13,8 @@ import type {
   EndpointsMessage,
   FetchBlobRequest,
   FollowEndpointsRequest,
+  FollowGatewayRequest,
+  GatewayMessage,
   LogMessage,
   Node,
   NodeDescription,
@@ -80,6 +82,8 @@ export interface EndpointSource {
     request: FollowEndpointsRequest,
     signal: AbortSignal,
   ): AsyncIterable<EndpointsMessage>;
+  /** Streams the configuration of the gateway's proxy. */
+  followGateway(request: FollowGatewayRequest, signal: AbortSignal): AsyncIterable<GatewayMessage>;
   /** Allocates an endpoint for a standalone container on this node. */
   attachNetwork(request: AttachNetworkRequest): Promise<AttachNetworkResponse>;
   detachNetwork(request: DetachNetworkRequest): Promise<void>;

@@ -1,5 +1,6 @@
 // This node's overlay networks. Receives endpoints from the managers, reconciles the kernel with them, and connects the
 // engine's containers.
+
 import type { EncryptionKey, Node, Task } from "@swarmkit/proto/types";
 import type { PathFault, TakenPorts } from "@swarmkit/spec/overlay";
 import type { Millis } from "../../../core/lib/time.ts";
@@ -21,6 +22,7 @@ import { AttachedContainers } from "./attached-containers.ts";
 import { ContainerPorts } from "./container-ports.ts";
 import { SwarmDns } from "./dns/swarm-dns.ts";
 import { driverName } from "./engine-plugin.ts";
+import { NodeGateway } from "./gateway/node-gateway.ts";
 import { HostEncryption } from "./host-encryption.ts";
 import { HostSetup } from "./host-setup.ts";
 import { KernelNetworks } from "./kernel-networks.ts";
@@ -60,6 +62,7 @@ export class OverlayNetworks implements HostNetworks {
   readonly #meshTasks: MeshTasks;
   /** Standalone containers on this node's networks. */
   readonly attached: AttachedContainers;
+  readonly gateway: NodeGateway;
   readonly problems: ProblemReports = new ProblemReports(() => this.#describe());
   readonly #closing = new AbortController();
   readonly #encryption = new HostEncryption();
@@ -102,6 +105,7 @@ export class OverlayNetworks implements HostNetworks {
       problems: this.problems,
     });
     this.#kernel = this.#createKernel();
+    this.gateway = this.#createGateway();
     this.#meshTasks = new MeshTasks({
       log,
       problems: this.problems,
@@ -191,22 +195,26 @@ export class OverlayNetworks implements HostNetworks {
 
   taskChanged(task: Task): void {
     this.#endpoints.taskChanged(task);
+    this.gateway.taskChanged(task);
   }
 
   taskGone(taskId: string): void {
     this.#endpoints.taskGone(taskId);
     this.#dns.taskGone(taskId);
+    this.gateway.taskGone(taskId);
   }
 
   follow(source: EndpointSource, keys: readonly EncryptionKey[]): void {
     if (this.#encryption.setKeys(keys)) this.#endpoints.refresh();
     this.attached.follow(source);
     this.#endpoints.follow(source);
+    this.gateway.follow(source);
   }
 
   sourceLost(): void {
     this.attached.follow(undefined);
     this.#endpoints.sourceLost();
+    this.gateway.follow(undefined);
   }
 
   async drained(taskId: string): Promise<void> {
@@ -286,11 +294,21 @@ export class OverlayNetworks implements HostNetworks {
     this.#endpoints.stop();
     this.#kernel.stop();
     this.#paths.stop();
+    this.gateway.close();
     this.#ports.close();
     await this.#dns.close({ isUsed });
     await this.#host.closeDriver();
     if (this.#isAble && !isUsed) await this.#kernel.removeAll().catch(() => undefined);
     this.#host.unlock();
+  }
+
+  #createGateway(): NodeGateway {
+    return new NodeGateway({
+      ...this.#options,
+      map: this.#endpoints.map,
+      planOf: (networkId) => this.#kernel.find(networkId)?.plan,
+      reportDrained: (taskIds) => this.#endpoints.reportDrained(taskIds),
+    });
   }
 
   #createKernel(): KernelNetworks {
@@ -312,7 +330,7 @@ export class OverlayNetworks implements HostNetworks {
         mesh: this.#planMesh(),
         drainingTaskIds: map.drainingTaskIds(),
       }),
-      done: ({ drainingTaskIds }) => this.#endpoints.reportDrained(drainingTaskIds),
+      done: ({ drainingTaskIds }) => this.gateway.kernelUpdated(drainingTaskIds),
       meshDone: ({ sourceIp }) => this.#set({ preservesSourceIps: sourceIp !== undefined }),
       checked: (absentAddresses) => {
         const isLost = (address: string): Promise<boolean> => this.#kernel.isAbsent(address);

@@ -1,0 +1,104 @@
+// What the store records about the gateway's certificates. The keys are in internal secrets. Times are wall-clock
+// milliseconds.
+import { resourceKinds } from "../labels.ts";
+import { defineRecordKind, type RecordKind } from "../stateful/record-kind.ts";
+
+/** The swarm's ACME account. There is one record, under `acmeKey`. */
+export interface AcmeRecord {
+  /** Empty if ACME is turned off. */
+  readonly directoryUrl: string;
+  readonly email: string;
+  /** The PEM roots of a private CA's HTTPS endpoint. Empty for the system's roots. */
+  readonly rootsPem: string;
+  /** The thumbprint of the account key (RFC 7638), which is public. */
+  readonly thumbprint: string;
+  /** Counts the changes to the settings. */
+  readonly revision: number;
+  /** No order starts before this time, because the CA was unreachable or busy. */
+  readonly pausedUntil: number;
+}
+
+export const acmeKey = "account";
+
+export const noAcme: AcmeRecord = {
+  directoryUrl: "",
+  email: "",
+  rootsPem: "",
+  thumbprint: "",
+  revision: 0,
+  pausedUntil: 0,
+};
+
+export const acmeRecords: RecordKind<AcmeRecord> = defineRecordKind(
+  resourceKinds.acme,
+  "The gateway's ACME account",
+  noAcme,
+);
+
+export interface CertificateRecord {
+  /** For ACME, the host name. Otherwise the name that the user chose. */
+  readonly name: string;
+  /** Whether a user uploaded the certificate. */
+  readonly isUploaded: boolean;
+  /** The DNS names that the certificate covers, separated by commas. */
+  readonly hosts: string;
+  /** SHA-256 in hexadecimal. Empty until there is a certificate. */
+  readonly fingerprint: string;
+  readonly issuer: string;
+  readonly notBefore: number;
+  readonly notAfter: number;
+  /** The ACME directory that issued the certificate. */
+  readonly directoryUrl: string;
+  /** Whether a user has asked for a renewal that has not succeeded yet. */
+  readonly isRenewalRequested: boolean;
+  /** The revision of the ACME settings at the last attempt. New settings end a back-off. */
+  readonly acmeRevision: number;
+  /** The attempts since the last success, including the one in progress. */
+  readonly attempts: number;
+  readonly nextAttemptAt: number;
+  /** Whether an attempt has started and no result has been recorded. */
+  readonly isOrdering: boolean;
+  /** The unfinished order, which the next attempt continues. */
+  readonly orderUrl: string;
+  /** Why the last attempt failed. */
+  readonly problem: string;
+}
+
+export const noCertificate: CertificateRecord = {
+  name: "",
+  isUploaded: false,
+  hosts: "",
+  fingerprint: "",
+  issuer: "",
+  notBefore: 0,
+  notAfter: 0,
+  directoryUrl: "",
+  isRenewalRequested: false,
+  acmeRevision: 0,
+  attempts: 0,
+  nextAttemptAt: 0,
+  isOrdering: false,
+  orderUrl: "",
+  problem: "",
+};
+
+export const certificateRecords: RecordKind<CertificateRecord> = defineRecordKind(
+  resourceKinds.certificate,
+  "A certificate of the gateway",
+  noCertificate,
+);
+
+export function certificateKey({
+  isUploaded,
+  name,
+}: Pick<CertificateRecord, "isUploaded" | "name">): string {
+  return `${isUploaded ? "uploaded" : "acme"}/${name}`;
+}
+
+/** Two thirds of the lifetime, rather than a number of days, because CAs keep shortening lifetimes. */
+export function renewalTime({
+  notAfter,
+  notBefore,
+}: Pick<CertificateRecord, "notAfter" | "notBefore">): number {
+  return notBefore + Math.round(((notAfter - notBefore) * 2) / 3);
+}

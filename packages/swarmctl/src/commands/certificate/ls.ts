@@ -1,0 +1,21 @@
+import type { CertificateStatus } from "@swarmkit/proto/types";
+import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
+import { toCertificateRows, toCertificateTable } from "../../format/gateway.ts";
+import { type ListFlags, listFlags, writeList } from "../output-flags.ts";
+
+const keys: FilterKeys<CertificateStatus> = { name: prefixKey(({ name }) => name) };
+
+export const certificateLs: AnyCommand = defineCommand<ListFlags>({
+  summary: "List the gateway's certificates",
+  flags: listFlags(keys),
+  async run(context, { flags }) {
+    const { certificates: all } = await context.client.call("GetGateway", {});
+    const certificates = filterObjects(keys, flags.filter, all);
+    await writeList(context, flags, {
+      objects: certificates,
+      makeTable: () => toCertificateTable(certificates, context.nowMs),
+      makeRows: async () => toCertificateRows(certificates, context.nowMs),
+    });
+  },
+});

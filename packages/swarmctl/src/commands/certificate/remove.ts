@@ -1,0 +1,13 @@
+import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { removeEach } from "../remove-each.ts";
+
+export const certificateRemove: AnyCommand = defineCommand<object>({
+  summary: "Remove uploaded certificates",
+  argument: { name: "name", isVariadic: true },
+  flags: {},
+  async run(context, { names }) {
+    await removeEach(context, names, async (name) => {
+      await context.client.call("RemoveCertificate", { name });
+    });
+  },
+});

@@ -1,0 +1,129 @@
+import type { AcmeSettings, Service, ServiceSpec } from "@swarmkit/proto/types";
+import { gatewayName, gatewayPortsOf } from "@swarmkit/spec/gateway";
+import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
+import type { CommandContext } from "../../context.ts";
+import { type AnyCommand, defineCommand, type FlagValues } from "../../define-command.ts";
+import { usageError } from "../../errors.ts";
+import {
+  defaultImage,
+  newGatewayNetwork,
+  newGatewaySpec,
+  withPorts,
+} from "../../gateway/gateway-spec.ts";
+import { readPem } from "../../gateway/read-pem.ts";
+import { findChange } from "../service/settings/table.ts";
+import { type WaitFlags, waitAsFlagged, waitFlags } from "../service/wait-flags.ts";
+
+const letsEncrypt = "https://acme-v02.api.letsencrypt.org/directory";
+
+interface EnableFlags extends WaitFlags {
+  readonly email: string;
+  readonly acmeDirectory: string;
+  readonly acmeRoots: string;
+  readonly image: string;
+  readonly constraint: readonly string[];
+  readonly httpPort: number;
+  readonly httpsPort: number;
+}
+
+const text = { kind: "value", parse: accept } as const;
+const port = { kind: "value", placeholder: "port", parse: parsePort } as const;
+
+export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
+  summary: "Run the gateway on the nodes, or change its settings",
+  flags: {
+    email: {
+      ...text,
+      placeholder: "address",
+      summary: "contact for the ACME account, which accepts the CA's terms of service",
+    },
+    acmeDirectory: {
+      ...text,
+      placeholder: "url|none",
+      summary: "ACME directory, or none to use only uploaded certificates (default Let's Encrypt)",
+    },
+    acmeRoots: {
+      ...text,
+      placeholder: "file",
+      summary: "PEM roots to trust for a private ACME directory; '' for the system's",
+    },
+    image: { ...text, placeholder: "image", summary: `Traefik image (default ${defaultImage})` },
+    constraint: {
+      kind: "list",
+      placeholder: "constraint",
+      summary: "run only on the nodes that match; '' for all nodes",
+      parse: (items) => accept(items.filter((item) => item !== "")),
+    },
+    httpPort: { ...port, summary: "node port for redirects and challenges (default 80)" },
+    httpsPort: { ...port, summary: "node port for HTTPS (default 443)" },
+    ...waitFlags,
+  },
+  async run(context, { flags }) {
+    const { client } = context;
+    const { acme: current, serviceId } = await client.call("GetGateway", {});
+    const acme = await chooseAcme(context, flags, current);
+    const old = serviceId ? (await client.call("GetService", { serviceId })).service : undefined;
+    const spec = await changeSpec(context, flags, old);
+    await client.call("ConfigureAcme", { acme });
+    const { service } = await (old === undefined
+      ? client.call("CreateService", { spec })
+      : client.call("UpdateService", { serviceId, serviceVersion: old.meta.version, spec }));
+    await waitAsFlagged(context, flags, { service });
+  },
+});
+
+async function chooseAcme(
+  context: CommandContext,
+  { acmeDirectory, acmeRoots, email }: FlagValues<EnableFlags>,
+  current: AcmeSettings | undefined,
+): Promise<AcmeSettings> {
+  // An address alone turns ACME on.
+  const kept = email && !current?.directoryUrl ? undefined : current?.directoryUrl;
+  const settings = {
+    directoryUrl: acmeDirectory === "none" ? "" : (acmeDirectory ?? kept ?? letsEncrypt),
+    email: email ?? current?.email ?? "",
+    rootsPem: acmeRoots
+      ? await readPem(context, acmeRoots)
+      : (acmeRoots ?? current?.rootsPem ?? ""),
+  };
+  if (settings.directoryUrl === "" || settings.email !== "") return settings;
+  const remedy = "add --email ADDRESS, or --acme-directory none to use only your own certificates";
+  throw usageError("the email address is missing", "the ACME account needs a contact", remedy);
+}
+
+async function changeSpec(
+  context: CommandContext,
+  flags: FlagValues<EnableFlags>,
+  old: Service | undefined,
+): Promise<ServiceSpec> {
+  const before = gatewayPortsOf(old?.spec.endpoint);
+  const ports = { http: flags.httpPort ?? before.http, https: flags.httpsPort ?? before.https };
+  if (ports.http === ports.https) {
+    throw usageError("invalid ports", `HTTP and HTTPS would both use ${ports.http}`, "change one");
+  }
+  const base = withPorts(old?.spec ?? newGatewaySpec(await ensureNetwork(context)), ports);
+  const { placement } = base.task;
+  const constraints = flags.constraint ?? placement?.constraints ?? [];
+  const task = {
+    ...base.task,
+    placement: { preferences: [], platforms: [], maxReplicas: 0, ...placement, constraints },
+  };
+  const image = flags.image ?? (old === undefined ? defaultImage : undefined);
+  const change = await findChange(context, image === undefined ? {} : { image }, old?.spec);
+  return change({ ...base, task });
+}
+
+/** A network that the user has created under this name is kept, which is how to choose its subnet or encrypt it. */
+async function ensureNetwork({ client }: CommandContext): Promise<string> {
+  const { networks } = await client.call("ListNetworks", { filters: { names: [gatewayName] } });
+  const network =
+    networks[0] ?? (await client.call("CreateNetwork", { spec: newGatewayNetwork() })).network;
+  return network?.id ?? "";
+}
+
+function parsePort(word: string): Parsed<number> {
+  const number = /^\d{1,5}$/.test(word) ? Number(word) : 0;
+  return number >= 1 && number <= 65_535
+    ? accept(number)
+    : refuse("it is not a port", "use 1 to 65535");
+}

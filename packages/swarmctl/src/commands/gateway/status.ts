@@ -1,0 +1,32 @@
+import { gatewayPortsOf } from "@swarmkit/spec/gateway";
+import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { describeProblems, toCertificateTable } from "../../format/gateway.ts";
+import { formatTable } from "../../format/table.ts";
+
+export const gatewayStatus: AnyCommand = defineCommand<object>({
+  summary: "Show the gateway's settings, nodes and certificates",
+  flags: {},
+  async run({ client, nowMs, widthMax, write }) {
+    const { acme, certificates, routes, serviceId } = await client.call("GetGateway", {});
+    if (serviceId === "") return write("Gateway: disabled\n");
+    const { service } = await client.call("GetService", { serviceId });
+    const filters = { serviceIds: [serviceId], desiredStates: ["RUNNING" as const] };
+    const { tasks } = await client.call("ListTasks", { filters });
+    const running = tasks.filter(({ status }) => status.state === "RUNNING").length;
+    const { http, https } = gatewayPortsOf(service?.spec.endpoint);
+    const isComplete = running > 0 && running === tasks.length;
+    const lines = [
+      "Gateway: enabled",
+      `Image:   ${service?.spec.task.container?.image}`,
+      `Ports:   ${http} (HTTP), ${https} (HTTPS)`,
+      `Nodes:   ${running}/${tasks.length}${isComplete ? "" : " (see swarmctl service ps swarmkit-gateway)"}`,
+      `ACME:    ${acme?.directoryUrl ? `${acme.directoryUrl} (${acme.email})` : "none"}`,
+      `Routes:  ${routes.length}`,
+    ];
+    write(`${lines.join("\n")}\n`);
+    if (certificates.length > 0) {
+      write(`\n${formatTable(toCertificateTable(certificates, nowMs), widthMax)}`);
+    }
+    for (const problem of describeProblems(certificates, nowMs)) write(`\n${problem}\n`);
+  },
+});

@@ -1,0 +1,33 @@
+import { routeKey } from "@swarmkit/spec/gateway";
+import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
+import { type ListedRoute, toRouteRows, toRouteTable } from "../../format/gateway.ts";
+import { type ListFlags, listFlags, writeList } from "../output-flags.ts";
+
+const keys: FilterKeys<ListedRoute> = {
+  name: prefixKey(({ name }) => name),
+  service: prefixKey(({ serviceName }) => serviceName),
+};
+
+export const routeLs: AnyCommand = defineCommand<ListFlags>({
+  summary: "List routes with their healthy backends and certificates",
+  flags: listFlags(keys),
+  async run(context, { flags }) {
+    const gateway = await context.client.call("GetGateway", {});
+    const certificates = new Map(gateway.certificates.map((one) => [one.id, one]));
+    const all = gateway.routes.map((route) => ({
+      ...route,
+      name: routeKey(route),
+      certificate: certificates.get(route.certificateId),
+    }));
+    const routes = filterObjects(keys, flags.filter, all);
+    await writeList(context, flags, {
+      objects: routes,
+      makeTable: () => toRouteTable(routes, context.nowMs),
+      makeRows: async () => toRouteRows(routes, context.nowMs),
+    });
+    if (gateway.serviceId === "" && all.length > 0) {
+      context.tell("Warning: the gateway is disabled, so no route is served\n");
+    }
+  },
+});

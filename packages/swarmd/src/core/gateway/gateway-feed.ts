@@ -1,0 +1,100 @@
+// Decides what a manager sends to the nodes that run the gateway.
+import type { GatewayCertificate, GatewayMessage, GatewayRoute } from "@swarmkit/proto/types";
+import { isTerminal } from "@swarmkit/spec";
+import { certificateKey, isGateway, isGatewayTask, routesOf } from "@swarmkit/spec/gateway";
+import { isEqual } from "../lib/equal.ts";
+import type { Millis } from "../lib/time.ts";
+import { findGatewayNetwork, findRouteOwners } from "../store/gateway.ts";
+import type { ReadView, StoreEvent } from "../store/types.ts";
+import { findAcme, isCertificateEvent, readKeyPair } from "./certificate-store.ts";
+import { CertificateChooser } from "./choose-certificate.ts";
+
+/** Leaves room for the routes within gRPC's 4 MiB. */
+const certificateBytesMax = 512 * 1024;
+
+/** What all proxies serve. */
+export interface GatewayTable {
+  readonly networkId: string;
+  readonly thumbprint: string;
+  readonly routes: readonly GatewayRoute[];
+  /** The keys of the certificates' records, by fingerprint. */
+  readonly certificates: ReadonlyMap<string, string>;
+  /** When the table may change although the store does not. */
+  readonly validUntil: Millis | undefined;
+}
+
+export function buildTable(view: ReadView, now: Millis): GatewayTable {
+  const routes = [...findRouteOwners(view).values()].map(({ service, ...route }) => ({
+    ...route,
+    serviceId: service.id,
+  }));
+  const chooser = new CertificateChooser(view, now);
+  const chosen = routes.flatMap(({ host }) => chooser.choose(host) ?? []);
+  return {
+    networkId: findGatewayNetwork(view)?.id ?? "",
+    thumbprint: findAcme(view).thumbprint,
+    routes,
+    certificates: new Map(chosen.map((record) => [record.fingerprint, certificateKey(record)])),
+    validUntil: chooser.nextChange(),
+  };
+}
+
+/** Whether an event can change the table, who may receive it, or which certificates to order. */
+export function concernsGateway(event: StoreEvent): boolean {
+  if (event.table === "task") return isGatewayTask(event.object);
+  if (event.table !== "service") return isCertificateEvent(event);
+  const specs = event.kind === "update" ? [event.old.spec, event.object.spec] : [event.object.spec];
+  return specs.some((spec) => routesOf(spec).length > 0 || isGateway(spec.annotations));
+}
+
+/** One node's stream. */
+export class GatewayFollower {
+  readonly #nodeId: string;
+  readonly #indexMin: number;
+  #sent: Omit<GatewayMessage, "certificates" | "index"> | undefined;
+  #sentFingerprints = new Set<string>();
+
+  /** The node has seen the state at `indexMin` and must not go back. */
+  constructor(nodeId: string, indexMin: number) {
+    this.#nodeId = nodeId;
+    this.#indexMin = indexMin;
+  }
+
+  isBehind(index: number): boolean {
+    return index < this.#indexMin;
+  }
+
+  /** Returns undefined if the node is up to date, or has no gateway task and so no right to the keys. */
+  nextMessage(table: GatewayTable, view: ReadView, index: number): GatewayMessage | undefined {
+    if (this.isBehind(index) || !this.hasTask(view)) return undefined;
+    const { networkId, routes, thumbprint } = table;
+    const state = { networkId, routes, thumbprint, fingerprints: [...table.certificates.keys()] };
+    this.#sentFingerprints = new Set(
+      state.fingerprints.filter((fingerprint) => this.#sentFingerprints.has(fingerprint)),
+    );
+    const certificates = this.#takeCertificates(table, view);
+    if (certificates.length === 0 && isEqual(state, this.#sent)) return undefined;
+    this.#sent = state;
+    return { ...state, index, certificates };
+  }
+
+  hasTask(view: ReadView): boolean {
+    return view
+      .find("task", { by: "node", nodeId: this.#nodeId })
+      .some((task) => isGatewayTask(task) && !isTerminal(task.status.state));
+  }
+
+  #takeCertificates(table: GatewayTable, view: ReadView): readonly GatewayCertificate[] {
+    const certificates: GatewayCertificate[] = [];
+    let bytes = 0;
+    for (const [fingerprint, key] of table.certificates) {
+      if (bytes > certificateBytesMax) break;
+      const pair = this.#sentFingerprints.has(fingerprint) ? undefined : readKeyPair(view, key);
+      if (pair === undefined) continue;
+      certificates.push({ fingerprint, ...pair });
+      bytes += pair.chainPem.length + pair.keyPem.length;
+      this.#sentFingerprints.add(fingerprint);
+    }
+    return certificates;
+  }
+}

@@ -1,0 +1,114 @@
+// Describes the routes and certificates to API clients.
+import type {
+  CertificateState,
+  CertificateStatus,
+  GetGatewayResponse,
+  Service,
+} from "@swarmkit/proto/types";
+import {
+  acmeKey,
+  acmeRecords,
+  type CertificateRecord,
+  certificateKey,
+  renewalTime,
+  routeKey,
+} from "@swarmkit/spec/gateway";
+import { type Millis, toTimestamp } from "../lib/time.ts";
+import { findGateway, findGatewayNetwork, findRouteOwners, listRoutes } from "../store/gateway.ts";
+import { findRecord } from "../store/records.ts";
+import type { ReadView } from "../store/types.ts";
+import { CertificateChooser } from "./choose-certificate.ts";
+import { findOrder } from "./order-steps.ts";
+import { findOrderTime } from "./plan-orders.ts";
+
+export function describeGateway(view: ReadView, now: Millis): GetGatewayResponse {
+  const gateway = findGateway(view);
+  const acme = findRecord(view, acmeRecords, acmeKey);
+  const ordering = gateway !== undefined && acme?.directoryUrl !== "" ? acme : undefined;
+  const chooser = new CertificateChooser(view, now);
+  const all = listRoutes(view).toSorted((left, right) => compare(routeKey(left), routeKey(right)));
+  const byHost = new Map(
+    all.map(({ host }) => [host, chooser.choose(host) ?? (ordering && findOrder(view, host))]),
+  );
+  const used = new Map(
+    [...byHost.values()].flatMap((record) => (record ? [[certificateKey(record), record]] : [])),
+  );
+  const owners = findRouteOwners(view);
+  const services = new Set(all.map(({ service }) => service));
+  const counts = new Map([...services].map((service) => [service, countBackends(view, service)]));
+  const routes = all.map(({ service, ...route }) => {
+    const certificate = byHost.get(route.host);
+    const owner = owners.get(routeKey(route))?.service ?? service;
+    return {
+      ...route,
+      ...(counts.get(service) ?? { healthyBackends: 0, backends: 0 }),
+      serviceId: service.id,
+      serviceName: service.spec.annotations.name,
+      certificateId: certificate === undefined ? "" : certificateKey(certificate),
+      ownerName: owner.id === service.id ? "" : owner.spec.annotations.name,
+    };
+  });
+  const certificates = [...new Map([...chooser.records, ...used])]
+    .filter(([, record]) => record.fingerprint !== "" || byHost.has(record.name))
+    .sort(([left], [right]) => compare(left, right))
+    .map(([key, record]): CertificateStatus => {
+      const isOrdered = ordering !== undefined && !record.isUploaded && byHost.has(record.name);
+      const nextAttempt = isOrdered
+        ? toTimestamp(Math.max(now, findOrderTime(chooser, ordering, record.name)))
+        : undefined;
+      return { ...describeCertificate(record, now), nextAttempt, inUse: used.has(key) };
+    });
+  return {
+    serviceId: gateway?.id ?? "",
+    acme: acme && { directoryUrl: acme.directoryUrl, email: acme.email, rootsPem: acme.rootsPem },
+    routes,
+    certificates,
+  };
+}
+
+function describeCertificate(
+  record: CertificateRecord,
+  now: Millis,
+): Omit<CertificateStatus, "inUse"> {
+  const { attempts, fingerprint, issuer, name, problem } = record;
+  return {
+    id: certificateKey(record),
+    name,
+    uploaded: record.isUploaded,
+    hosts: record.hosts.split(","),
+    state: stateOf(record, now),
+    fingerprint,
+    issuer,
+    ...(fingerprint !== "" && {
+      notBefore: toTimestamp(record.notBefore),
+      notAfter: toTimestamp(record.notAfter),
+    }),
+    attempts,
+    problem,
+  };
+}
+
+function stateOf(record: CertificateRecord, now: Millis): CertificateState {
+  if (record.fingerprint === "") return "PENDING";
+  if (now >= record.notAfter) return "EXPIRED";
+  return now >= renewalTime(record) ? "EXPIRING" : "VALID";
+}
+
+function countBackends(
+  view: ReadView,
+  { id }: Service,
+): { readonly healthyBackends: number; readonly backends: number } {
+  const networkId = findGatewayNetwork(view)?.id;
+  const wanted = view
+    .find("task", { by: "service", serviceId: id })
+    .filter(({ desiredState }) => desiredState === "RUNNING" || desiredState === "READY");
+  const healthy = wanted.filter(
+    ({ networks, status }) =>
+      status.state === "RUNNING" && networks.some(({ network }) => network?.id === networkId),
+  );
+  return { healthyBackends: healthy.length, backends: wanted.length };
+}
+
+function compare(left: string, right: string): number {
+  return left < right ? -1 : Number(left > right);
+}

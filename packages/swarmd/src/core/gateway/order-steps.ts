@@ -1,0 +1,123 @@
+// Records the progress of an order. Each step is committed before the leader contacts the CA again.
+import {
+  acmeKey,
+  acmeRecords,
+  type CertificateRecord,
+  certificateKey,
+  certificateRecords,
+  noCertificate,
+} from "@swarmkit/spec/gateway";
+import type { Millis } from "../lib/time.ts";
+import { putInternalSecret, readInternalSecret } from "../store/internal-secrets.ts";
+import { findRecord, putRecord } from "../store/records.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
+import {
+  findAcme,
+  orderKeySecret,
+  type ParsedCertificate,
+  putCertificate,
+} from "./certificate-store.ts";
+import { explainFailure, type OrderFailure } from "./explain-failure.ts";
+
+const minuteMs = 60_000;
+/** Doubling from here makes four attempts in the first hour. Let's Encrypt allows five failures per host and hour. */
+const backOffMsMin: Millis = 5 * minuteMs;
+const backOffMsMax: Millis = 6 * 60 * minuteMs;
+const retryAfterMsMax: Millis = 7 * 24 * 60 * minuteMs;
+/** How long all orders wait when the CA is unreachable or limits the rate. */
+const pauseMs: Millis = minuteMs;
+
+export interface Attempt {
+  /** The order to continue. Empty for a new one. */
+  readonly orderUrl: string;
+  readonly keyPem: string;
+}
+
+/** Counts the attempt as failed in advance, so that leaders that keep crashing still back off. */
+export function beginAttempt(
+  tx: WriteTransaction,
+  host: string,
+  { now, newKeyPem }: { readonly now: Millis; readonly newKeyPem: string },
+): Attempt {
+  const { revision } = findAcme(tx);
+  const last = findOrder(tx, host);
+  const record = last.acmeRevision === revision ? last : { ...last, attempts: 0, orderUrl: "" };
+  const secret = orderKeySecret(certificateKey(record));
+  const storedKey = record.orderUrl === "" ? undefined : readInternalSecret(tx, secret);
+  const attempt =
+    storedKey === undefined
+      ? { orderUrl: "", keyPem: newKeyPem }
+      : { orderUrl: record.orderUrl, keyPem: storedKey };
+  if (storedKey === undefined) putInternalSecret(tx, secret, newKeyPem);
+  const backOffMs = Math.min(backOffMsMin * 2 ** record.attempts, backOffMsMax);
+  changeOrder(tx, host, {
+    acmeRevision: revision,
+    attempts: record.attempts + 1,
+    nextAttemptAt: now + backOffMs,
+    isOrdering: true,
+    orderUrl: attempt.orderUrl,
+  });
+  return attempt;
+}
+
+export function recordOrder(tx: WriteTransaction, host: string, orderUrl: string): void {
+  changeOrder(tx, host, { orderUrl });
+}
+
+export function recordSuccess(
+  tx: WriteTransaction,
+  host: string,
+  result: {
+    readonly certificate: ParsedCertificate;
+    readonly directoryUrl: string;
+    readonly now: Millis;
+  },
+): void {
+  const { certificate, directoryUrl, now } = result;
+  // A backdated certificate can be due for renewal at once, which must not become a loop.
+  const nextAttemptAt = now + Math.min(backOffMsMin, Math.round((certificate.notAfter - now) / 2));
+  const { acmeRevision } = findOrder(tx, host);
+  putCertificate(
+    tx,
+    { ...noCertificate, name: host, directoryUrl, acmeRevision, nextAttemptAt },
+    certificate,
+  );
+}
+
+/** The current certificate, if any, stays in service. */
+export function recordFailure(
+  tx: WriteTransaction,
+  host: string,
+  failure: OrderFailure,
+  now: Millis,
+): void {
+  const record = findOrder(tx, host);
+  const isUnreachable = failure.type === "unreachable";
+  // An outage is not the host's fault, so its back-off stays short enough to notice the recovery.
+  const backOffEnd = isUnreachable
+    ? Math.min(record.nextAttemptAt, now + record.attempts * pauseMs)
+    : record.nextAttemptAt;
+  changeOrder(tx, host, {
+    isOrdering: false,
+    orderUrl: isUnreachable ? record.orderUrl : "",
+    nextAttemptAt: Math.max(backOffEnd, now + Math.min(failure.retryAfterMs ?? 0, retryAfterMsMax)),
+    problem: explainFailure(host, failure),
+  });
+  if (isUnreachable || failure.type === "rateLimited") {
+    putRecord(tx, acmeRecords, acmeKey, { ...findAcme(tx), pausedUntil: now + pauseMs });
+  }
+}
+
+export function findOrder(view: ReadView, host: string): CertificateRecord {
+  const fresh = { ...noCertificate, name: host, hosts: host };
+  return findRecord(view, certificateRecords, certificateKey(fresh)) ?? fresh;
+}
+
+export function changeOrder(
+  tx: WriteTransaction,
+  host: string,
+  change: Partial<CertificateRecord>,
+): void {
+  const record = { ...findOrder(tx, host), ...change };
+  putRecord(tx, certificateRecords, certificateKey(record), record);
+}

@@ -1,0 +1,83 @@
+// Decides which certificates the leader orders, and when. Everything that it depends on is in the store, so a new
+// leader keeps to the same back-off.
+import type { Service, Task } from "@swarmkit/proto/types";
+import { type AcmeRecord, type CertificateRecord, renewalTime } from "@swarmkit/spec/gateway";
+import { earliest, fromTimestamp, type Millis } from "../lib/time.ts";
+import { findGateway, listRoutes } from "../store/gateway.ts";
+import type { ReadView } from "../store/types.ts";
+import { findAcme } from "./certificate-store.ts";
+import { CertificateChooser } from "./choose-certificate.ts";
+
+/** How long orders wait for a node whose proxy is starting. The CA may pick that node's address. */
+const startWaitMs: Millis = 120_000;
+
+export interface OrderPlan {
+  /** The hosts to order now, the longest overdue first. */
+  readonly dueHosts: readonly string[];
+  /** The keys of the records to delete. */
+  readonly obsoleteKeys: readonly string[];
+  /** When to plan again if the store does not change. */
+  readonly nextAt: Millis | undefined;
+}
+
+export function planOrders(view: ReadView, now: Millis): OrderPlan {
+  const chooser = new CertificateChooser(view, now);
+  const hosts = new Set(listRoutes(view).map(({ host }) => host));
+  // The certificate of a removed route is kept while it is valid, because CAs limit duplicates. So is a back-off.
+  const removals = [...chooser.records]
+    .filter(([, { isUploaded, name }]) => !isUploaded && !hosts.has(name))
+    .map(([key, record]) => ({ key, at: Math.max(record.notAfter, record.nextAttemptAt) }));
+  const acme = findAcme(view);
+  const gateway = acme.directoryUrl === "" ? undefined : findGateway(view);
+  const readyAt = gateway && findReadyTime(view, gateway);
+  const orders = [...hosts].map((host) => ({ host, at: findOrderTime(chooser, acme, host) }));
+  const possible =
+    readyAt === undefined
+      ? []
+      : orders
+          .sort((left, right) => left.at - right.at)
+          .map(({ host, at }) => ({ host, at: Math.max(at, readyAt) }));
+  return {
+    dueHosts: possible.filter(({ at }) => at <= now).map(({ host }) => host),
+    obsoleteKeys: removals.filter(({ at }) => at <= now).map(({ key }) => key),
+    nextAt: earliest([...possible, ...removals].map(({ at }) => at).filter((at) => at > now)),
+  };
+}
+
+/** Returns the earliest time at which the host's certificate is ordered. It may be in the past. */
+export function findOrderTime(chooser: CertificateChooser, acme: AcmeRecord, host: string): Millis {
+  const uploaded = chooser.findUploaded(host);
+  const record = chooser.findOrdered(host);
+  return Math.max(
+    acme.pausedUntil,
+    uploaded === undefined ? 0 : takeoverTime(uploaded),
+    record === undefined ? 0 : findAttemptTime(record, acme),
+  );
+}
+
+/** If the user does not replace an uploaded certificate, a successor is ordered shortly before it expires. */
+function takeoverTime({ notAfter, notBefore }: CertificateRecord): Millis {
+  return notAfter - Math.min(24 * 3_600_000, Math.round((notAfter - notBefore) / 10));
+}
+
+function findAttemptTime(record: CertificateRecord, acme: AcmeRecord): Millis {
+  const isCurrent = record.directoryUrl === acme.directoryUrl && !record.isRenewalRequested;
+  const dueAt = isCurrent ? renewalTime(record) : 0;
+  if (record.acmeRevision !== acme.revision) return dueAt;
+  // Continuing an interrupted order costs the CA nothing. Without its URL, only one more order skips the back-off.
+  if (record.isOrdering && (record.orderUrl !== "" || record.attempts === 1)) return 0;
+  return Math.max(record.nextAttemptAt, dueAt);
+}
+
+/** Returns the time from which challenges can be answered, or undefined if no proxy is running. */
+function findReadyTime(view: ReadView, { id, meta: { updatedAt } }: Service): Millis | undefined {
+  const tasks = view
+    .find("task", { by: "service", serviceId: id })
+    .filter(({ desiredState }) => desiredState === "RUNNING");
+  const isRunning = ({ status }: Task): boolean => status.state === "RUNNING";
+  if (!tasks.some(isRunning)) return undefined;
+  // Measured from the service's last change, so that a proxy that keeps crashing on one node delays orders only once.
+  return tasks.every(isRunning) || updatedAt === undefined
+    ? 0
+    : fromTimestamp(updatedAt) + startWaitMs;
+}

@@ -1,0 +1,127 @@
+// Builds Traefik's dynamic configuration. Traefik expands Go templates in the file and parses rules, so only validated
+// routes, addresses and canonical PEM go into it.
+import type { GatewayRoute } from "@swarmkit/proto/types";
+import { formatRoute, parseRoute } from "@swarmkit/spec/gateway";
+import type { KeyPair } from "./certificate-store.ts";
+
+/** A request for this host returns the revision of the configuration in effect, in `revisionHeader`. */
+export const revisionHost = "gateway.swarmkit.invalid";
+export const revisionHeader = "x-gateway-revision";
+export const challengePath: RegExp = /^\/\.well-known\/acme-challenge\/([\w-]{1,256})$/;
+
+export interface ProxyState {
+  readonly routes: readonly GatewayRoute[];
+  /** Returns the addresses of a service's healthy tasks. */
+  readonly backendsOf: (serviceId: string) => readonly string[];
+  readonly certificates: readonly KeyPair[];
+  /** Served for unknown hosts. Without it, Traefik generates an RSA key on every reload. */
+  readonly fallback: KeyPair;
+  readonly httpsPort: number;
+  /** The URL of this node's challenge responder. */
+  readonly responderUrl: string | undefined;
+  readonly revision: string;
+}
+
+type Section = Record<string, object>;
+
+export function toProxyConfig(state: ProxyState): object {
+  const { certificates, fallback, httpsPort, responderUrl, revision } = state;
+  const entryPoints = ["http"];
+  const service = "noop@internal";
+  const routers: Section = {
+    redirect: {
+      entryPoints,
+      rule: "PathPrefix(`/`)",
+      priority: 1,
+      middlewares: ["redirect"],
+      service,
+    },
+    revision: {
+      entryPoints,
+      rule: `Host(\`${revisionHost}\`)`,
+      priority: 3,
+      middlewares: ["revision"],
+      service,
+    },
+  };
+  const services: Section = {};
+  if (responderUrl !== undefined) {
+    const rule = `PathRegexp(\`${challengePath.source}\`) && Method(\`GET\`)`;
+    routers["challenge"] = { entryPoints, rule, priority: 2, service: "challenge" };
+    services["challenge"] = { loadBalancer: { servers: [{ url: responderUrl }] } };
+  }
+  for (const group of groupRoutes(state.routes)) addGroup(group, state, routers, services);
+  const middlewares = {
+    redirect: { redirectScheme: { scheme: "https", port: String(httpsPort), permanent: true } },
+    revision: { headers: { customResponseHeaders: { [revisionHeader]: revision } } },
+    // Traefik retries only a request that it has not sent, as when a task has crashed or its node is down.
+    retry: { retry: { attempts: 3 } },
+  };
+  return {
+    http: { routers, middlewares, ...(Object.keys(services).length > 0 && { services }) },
+    tls: {
+      stores: { default: { defaultCertificate: toFiles(fallback) } },
+      ...(certificates.length > 0 && { certificates: certificates.map(toFiles) }),
+    },
+  };
+}
+
+interface RouteGroup extends Omit<GatewayRoute, "host"> {
+  readonly hosts: string[];
+}
+
+/** Traefik's reload time grows with the number of routers, so hosts with the same target share one. */
+function groupRoutes(routes: readonly GatewayRoute[]): Iterable<RouteGroup> {
+  const groups = new Map<string, RouteGroup>();
+  for (const { serviceId, ...text } of routes) {
+    // Checked again, because the manager may be of another release.
+    const route = parseRoute(formatRoute(text));
+    if (!route.ok) continue;
+    const { host, path, port } = route.value;
+    const key = `${serviceId} ${port} ${path}`;
+    const group = groups.get(key) ?? { serviceId, path, port, hosts: [] };
+    group.hosts.push(host);
+    groups.set(key, group);
+  }
+  return groups.values();
+}
+
+function addGroup(
+  { hosts, path, port, serviceId }: RouteGroup,
+  { backendsOf }: ProxyState,
+  routers: Section,
+  services: Section,
+): void {
+  const hostRule = `(${hosts.map((host) => `Host(\`${host}\`)`).join(" || ")})`;
+  const rule =
+    path === "" ? hostRule : `${hostRule} && (Path(\`${path}\`) || PathPrefix(\`${path}/\`))`;
+  // gRPC needs HTTP/2 to the task. gRPC-Web, like all other requests, uses HTTP/1.1.
+  const grpcRule = `${rule} && HeaderRegexp(\`Content-Type\`, \`^application/grpc($|[+;])\`)`;
+  const variants = [
+    { scheme: "http", rule, priority: 2 * path.length + 1 },
+    { scheme: "h2c", rule: grpcRule, priority: 2 * path.length + 2 },
+  ];
+  // Traefik gives `@` and `.` in names a meaning.
+  const pathName = path.replace(/[^a-z0-9]/g, (character) => `_${character.charCodeAt(0)}_`);
+  for (const { scheme, ...match } of variants) {
+    const service = `${serviceId.replace(/\W/g, "_")}-${port}-${scheme}`;
+    const servers = backendsOf(serviceId).map((address) => ({
+      url: `${scheme}://${address}:${port}`,
+    }));
+    services[service] = {
+      loadBalancer: { passHostHeader: true, ...(servers.length > 0 && { servers }) },
+    };
+    routers[`${service}-${pathName}`] = {
+      ...match,
+      entryPoints: ["https"],
+      middlewares: ["retry"],
+      service,
+      tls: {},
+    };
+  }
+}
+
+/** Traefik accepts PEM text in place of a file name. */
+function toFiles({ chainPem, keyPem }: KeyPair): object {
+  return { certFile: chainPem, keyFile: keyPem };
+}

@@ -1,0 +1,60 @@
+// The gateway's objects in the store, and which service owns each route.
+import type { Network, Service, ServiceSpec } from "@swarmkit/proto/types";
+import { gatewayName, isGateway, type Route, routeKey, routesOf } from "@swarmkit/spec/gateway";
+import { compareTimestamps } from "../lib/time.ts";
+import type { ReadView } from "./types.ts";
+
+export interface OwnedRoute extends Route {
+  readonly service: Service;
+}
+
+export function findGateway(view: ReadView): Service | undefined {
+  const [service] = view.find("service", { by: "name", name: gatewayName });
+  return service !== undefined && isGateway(service.spec.annotations) ? service : undefined;
+}
+
+export function findGatewayNetwork(view: ReadView): Network | undefined {
+  const [network] = view.find("network", { by: "name", name: gatewayName });
+  return network;
+}
+
+/** Returns the routes of all services, including those that another service owns. Older services come first. */
+export function listRoutes(view: ReadView): readonly OwnedRoute[] {
+  return view
+    .find("service", { by: "all" })
+    .filter(({ spec }) => routesOf(spec).length > 0)
+    .sort(byAge)
+    .flatMap((service) => routesOf(service.spec).map((route) => ({ ...route, service })));
+}
+
+/**
+ * Returns the routes in effect, by host and path. A manager that does not know routes accepts duplicates, and then the
+ * older service wins.
+ */
+export function findRouteOwners(view: ReadView): ReadonlyMap<string, OwnedRoute> {
+  const owners = new Map<string, OwnedRoute>();
+  for (const route of listRoutes(view)) {
+    if (!owners.has(routeKey(route))) owners.set(routeKey(route), route);
+  }
+  return owners;
+}
+
+/** Returns another service's route that `spec` would newly claim for this service. */
+export function findRouteConflict(
+  view: ReadView,
+  serviceId: string,
+  spec: ServiceSpec,
+): OwnedRoute | undefined {
+  const added = new Set(routesOf(spec).map(routeKey));
+  const current = view.get("service", serviceId);
+  for (const route of current === undefined ? [] : routesOf(current.spec)) {
+    added.delete(routeKey(route));
+  }
+  if (added.size === 0) return undefined;
+  return listRoutes(view).find((route) => added.has(routeKey(route)));
+}
+
+function byAge(left: Service, right: Service): number {
+  const [first, second] = [left.meta.createdAt, right.meta.createdAt];
+  return (first && second && compareTimestamps(first, second)) || (left.id < right.id ? -1 : 1);
+}

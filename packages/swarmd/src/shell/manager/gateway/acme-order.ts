@@ -1,0 +1,116 @@
+// Takes one order from wherever it stands to a certificate (RFC 8555, sections 7.4 and 7.5). Every gateway node can
+// answer any HTTP-01 challenge of the account, so there is nothing to set up for one.
+import { createPrivateKey } from "node:crypto";
+import type { Attempt } from "../../../core/gateway/order-steps.ts";
+import type { Millis } from "../../../core/lib/time.ts";
+import type { Clock } from "../../base/clock.ts";
+import { pause } from "../../base/pause.ts";
+import { fromPem } from "../../tls/der.ts";
+import { createCertificateRequest } from "../../tls/x509.ts";
+import {
+  AcmeError,
+  type AcmeResponse,
+  type AcmeSession,
+  locationOf,
+  type Problem,
+  readJson,
+  retryAfterMsOf,
+  toFailure,
+  unreachable,
+} from "./acme-session.ts";
+
+const pollMsMin: Millis = 250;
+const pollMsMax: Millis = 10_000;
+/** After this long, the attempt fails and the next one continues the order. */
+const waitMsMax: Millis = 120_000;
+
+interface Order {
+  readonly status: string;
+  readonly authorizations: readonly string[];
+  readonly finalize: string;
+  readonly certificate?: string;
+  readonly error?: Problem;
+}
+
+interface Authorization {
+  readonly status: string;
+  readonly challenges: readonly {
+    readonly type: string;
+    readonly url: string;
+    readonly status: string;
+    readonly error?: Problem;
+  }[];
+}
+
+export interface OrderOptions extends Attempt {
+  readonly session: AcmeSession;
+  readonly host: string;
+  readonly clock: Clock;
+  readonly signal: AbortSignal;
+  /** Stores the URL of a new order. */
+  readonly ordered: (url: string) => Promise<void>;
+}
+
+/** Returns the PEM chain. Throws an `AcmeError` if the CA does not issue it. */
+export async function runOrder(options: OrderOptions): Promise<string> {
+  const { host, keyPem, session } = options;
+  const url = options.orderUrl || (await createOrder(options));
+  let order = readJson<Order>(await session.post(url));
+  if (order.status === "pending" || order.status === "invalid") {
+    for (const authorization of order.authorizations) await authorize(options, authorization);
+    order = await poll<Order>(options, url, "pending");
+  }
+  if (order.status === "ready") {
+    const pem = createCertificateRequest(createPrivateKey(keyPem), [host]);
+    const csr = Buffer.from(fromPem("CERTIFICATE REQUEST", pem) ?? []).toString("base64url");
+    await session.post(order.finalize, { csr });
+  }
+  order = await poll<Order>(options, url, "processing");
+  if (order.status === "valid" && order.certificate !== undefined) {
+    return (await session.post(order.certificate)).text;
+  }
+  throw new AcmeError(toFailure(order.error ?? { detail: `the order is ${order.status}` }));
+}
+
+async function createOrder({ host, ordered, session }: OrderOptions): Promise<string> {
+  const identifiers = [{ type: "dns", value: host }];
+  const url = locationOf(await session.post(session.newOrderUrl, { identifiers }));
+  await ordered(url);
+  return url;
+}
+
+async function authorize(options: OrderOptions, url: string): Promise<void> {
+  const { session } = options;
+  const before = readJson<Authorization>(await session.post(url));
+  if (before.status === "pending") {
+    const challenge = before.challenges.find(({ type }) => type === "http-01");
+    if (challenge === undefined) {
+      throw new AcmeError({ type: "rejectedIdentifier", detail: "no HTTP-01 challenge offered" });
+    }
+    if (challenge.status === "pending") await session.post(challenge.url, {});
+  }
+  const { challenges, status } = await poll<Authorization>(options, url, "pending");
+  if (status === "valid") return;
+  const problem = challenges.find(({ error }) => error !== undefined)?.error;
+  throw new AcmeError(toFailure(problem ?? { detail: `the authorization is ${status}` }));
+}
+
+/** Reads a resource until it leaves a status. */
+async function poll<T extends { readonly status: string }>(
+  { clock, session, signal }: OrderOptions,
+  url: string,
+  status: string,
+): Promise<T> {
+  const deadline = clock.now() + waitMsMax;
+  for (let delayMs = pollMsMin; clock.now() < deadline; delayMs *= 2) {
+    const response: AcmeResponse = await session.post(url);
+    const resource = readJson<T>(response);
+    if (resource.status !== status) return resource;
+    await pause(
+      clock,
+      Math.min(Math.max(delayMs, retryAfterMsOf(response) ?? 0), pollMsMax),
+      signal,
+    );
+  }
+  throw unreachable(`the order is still ${status} after ${waitMsMax / 1000} s`);
+}

@@ -1,0 +1,57 @@
+// Answers HTTP-01 challenges for the local proxy. The answer depends only on the token and the account, so it needs no
+// coordination with the leader. It listens inside the gateway's network, where the host's firewall does not apply.
+import { spawn } from "node:child_process";
+import { createServer } from "node:http";
+import type { AddressInfo, Server } from "node:net";
+import { challengePath } from "../../../../core/gateway/proxy-config.ts";
+import { KernelError, namespacesDirectory } from "../kernel-tools.ts";
+
+/** Node cannot enter a namespace, so a child binds the socket, passes it back and exits. */
+const program = `
+const server = require("node:net").createServer();
+server.listen(0, process.argv[1], () => process.send("listening", server, () => process.exit(0)));
+`;
+
+export interface ChallengeResponder {
+  readonly url: string;
+  close(): void;
+}
+
+export async function startResponder(
+  namespace: string,
+  address: string,
+  thumbprint: () => string,
+): Promise<ChallengeResponder> {
+  const listener = await listenInside(namespace, address);
+  const server = createServer((request, response) => {
+    const token = challengePath.exec(request.url ?? "")?.[1];
+    response.writeHead(token === undefined ? 404 : 200, {
+      "content-type": "text/plain",
+      connection: "close",
+    });
+    response.end(token === undefined ? "" : `${token}.${thumbprint()}`);
+  });
+  listener.maxConnections = 64;
+  listener.on("connection", (socket) => {
+    socket.setTimeout(5000, () => socket.destroy());
+    server.emit("connection", socket);
+  });
+  const { port } = listener.address() as AddressInfo;
+  return { url: `http://${address}:${port}`, close: () => void listener.close() };
+}
+
+function listenInside(namespace: string, address: string): Promise<Server> {
+  const command = [`--net=${namespacesDirectory}/${namespace}`, "--", process.execPath];
+  const child = spawn("nsenter", [...command, "-e", program, address], {
+    stdio: ["ignore", "ignore", "ignore", "ipc"],
+    timeout: 20_000,
+  });
+  return new Promise((resolve, reject) => {
+    child.once("message", (_, handle) => resolve(handle as Server));
+    child.once("error", reject);
+    child.once("close", (status) => {
+      if (status !== 0)
+        reject(new KernelError(`cannot listen on ${address} in namespace ${namespace}`));
+    });
+  });
+}

@@ -1,0 +1,215 @@
+// Keeps the local proxy's configuration in step with the routes, certificates and healthy tasks. It does nothing on a
+// node without a gateway task.
+import { createHash } from "node:crypto";
+import type { GatewayMessage, Task } from "@swarmkit/proto/types";
+import { isTerminal } from "@swarmkit/spec";
+import { gatewayName, gatewayPortsOf, isGatewayTask } from "@swarmkit/spec/gateway";
+import type { KeyPair } from "../../../../core/gateway/certificate-store.ts";
+import { toProxyConfig } from "../../../../core/gateway/proxy-config.ts";
+import type { Millis } from "../../../../core/lib/time.ts";
+import { bare } from "../../../../core/network/addresses.ts";
+import type { EndpointMap } from "../../../../core/network/endpoint-map.ts";
+import type { NetworkPlan } from "../../../../core/network/network-plan.ts";
+import type { CancelTimer, Clock } from "../../../base/clock.ts";
+import type { Logger } from "../../../base/log.ts";
+import { pause } from "../../../base/pause.ts";
+import { createPrivateKey, createSelfSigned } from "../../../tls/x509.ts";
+import { type EndpointSource, ExecutorError } from "../../executor/port.ts";
+import { type ChallengeResponder, startResponder } from "./challenge-responder.ts";
+import { GatewaySubscription } from "./gateway-subscription.ts";
+import { replaceConfigFile } from "./proxy-files.ts";
+import { readRevision } from "./read-revision.ts";
+
+const pollMs: Millis = 25;
+const retryMs: Millis = 1000;
+/** How long a drain waits for the proxy to load a configuration. */
+const reloadMsMax: Millis = 5000;
+const startMsMax: Millis = 60_000;
+
+export interface NodeGatewayOptions {
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly map: EndpointMap;
+  /** Returns a network's plan once the kernel has it. */
+  readonly planOf: (networkId: string) => NetworkPlan | undefined;
+  readonly reportDrained: (taskIds: readonly string[]) => void;
+}
+
+export class NodeGateway {
+  readonly #options: NodeGatewayOptions;
+  readonly #subscription: GatewaySubscription;
+  /** The local gateway tasks that have not stopped, and the revision in each one's file. */
+  readonly #tasks = new Map<string, { task: Task; revision?: string | undefined }>();
+  #source: EndpointSource | undefined;
+  #responder: (ChallengeResponder & { readonly address: string }) | undefined;
+  #fallback: KeyPair | undefined;
+  /** The draining tasks that the kernel no longer routes to. Undefined until the endpoints are known. */
+  #draining: readonly string[] | undefined;
+  #isSyncing = false;
+  #isStale = false;
+  #cancelRetry: CancelTimer | undefined;
+  readonly #closing = new AbortController();
+
+  constructor(options: NodeGatewayOptions) {
+    this.#options = options;
+    this.#subscription = new GatewaySubscription({ ...options, changed: () => this.refresh() });
+  }
+
+  taskChanged(task: Task): void {
+    if (!isGatewayTask(task)) return;
+    if (isTerminal(task.status.state)) this.#tasks.delete(task.id);
+    else this.#tasks.set(task.id, this.#tasks.get(task.id) ?? { task });
+    this.follow(this.#source);
+  }
+
+  taskGone(taskId: string): void {
+    if (this.#tasks.delete(taskId)) this.follow(this.#source);
+  }
+
+  /** Pass undefined when the manager is lost. */
+  follow(source: EndpointSource | undefined): void {
+    this.#source = source;
+    this.#subscription.follow(this.#tasks.size > 0 ? source : undefined);
+    if (this.#tasks.size === 0) this.#release();
+    this.refresh();
+  }
+
+  /** Reports the tasks as drained once the proxy has dropped them too. */
+  kernelUpdated(drainingTaskIds: readonly string[]): void {
+    this.#draining = drainingTaskIds;
+    this.refresh();
+  }
+
+  refresh(): void {
+    if (this.#draining === undefined || this.#closing.signal.aborted) return;
+    this.#isStale = true;
+    if (this.#tasks.size === 0) this.#options.reportDrained(this.#draining);
+    else if (!this.#isSyncing) void this.#syncAll();
+  }
+
+  /** Resolves when a task's proxy serves the configuration, so that a running task is ready for requests. */
+  async awaitServing(task: Task, signal: AbortSignal): Promise<void> {
+    const { clock } = this.#options;
+    const deadline = clock.now() + startMsMax;
+    while (clock.now() < deadline) {
+      const served = await readRevision(gatewayPortsOf(task.endpoint).http);
+      if (served !== undefined && served === this.#tasks.get(task.id)?.revision) return;
+      await pause(clock, 10 * pollMs, signal);
+      signal.throwIfAborted();
+    }
+    const remedy = "check the task's log, and that its image is Traefik 3";
+    throw new ExecutorError("failed", `the proxy did not serve its configuration: ${remedy}`);
+  }
+
+  /** Call this when a task's file has been created anew. */
+  fileCreated(task: Task): void {
+    this.#tasks.set(task.id, { task });
+    this.follow(this.#source);
+  }
+
+  /** The proxy keeps serving the last configuration. */
+  close(): void {
+    this.#closing.abort();
+    this.#subscription.follow(undefined);
+    this.#release();
+  }
+
+  #release(): void {
+    this.#cancelRetry?.();
+    this.#responder?.close();
+    this.#responder = undefined;
+    this.#subscription.current = undefined;
+  }
+
+  async #syncAll(): Promise<void> {
+    const { clock, log } = this.#options;
+    this.#isSyncing = true;
+    try {
+      while (this.#isStale && !this.#closing.signal.aborted) {
+        this.#isStale = false;
+        await this.#sync();
+      }
+    } catch (error) {
+      log.warn("cannot configure the gateway's proxy", { reason: String(error) });
+      this.#cancelRetry?.();
+      this.#cancelRetry = clock.setTimer(clock.now() + retryMs, () => this.refresh());
+    } finally {
+      this.#isSyncing = false;
+    }
+  }
+
+  async #sync(): Promise<void> {
+    const networkId = this.#subscription.current?.networkId;
+    const plan = networkId === undefined ? undefined : this.#options.planOf(networkId);
+    if (plan === undefined) return;
+    await this.#ensureResponder(plan);
+    const message = this.#subscription.current;
+    if (message === undefined) return;
+    const draining = this.#draining ?? [];
+    for (const entry of this.#tasks.values()) {
+      const { revision, text } = this.#render(message, entry.task);
+      if (revision === entry.revision || !replaceConfigFile(entry.task, text)) continue;
+      entry.revision = revision;
+      await this.#awaitReload(entry.task, revision);
+    }
+    this.#options.reportDrained(draining);
+  }
+
+  async #ensureResponder({ address, namespace }: NetworkPlan): Promise<void> {
+    if (this.#responder?.address === address) return;
+    this.#responder?.close();
+    this.#responder = undefined;
+    const thumbprint = (): string => this.#subscription.current?.thumbprint ?? "";
+    const responder = await startResponder(namespace, bare(address), thumbprint);
+    if (this.#closing.signal.aborted || this.#tasks.size === 0) responder.close();
+    else this.#responder = { ...responder, address };
+  }
+
+  #render(
+    { certificates, networkId, routes }: GatewayMessage,
+    task: Task,
+  ): { readonly revision: string; readonly text: string } {
+    this.#fallback ??= createFallback();
+    const backendsOf = (serviceId: string): readonly string[] =>
+      this.#options.map
+        .tasksOfService(networkId, serviceId)
+        .filter(({ state }) => state === "ACTIVE")
+        .map(({ address }) => bare(address))
+        .sort();
+    // No route can contain this text.
+    const placeholder = "<revision>";
+    const draft = JSON.stringify(
+      toProxyConfig({
+        routes,
+        backendsOf,
+        certificates,
+        fallback: this.#fallback,
+        httpsPort: gatewayPortsOf(task.endpoint).https,
+        responderUrl: this.#responder?.url,
+        revision: placeholder,
+      }),
+    );
+    const revision = createHash("sha256").update(draft).digest("hex").slice(0, 16);
+    return { revision, text: draft.replace(placeholder, revision) };
+  }
+
+  async #awaitReload(task: Task, revision: string): Promise<void> {
+    const { clock, log } = this.#options;
+    const { signal } = this.#closing;
+    const deadline = clock.now() + reloadMsMax;
+    while (clock.now() < deadline) {
+      const served = await readRevision(gatewayPortsOf(task.endpoint).http);
+      if (served === revision || served === "closed" || signal.aborted) return;
+      await pause(clock, pollMs, signal);
+    }
+    log.warn("the gateway's proxy has not loaded its new configuration", { task: task.id });
+  }
+}
+
+function createFallback(): KeyPair {
+  const key = createPrivateKey();
+  return {
+    chainPem: createSelfSigned(gatewayName, Date.now(), key),
+    keyPem: key.export({ type: "pkcs8", format: "pem" }).toString(),
+  };
+}
