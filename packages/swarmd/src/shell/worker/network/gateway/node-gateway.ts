@@ -101,7 +101,7 @@ export class NodeGateway {
     throw new ExecutorError("failed", `the proxy did not serve its configuration: ${remedy}`);
   }
 
-  /** Call this when a task's file has been created anew. */
+  /** Call this after creating a task's configuration file. */
   fileCreated(task: Task): void {
     this.#tasks.set(task.id, { task });
     this.follow(this.#source);
