@@ -8,6 +8,8 @@ import type { KeyPair } from "./certificate-store.ts";
 export const revisionHost = "gateway.swarmkit.invalid";
 export const revisionHeader = "x-gateway-revision";
 export const challengePath: RegExp = /^\/\.well-known\/acme-challenge\/([\w-]{1,256})$/;
+/** In each node's namespace for the gateway's network. */
+export const responderPort = 8089;
 
 export interface ProxyState {
   readonly routes: readonly GatewayRoute[];
@@ -17,15 +19,15 @@ export interface ProxyState {
   /** Served for unknown hosts. Without it, Traefik generates an RSA key on every reload. */
   readonly fallback: KeyPair;
   readonly httpsPort: number;
-  /** The URL of this node's challenge responder. */
-  readonly responderUrl: string | undefined;
+  /** The addresses of the challenge responders to use. There are several, because a node's swarmd may be down. */
+  readonly responders: readonly string[];
   readonly revision: string;
 }
 
 type Section = Record<string, object>;
 
 export function toProxyConfig(state: ProxyState): object {
-  const { certificates, fallback, httpsPort, responderUrl, revision } = state;
+  const { certificates, fallback, httpsPort, responders, revision } = state;
   const entryPoints = ["http"];
   const service = "noop@internal";
   const routers: Section = {
@@ -45,10 +47,12 @@ export function toProxyConfig(state: ProxyState): object {
     },
   };
   const services: Section = {};
-  if (responderUrl !== undefined) {
+  if (responders.length > 0) {
     const rule = `PathRegexp(\`${challengePath.source}\`) && Method(\`GET\`)`;
-    routers["challenge"] = { entryPoints, rule, priority: 2, service: "challenge" };
-    services["challenge"] = { loadBalancer: { servers: [{ url: responderUrl }] } };
+    const middlewares = ["retryChallenge"];
+    routers["challenge"] = { entryPoints, rule, priority: 2, middlewares, service: "challenge" };
+    const servers = responders.map((address) => ({ url: `http://${address}:${responderPort}` }));
+    services["challenge"] = { loadBalancer: { servers } };
   }
   for (const group of groupRoutes(state.routes)) addGroup(group, state, routers, services);
   const middlewares = {
@@ -56,6 +60,8 @@ export function toProxyConfig(state: ProxyState): object {
     revision: { headers: { customResponseHeaders: { [revisionHeader]: revision } } },
     // Traefik retries only a request that it has not sent, as when a task has crashed or its node is down.
     retry: { retry: { attempts: 3 } },
+    // Concurrent requests share the rotation, so one request can meet the same stopped responder several times.
+    retryChallenge: { retry: { attempts: 10 } },
   };
   return {
     http: { routers, middlewares, ...(Object.keys(services).length > 0 && { services }) },

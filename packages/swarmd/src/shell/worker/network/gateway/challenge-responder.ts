@@ -1,19 +1,18 @@
-// Answers HTTP-01 challenges for the local proxy. The answer depends only on the token and the account, so it needs no
+// Answers HTTP-01 challenges for the proxies. The answer depends only on the token and the account, so it needs no
 // coordination with the leader. It listens inside the gateway's network, where the host's firewall does not apply.
 import { spawn } from "node:child_process";
 import { createServer } from "node:http";
-import type { AddressInfo, Server } from "node:net";
-import { challengePath } from "../../../../core/gateway/proxy-config.ts";
+import type { Server } from "node:net";
+import { challengePath, responderPort } from "../../../../core/gateway/proxy-config.ts";
 import { KernelError, namespacesDirectory } from "../kernel-tools.ts";
 
 /** Node cannot enter a namespace, so a child binds the socket, passes it back and exits. */
 const program = `
 const server = require("node:net").createServer();
-server.listen(0, process.argv[1], () => process.send("listening", server, () => process.exit(0)));
+server.listen(${responderPort}, process.argv[1], () => process.send("listening", server, () => process.exit(0)));
 `;
 
 export interface ChallengeResponder {
-  readonly url: string;
   close(): void;
 }
 
@@ -36,8 +35,7 @@ export async function startResponder(
     socket.setTimeout(5000, () => socket.destroy());
     server.emit("connection", socket);
   });
-  const { port } = listener.address() as AddressInfo;
-  return { url: `http://${address}:${port}`, close: () => void listener.close() };
+  return { close: () => void listener.close() };
 }
 
 function listenInside(namespace: string, address: string): Promise<Server> {

@@ -1,10 +1,12 @@
 // Keeps the local proxy's configuration in step with the routes, certificates and healthy tasks. It does nothing on a
 // node without a gateway task.
+
 import { createHash } from "node:crypto";
 import type { GatewayMessage, Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { gatewayName, gatewayPortsOf, isGatewayTask } from "@swarmkit/spec/gateway";
 import type { KeyPair } from "../../../../core/gateway/certificate-store.ts";
+import { chooseResponders } from "../../../../core/gateway/choose-responders.ts";
 import { toProxyConfig } from "../../../../core/gateway/proxy-config.ts";
 import type { Millis } from "../../../../core/lib/time.ts";
 import { bare } from "../../../../core/network/addresses.ts";
@@ -185,7 +187,7 @@ export class NodeGateway {
         certificates,
         fallback: this.#fallback,
         httpsPort: gatewayPortsOf(task.endpoint).https,
-        responderUrl: this.#responder?.url,
+        responders: chooseResponders(this.#options.map, { ...task, networkId }),
         revision: placeholder,
       }),
     );
