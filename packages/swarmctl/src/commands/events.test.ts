@@ -1,4 +1,5 @@
 import type { DeepPartial, WatchMessage, WatchRequest } from "@swarmkit/proto/types";
+import { certificateRecords, noCertificate } from "@swarmkit/spec/gateway";
 import { expect, test } from "vitest";
 import { connectionLost, interrupted } from "../client/call-errors.ts";
 import { RpcError } from "../client/rpc-error.ts";
@@ -142,3 +143,28 @@ test.each(["10m", "1h30m", "2026-01-02", "2026-01-02T15:04:05Z", "1767366245.5",
     ]);
   },
 );
+
+test("certificate events give the expiry and the cause of a failure", async () => {
+  const states = [
+    { isOrdering: true },
+    { fingerprint: "ab", notAfter: Date.UTC(2027, 0, 2) },
+    { fingerprint: "ab", notAfter: Date.UTC(2027, 0, 2), problem: "port 80 is closed" },
+  ];
+  async function* watch({ entries }: DeepPartial<WatchRequest>) {
+    for (const state of states) {
+      const record = { ...noCertificate, name: "shop.example.com", ...state };
+      const annotations = certificateRecords.write("acme/shop.example.com", record);
+      const resource = { id: "r", meta, kind: entries?.[0]?.kind, annotations };
+      yield { events: [{ action: "WATCH_ACTION_UPDATE" as const, object: { resource } }] };
+    }
+    throw interrupted();
+  }
+  const { stdout } = await runSwarmctl("events --kind certificate", {
+    handlers: { ...cluster, watch },
+  });
+  expect(stdout.match(/certificate.*/g)).toEqual([
+    "certificate  update  shop.example.com  ordering",
+    "certificate  update  shop.example.com  expires 2027-01-02T00:00:00Z",
+    "certificate  update  shop.example.com  expires 2027-01-02T00:00:00Z, order failed: port 80 is closed",
+  ]);
+});

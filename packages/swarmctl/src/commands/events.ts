@@ -1,4 +1,5 @@
 import type { DeepPartial, WatchRequest } from "@swarmkit/proto/types";
+import { certificateRecords } from "@swarmkit/spec/gateway";
 import { type Parsed, parseEach, refuse } from "@swarmkit/spec/words";
 import { parseChoice } from "../args/choice.ts";
 import { parseSince } from "../args/since.ts";
@@ -29,6 +30,7 @@ interface Flags {
 }
 
 const kinds = [
+  "certificate",
   "cluster",
   "config",
   "network",
@@ -170,5 +172,8 @@ async function toEntries(
       filters: [one === "task" ? { nodeId: id } : { id }],
     }));
   }
-  return wanted(kinds).map((one) => ({ kind: one, action: actions }));
+  return wanted(kinds).map((one) => ({
+    kind: one === "certificate" ? certificateRecords.kind : one,
+    action: actions,
+  }));
 }

@@ -1,5 +1,7 @@
 // Formats swarm events, one per line.
+
 import type { Object as AnyObject, Meta, WatchMessageEvent } from "@swarmkit/proto/types";
+import { type CertificateRecord, certificateRecords } from "@swarmkit/spec/gateway";
 import { pressuresOf } from "@swarmkit/spec/stateful";
 import { describeLeftData } from "./local-data.ts";
 import type { NamesById } from "./names.ts";
@@ -19,6 +21,10 @@ export function actionName({ action }: WatchMessageEvent): string {
 
 /** The kind of an event's object, and the object. */
 export function kindOf(object: AnyObject | undefined): readonly [string, unknown] {
+  if (object?.resource?.kind === certificateRecords.kind) {
+    const { id, meta } = object.resource;
+    return ["certificate", { id, meta, ...certificateRecords.read(object.resource) }];
+  }
   const known = Object.entries(object ?? {}).find(([, value]) => value !== undefined);
   return known ?? ["object", undefined];
 }
@@ -67,9 +73,17 @@ function describe(object: AnyObject, nodeNames: NamesById): Description {
     const update = service.updateStatus?.message ?? "";
     return { name: annotations.name, state: [size, update].filter(Boolean).join(", ") };
   }
-  const [, other] = kindOf(object);
+  const [kind, other] = kindOf(object);
+  if (kind === "certificate") return describeCertificate(other as CertificateRecord);
   const { spec, annotations } = (other ?? {}) as Named;
   return { name: (spec?.annotations ?? annotations)?.name ?? "", state: "" };
+}
+
+function describeCertificate(record: CertificateRecord): Description {
+  const { fingerprint, isOrdering, name, notAfter, problem } = record;
+  const expiry = new Date(notAfter).toISOString().replace(/\.\d+Z$/, "Z");
+  const order = isOrdering ? "ordering" : problem && `order failed: ${problem}`;
+  return { name, state: [fingerprint && `expires ${expiry}`, order].filter(Boolean).join(", ") };
 }
 
 function formatReplicaCount(count: number): string {
