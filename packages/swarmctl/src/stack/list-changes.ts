@@ -1,7 +1,10 @@
 // Converts a plan to an ordered list of requests. The manager validates the list, and the deployment executes it.
+
 import type { DeepPartial, PlannedChange, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { publishedPortKey, wantedNetworks } from "@swarmkit/spec";
 import type { StackService } from "@swarmkit/spec/compose";
+import { routeKey, routesOf, routesPolicy } from "@swarmkit/spec/gateway";
+import { withPolicy } from "@swarmkit/spec/policies";
 import { type DataStep, toDataSpec } from "./data-plan.ts";
 import type { NetworkStep } from "./network-plan.ts";
 import { placeholderId, type StackPlan } from "./plan.ts";
@@ -22,7 +25,7 @@ export type ServiceChange = { readonly wanted: StackService } & (
   | Exclude<ServiceStep, { readonly kind: "keep" }>
   /** Removes a pruned service that cannot run alongside the wanted one. */
   | { readonly kind: "remove"; readonly service: Service }
-  /** Releases the ports of a service that is updated later. */
+  /** Releases the ports and routes of a service that is updated later. */
   | { readonly kind: "release"; readonly service: Service; readonly spec: ServiceSpec }
 );
 
@@ -90,7 +93,7 @@ function changeServices({ services, removals }: StackPlan, present: Present): Se
   const pruned = new Set(present.services.filter(({ id }) => prunedIds.has(id)));
   const hostId = present.networks.find((network) => nameOf(network) === "host")?.id;
   const steps = services.filter((step) => step.kind !== "keep");
-  const leaving = findLeavingPorts(steps);
+  const leaving = findReleases(steps);
   const changes: ServiceChange[] = [];
   const done = new Set<string>();
   for (const step of steps) {
@@ -101,7 +104,7 @@ function changeServices({ services, removals }: StackPlan, present: Present): Se
       changes.push({ wanted, kind: "remove", service });
       pruned.delete(service);
     }
-    for (const release of portKeys(spec).flatMap((key) => leaving.get(key) ?? [])) {
+    for (const release of claimKeys(spec).flatMap((key) => leaving.get(key) ?? [])) {
       if (done.has(nameOf(release.service))) continue;
       done.add(nameOf(release.service));
       changes.push({ wanted, kind: "release", ...release });
@@ -116,35 +119,42 @@ interface Release {
   readonly spec: ServiceSpec;
 }
 
-/** Returns, by port, the service that releases it, and that service's current spec without the released ports. */
-function findLeavingPorts(steps: readonly ServiceStep[]): ReadonlyMap<string, Release> {
+/** Returns, by port or route, the service that releases it, and its current spec without all that it releases. */
+function findReleases(steps: readonly ServiceStep[]): ReadonlyMap<string, Release> {
   const leaving = new Map<string, Release>();
   for (const step of steps) {
     if (step.kind !== "update" && step.kind !== "replace") continue;
     const { service } = step;
-    const { endpoint } = service.spec;
-    if (endpoint === undefined) continue;
-    const kept = new Set(portKeys(step.spec));
-    const ports = endpoint.ports.filter((port) => kept.has(publishedPortKey(port)));
-    const release = { service, spec: { ...service.spec, endpoint: { ...endpoint, ports } } };
-    for (const key of heldPortKeys(service)) if (!kept.has(key)) leaving.set(key, release);
+    const kept = new Set(claimKeys(step.spec));
+    const release = { service, spec: keepClaims(service.spec, kept) };
+    for (const key of heldKeys(service)) if (!kept.has(key)) leaving.set(key, release);
   }
   return leaving;
 }
 
+function keepClaims(spec: ServiceSpec, kept: ReadonlySet<string>): ServiceSpec {
+  const routes = routesOf(spec).filter((route) => kept.has(routeKey(route)));
+  const routed = withPolicy(spec, routesPolicy, routes);
+  const { endpoint } = spec;
+  if (endpoint === undefined) return routed;
+  const ports = endpoint.ports.filter((port) => kept.has(publishedPortKey(port)));
+  return { ...routed, endpoint: { ...endpoint, ports } };
+}
+
 /**
- * A pruned service keeps running until the new ones are up, unless they need the same name, port or writable storage.
- * Reservations and host networking also count as conflicts, because free capacity and the ports in use are unknown.
+ * A pruned service keeps running until the new ones are up, unless they need the same name, port, route or writable
+ * storage. Reservations and host networking also count as conflicts, because free capacity and the ports in use are
+ * unknown.
  */
 function competes(old: Service, spec: ServiceSpec, hostId: string | undefined): boolean {
   const isOnHost = (one: ServiceSpec): boolean =>
     wantedNetworks(one.task, one).some(({ target }) => target === hostId);
   const listens = (one: ServiceSpec): boolean => isOnHost(one) || portKeys(one).length > 0;
-  const held = new Set(heldPortKeys(old));
+  const held = new Set(heldKeys(old));
   const mounts = spec.task.container?.mounts ?? [];
   return (
     nameOf(old).toLowerCase() === spec.annotations.name.toLowerCase() ||
-    portKeys(spec).some((key) => held.has(key)) ||
+    claimKeys(spec).some((key) => held.has(key)) ||
     (reserves(old.spec) && reserves(spec)) ||
     (isOnHost(old.spec) && listens(spec)) ||
     (isOnHost(spec) && listens(old.spec)) ||
@@ -163,9 +173,14 @@ function portKeys({ endpoint }: Pick<ServiceSpec, "endpoint"> | Service): readon
   return (endpoint?.ports ?? []).filter((port) => port.publishedPort !== 0).map(publishedPortKey);
 }
 
+/** The published ports and the routes, each of which can belong to only one service. */
+function claimKeys(spec: ServiceSpec): readonly string[] {
+  return [...portKeys(spec), ...routesOf(spec).map(routeKey)];
+}
+
 /** Includes the ports that managers assigned. */
-function heldPortKeys(service: Service): readonly string[] {
-  return [...portKeys(service.spec), ...portKeys(service)];
+function heldKeys(service: Service): readonly string[] {
+  return [...claimKeys(service.spec), ...portKeys(service)];
 }
 
 /** Converts a service change to requests, for validation. */

@@ -1,5 +1,7 @@
 // Applies one change of a deployment.
+
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import { routesOf } from "@swarmkit/spec/gateway";
 import { isOutOfSequence, RpcError } from "../client/rpc-error.ts";
 import { changeNewest } from "../commands/change-newest.ts";
 import type { CommandContext } from "../context.ts";
@@ -49,7 +51,10 @@ export async function writeService(
     }
     case "release": {
       const updated = await update(context, change.service, change.spec);
-      say(`Moving published ports from service ${nameOf(change.service)} to ${name}`);
+      const hasRoutes = routesOf(change.spec).length < routesOf(change.service.spec).length;
+      say(
+        `Moving ${hasRoutes ? "routes" : "published ports"} from service ${nameOf(change.service)} to ${name}`,
+      );
       return updated;
     }
     case "replace":
