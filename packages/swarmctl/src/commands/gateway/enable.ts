@@ -118,7 +118,11 @@ async function ensureNetwork({ client }: CommandContext): Promise<string> {
   const { networks } = await client.call("ListNetworks", { filters: { names: [gatewayName] } });
   const network =
     networks[0] ?? (await client.call("CreateNetwork", { spec: newGatewayNetwork() })).network;
-  return network?.id ?? "";
+  const driver = network?.spec.driverConfig?.name || "overlay";
+  if (driver === "overlay") return network?.id ?? "";
+  const why = `it uses the ${driver} driver, and the gateway needs an overlay network`;
+  const remedy = `remove it with swarmctl network rm ${gatewayName}`;
+  throw usageError(`network ${gatewayName} cannot be used`, why, remedy);
 }
 
 function parsePort(word: string): Parsed<number> {

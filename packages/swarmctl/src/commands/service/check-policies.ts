@@ -1,5 +1,7 @@
 // Validates policy labels in the client too, because a leader that runs Docker or an older swarmd accepts any label.
+
 import type { ServiceSpec } from "@swarmkit/proto/types";
+import { routesPolicy } from "@swarmkit/spec/gateway";
 import {
   checkManagersSupport,
   checkServicePolicies,
@@ -7,7 +9,7 @@ import {
   type Policy,
   servicePolicies,
 } from "@swarmkit/spec/policies";
-import { RpcError } from "../../client/rpc-error.ts";
+import { isUnknownCall, RpcError } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../context.ts";
 
 /** Throws the error that a current manager would return. `before` is undefined for a new service. */
@@ -21,11 +23,18 @@ export async function checkPolicies(
   await checkManagers(context, findNewPolicies(servicePolicies, spec, before));
 }
 
-/** Throws if one of the policies protects data and some manager would ignore it. */
+/** Throws if a manager would ignore routes, or a policy that protects data. */
 export async function checkManagers(
   { client }: CommandContext,
   policies: readonly Policy[],
 ): Promise<void> {
+  if (policies.includes(routesPolicy)) {
+    await client.call("GetGateway", {}).catch((error: unknown) => {
+      if (!isUnknownCall(error)) throw error;
+      const why = "this manager has no gateway and would ignore the routes";
+      throw new RpcError("INVALID_ARGUMENT", `${why}: upgrade the managers first`);
+    });
+  }
   if (!policies.some(({ protectsData }) => protectsData)) return;
   const [{ nodes }, { clusters }] = await Promise.all([
     client.call("ListNodes", { filters: { roles: ["MANAGER"] } }),
