@@ -6,11 +6,14 @@ packages:
 # installs the repository as a package, and it does not know catalogs.
 publicHoistPattern:
   - "@biomejs/biome"
+  - "@grpc/grpc-js"
   - "@types/node"
+  - "@types/ws"
   - esbuild
   - fast-check
   - typescript
   - vitest
+  - ws
   - yaml
 
 # Exact versions, one place. Why each is here: docs/inside/decisions/0002-dependencies.md.
@@ -23,6 +26,7 @@ catalog:
   "@types/node": 24.19.2
   "@types/node-forge": 1.3.14
   "@types/react": 19.3.4
+  "@types/ws": 8.18.2
   commander: 15.1.0
   dns-packet: 5.6.1
   dockerode: 5.0.1
@@ -38,6 +42,7 @@ catalog:
   sorted-btree: 2.1.0
   typescript: 7.0.2
   vitest: 5.1.1
+  ws: 8.23.4
   yaml: 2.9.1
 
 minimumReleaseAge: 1440

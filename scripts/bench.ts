@@ -10,6 +10,7 @@ import { measureCreateService } from "./bench/create-service.ts";
 import { measureCreateToRunning } from "./bench/create-to-running.ts";
 import { measureDockerApi } from "./bench/docker-api.ts";
 import { measureFailover } from "./bench/failover.ts";
+import { measureGateway } from "./bench/gateway.ts";
 import { measureIdleMemory } from "./bench/idle-memory.ts";
 import { measureImageLookups } from "./bench/image-lookups.ts";
 import { measureImagePush } from "./bench/image-push.ts";
@@ -62,6 +63,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   churn: measureChurn,
   "docker-api": measureDockerApi,
   failover: measureFailover,
+  gateway: measureGateway,
   "image-push": measureImagePush,
   lists: measureLists,
   "mass-join": measureMassJoin,

@@ -85,7 +85,9 @@ async function createSwarm(): Promise<void> {
     labels: { note: label },
     hosts: Object.fromEntries(managers.map((name) => [name, {}])),
   });
-  const result = await operator.runScript(readTutorialStep("Create the swarm"));
+  const result = await operator.runScript(
+    `${readTutorialStep("Create the swarm").trimEnd()} --setting listen-docker-api-readonly=unix:///run/swarmd-api/docker.sock`,
+  );
   expect(result).toMatchObject({ status: 0 });
   expect(result.stdout.match(/manager.*READY$/gm)).toHaveLength(3);
   expect(await countLogins()).toEqual(["1", "1", "1"]);

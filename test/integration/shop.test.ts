@@ -113,6 +113,8 @@ describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
 
   test("shares its hosts with etcd, whose members find each other by hostname", formEtcdCluster);
 
+  test("answers over HTTPS on every node, with one certificate from one order", serveHttps);
+
   test("is removed with its containers and its volume", removeApplication);
 });
 
@@ -139,6 +141,22 @@ async function formEtcdCluster(): Promise<void> {
     const member = `--endpoints=http://etcd-${(slot % 3) + 1}:2379`;
     expect(await etcdctl(slot, member, "get", "greeting")).toBe("greeting\nhello\n");
   }
+}
+
+async function serveHttps(): Promise<void> {
+  const pebble = await lab.startPebble();
+  // The gateway needs its port.
+  await ctl("service", "rm", "shop_traefik");
+  const routes = await lab.runStep(readTutorialStep("Serve the shop over HTTPS"));
+  expect(routes).toMatch(/shop\.example\.com +shop_web +8000 +3\/3/);
+  const certificates = new Set<string>();
+  for (const { address } of lab.hosts.engines.values()) {
+    const read = () => pebble.readCertificate(address, "shop.example.com");
+    certificates.add(await lab.hosts.until(`the certificate on ${address}`, read, /END CERT/));
+    expect(await pebble.curl(address, "https://shop.example.com/")).toMatch(/"release": "2"/);
+  }
+  expect([certificates.size, pebble.orderCount]).toEqual([1, 1]);
+  expect(await lab.runStep(readTutorialStep("Send a request over HTTPS"))).toMatch(/"release"/);
 }
 
 async function removeApplication(): Promise<void> {

@@ -40,6 +40,7 @@ const packageOfProgram = {
   setfattr: "attr",
   "ssh-keygen": "openssh-client",
   sshd: "openssh-server",
+  wrk: "wrk",
   zsh: "zsh",
 } as const;
 

@@ -3,10 +3,7 @@
 
 import { globSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import {
-  ensureCondaProgram,
-  hasCondaProgramsFor,
-} from "../../../scripts/lib/debian/conda-programs.ts";
+import { hasCondaProgramsFor } from "../../../scripts/lib/debian/conda-programs.ts";
 import { hasProgramsFor } from "../../../scripts/lib/debian/test-programs.ts";
 import { buildDebianImage, type DebianImage } from "../../../scripts/lib/images/debian-image.ts";
 import { collectPrograms, searchPath } from "../../../scripts/lib/images/program-image.ts";
@@ -16,16 +13,10 @@ const webSources = "examples/shop/web";
 
 /** Whether the shop's programs are available. Reports `what` as skipped if not. */
 export function hasShopProgramsFor(what: string): boolean {
-  return hasProgramsFor(what, ["redis-server", "sshd"]) && hasCondaProgramsFor(what, ["traefik"]);
-}
-
-export async function buildTraefikImage(): Promise<ImportOptions> {
-  const traefikPath = await ensureCondaProgram("traefik");
-  return {
-    name: "traefik:v3.7",
-    entries: await collectPrograms({ programs: { "/usr/bin/traefik": traefikPath } }),
-    changes: [`ENV ${searchPath}`, 'ENTRYPOINT ["traefik"]'],
-  };
+  return (
+    hasProgramsFor(what, ["pebble", "redis-server", "sshd"]) &&
+    hasCondaProgramsFor(what, ["traefik"])
+  );
 }
 
 /** The base of the example's Dockerfile. It already has the packages, and an `apt-get` that does nothing. */

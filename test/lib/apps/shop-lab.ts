@@ -12,13 +12,10 @@ import { GoEngine } from "../../../scripts/lib/hosts/go-engine.ts";
 import { makeSshHosts } from "../../../scripts/lib/hosts/own-ssh.ts";
 import { buildPostgresImage } from "../../../scripts/lib/images/postgres-image.ts";
 import { type ImportOptions, importImage } from "../../../scripts/lib/images/test-image.ts";
+import { buildTraefikImage } from "../../../scripts/lib/images/traefik-image.ts";
 import { toNodeCommand, toSwarmctlCommand } from "../../../scripts/lib/swarm/local-swarm.ts";
-import {
-  buildBaseImage,
-  buildRedisImage,
-  buildTraefikImage,
-  buildWebImage,
-} from "./shop-images.ts";
+import { Pebble } from "./pebble.ts";
+import { buildBaseImage, buildRedisImage, buildWebImage } from "./shop-images.ts";
 import { readTutorialStep } from "./shop-tutorial.ts";
 import { type CallCounts, SteadyCaller } from "./steady-caller.ts";
 
@@ -50,6 +47,7 @@ export class ShopLab {
   /** A copy of the example. */
   readonly directory: string;
   #upstream: ChildProcess | undefined;
+  #pebble: Pebble | undefined;
   readonly #workstation = new GoEngine({ name: "workstation" });
   /** The environment of the tutorial's shell. */
   readonly #variables: NodeJS.ProcessEnv = {
@@ -83,6 +81,7 @@ export class ShopLab {
 
   async destroy(): Promise<void> {
     this.#upstream?.kill();
+    this.#pebble?.stop();
     await this.hosts.destroy();
     await this.#workstation.destroy();
   }
@@ -102,9 +101,9 @@ export class ShopLab {
     return stdout;
   }
 
-  /** Deploys the example with these files of test/stacks/shop, and waits until its tasks run. Later steps use the same files. */
+  /** Deploys the example with its own Traefik and these files of test/stacks/shop, and waits until its tasks run. Later steps use the same files. */
   async deploy(files: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<void> {
-    const COMPOSE_FILE = ["compose.yaml", ...files].join(":");
+    const COMPOSE_FILE = ["compose.yaml", "traefik.yaml", ...files].join(":");
     Object.assign(this.#variables, variables, { COMPOSE_FILE });
     await this.runStep(readTutorialStep("Deploy the stack"));
   }
@@ -160,6 +159,13 @@ export class ShopLab {
     return { traefik: counts[0], web: counts[1] };
   }
 
+  /** Gives the tutorial's gateway a CA, which finds every name at the first host. */
+  async startPebble(): Promise<Pebble> {
+    await this.importImage(await buildTraefikImage());
+    this.#pebble = await Pebble.start(this.hosts, this.hosts.engine(hostNames[0]).address);
+    return this.#pebble;
+  }
+
   /** Lets deployments build the example's image. */
   async startWorkstation(): Promise<void> {
     await this.#workstation.start();
@@ -192,9 +198,11 @@ export class ShopLab {
       "--max-time",
       "5",
       ...routes,
+      ...(this.#pebble?.curlFlags(this.hosts.engine(databaseHost).address) ?? []),
     ];
     return `swarmctl() {
   [ "$1 $2" != "stack deploy" ] || set -- "$@" --resolve-image never
+  [ "$1 $2" != "gateway enable" ] || set -- "$@" ${formatShellLine(this.#pebble?.gatewayFlags ?? [])}
   ${formatShellLine([process.execPath, ...words])} "$@"
 }
 curl() { ${formatShellLine(curl)} "$@"; }

@@ -83,6 +83,12 @@ export class ControlCaller {
     return this;
   }
 
+  /** Commits a change that no Control API request makes. */
+  change<T>(change: (tx: WriteTransaction) => T): T | undefined {
+    const outcome = this.#write((tx) => succeed(change(tx)));
+    return outcome.ok ? outcome.value : undefined;
+  }
+
   #write<T>(change: (tx: WriteTransaction) => Outcome<T>): Outcome<T> {
     this.#index += 1;
     const at = { index: this.#index, now: this.#context.now };
