@@ -81,6 +81,14 @@ test("a member does not campaign with a committed membership change ahead of it"
   expect(member.node.status()).toMatchObject({ role: "candidate", voters: ["1", "2", "3"] });
 });
 
+test("a member that is not a voter forgets a silent leader", () => {
+  const member = aMember({ voters: ["2", "3"] });
+  member.node.step(anAppend([], 0));
+  expect(member.node.status().leader).toBe("2");
+  for (let count = 0; count < 100; count += 1) member.node.tick();
+  expect(member.node.status()).toMatchObject({ role: "follower", leader: undefined });
+});
+
 test("a member does not campaign while a snapshot is being installed (§7)", () => {
   const member = aMember({ voters: ["1", "2"] });
   const metadata = { index: 5, term: 1, confState: { voters: ["1", "2"] } };

@@ -25,7 +25,9 @@ export function tickElection(raft: Raft): void {
   raft.leaderBeat.tick();
   if (raft.elapsedTicks < campaignTicks(raft)) return;
   if (raft.leader !== undefined) raft.caution.gaveUp(raft.term);
-  campaign(raft);
+  if (raft.tracker.isVoter(raft.id)) campaign(raft);
+  // It cannot campaign, but must not keep reporting a leader that it no longer hears from.
+  else if (raft.leader !== undefined) raft.becomeFollower(raft.term, undefined);
 }
 
 /**
