@@ -4,6 +4,7 @@
 export const networkPackages = {
   ip: "iproute2",
   bridge: "iproute2",
+  ss: "iproute2",
   nft: "nftables",
   conntrack: "conntrack",
   nsenter: "util-linux",
@@ -18,6 +19,7 @@ export type NetworkProgram = keyof typeof networkPackages;
 export const neededPrograms: readonly NetworkProgram[] = [
   "ip",
   "bridge",
+  "ss",
   "nft",
   "nsenter",
   "sysctl",

@@ -11,7 +11,7 @@ test("a host is told all that it lacks at once, and which packages have it", asy
   // A file that cannot be run is no program.
   writeFileSync(join(two, "conntrack"), "");
   expect(await findMissingPrograms(wanted, `${one}:${two}`)).toBe(
-    "bridge, conntrack not found on this host: install iproute2, conntrack",
+    "bridge, ss, conntrack not found on this host: install iproute2, conntrack",
   );
   const rest = makeFolder(["bridge", "conntrack"]);
   expect(await findMissingPrograms(wanted, `${one}::${two}:${rest}`)).toBeUndefined();

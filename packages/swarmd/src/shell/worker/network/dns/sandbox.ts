@@ -2,6 +2,7 @@
 import { existsSync, statfsSync } from "node:fs";
 import {
   type DnsRedirect,
+  engineResolverAddress,
   redirectScript,
   removeRedirectScript,
 } from "../../../../core/network/dns-redirect-rules.ts";
@@ -22,17 +23,17 @@ export function inspectSandbox(path: string): "absent" | "hidden" | "visible" {
 }
 
 /**
- * Reads the ports of the engine's resolver from the kernel's socket tables, where 127.0.0.11 is in the host's byte order and
- * states 07 and 0A mean listening. Routing of loopback addresses is turned on only after the rules that guard it.
+ * Finds the ports of the engine's resolver with ss, because reading /proc/net/udp skips lines while other sockets are
+ * being closed. Routing of loopback addresses is turned on only after the rules that guard it.
  */
 const program = `
-port() {
-  while read -r _ address _ state _; do
-    case $address/$state in 0B00007F:*/$2 | 7F00000B:*/$2) echo $((0x\${address#*:})); return ;; esac
-  done < /proc/self/net/$1
-  echo 0
-}
-udp=$(port udp 07) tcp=$(port tcp 0A)
+sockets=$(ss -Hlntu src ${engineResolverAddress})
+udp=0 tcp=0
+while read -r protocol _ _ _ address _; do
+  case $protocol in udp) udp=\${address##*:} ;; tcp) tcp=\${address##*:} ;; esac
+done << END
+$sockets
+END
 { echo "define udp_port = $udp"; echo "define tcp_port = $tcp"; cat; } | nft -f -
 echo 1 > /proc/sys/net/ipv4/conf/all/route_localnet
 [ $udp != 0 ] && [ $tcp != 0 ] || exit ${notYetStatus}
