@@ -87,7 +87,10 @@ async function deployGateway(hosts: ContainerHosts): Promise<void> {
     ..."req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=bench".split(" "),
     ...["-addext", "subjectAltName=DNS:*.bench.test", "-keyout", key, "-out", certificate],
   ]);
-  await ctl(hosts, "gateway enable --acme-directory none --constraint node.hostname==edge");
+  await ctl(
+    hosts,
+    "gateway enable --no-resolve-image --acme-directory none --constraint node.hostname==edge",
+  );
   await ctl(hosts, `certificate add bench --cert ${certificate} --key ${key}`);
   const flags = `--route ${host}:8080 --constraint node.hostname==back`;
   await ctl(hosts, `service create --name shop ${flags} nginx:1`);

@@ -43,6 +43,18 @@ describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
     await lab.hosts.until("a failure", () => ctl("gateway", "status"), /the CA is unreachable/);
     expect(await readCertificates()).toEqual(before);
   });
+
+  test("keeps its settings while it is disabled", async () => {
+    await ctl("gateway", "disable");
+    const enable = ["gateway", "enable", "--no-resolve-image"];
+    await ctl(...enable, "--detach", "--https-port", "8443", "--constraint", "node.hostname==one");
+    await ctl("gateway", "disable");
+    await ctl(...enable);
+    expect(await ctl("gateway", "status")).toMatch(/8443 \(HTTPS\)\nNodes: +1\/1\n.*:14000/);
+    expect(await lab.pebble.curl(lab.addresses[0] ?? "", `https://${host}:8443/`)).toMatch(
+      /^shop /,
+    );
+  });
 });
 
 async function serveRoute(): Promise<void> {
@@ -154,8 +166,10 @@ async function explainFailures(): Promise<void> {
 async function upload(): Promise<void> {
   const { pebble } = lab;
   const orders = pebble.orderCount;
-  await pebble.createSelfSigned("own", "DNS:*.own.test");
   const files = ["--cert", pebble.path("own.pem"), "--key", pebble.path("own.key")];
+  await pebble.createSelfSigned("own", "DNS:*.own.test", "clientAuth");
+  await expect(ctl("certificate", "add", "own", ...files)).rejects.toThrow("not for servers");
+  await pebble.createSelfSigned("own", "DNS:*.own.test");
   await ctl("certificate", "add", "own", ...files);
   await ctl("service", "update", "api", "--route", "api.own.test:8080");
   await untilServed("https://api.own.test/", /^api /, "own.pem");

@@ -814,7 +814,8 @@ export const messages: Readonly<Record<string, string>> = {
 1 service_id string
 2 acme AcmeSettings
 3 routes RouteStatus repeated
-4 certificates CertificateStatus repeated`,
+4 certificates CertificateStatus repeated
+5 last_settings ProxySettings`,
   GetNetworkRequest: `docker.swarmkit.v1.GetNetworkRequest
 1 name string
 2 network_id string`,
@@ -1309,6 +1310,11 @@ export const messages: Readonly<Record<string, string>> = {
   ProcessRaftMessageRequest: `docker.swarmkit.v1.ProcessRaftMessageRequest
 1 message RaftpbMessage`,
   ProcessRaftMessageResponse: `docker.swarmkit.v1.ProcessRaftMessageResponse`,
+  ProxySettings: `swarmkit.extension.v1.ProxySettings
+1 image string
+2 constraints string repeated
+3 http_port uint32
+4 https_port uint32`,
   PublishLogsMessage: `docker.swarmkit.v1.PublishLogsMessage
 1 subscription_id string
 2 messages LogMessage repeated

@@ -1421,7 +1421,7 @@ export interface GatewayMessage extends Message {
   /** The thumbprint of the ACME account key. Empty if there is no account. */
   readonly thumbprint: string;
   readonly routes: readonly GatewayRoute[];
-  /** The certificates to serve. Apply the message only once all of them have arrived. */
+  /** The certificates to serve, by a digest of each chain. Apply the message only once all of them have arrived. */
   readonly fingerprints: readonly string[];
   readonly certificates: readonly GatewayCertificate[];
 }
@@ -1490,6 +1490,8 @@ export interface GetGatewayResponse extends Message {
   readonly acme?: AcmeSettings | undefined;
   readonly routes: readonly RouteStatus[];
   readonly certificates: readonly CertificateStatus[];
+  /** Set only while the gateway is disabled, so that enabling it again can restore them. */
+  readonly lastSettings?: ProxySettings | undefined;
 }
 
 /** Identifies the network to return by ID, or by name if the ID is empty. */
@@ -2547,6 +2549,14 @@ export interface ProcessRaftMessageRequest extends Message {
 
 /** An empty response. Raft replies are sent as separate messages in the opposite direction. */
 export interface ProcessRaftMessageResponse extends Message {}
+
+/** What `gateway enable` sets on the gateway's service. */
+export interface ProxySettings extends Message {
+  readonly image: string;
+  readonly constraints: readonly string[];
+  readonly httpPort: number;
+  readonly httpsPort: number;
+}
 
 /** A batch of log messages for one subscription. */
 export interface PublishLogsMessage extends Message {
@@ -4039,6 +4049,7 @@ export interface MessageTypes {
   readonly PrivilegesSeccompOpts: PrivilegesSeccompOpts;
   readonly ProcessRaftMessageRequest: ProcessRaftMessageRequest;
   readonly ProcessRaftMessageResponse: ProcessRaftMessageResponse;
+  readonly ProxySettings: ProxySettings;
   readonly PublishLogsMessage: PublishLogsMessage;
   readonly PublishLogsResponse: PublishLogsResponse;
   readonly PushBlobHead: PushBlobHead;

@@ -29,10 +29,16 @@ export class Pebble {
     return pebble;
   }
 
-  /** The flags that make `gateway enable` use this CA. */
+  /** The flags that make `gateway enable` use this CA, and no registry. */
   get gatewayFlags(): readonly string[] {
     const directory = `https://${this.address}:14000/dir`;
-    return ["--acme-directory", directory, "--acme-roots", this.path("pebble.pem")];
+    return [
+      "--no-resolve-image",
+      "--acme-directory",
+      directory,
+      "--acme-roots",
+      this.path("pebble.pem"),
+    ];
   }
 
   /** The number of orders that the CA has accepted. */
@@ -45,10 +51,14 @@ export class Pebble {
   }
 
   /** Writes NAME.pem and NAME.key. */
-  async createSelfSigned(name: string, alternativeName: string): Promise<void> {
+  async createSelfSigned(
+    name: string,
+    alternativeName: string,
+    usage = "serverAuth",
+  ): Promise<void> {
     await runOrThrow("openssl", [
       ..."req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=test".split(" "),
-      ...["-addext", `subjectAltName=${alternativeName}`],
+      ...["-addext", `subjectAltName=${alternativeName}`, "-addext", `extendedKeyUsage=${usage}`],
       ...["-keyout", this.path(`${name}.key`), "-out", this.path(`${name}.pem`)],
     ]);
   }

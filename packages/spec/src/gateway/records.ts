@@ -16,6 +16,8 @@ export interface AcmeRecord {
   readonly revision: number;
   /** No order starts before this time, because the CA was unreachable or busy. */
   readonly pausedUntil: number;
+  /** The `ProxySettings` of the last gateway service that was removed, as JSON. */
+  readonly lastSettings: string;
 }
 
 export const acmeKey = "account";
@@ -27,6 +29,7 @@ export const noAcme: AcmeRecord = {
   thumbprint: "",
   revision: 0,
   pausedUntil: 0,
+  lastSettings: "",
 };
 
 export const acmeRecords: RecordKind<AcmeRecord> = defineRecordKind(
@@ -44,6 +47,8 @@ export interface CertificateRecord {
   readonly hosts: string;
   /** SHA-256 in hexadecimal. Empty until there is a certificate. */
   readonly fingerprint: string;
+  /** Covers the intermediates too. Empty in older records. */
+  readonly chainDigest: string;
   readonly issuer: string;
   readonly notBefore: number;
   readonly notAfter: number;
@@ -69,6 +74,7 @@ export const noCertificate: CertificateRecord = {
   isUploaded: false,
   hosts: "",
   fingerprint: "",
+  chainDigest: "",
   issuer: "",
   notBefore: 0,
   notAfter: 0,

@@ -34,5 +34,13 @@ export function aRoutedSpec(name: string, routes: string): DeepPartial<ServiceSp
 /** Valid for 90 days from `testEpoch`. */
 export function aCertificate(hosts: string): ParsedCertificate {
   const validity = { notBefore: testEpoch, notAfter: testEpoch + 90 * dayMs };
-  return { chainPem: "chain", keyPem: "key", fingerprint: hosts, hosts, issuer: "CA", ...validity };
+  return {
+    chainPem: "chain",
+    keyPem: "key",
+    fingerprint: hosts,
+    chainDigest: hosts,
+    hosts,
+    issuer: "CA",
+    ...validity,
+  };
 }

@@ -1,4 +1,4 @@
-import type { AcmeSettings, Service, ServiceSpec } from "@swarmkit/proto/types";
+import type { AcmeSettings, ProxySettings, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { gatewayName, gatewayPortsOf } from "@swarmkit/spec/gateway";
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
 import type { CommandContext } from "../../context.ts";
@@ -21,6 +21,7 @@ interface EnableFlags extends WaitFlags {
   readonly acmeDirectory: string;
   readonly acmeRoots: string;
   readonly image: string;
+  readonly noResolveImage: boolean;
   readonly constraint: readonly string[];
   readonly httpPort: number;
   readonly httpsPort: number;
@@ -48,6 +49,7 @@ export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
       summary: "PEM roots to trust for a private ACME directory; '' for the system's",
     },
     image: { ...text, placeholder: "image", summary: `Traefik image (default ${defaultImage})` },
+    noResolveImage: { kind: "switch", summary: "do not query the registry for the image digest" },
     constraint: {
       kind: "list",
       placeholder: "constraint",
@@ -60,10 +62,10 @@ export const gatewayEnable: AnyCommand = defineCommand<EnableFlags>({
   },
   async run(context, { flags }) {
     const { client } = context;
-    const { acme: current, serviceId } = await client.call("GetGateway", {});
+    const { acme: current, lastSettings, serviceId } = await client.call("GetGateway", {});
     const acme = await chooseAcme(context, flags, current);
     const old = serviceId ? (await client.call("GetService", { serviceId })).service : undefined;
-    const spec = await changeSpec(context, flags, old);
+    const spec = await changeSpec(context, withLastSettings(flags, lastSettings), old);
     await client.call("ConfigureAcme", { acme });
     const { service } = await (old === undefined
       ? client.call("CreateService", { spec })
@@ -91,6 +93,16 @@ async function chooseAcme(
   throw usageError("the email address is missing", "the ACME account needs a contact", remedy);
 }
 
+function withLastSettings(
+  flags: FlagValues<EnableFlags>,
+  last: ProxySettings | undefined,
+): FlagValues<EnableFlags> {
+  if (last === undefined) return flags;
+  const { image = last.image, constraint = last.constraints } = flags;
+  const { httpPort = last.httpPort, httpsPort = last.httpsPort } = flags;
+  return { ...flags, image, constraint, httpPort, httpsPort };
+}
+
 async function changeSpec(
   context: CommandContext,
   flags: FlagValues<EnableFlags>,
@@ -109,7 +121,11 @@ async function changeSpec(
     placement: { preferences: [], platforms: [], maxReplicas: 0, ...placement, constraints },
   };
   const image = flags.image ?? (old === undefined ? defaultImage : undefined);
-  const change = await findChange(context, image === undefined ? {} : { image }, old?.spec);
+  const change = await findChange(
+    context,
+    image === undefined ? {} : { image, noResolveImage: flags.noResolveImage },
+    old?.spec,
+  );
   return change({ ...base, task });
 }
 

@@ -26,6 +26,7 @@ import { isEqual } from "../lib/equal.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { toTimestamp } from "../lib/time.ts";
 import { emptyMeta } from "../model/empty.ts";
+import { keepGatewaySettings } from "../store/gateway.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { checkServiceLabels } from "./check-policies.ts";
 import type { ControlContext } from "./context.ts";
@@ -159,7 +160,9 @@ export function removeService(
   tx: WriteTransaction,
 ): Outcome<RemoveServiceResponse> {
   if (serviceId === "") return invalidArgument;
-  if (tx.get("service", serviceId) === undefined) return notFound("service", serviceId);
+  const service = tx.get("service", serviceId);
+  if (service === undefined) return notFound("service", serviceId);
+  keepGatewaySettings(tx, service);
   return toOutcome(tx.remove("service", serviceId), () => ({}));
 }
 

@@ -25,7 +25,10 @@ export interface KeyPair {
 /** A certificate that the shell has parsed and found to match its key. */
 export interface ParsedCertificate
   extends KeyPair,
-    Pick<CertificateRecord, "fingerprint" | "hosts" | "issuer" | "notAfter" | "notBefore"> {}
+    Pick<
+      CertificateRecord,
+      "chainDigest" | "fingerprint" | "hosts" | "issuer" | "notAfter" | "notBefore"
+    > {}
 
 export const accountKeySecret: string = `${acmeRecords.namePrefix}${acmeKey}`;
 

@@ -43,3 +43,12 @@ test("a node gets nothing older than what it has seen", () => {
   expect(next(follower, 10)).toBeUndefined();
   expect(next(follower, 11)).toMatchObject({ index: 11 });
 });
+
+test("a new chain for the same leaf reaches the node", () => {
+  const { api, next } = prepare();
+  const follower = new GatewayFollower("edge", 0);
+  next(follower);
+  const full = { ...aCertificate("a.test"), chainPem: "full chain", chainDigest: "full" };
+  api.change((tx) => addCertificate(tx, "a.test", full));
+  expect(next(follower)?.certificates).toMatchObject([{ chainPem: "full chain" }]);
+});

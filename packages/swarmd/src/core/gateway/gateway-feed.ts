@@ -17,7 +17,7 @@ export interface GatewayTable {
   readonly networkId: string;
   readonly thumbprint: string;
   readonly routes: readonly GatewayRoute[];
-  /** The keys of the certificates' records, by fingerprint. */
+  /** The keys of the certificates' records, by the digest of the chain. */
   readonly certificates: ReadonlyMap<string, string>;
   /** When the table may change although the store does not. */
   readonly validUntil: Millis | undefined;
@@ -34,7 +34,9 @@ export function buildTable(view: ReadView, now: Millis): GatewayTable {
     networkId: findGatewayNetwork(view)?.id ?? "",
     thumbprint: findAcme(view).thumbprint,
     routes,
-    certificates: new Map(chosen.map((record) => [record.fingerprint, certificateKey(record)])),
+    certificates: new Map(
+      chosen.map((record) => [record.chainDigest || record.fingerprint, certificateKey(record)]),
+    ),
     validUntil: chooser.nextChange(),
   };
 }

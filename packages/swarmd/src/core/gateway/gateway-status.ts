@@ -56,13 +56,21 @@ export function describeGateway(view: ReadView, now: Millis): GetGatewayResponse
       const nextAttempt = isOrdered
         ? toTimestamp(Math.max(now, findOrderTime(chooser, ordering, record.name)))
         : undefined;
-      return { ...describeCertificate(record, now), nextAttempt, inUse: used.has(key) };
+      // A failure under earlier ACME settings says nothing about the current ones.
+      const problem = record.acmeRevision === acme?.revision ? record.problem : "";
+      return {
+        ...describeCertificate({ ...record, problem }, now),
+        nextAttempt,
+        inUse: used.has(key),
+      };
     });
   return {
     serviceId: gateway?.id ?? "",
     acme: acme && { directoryUrl: acme.directoryUrl, email: acme.email, rootsPem: acme.rootsPem },
     routes,
     certificates,
+    lastSettings:
+      gateway === undefined && acme?.lastSettings ? JSON.parse(acme.lastSettings) : undefined,
   };
 }
 

@@ -47,7 +47,13 @@ export function configureAcme(
     old.directoryUrl === directoryUrl && old.email === email && old.rootsPem === rootsPem;
   if (isSame && old.thumbprint !== "") return succeed({});
   const revision = old.revision + 1;
-  putRecord(tx, acmeRecords, acmeKey, { ...settings, thumbprint, revision, pausedUntil: 0 });
+  putRecord(tx, acmeRecords, acmeKey, {
+    ...old,
+    ...settings,
+    thumbprint,
+    revision,
+    pausedUntil: 0,
+  });
   return succeed({});
 }
 
@@ -94,7 +100,15 @@ export function addCertificate(
 export function removeCertificate(tx: WriteTransaction, name: string): Outcome<object> {
   const key = certificateKey({ name: name.toLowerCase(), isUploaded: true });
   if (findRecord(tx, certificateRecords, key) === undefined) {
-    return refuse("not-found", `uploaded certificate ${name} not found`);
+    const isOrdered = findRecord(
+      tx,
+      certificateRecords,
+      certificateKey({ name, isUploaded: false }),
+    );
+    const why = "it is deleted automatically once it has expired and no route uses it";
+    return isOrdered
+      ? refuse("failed-precondition", `certificate ${name} was ordered from the CA: ${why}`)
+      : refuse("not-found", `uploaded certificate ${name} not found`);
   }
   deleteCertificate(tx, key);
   return succeed({});

@@ -1,8 +1,19 @@
 // The gateway's objects in the store, and which service owns each route.
-import type { Network, Service, ServiceSpec } from "@swarmkit/proto/types";
-import { gatewayName, isGateway, type Route, routeKey, routesOf } from "@swarmkit/spec/gateway";
+import type { Network, ProxySettings, Service, ServiceSpec } from "@swarmkit/proto/types";
+import {
+  acmeKey,
+  acmeRecords,
+  gatewayName,
+  gatewayPortsOf,
+  isGateway,
+  noAcme,
+  type Route,
+  routeKey,
+  routesOf,
+} from "@swarmkit/spec/gateway";
 import { compareTimestamps } from "../lib/time.ts";
-import type { ReadView } from "./types.ts";
+import { findRecord, putRecord } from "./records.ts";
+import type { ReadView, WriteTransaction } from "./types.ts";
 
 export interface OwnedRoute extends Route {
   readonly service: Service;
@@ -16,6 +27,20 @@ export function findGateway(view: ReadView): Service | undefined {
 export function findGatewayNetwork(view: ReadView): Network | undefined {
   const [network] = view.find("network", { by: "name", name: gatewayName });
   return network;
+}
+
+/** Call this when a service is removed. The gateway's settings outlive it, so that disabling it loses nothing. */
+export function keepGatewaySettings(tx: WriteTransaction, { spec }: Service): void {
+  if (!isGateway(spec.annotations)) return;
+  const { http, https } = gatewayPortsOf(spec.endpoint);
+  const settings: ProxySettings = {
+    image: spec.task.container?.image ?? "",
+    constraints: spec.task.placement?.constraints ?? [],
+    httpPort: http,
+    httpsPort: https,
+  };
+  const acme = findRecord(tx, acmeRecords, acmeKey) ?? noAcme;
+  putRecord(tx, acmeRecords, acmeKey, { ...acme, lastSettings: JSON.stringify(settings) });
 }
 
 /** Returns the routes of all services, including those that another service owns. Older services come first. */

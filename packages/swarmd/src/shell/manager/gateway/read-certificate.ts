@@ -1,6 +1,6 @@
 // Checks that the proxy can serve a certificate, and rewrites it in canonical PEM. No other text from the input reaches
 // the proxy's configuration, and no error quotes the key.
-import { createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
+import { createHash, createPrivateKey, type KeyObject, X509Certificate } from "node:crypto";
 import { parseHostName } from "@swarmkit/spec/gateway";
 import type { ParsedCertificate } from "../../../core/gateway/certificate-store.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../../../core/lib/outcome.ts";
@@ -9,6 +9,8 @@ import type { Millis } from "../../../core/lib/time.ts";
 const pemLengthMax = 64 * 1024;
 /** The curves that Go's TLS stack signs with. */
 const curves: ReadonlySet<string> = new Set(["prime256v1", "secp384r1", "secp521r1"]);
+/** The extended key usages serverAuth and anyExtendedKeyUsage. */
+const serverUsages: ReadonlySet<string> = new Set(["1.3.6.1.5.5.7.3.1", "2.5.29.37.0"]);
 
 export interface CheckedCertificate {
   readonly certificate: ParsedCertificate;
@@ -31,16 +33,21 @@ export function readCertificate(
   if (hosts.length === 0) {
     return invalid("the certificate has no DNS name in subjectAltName, so browsers reject it");
   }
+  if (leaf.keyUsage?.some((usage) => serverUsages.has(usage)) === false) {
+    return invalid("the certificate is not for servers: its extended key usage lacks serverAuth");
+  }
   const [notBefore, notAfter] = [Date.parse(leaf.validFrom), Date.parse(leaf.validTo)];
   if (notAfter <= now) {
     return invalid(`the certificate expired at ${new Date(notAfter).toISOString()}`);
   }
   const chain = buildChain(leaf, all.value);
+  const canonical = chain.map(String).join("");
   const isAlone = chain.length === 1 && leaf.issuer !== leaf.subject;
   const warning =
     "the file has no intermediate certificate: unless a root signed it directly, clients need the full chain";
   const certificate = {
-    chainPem: chain.map(String).join(""),
+    chainPem: canonical,
+    chainDigest: createHash("sha256").update(canonical).digest("hex"),
     keyPem: exportKey(key.value),
     fingerprint: leaf.fingerprint256.replaceAll(":", "").toLowerCase(),
     hosts: hosts.join(","),
@@ -72,7 +79,7 @@ function readKey(pem: string): Outcome<KeyObject> {
     return invalid("the key has a passphrase: remove it with openssl pkey");
   }
   const [block] = findBlocks(pem, "(?:RSA |EC )?PRIVATE KEY");
-  if (block === undefined) return invalid("the key file has no PEM private key");
+  if (block === undefined) return invalid("no PEM private key was found: pass its file with --key");
   let key: KeyObject;
   try {
     key = createPrivateKey(block);

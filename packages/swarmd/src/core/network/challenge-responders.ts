@@ -1,6 +1,6 @@
 // Chooses the nodes to which a proxy forwards ACME challenges.
-import { bare } from "../network/addresses.ts";
-import type { EndpointMap } from "../network/endpoint-map.ts";
+import { bare } from "./addresses.ts";
+import type { EndpointMap } from "./endpoint-map.ts";
 
 const othersMax = 2;
 
