@@ -199,8 +199,16 @@ const handlers = fakeCluster({
 });
 const files = new Map([["db.env", Buffer.from("A=5\n")]]);
 
+test("a manager without the gateway gets no routes, because it would ignore them", async () => {
+  const { stderr } = await runSwarmctl("service update -d old --route a.test:80", { handlers });
+  expect(stderr).toContain("this manager has no gateway");
+});
+
 async function specAfter(line: string): Promise<ServiceSpec> {
-  const { calls, stderr } = await runSwarmctl(line, { handlers, files });
+  const { calls, stderr } = await runSwarmctl(line, {
+    handlers: { ...handlers, GetGateway: () => ({}) },
+    files,
+  });
   const { request } = calls.findLast(({ method }) => /^(?:Create|Update)/.test(method)) ?? {};
   if (request === undefined) throw new Error(`${line}: ${stderr}`);
   return (request as { readonly spec: ServiceSpec }).spec;
