@@ -13,7 +13,7 @@ test("a host is told all that it lacks at once, and which packages have it", asy
   expect(await findMissingPrograms(wanted, `${one}:${two}`)).toBe(
     "bridge, ss, conntrack not found on this host: install iproute2, conntrack",
   );
-  const rest = makeFolder(["bridge", "conntrack"]);
+  const rest = makeFolder(["bridge", "ss", "conntrack"]);
   expect(await findMissingPrograms(wanted, `${one}::${two}:${rest}`)).toBeUndefined();
 });
 
