@@ -97,9 +97,9 @@ describe.each([0, 1] as const)("an exchange, with manager %s of two as the leade
     const hash = createHash("sha256");
     let length = 0;
     for await (const chunk of reply.body) {
-      // What has been given away and not come back is what all buffers hold.
+      // The buffers on the path through two managers hold up to 11 MB.
       if (length === 0) await new Promise((resolve) => setTimeout(resolve, 300));
-      if (length === 0) expect(given).toBeLessThan(pieces / 2);
+      if (length === 0) expect(given).toBeLessThan(pieces * 0.8);
       length += chunk.length;
       hash.update(chunk);
     }
