@@ -14,6 +14,7 @@ const networkTools: readonly string[] = [
   "mount",
   "nft",
   "nsenter",
+  "ss",
   "seq",
   "sleep",
   "cksum",
