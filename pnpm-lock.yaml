@@ -36,6 +36,9 @@ catalogs:
     commander:
       specifier: 15.1.0
       version: 15.1.0
+    croner:
+      specifier: 11.2.0
+      version: 11.2.0
     dns-packet:
       specifier: 5.6.1
       version: 5.6.1
@@ -105,6 +108,9 @@ importers:
       '@swarmkit/proto':
         specifier: workspace:*
         version: link:../proto
+      croner:
+        specifier: 'catalog:'
+        version: 11.2.0
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
@@ -874,6 +880,10 @@ packages:
   cpu-features@0.0.10:
     resolution: {integrity: sha512-9IkYqtX3YHPCzoVg1Py+o9057a3i0fp7S530UWokCSaFVTc7CwXPRiOjRjBQQ18ZCNafx78YfnG+HALxtVmOGA==}
     engines: {node: '>=10.0.0'}
+
+  croner@11.2.0:
+    resolution: {integrity: sha512-+Aq6/3KuXdJLKVS7sjykUMyqgfIOogCJwcaqhB/6QU/toTrOnEWNhr5EPblhms5Wx+rlOr63N9m7al6lQR0NrQ==}
+    engines: {node: '>=18.0'}
 
   csstype@3.2.4:
     resolution: {integrity: sha512-PoKaoPzQapnEoqUSnHx1u6W6ku8CVEgKsnpmmzU3m1nwkidpPBQ8V/Zq2+bWNrsOKoKLwTGdbx6xF7BXP1zLVQ==}
@@ -1924,6 +1934,8 @@ snapshots:
       buildcheck: 0.0.7
       nan: 2.30.0
     optional: true
+
+  croner@11.2.0: {}
 
   csstype@3.2.4: {}
 

@@ -28,6 +28,7 @@ catalog:
   "@types/react": 19.3.4
   "@types/ws": 8.18.2
   commander: 15.1.0
+  croner: 11.2.0
   dns-packet: 5.6.1
   dockerode: 5.0.1
   esbuild: 0.28.2

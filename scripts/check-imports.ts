@@ -40,6 +40,11 @@ export const layers: readonly Layer[] = [
     mayImportTypes: wireTypes,
   },
   { path: "packages/spec/src/cdi", mayImport: ["packages/spec/src", "yaml"] },
+  { path: "packages/spec/src/cron", mayImport: ["packages/spec/src", "croner"] },
+  {
+    path: "packages/spec/src/releases",
+    mayImport: ["packages/spec/src", "@swarmkit/proto"],
+  },
   { path: `${core}/lib`, mayImport: [], mayImportTypes: wireTypes },
   { path: `${core}/model`, mayImport: [`${core}/lib`, spec], mayImportTypes: wireTypes },
   {

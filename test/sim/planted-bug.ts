@@ -28,6 +28,7 @@ export const crowded: Partial<RunConfig> = {
   agentsCount: 2,
   hasServices: true,
   hasStateful: false,
+  hasReleases: false,
 };
 
 /** Replaces a method or getter on a prototype, and returns an undo function. */

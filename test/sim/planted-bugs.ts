@@ -27,6 +27,7 @@ import type { MakeManager } from "./machine/cluster.ts";
 import { type Recovered, SimDisk } from "./machine/disk.ts";
 import { SimManager } from "./machine/manager.ts";
 import { crowded, noFaults, type PlantedBug, replace } from "./planted-bug.ts";
+import { releaseBugs } from "./release-bugs.ts";
 import type { RunConfig } from "./run-config.ts";
 import { sendEntriesAlone, spoilCommitRule, tellLeaversAtOnce } from "./spoil-raft.ts";
 import { HastyInstaller, ImpatientMachine, withMachine } from "./spoilt-log-machines.ts";
@@ -193,6 +194,7 @@ function waitWithUnplaced(): () => void {
 export const plantedBugs: readonly PlantedBug[] = [
   ...agentBugs,
   ...statefulBugs,
+  ...releaseBugs,
   {
     title: "a new leader gives out addresses without looking at those in use",
     breaks: ["one owner"],

@@ -51,6 +51,8 @@ export interface RunConfig {
   readonly hasStartOrder: boolean;
   /** Whether some services have local volumes, which the operator moves. */
   readonly hasStateful: boolean;
+  /** Whether there are cron jobs, and services with canaries and hooks. They need services and agents. */
+  readonly hasReleases: boolean;
   /** The number of root CA rotations during the fault phase. */
   readonly rotationsCount: number;
   readonly snapshotIntervalEntries: number;
@@ -111,6 +113,7 @@ export function drawConfig(seed: number, forced: Partial<RunConfig> = {}): RunCo
     hasServices: random.chance(0.7),
     hasStartOrder: new Random(seed, "start order").chance(0.3),
     hasStateful: new Random(seed, "stateful").chance(0.4),
+    hasReleases: new Random(seed, "has releases").chance(0.3),
     rotationsCount: new Random(seed, "rotations").pick([0, 0, 1, 2]),
     snapshotIntervalEntries: random.pick([10, 20, 50, 200]),
     keptEntries: random.pick([0, 0, 5, 20, 100]),

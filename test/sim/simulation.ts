@@ -1,5 +1,6 @@
 // One run from one seed: initializes a swarm, injects faults for a while, ends them and checks that the swarm recovers.
 // Any invariant violation ends the run with a RunFailure.
+
 import type { Task } from "../../packages/proto/gen/types.ts";
 import { compareTaskStates } from "../../packages/spec/src/index.ts";
 import { Checks } from "./check/checks.ts";
@@ -13,6 +14,7 @@ import { Faults } from "./machine/faults.ts";
 import { findLeftover } from "./machine/leftovers.ts";
 import { SimManager } from "./machine/manager.ts";
 import { findMoveTrouble } from "./machine/moves.ts";
+import { Releases } from "./machine/releases.ts";
 import { findRootTrouble } from "./machine/roots.ts";
 import { findServiceTrouble } from "./machine/services.ts";
 import { findVolumeTrouble } from "./machine/volumes.ts";
@@ -71,6 +73,7 @@ class Simulation {
   readonly #history: History;
   readonly #cluster: Cluster;
   readonly #faults: Faults;
+  readonly #releases: Releases;
   #isJudged = false;
 
   constructor(config: RunConfig, { makeManager, watcher }: RunOptions) {
@@ -85,6 +88,9 @@ class Simulation {
       makeManager: makeManager ?? ((managerOptions) => new SimManager(managerOptions)),
     });
     this.#faults = new Faults(this.#world, this.#cluster, config);
+    this.#releases = new Releases(config.seed, this.#checks.releases, (label, change) =>
+      this.#cluster.operator.wishWrite(label, change),
+    );
     this.#checks.log.momentFound = (moment, raftId) => this.#faults.momentFound(moment, raftId);
   }
 
@@ -99,6 +105,11 @@ class Simulation {
       const { nowMs, steps, trace } = this.#world;
       throw new RunFailure({ config: this.#config, nowMs, steps, trace, error });
     }
+  }
+
+  get #hasReleases(): boolean {
+    const { agentsCount, hasReleases, hasServices } = this.#config;
+    return hasReleases && hasServices && agentsCount > 0;
   }
 
   #found(): void {
@@ -132,6 +143,7 @@ class Simulation {
     operator.changeNetworksAndVolumes();
     operator.changeServices();
     if (this.#config.hasStateful) operator.changeStateful();
+    if (this.#hasReleases) this.#releases.change();
     for (const manager of managers) this.#rest.look(manager, this.#world.nowMs);
   }
 
@@ -156,6 +168,7 @@ class Simulation {
   #finish(): void {
     const { clients, managers } = this.#cluster;
     for (const client of clients) client.stop();
+    if (this.#hasReleases) this.#releases.removeCronJobs();
     const running = this.#listRunning();
     this.#world.runUntil(this.#world.nowMs + 5000);
     if (isSameList(running, this.#listRunning())) this.#changeLeader();
@@ -204,6 +217,7 @@ class Simulation {
     const { operator } = this.#cluster;
     this.#expectRest();
     operator.removeAll();
+    if (this.#hasReleases) this.#releases.removeAll();
     const untilMs = this.#world.nowMs + removalMsMax;
     const findTrouble = (): string | undefined =>
       operator.isContent ? findLeftover(this.#cluster) : "services or networks cannot be removed";
@@ -259,7 +273,18 @@ class Simulation {
   #findTrouble(): string | undefined {
     const { operator } = this.#cluster;
     if (!operator.isContent) return "the operator's wishes are not fulfilled";
-    return this.#findManagerTrouble() ?? this.#findAgentTrouble() ?? this.#findRootTrouble();
+    return (
+      this.#findManagerTrouble() ??
+      this.#settleReleases() ??
+      this.#findAgentTrouble() ??
+      this.#findRootTrouble()
+    );
+  }
+
+  #settleReleases(): string | undefined {
+    const leader = this.#cluster.leader();
+    const agents = this.#cluster.agents.map(({ name }) => name);
+    return leader && this.#releases.settle(leader.view(), leader.now(), agents);
   }
 
   #findManagerTrouble(): string | undefined {

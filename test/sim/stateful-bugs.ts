@@ -14,6 +14,7 @@ const stateful: Partial<RunConfig> = {
   agentsCount: 3,
   hasServices: true,
   hasStateful: true,
+  hasReleases: false,
 };
 
 export const statefulBugs: readonly PlantedBug[] = [

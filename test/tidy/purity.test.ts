@@ -5,7 +5,7 @@ import { readFiles, type SourceFile, stripCommentsAndStrings } from "./repositor
 
 const impure: readonly (readonly [RegExp, string])[] = [
   [/\basync\b|\bawait\b|\bPromise\b|\bqueueMicrotask\b/g, "it is synchronous"],
-  [/\bDate\b|\bperformance\b|\bTemporal\b/g, "the time comes as an argument"],
+  [/\bDate\b(?!\(\w)|\bperformance\b|\bTemporal\b/g, "the time comes as an argument"],
   [/\bset(?:Timeout|Interval|Immediate)\b/g, "nextDeadline() says when it wants to be called"],
   [/\bMath\s*\.\s*random\b|\bcrypto\b/g, "randomness comes as a Prng, ids from an IdSource"],
   [/\bconsole\b|\bprocess\b(?!\s*[(:])|\bBuffer\b/g, "the shell talks to the world"],
@@ -30,6 +30,7 @@ const planted = [
   "export async function f() {}",
   "const p: Promise<void> = q;",
   "const now = Date.now();",
+  "const now = new Date();",
   "const now = performance.now();",
   "setTimeout(f, 1);",
   "const x = Math.random();",

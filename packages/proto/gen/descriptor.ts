@@ -775,6 +775,10 @@ export const messages: Readonly<Record<string, string>> = {
 1 index uint64`,
   FollowGatewayRequest: `swarmkit.extension.v1.FollowGatewayRequest
 1 index uint64`,
+  GatewayCanary: `swarmkit.extension.v1.GatewayCanary
+1 service_id string
+2 percent uint32
+3 task_ids string repeated`,
   GatewayCertificate: `swarmkit.extension.v1.GatewayCertificate
 1 fingerprint string
 2 chain_pem string
@@ -785,7 +789,8 @@ export const messages: Readonly<Record<string, string>> = {
 3 thumbprint string
 4 routes GatewayRoute repeated
 5 fingerprints string repeated
-6 certificates GatewayCertificate repeated`,
+6 certificates GatewayCertificate repeated
+7 canaries GatewayCanary repeated`,
   GatewayRoute: `swarmkit.extension.v1.GatewayRoute
 1 host string
 2 path string
@@ -1249,6 +1254,8 @@ export const messages: Readonly<Record<string, string>> = {
 2 count uint64`,
   OrchestrationConfig: `docker.swarmkit.v1.OrchestrationConfig
 1 task_history_retention_limit int64`,
+  PauseUpdateRequest: `swarmkit.extension.v1.PauseUpdateRequest
+1 service_id string`,
   Peer: `docker.swarmkit.v1.Peer
 1 node_id string
 2 addr string`,
@@ -1310,6 +1317,9 @@ export const messages: Readonly<Record<string, string>> = {
   ProcessRaftMessageRequest: `docker.swarmkit.v1.ProcessRaftMessageRequest
 1 message RaftpbMessage`,
   ProcessRaftMessageResponse: `docker.swarmkit.v1.ProcessRaftMessageResponse`,
+  PromoteUpdateRequest: `swarmkit.extension.v1.PromoteUpdateRequest
+1 service_id string
+2 force bool`,
   ProxySettings: `swarmkit.extension.v1.ProxySettings
 1 image string
 2 constraints string repeated
@@ -1399,6 +1409,8 @@ export const messages: Readonly<Record<string, string>> = {
 1 index uint32
 2 message string
 3 field string`,
+  ReleaseResponse: `swarmkit.extension.v1.ReleaseResponse
+1 service Service`,
   RemoveCertificateRequest: `swarmkit.extension.v1.RemoveCertificateRequest
 1 name string`,
   RemoveCertificateResponse: `swarmkit.extension.v1.RemoveCertificateResponse`,
@@ -1491,6 +1503,13 @@ export const messages: Readonly<Record<string, string>> = {
 2 delay Duration
 3 max_attempts uint64
 4 window Duration`,
+  RestoreServiceRequest: `swarmkit.extension.v1.RestoreServiceRequest
+1 service_id string
+2 service_version Version
+3 spec ServiceSpec
+4 cause string`,
+  ResumeUpdateRequest: `swarmkit.extension.v1.ResumeUpdateRequest
+1 service_id string`,
   RootCA: `docker.swarmkit.v1.RootCA
 1 ca_key bytes
 2 ca_cert bytes
@@ -1512,6 +1531,8 @@ export const messages: Readonly<Record<string, string>> = {
 7 backends uint32
 8 certificate_id string
 9 owner_name string`,
+  RunJobRequest: `swarmkit.extension.v1.RunJobRequest
+1 service_id string`,
   RuntimeTarget: `docker.swarmkit.v1.RuntimeTarget`,
   SaveSnapshotRequest: `swarmkit.extension.v1.SaveSnapshotRequest`,
   Secret: `docker.swarmkit.v1.Secret
@@ -1615,6 +1636,8 @@ export const messages: Readonly<Record<string, string>> = {
 5 counts ObjectCount repeated`,
   SpreadOver: `docker.swarmkit.v1.SpreadOver
 1 spread_descriptor string`,
+  StackSnapshot: `swarmkit.extension.v1.StackSnapshot
+1 services ServiceSpec repeated`,
   StoreAction: `docker.swarmkit.v1.StoreAction
 1 action StoreActionKind
 2 node Node oneof=target

@@ -404,6 +404,19 @@ export interface Services {
     /** Removes a member, provided that the remaining members still have a quorum. */
     readonly Leave: Method<"LeaveRequest", "LeaveResponse">;
   };
+  /** A client API, served by the leader. A request that does not fit the service's state returns FAILED_PRECONDITION. */
+  readonly Releases: {
+    /** Stops replacing tasks. Until the update is resumed, new tasks use the previous spec. */
+    readonly PauseUpdate: Method<"PauseUpdateRequest", "ReleaseResponse">;
+    /** Continues an update that the user or a failed task has paused. It does not promote canaries. */
+    readonly ResumeUpdate: Method<"ResumeUpdateRequest", "ReleaseResponse">;
+    /** Lets an update continue beyond its canaries. */
+    readonly PromoteUpdate: Method<"PromoteUpdateRequest", "ReleaseResponse">;
+    /** Like UpdateService or CreateService, but skips the pre-deploy hook and the canaries, and does not run a job again. */
+    readonly RestoreService: Method<"RestoreServiceRequest", "ReleaseResponse">;
+    /** Starts a run of a cron job now, and returns the run. */
+    readonly RunJob: Method<"RunJobRequest", "ReleaseResponse">;
+  };
   /** Allocates network attachments for standalone containers. */
   readonly ResourceAllocator: {
     /** Creates a network attachment on the caller's node. The network must be attachable. */
@@ -1598,6 +1611,68 @@ export const services: Services = {
       path: "/docker.swarmkit.v1.RaftMembership/Leave",
       request: "LeaveRequest",
       response: "LeaveResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  Releases: {
+    PauseUpdate: {
+      path: "/swarmkit.extension.v1.Releases/PauseUpdate",
+      request: "PauseUpdateRequest",
+      response: "ReleaseResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    ResumeUpdate: {
+      path: "/swarmkit.extension.v1.Releases/ResumeUpdate",
+      request: "ResumeUpdateRequest",
+      response: "ReleaseResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    PromoteUpdate: {
+      path: "/swarmkit.extension.v1.Releases/PromoteUpdate",
+      request: "PromoteUpdateRequest",
+      response: "ReleaseResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    RestoreService: {
+      path: "/swarmkit.extension.v1.Releases/RestoreService",
+      request: "RestoreServiceRequest",
+      response: "ReleaseResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    RunJob: {
+      path: "/swarmkit.extension.v1.Releases/RunJob",
+      request: "RunJobRequest",
+      response: "ReleaseResponse",
       clientStreaming: false,
       serverStreaming: false,
       isDeprecated: false,

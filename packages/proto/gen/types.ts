@@ -1406,6 +1406,14 @@ export interface FollowGatewayRequest extends Message {
   readonly index: number;
 }
 
+/** The canaries of a held update that get a fixed share of their service's requests. */
+export interface GatewayCanary extends Message {
+  readonly serviceId: string;
+  /** From 0 to 100. */
+  readonly percent: number;
+  readonly taskIds: readonly string[];
+}
+
 /** A certificate with its private key. */
 export interface GatewayCertificate extends Message {
   readonly fingerprint: string;
@@ -1424,6 +1432,7 @@ export interface GatewayMessage extends Message {
   /** The certificates to serve, by a digest of each chain. Apply the message only once all of them have arrived. */
   readonly fingerprints: readonly string[];
   readonly certificates: readonly GatewayCertificate[];
+  readonly canaries: readonly GatewayCanary[];
 }
 
 /** A route in effect. The node finds the service's tasks among its endpoints. */
@@ -2425,6 +2434,11 @@ export interface OrchestrationConfig extends Message {
   readonly taskHistoryRetentionLimit: number;
 }
 
+/** Identifies a service whose update is in progress. */
+export interface PauseUpdateRequest extends Message {
+  readonly serviceId: string;
+}
+
 /** A manager that an agent can connect to. */
 export interface Peer extends Message {
   readonly nodeId: string;
@@ -2549,6 +2563,13 @@ export interface ProcessRaftMessageRequest extends Message {
 
 /** An empty response. Raft replies are sent as separate messages in the opposite direction. */
 export interface ProcessRaftMessageResponse extends Message {}
+
+/** Identifies a service whose update is held. */
+export interface PromoteUpdateRequest extends Message {
+  readonly serviceId: string;
+  /** Promotes canaries that have failed or are not running, or continues after a failed pre-deploy hook. */
+  readonly force: boolean;
+}
 
 /** What `gateway enable` sets on the gateway's service. */
 export interface ProxySettings extends Message {
@@ -2754,6 +2775,11 @@ export interface RefusedChange extends Message {
   readonly message: string;
   /** The invalid part of the spec, such as "task.placement". Empty if unknown. */
   readonly field: string;
+}
+
+/** The service as stored. */
+export interface ReleaseResponse extends Message {
+  readonly service?: Service | undefined;
 }
 
 /** Identifies an uploaded certificate. */
@@ -2983,6 +3009,21 @@ export interface RestartPolicy extends Message {
   readonly window?: Duration | undefined;
 }
 
+/** An earlier spec of a service. */
+export interface RestoreServiceRequest extends Message {
+  /** Empty to create the service. */
+  readonly serviceId: string;
+  readonly serviceVersion?: Version | undefined;
+  readonly spec?: ServiceSpec | undefined;
+  /** Shown in the service's history. At most 100 characters. */
+  readonly cause: string;
+}
+
+/** Identifies a service whose update is paused. */
+export interface ResumeUpdateRequest extends Message {
+  readonly serviceId: string;
+}
+
 /** The swarm's root CA. */
 export interface RootCA extends Message {
   /**
@@ -3028,6 +3069,11 @@ export interface RouteStatus extends Message {
   readonly certificateId: string;
   /** Set if the route is not in effect because another service owns the host and path. */
   readonly ownerName: string;
+}
+
+/** Identifies a cron job. */
+export interface RunJobRequest extends Message {
+  readonly serviceId: string;
 }
 
 /** Marks a config that is used by the engine and is not exposed to the container. */
@@ -3254,6 +3300,11 @@ export interface SnapshotInfo extends Message {
 export interface SpreadOver extends Message {
   /** The label to spread over, for example `node.labels.zone`. */
   readonly spreadDescriptor: string;
+}
+
+/** The services of a stack after a deployment. Clients keep it, compressed with gzip, in the stack's history. */
+export interface StackSnapshot extends Message {
+  readonly services: readonly ServiceSpec[];
 }
 
 /** One change to the store. It carries the complete object, although a removal requires only the ID. */
@@ -3900,6 +3951,7 @@ export interface MessageTypes {
   readonly FindBlobsResponse: FindBlobsResponse;
   readonly FollowEndpointsRequest: FollowEndpointsRequest;
   readonly FollowGatewayRequest: FollowGatewayRequest;
+  readonly GatewayCanary: GatewayCanary;
   readonly GatewayCertificate: GatewayCertificate;
   readonly GatewayMessage: GatewayMessage;
   readonly GatewayRoute: GatewayRoute;
@@ -4034,6 +4086,7 @@ export interface MessageTypes {
   readonly Object: Object;
   readonly ObjectCount: ObjectCount;
   readonly OrchestrationConfig: OrchestrationConfig;
+  readonly PauseUpdateRequest: PauseUpdateRequest;
   readonly Peer: Peer;
   readonly Placement: Placement;
   readonly PlacementPreference: PlacementPreference;
@@ -4049,6 +4102,7 @@ export interface MessageTypes {
   readonly PrivilegesSeccompOpts: PrivilegesSeccompOpts;
   readonly ProcessRaftMessageRequest: ProcessRaftMessageRequest;
   readonly ProcessRaftMessageResponse: ProcessRaftMessageResponse;
+  readonly PromoteUpdateRequest: PromoteUpdateRequest;
   readonly ProxySettings: ProxySettings;
   readonly PublishLogsMessage: PublishLogsMessage;
   readonly PublishLogsResponse: PublishLogsResponse;
@@ -4070,6 +4124,7 @@ export interface MessageTypes {
   readonly RaftpbSnapshot: RaftpbSnapshot;
   readonly RaftpbSnapshotMetadata: RaftpbSnapshotMetadata;
   readonly RefusedChange: RefusedChange;
+  readonly ReleaseResponse: ReleaseResponse;
   readonly RemoveCertificateRequest: RemoveCertificateRequest;
   readonly RemoveCertificateResponse: RemoveCertificateResponse;
   readonly RemoveConfigRequest: RemoveConfigRequest;
@@ -4113,9 +4168,12 @@ export interface MessageTypes {
   readonly ResourceRequirements: ResourceRequirements;
   readonly Resources: Resources;
   readonly RestartPolicy: RestartPolicy;
+  readonly RestoreServiceRequest: RestoreServiceRequest;
+  readonly ResumeUpdateRequest: ResumeUpdateRequest;
   readonly RootCA: RootCA;
   readonly RootRotation: RootRotation;
   readonly RouteStatus: RouteStatus;
+  readonly RunJobRequest: RunJobRequest;
   readonly RuntimeTarget: RuntimeTarget;
   readonly SaveSnapshotRequest: SaveSnapshotRequest;
   readonly Secret: Secret;
@@ -4136,6 +4194,7 @@ export interface MessageTypes {
   readonly SnapshotEnd: SnapshotEnd;
   readonly SnapshotInfo: SnapshotInfo;
   readonly SpreadOver: SpreadOver;
+  readonly StackSnapshot: StackSnapshot;
   readonly StoreAction: StoreAction;
   readonly StoreSnapshot: StoreSnapshot;
   readonly StreamRaftMessageRequest: StreamRaftMessageRequest;

@@ -29,13 +29,15 @@ export const reportedLabels = {
   takenPort: "swarmkit.ts.taken-port.",
 } as const;
 
-/** Service labels that swarmctl and the Docker API write for their own use. */
+/** Service labels that swarmctl, the Docker API and the leader write for their own use. */
 export const serviceMarkers = {
   restartDependents: "swarmkit.ts.restart-dependents",
   run: "swarmkit.ts.run",
   runOnce: "swarmkit.ts.run-once",
   /** Also on the gateway's network and containers. */
   gateway: "swarmkit.ts.gateway",
+  /** The ID of the service for which the leader has created this job, as a cron run or a pre-deploy hook. */
+  runOf: "swarmkit.ts.run-of",
 } as const;
 
 /** Node labels that apply to a single request. */
@@ -48,6 +50,8 @@ export const taskMarkers = {
   moveTarget: "swarmkit.ts.move-target",
   awaitsVolumes: "swarmkit.ts.awaits-volumes",
   dataLeftOn: "swarmkit.ts.data-left-on",
+  crashes: "swarmkit.ts.crashes",
+  backOff: "swarmkit.ts.back-off-ms",
 } as const;
 
 /** Labels, options and attributes of other objects. */
@@ -56,6 +60,8 @@ export const otherMarkers = {
   allocated: "swarmkit.ts.allocated",
   missingOutput: "swarmkit.ts.missing-output",
   networkId: "swarmkit.ts.network-id",
+  series: "swarmkit.ts.series",
+  seriesNumber: "swarmkit.ts.series-number",
   signatures: "swarmkit.ts.signatures",
   stagingFor: "swarmkit.ts.staging-for",
 } as const;
@@ -73,4 +79,9 @@ export const resourceKinds = {
   imageTag: "swarmkit.ts.image-tag",
   acme: "swarmkit.ts.acme",
   certificate: "swarmkit.ts.certificate",
+  cron: "swarmkit.ts.cron",
+  run: "swarmkit.ts.run",
+  hold: "swarmkit.ts.hold",
+  revision: "swarmkit.ts.revision",
+  stackRevision: "swarmkit.ts.stack-revision",
 } as const;

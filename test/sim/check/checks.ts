@@ -1,4 +1,5 @@
 // The invariants that are checked during a run, each at the earliest point where a violation is visible.
+
 import type { Message, Snapshot } from "../../../packages/raft/src/index.ts";
 import type { MemoryStorage } from "../../../packages/raft/src/storage.ts";
 import type { Work } from "../../../packages/swarmd/src/core/replica/replica.ts";
@@ -6,7 +7,9 @@ import type { Commit } from "../../../packages/swarmd/src/core/store/types.ts";
 import { LocalDisks } from "../machine/local-disks.ts";
 import type { SimManager } from "../machine/manager.ts";
 import { checkBudgets } from "./budget-check.ts";
+import { CronCheck } from "./cron-check.ts";
 import { LogCheck } from "./log-check.ts";
+import { ReleaseCheck } from "./release-check.ts";
 import { StoreCheck } from "./store-check.ts";
 import { TaskCheck } from "./task-check.ts";
 
@@ -17,6 +20,8 @@ export class Checks {
   readonly log: LogCheck = new LogCheck();
   readonly store: StoreCheck;
   readonly disks: LocalDisks = new LocalDisks();
+  readonly releases: ReleaseCheck = new ReleaseCheck();
+  readonly #crons = new CronCheck();
 
   /** The index of the newest commit on any manager. */
   #lastIndex = 0;
@@ -48,6 +53,8 @@ export class Checks {
     if (!isNew) return;
     this.#lastIndex = commit.index;
     checkBudgets(commit, manager.view());
+    this.#crons.take(commit);
+    this.releases.take(commit);
     for (const { object, table } of commit.events) {
       if (table === "task" && object.status.state === "RUNNING") this.disks.sawRunning(object);
     }

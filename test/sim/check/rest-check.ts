@@ -5,6 +5,7 @@ import type { Task } from "../../../packages/proto/gen/types.ts";
 import { compareTaskStates, isUpdateUnderWay } from "../../../packages/spec/src/index.ts";
 import type { Allocator } from "../../../packages/swarmd/src/core/allocator/allocator.ts";
 import { isTaskDirty } from "../../../packages/swarmd/src/core/model/task-dirty.ts";
+import { isPinned } from "../../../packages/swarmd/src/core/orchestrator/held-versions.ts";
 import type { ReadView } from "../../../packages/swarmd/src/core/store/types.ts";
 import { Violation } from "../engine/world.ts";
 import type { SimManager } from "../machine/manager.ts";
@@ -37,7 +38,8 @@ const expectations: readonly Expectation[] = [
     patienceMs,
     isMet: (task, view) => {
       const service = view.get("service", task.serviceId);
-      if (service === undefined || !isUpdateUnderWay(service)) return true;
+      if (service === undefined || !isUpdateUnderWay(service) || isPinned(view, service, task))
+        return true;
       const node = view.get("node", task.nodeId);
       // A paused node gets no new task, and so none of the new version, until it is active again.
       return node?.spec.availability === "PAUSE" || !isTaskDirty(service, task, node);

@@ -1,4 +1,10 @@
 import { isIngress, isPredefined } from "../../../packages/spec/src/index.ts";
+import {
+  cronRecords,
+  holdRecords,
+  revisionRecords,
+  runRecords,
+} from "../../../packages/spec/src/releases/index.ts";
 import type { Cluster } from "./cluster.ts";
 
 /** Describes anything that remains of removed services, networks and volumes. Returns undefined if nothing does. */
@@ -9,6 +15,11 @@ export function findLeftover(cluster: Cluster): string | undefined {
   if (task !== undefined) {
     return `task ${task.id} is ${task.desiredState}/${task.status.state} on ${task.nodeId}`;
   }
+  const kinds: readonly string[] = [cronRecords, holdRecords, revisionRecords, runRecords].map(
+    ({ kind }) => kind,
+  );
+  const record = view.find("resource", { by: "all" }).find(({ kind }) => kinds.includes(kind));
+  if (record !== undefined) return `record ${record.annotations.name} is there`;
   const network = view
     .find("network", { by: "all" })
     .find((other) => !isIngress(other) && !isPredefined(other.spec));

@@ -152,7 +152,7 @@ export class Operator implements Endpoint {
 
   setAvailability(nodeId: string, availability: Node["spec"]["availability"]): void {
     this.#availability.set(nodeId, availability);
-    this.#wishWrite(`${nodeId} in ${availability}`, (tx) => {
+    this.wishWrite(`${nodeId} in ${availability}`, (tx) => {
       const node = tx.get("node", nodeId);
       if (node === undefined) return succeed(undefined);
       const wanted = this.#availability.get(nodeId) ?? "ACTIVE";
@@ -208,9 +208,9 @@ export class Operator implements Endpoint {
     const ifBusy = random.pick(["leave", "cancel", "remove"] as const);
     const moved = random.chance(0.8) ? name : random.pick(["service-1", "start-first"]);
     const move = { name: moved, slot: random.whole(1, 3), targetId, ifBusy };
-    this.#wishWrite(`move ${moved}.${move.slot} to ${targetId}`, (tx) => requestMove(tx, move));
+    this.wishWrite(`move ${moved}.${move.slot} to ${targetId}`, (tx) => requestMove(tx, move));
     const isOn = random.chance(0.5);
-    this.#wishWrite(`${targetId} moves volumes: ${isOn}`, (tx) =>
+    this.wishWrite(`${targetId} moves volumes: ${isOn}`, (tx) =>
       setMoveVolumes(tx, targetId, isOn),
     );
   }
@@ -227,10 +227,10 @@ export class Operator implements Endpoint {
     remove: typeof removeSwarmNetwork,
   ): void {
     if (this.#random.chance(0.7)) {
-      this.#wishWrite(`make ${name}`, (tx, context) => create(tx, name, context));
+      this.wishWrite(`make ${name}`, (tx, context) => create(tx, name, context));
       return;
     }
-    this.#wishWrite(`remove ${name} if nobody has it`, (tx) => {
+    this.wishWrite(`remove ${name} if nobody has it`, (tx) => {
       const removed = remove(tx, name);
       return removed.ok || removed.code === "failed-precondition" ? succeed(undefined) : removed;
     });
@@ -240,10 +240,10 @@ export class Operator implements Endpoint {
     this.services.clear();
     for (const name of [...serviceNames, ...statefulNames]) this.#wishService(name);
     for (const name of networkNames) {
-      this.#wishWrite(`no network ${name}`, (tx) => removeSwarmNetwork(tx, name));
+      this.wishWrite(`no network ${name}`, (tx) => removeSwarmNetwork(tx, name));
     }
     for (const name of volumeNames) {
-      this.#wishWrite(`no volume ${name}`, (tx) => removeSwarmVolume(tx, name));
+      this.wishWrite(`no volume ${name}`, (tx) => removeSwarmVolume(tx, name));
     }
   }
 
@@ -251,12 +251,13 @@ export class Operator implements Endpoint {
   #wishService(name: string): void {
     const { size, image, network } = this.services.get(name) ?? {};
     const label = size === undefined ? `no ${name}` : `${name} x ${size} of ${image} on ${network}`;
-    this.#wishWrite(label, (tx, context) =>
+    this.wishWrite(label, (tx, context) =>
       setService(tx, { name, wanted: this.services.get(name) }, context),
     );
   }
 
-  #wishWrite(
+  /** Repeats a change on the leader until it succeeds. */
+  wishWrite(
     label: string,
     change: (tx: WriteTransaction, context: ControlContext) => Outcome<unknown>,
   ): void {

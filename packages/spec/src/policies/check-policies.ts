@@ -1,10 +1,12 @@
 // Validates policy labels. Only labels that a request adds or changes are checked, so that a label that came from a Go
 // manager or a later release does not block every update of its object.
+
 import type { ClusterSpec, NodeSpec, ServiceSpec } from "@swarmkit/proto/types";
 import { refuse, type SpecRefusal } from "../checks/refusal.ts";
 import { type Labels, labelPrefix, nodeMarkers, readLabel, serviceMarkers } from "../labels.ts";
 import { modeOf } from "../service-mode.ts";
 import { suggest } from "../words/suggest.ts";
+import { findCronProblem } from "./check-cron.ts";
 import { clusterPolicies } from "./cluster-policies.ts";
 import { containerPolicies, loopbackPortsPolicy, networkModePolicy } from "./container-policies.ts";
 import { formatLoopbackPort, isSamePort } from "./loopback-ports-type.ts";
@@ -36,7 +38,7 @@ export function checkServicePolicies(
 ): SpecRefusal | undefined {
   return (
     checkLabels("service", spec, before) ??
-    checkModes(spec, before) ??
+    checkCombination(spec, before) ??
     checkContainerLabels(spec, before?.task.container?.labels) ??
     checkLoopbackPorts(spec, before) ??
     checkNetworkMode(spec)
@@ -101,14 +103,23 @@ function findKeyProblem(owner: Owner, key: string): string | undefined {
   return `unknown label ${key}: ${remedy}`;
 }
 
-function checkModes(spec: ServiceSpec, before: ServiceSpec | undefined): SpecRefusal | undefined {
+function checkCombination(
+  spec: ServiceSpec,
+  before: ServiceSpec | undefined,
+): SpecRefusal | undefined {
+  const added = findNewPolicies(servicePolicies, spec, before);
+  const problem = findModeProblem(spec, added) ?? findCronProblem(spec, before, added);
+  return problem === undefined ? undefined : refuse("invalid-argument", problem);
+}
+
+function findModeProblem(spec: ServiceSpec, added: readonly Policy[]): string | undefined {
   const mode = modeOf(spec);
-  const misplaced = findNewPolicies(servicePolicies, spec, before).find(
+  const misplaced = added.find(
     ({ modes }) => modes !== undefined && !modes.some((supported) => supported === mode),
   );
   if (misplaced === undefined) return undefined;
   const what = `label ${misplaced.label} applies only to ${misplaced.modes?.join(" and ")} services`;
-  return refuse("invalid-argument", `${what}: remove it`);
+  return `${what}: remove it`;
 }
 
 /** In a Compose file, `labels` is easily confused with `deploy.labels`. */

@@ -3,6 +3,7 @@
 import { accept, refuse } from "../words/parsed.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
 import { publicKeysType } from "./public-keys-type.ts";
+import { restartMaxDelayPolicy } from "./release-policies.ts";
 import { booleanType, countType, durationOrNever, durationType } from "./types.ts";
 
 const minuteMs = 60_000;
@@ -74,7 +75,8 @@ export const backupDirectoryPolicy: Policy<string> = definePolicy({
 export const mixedManagersPolicy: Policy<boolean> = definePolicy({
   name: "allow-mixed-managers",
   title: "Allow Mixed Managers",
-  summary: "accept policies that protect data even if some managers would ignore them",
+  summary:
+    "accept policies that protect data or control releases even if some managers would ignore them",
   type: booleanType,
   default: false,
 });
@@ -103,6 +105,7 @@ export const clusterPolicies: readonly Policy[] = [
   expiryGracePolicy,
   mixedManagersPolicy,
   removeDownNodesPolicy,
+  restartMaxDelayPolicy,
   signatureKeysPolicy,
   unsignedPushesPolicy,
 ];

@@ -1,5 +1,5 @@
 // Any manager can become the leader, and a leader that runs Docker or an older swarmd ignores the policies. That is
-// acceptable for a convenience, but not for a policy that protects data.
+// acceptable for a convenience, but not for a policy that protects data or controls releases.
 import type { ClusterSpec, Node } from "@swarmkit/proto/types";
 import { refuse, type SpecRefusal } from "../checks/refusal.ts";
 import { readLabel, reportedLabels } from "../labels.ts";
@@ -9,6 +9,9 @@ import { type Policy, readPolicy } from "./policy.ts";
 /** The values that this release reports in the `features` engine label, a comma-separated list. */
 export const statefulFeature = "stateful";
 export const imagesFeature = "images";
+export const releasesFeature = "releases";
+
+export const leaderFeatures: readonly string[] = [statefulFeature, imagesFeature, releasesFeature];
 
 /** Whether the node can enforce the policies as a leader, and copy volumes as an agent. */
 export function supportsStateful(node: Node): boolean {
@@ -30,11 +33,20 @@ function listFeatures({ description }: Node): readonly string[] {
 }
 
 /** Returns the names of the managers that would ignore the policies. A node that has not reported yet is skipped. */
-export function findUnawareManagers(nodes: readonly Node[]): readonly string[] {
+export function findUnawareManagers(
+  nodes: readonly Node[],
+  feature: string = statefulFeature,
+): readonly string[] {
   return nodes
     .filter(({ role, spec }) => role === "MANAGER" || spec.desiredRole === "MANAGER")
-    .filter((node) => node.description !== undefined && !supportsStateful(node))
+    .filter((node) => node.description !== undefined && !listFeatures(node).includes(feature))
     .map(({ description, id }) => description?.hostname || id);
+}
+
+/** Returns the feature that every manager must have for the policy to be accepted. */
+export function requiredFeature({ controlsReleases, protectsData }: Policy): string | undefined {
+  if (controlsReleases === true) return releasesFeature;
+  return protectsData === true ? statefulFeature : undefined;
 }
 
 /** `policies` are the ones that a request sets. */
@@ -43,9 +55,13 @@ export function checkManagersSupport(
   nodes: readonly Node[],
   cluster: ClusterSpec | undefined,
 ): SpecRefusal | undefined {
-  const policy = policies.find(({ protectsData }) => protectsData);
-  const unaware = findUnawareManagers(nodes).join(", ");
-  if (policy === undefined || unaware === "") return undefined;
+  const findUnaware = (policy: Policy): readonly string[] => {
+    const feature = requiredFeature(policy);
+    return feature === undefined ? [] : findUnawareManagers(nodes, feature);
+  };
+  const policy = policies.find((one) => findUnaware(one).length > 0);
+  if (policy === undefined) return undefined;
+  const unaware = findUnaware(policy).join(", ");
   if (cluster !== undefined && readPolicy(mixedManagersPolicy, cluster)) return undefined;
   return refuse(
     "invalid-argument",

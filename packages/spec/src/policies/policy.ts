@@ -37,6 +37,8 @@ interface PolicyRecord<T> {
   readonly modes?: readonly ServiceMode[];
   /** True if a leader that ignores the policy could lose or corrupt data. */
   readonly protectsData?: boolean;
+  /** True if a leader that ignores the policy would release an unproven version, or skip scheduled runs. */
+  readonly controlsReleases?: boolean;
   /** For a policy that nodes apply to containers: what a node needs for a value other than the default. */
   requires?(value: T): NodeFeature;
 }

@@ -1,29 +1,29 @@
 // The policies of a service. The leader reads them from the current service, never from a task's copy of the labels,
 // so a change takes effect without replacing tasks. The container policies are the exception.
 
-import { replicasMax } from "../replicas.ts";
 import { accept, refuse } from "../words/parsed.ts";
 import { containerPolicies } from "./container-policies.ts";
+import { cronPolicies } from "./cron-policies.ts";
 import { type Dependencies, dependenciesType } from "./dependencies-type.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
+import { releasePolicies } from "./release-policies.ts";
 import { type Route, routesType } from "./routes-type.ts";
-import { booleanType, durationOrNever, parseCount } from "./types.ts";
+import { formatShare, parseShare, type Share } from "./share-type.ts";
+import { booleanType, durationOrNever } from "./types.ts";
 
 /** A number of replicas, or a percentage of them. `auto` is the update parallelism. */
-export type Budget = { readonly amount: number; readonly isPercent: boolean } | "auto";
+export type Budget = Share | "auto";
 
 const budgetType: PolicyType<Budget> = {
   placeholder: "count|percent",
   choices: ["auto"],
   parse: (text) => {
     if (text.toLowerCase() === "auto") return accept("auto");
-    const isPercent = text.endsWith("%");
-    const count = isPercent ? parseCount(text.slice(0, -1), 100) : parseCount(text, replicasMax);
-    if (count.ok) return accept({ amount: count.value, isPercent });
+    const share = parseShare(text);
+    if (share.ok) return share;
     return refuse("it is not a count or a percentage", "use at least 1, 1% to 100%, or auto");
   },
-  format: (budget) =>
-    budget === "auto" ? budget : `${budget.amount}${budget.isPercent ? "%" : ""}`,
+  format: (budget) => (budget === "auto" ? budget : formatShare(budget)),
 };
 
 export const stickyPolicy: Policy<boolean> = definePolicy({
@@ -90,5 +90,7 @@ export const servicePolicies: readonly Policy[] = [
   routesPolicy,
   stickyPolicy,
   stickyVolumesPolicy,
+  ...releasePolicies,
+  ...cronPolicies,
   ...containerPolicies,
 ];

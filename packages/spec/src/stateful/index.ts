@@ -11,7 +11,7 @@ export {
   volumeRequestPrefix,
 } from "./local-volumes.ts";
 export { type Pressure, pressures, pressuresOf } from "./pressure.ts";
-export type { RecordKind } from "./record-kind.ts";
+export { defineRecordKind, type RecordKind } from "./record-kind.ts";
 export {
   type BackupRecord,
   backupKey,

@@ -6,6 +6,7 @@ export { parseDuration } from "./duration.ts";
 export { formatDuration } from "./format-duration.ts";
 export { accept, type Parsed, parseEach, refuse } from "./parsed.ts";
 export { type PortRange, parsePortRange, portMax } from "./port-range.ts";
+export { formatShellLine } from "./shell-line.ts";
 export { parseShellWords } from "./shell-words.ts";
 export { isPropagationMode, propagationModes, splitShortMount } from "./short-mount.ts";
 export { suggest } from "./suggest.ts";

@@ -30,6 +30,8 @@ interface HeldTask {
 const path: readonly TaskState[] = ["ASSIGNED", "ACCEPTED", "PREPARING", "READY", "STARTING"];
 
 export class FakeAgent {
+  /** Whether a job's task fails instead of completing. */
+  isJobBroken: (task: Task) => boolean = () => false;
   readonly nodeId: string;
   readonly conduct: AgentConduct = {
     failureShare: 0,
@@ -149,8 +151,9 @@ export class FakeAgent {
     if (state === "STARTING" && this.conduct.ailing.has(task.serviceAnnotations.name)) {
       return undefined;
     }
-    // Job tasks complete immediately.
-    if (state === "RUNNING") return task.jobIteration === undefined ? undefined : "COMPLETE";
+    if (state === "RUNNING" && task.jobIteration === undefined) return undefined;
+    // Job tasks exit immediately.
+    if (state === "RUNNING") return this.isJobBroken(task) ? "FAILED" : "COMPLETE";
     return path[path.indexOf(state) + 1] ?? "RUNNING";
   }
 }

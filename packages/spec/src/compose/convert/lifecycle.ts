@@ -1,4 +1,5 @@
 // Converts a service's mode, restart policy, and update and rollback configs.
+
 import type {
   DeepPartial,
   Duration,
@@ -6,7 +7,10 @@ import type {
   ServiceSpec,
   UpdateConfig,
 } from "@swarmkit/proto/types";
+import type { Labels } from "../../labels.ts";
+import { preDeployPolicy, preDeployTimeoutPolicy } from "../../policies/release-policies.ts";
 import { parseDuration } from "../../words/index.ts";
+import { formatShellLine } from "../../words/shell-line.ts";
 import type { ComposeRollout } from "../model/deploy.ts";
 import type { ComposeService } from "../model/service.ts";
 import type { ServiceReport } from "./service-report.ts";
@@ -81,5 +85,19 @@ export function convertRollout(
     ...(monitor === undefined ? {} : { monitor: toWireDuration(monitor) }),
     maxFailureRatio: config.max_failure_ratio ?? 0,
     order: config.order === "start-first" ? "START_FIRST" : "STOP_FIRST",
+  };
+}
+
+/** Returns the labels for `x-pre_deploy`. */
+export function convertPreDeploy(service: ComposeService, report: ServiceReport): Labels {
+  const hook = service["x-pre_deploy"];
+  if (hook === undefined) return {};
+  const { command, timeout } = hook;
+  // A null command clears the hook of an earlier file.
+  if (command === undefined) report.refuse("x-pre_deploy", ["it has no command", "add one"]);
+  if (!command?.length) return {};
+  return {
+    [preDeployPolicy.label]: formatShellLine(command),
+    ...(timeout !== undefined && { [preDeployTimeoutPolicy.label]: timeout }),
   };
 }

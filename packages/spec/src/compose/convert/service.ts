@@ -4,6 +4,8 @@
 import type { DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
 import { dependenciesLabel, formatDependencies } from "../../dependencies.ts";
 import { pullPolicy } from "../../policies/container-policies.ts";
+import { toCronTemplate } from "../../policies/cron-policies.ts";
+import type { Labeled } from "../../policies/policy.ts";
 import { toPolicyLabel } from "../../policies/policy.ts";
 import { imageLabel } from "../../stack/labels.ts";
 import type { ComposeService } from "../model/service.ts";
@@ -13,7 +15,7 @@ import { convertBuild, imageOf, isBuilt } from "./build.ts";
 import { convertContainer } from "./container.ts";
 import { checkEngineValues } from "./engine-values.ts";
 import { convertHostAccess } from "./host-access.ts";
-import { convertMode, convertRestart, convertRollout } from "./lifecycle.ts";
+import { convertMode, convertPreDeploy, convertRestart, convertRollout } from "./lifecycle.ts";
 import { convertMounts } from "./mounts.ts";
 import { toServiceName, withStackLabel } from "./names.ts";
 import { convertAttachments, isOfNode } from "./networks.ts";
@@ -47,7 +49,7 @@ export function convertService(input: ServiceInput): StackService | undefined {
     name,
     dependencies,
     place,
-    spec: toSpec(input, { name, dependencies, mounts, report }),
+    spec: toCronTemplate(toSpec(input, { name, dependencies, mounts, report })),
     seccompPath: findSeccompPath(service, input.folder),
     isAwaited: input.isJob,
     isAlwaysPulled: service.pull_policy === "always",
@@ -72,7 +74,7 @@ interface Converted {
   readonly report: ServiceReport;
 }
 
-function toSpec(input: ServiceInput, converted: Converted): DeepPartial<ServiceSpec> {
+function toSpec(input: ServiceInput, converted: Converted): DeepPartial<ServiceSpec> & Labeled {
   const { service, project, isJob } = input;
   const { name, dependencies, mounts, report } = converted;
   const { deploy = {}, logging } = service;
@@ -88,6 +90,7 @@ function toSpec(input: ServiceInput, converted: Converted): DeepPartial<ServiceS
         ...withStackLabel(project.name, deploy.labels),
         ...convertHostAccess(service, report),
         ...portLabels,
+        ...convertPreDeploy(service, report),
         ...toPolicyLabel(pullPolicy, service.pull_policy === "never" ? "never" : "missing"),
         [imageLabel]: imageOf(project, input.key),
         ...(conditions.size === 0 ? {} : { [dependenciesLabel]: formatDependencies(conditions) }),

@@ -32,6 +32,7 @@ import { type ComposeLogging, logging } from "./logging.ts";
 import { type ComposeMount, mounts } from "./mounts.ts";
 import { type Attachments, attachments } from "./networks.ts";
 import { type ComposePort, ports } from "./ports.ts";
+import { type ComposePreDeploy, preDeploy } from "./pre-deploy.ts";
 import {
   blkio,
   type ComposeBlkio,
@@ -140,6 +141,7 @@ export interface ComposeService {
   readonly volumes_from?: readonly string[];
   readonly working_dir?: string;
   readonly pre_start?: readonly ComposeHook[];
+  readonly "x-pre_deploy"?: ComposePreDeploy;
   readonly post_start?: readonly ComposeHook[];
   readonly pre_stop?: readonly ComposeHook[];
 }
@@ -283,6 +285,7 @@ export const service: Shape<ComposeService> = record<ComposeService>(
     pre_start: hooks,
     post_start: hooks,
     pre_stop: hooks,
+    "x-pre_deploy": preDeploy,
   },
   {
     hints: {

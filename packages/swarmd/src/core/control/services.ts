@@ -22,11 +22,14 @@ import {
   runtimeName,
 } from "@swarmkit/spec";
 import { withTaskPolicies } from "@swarmkit/spec/policies";
+import { ownerIdOf } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import { toTimestamp } from "../lib/time.ts";
 import { emptyMeta } from "../model/empty.ts";
 import { keepGatewaySettings } from "../store/gateway.ts";
+import { recordRevision, removeRevisions } from "../store/revisions.ts";
+import { listRuns } from "../store/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
 import { checkServiceLabels } from "./check-policies.ts";
 import type { ControlContext } from "./context.ts";
@@ -38,6 +41,7 @@ import { checkRoutes, withRoutes } from "./routes.ts";
 import { passes, selectAll, type Traits } from "./select.ts";
 import { checkServiceNetworks } from "./service-networks.ts";
 import { replaceSpec, rollBack } from "./service-versions.ts";
+import { holdUpdate, skipHold } from "./update-holds.ts";
 
 const traits: Traits<"service"> = {
   table: "service",
@@ -67,10 +71,16 @@ export function listServices(
   return succeed({ services });
 }
 
+/** Marks a request that brings back an earlier version, which has passed its hook and its canaries before. */
+export interface Restoration {
+  readonly cause: string;
+}
+
 export function createService(
   { spec }: CreateServiceRequest,
   tx: WriteTransaction,
   context: ControlContext,
+  restoration?: Restoration,
 ): Outcome<CreateServiceResponse> {
   if (spec === undefined) return invalidArgument;
   const refusal =
@@ -94,7 +104,9 @@ export function createService(
     checkPortConflicts(spec.endpoint, tx, undefined) ??
     checkContainerFiles(service, tx);
   if (conflict !== undefined) return conflict;
-  const created = tx.create("service", service);
+  const held =
+    restoration === undefined ? holdUpdate(tx, undefined, service, context.now) : service;
+  const created = tx.create("service", held);
   if (!created.ok && created.reason === "name-conflict") {
     const { name } = spec.annotations;
     return refuse("already-exists", `${created.message}: service ${name} already exists`);
@@ -106,6 +118,7 @@ export function updateService(
   request: UpdateServiceRequest,
   tx: WriteTransaction,
   context: ControlContext,
+  restoration?: Restoration,
 ): Outcome<UpdateServiceResponse> {
   const { serviceId, serviceVersion, spec } = request;
   if (serviceId === "" || serviceVersion === undefined || spec === undefined) {
@@ -140,21 +153,31 @@ export function updateService(
         },
         moment,
       );
-  const changed = isJob(next.spec) ? startAnew(next, context) : next;
-  const { endpoint } = changed.spec;
-  const hasSamePorts = isEqual(endpoint, service.spec.endpoint);
-  const unusable =
-    (hasSamePorts ? undefined : checkPortConflicts(endpoint, tx, serviceId)) ??
-    checkRoutes(serviceId, changed.spec, tx) ??
-    checkServiceNetworks(changed.spec, tx) ??
-    checkContainerFiles(changed, tx);
+  const changed = isJob(next.spec) && restoration === undefined ? startAnew(next, context) : next;
+  const unusable = checkReferences(service, changed, tx);
   if (unusable !== undefined) return unusable;
+  const { now } = context;
+  const isReturn = isRollback || restoration !== undefined;
+  const cause = restoration?.cause ?? (isRollback ? "rollback" : "update");
+  recordRevision(tx, service, { spec: changed.spec, cause, isRollback: isReturn, now });
+  const held = isReturn ? skipHold(tx, changed) : holdUpdate(tx, service, changed, now);
   const meta = { ...service.meta, version: serviceVersion };
-  const updated = tx.update("service", { ...changed, meta });
+  const updated = tx.update("service", { ...held, meta });
   return toOutcome(updated, () => ({ service: tx.get("service", serviceId) }));
 }
 
-/** Deletes the service immediately. The orchestrator then stops and removes its tasks. */
+function checkReferences(before: Service, service: Service, view: ReadView): Refusal | undefined {
+  const { id, spec } = service;
+  const hasSamePorts = isEqual(spec.endpoint, before.spec.endpoint);
+  return (
+    (hasSamePorts ? undefined : checkPortConflicts(spec.endpoint, view, id)) ??
+    checkRoutes(id, spec, view) ??
+    checkServiceNetworks(spec, view) ??
+    checkContainerFiles(service, view)
+  );
+}
+
+/** Deletes the service and its runs immediately. The orchestrator then stops and removes their tasks. */
 export function removeService(
   { serviceId }: RemoveServiceRequest,
   tx: WriteTransaction,
@@ -163,11 +186,17 @@ export function removeService(
   const service = tx.get("service", serviceId);
   if (service === undefined) return notFound("service", serviceId);
   keepGatewaySettings(tx, service);
+  removeRevisions(tx, serviceId);
+  for (const run of listRuns(tx, serviceId)) tx.remove("service", run.serviceId);
   return toOutcome(tx.remove("service", serviceId), () => ({}));
 }
 
 /** Rejects changes to the parts of a service that are immutable. */
 function checkChange(old: ServiceSpec, spec: ServiceSpec): Refusal | undefined {
+  if (ownerIdOf(old) !== undefined) {
+    const what = `service ${old.annotations.name} is one run of a cron job or a pre-deploy hook`;
+    return refuse("failed-precondition", `${what}: update the service that it belongs to`);
+  }
   if (!isEqual(spec.networks, old.networks) && isEqual(spec.task.networks, old.task.networks)) {
     return refuse("unimplemented", "networks must be migrated to TaskSpec before being changed");
   }

@@ -1,10 +1,19 @@
 // Decides what a manager sends to the nodes that run the gateway.
-import type { GatewayCertificate, GatewayMessage, GatewayRoute } from "@swarmkit/proto/types";
+import type {
+  GatewayCanary,
+  GatewayCertificate,
+  GatewayMessage,
+  GatewayRoute,
+} from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { certificateKey, isGateway, isGatewayTask, routesOf } from "@swarmkit/spec/gateway";
+import { readPolicy } from "@swarmkit/spec/policies";
+import { canaryWeightPolicy } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
 import type { Millis } from "../lib/time.ts";
+import { findCanaryTasks } from "../store/canaries.ts";
 import { findGatewayNetwork, findRouteOwners } from "../store/gateway.ts";
+import { findHold } from "../store/holds.ts";
 import type { ReadView, StoreEvent } from "../store/types.ts";
 import { findAcme, isCertificateEvent, readKeyPair } from "./certificate-store.ts";
 import { CertificateChooser } from "./choose-certificate.ts";
@@ -17,6 +26,7 @@ export interface GatewayTable {
   readonly networkId: string;
   readonly thumbprint: string;
   readonly routes: readonly GatewayRoute[];
+  readonly canaries: readonly GatewayCanary[];
   /** The keys of the certificates' records, by the digest of the chain. */
   readonly certificates: ReadonlyMap<string, string>;
   /** When the table may change although the store does not. */
@@ -34,6 +44,9 @@ export function buildTable(view: ReadView, now: Millis): GatewayTable {
     networkId: findGatewayNetwork(view)?.id ?? "",
     thumbprint: findAcme(view).thumbprint,
     routes,
+    canaries: [...new Set(routes.map(({ serviceId }) => serviceId))].flatMap((id) =>
+      findCanaries(view, id),
+    ),
     certificates: new Map(
       chosen.map((record) => [record.chainDigest || record.fingerprint, certificateKey(record)]),
     ),
@@ -41,9 +54,25 @@ export function buildTable(view: ReadView, now: Millis): GatewayTable {
   };
 }
 
+/** Lists tasks from their creation, so that a node knows a canary before the canary can get requests. */
+function findCanaries(view: ReadView, serviceId: string): readonly GatewayCanary[] {
+  const service = view.get("service", serviceId);
+  const hold = service && findHold(view, service);
+  if (service === undefined || hold === undefined || hold.canaries === "") return [];
+  const percent = readPolicy(canaryWeightPolicy, service.spec);
+  if (percent === "auto") return [];
+  const tasks = [...findCanaryTasks(view, service, hold).values()].flat();
+  const taskIds = tasks.filter(({ status }) => !isTerminal(status.state)).map(({ id }) => id);
+  return [{ serviceId, percent, taskIds }];
+}
+
 /** Whether an event can change the table, who may receive it, or which certificates to order. */
 export function concernsGateway(event: StoreEvent): boolean {
-  if (event.table === "task") return isGatewayTask(event.object);
+  if (event.table === "task") {
+    const mayBeCanary =
+      event.kind === "create" && canaryWeightPolicy.label in event.object.serviceAnnotations.labels;
+    return mayBeCanary || isGatewayTask(event.object);
+  }
   if (event.table !== "service") return isCertificateEvent(event);
   const specs = event.kind === "update" ? [event.old.spec, event.object.spec] : [event.object.spec];
   return specs.some((spec) => routesOf(spec).length > 0 || isGateway(spec.annotations));
@@ -69,8 +98,14 @@ export class GatewayFollower {
   /** Returns undefined if the node is up to date, or has no gateway task and so no right to the keys. */
   nextMessage(table: GatewayTable, view: ReadView, index: number): GatewayMessage | undefined {
     if (this.isBehind(index) || !this.hasTask(view)) return undefined;
-    const { networkId, routes, thumbprint } = table;
-    const state = { networkId, routes, thumbprint, fingerprints: [...table.certificates.keys()] };
+    const { canaries, networkId, routes, thumbprint } = table;
+    const state = {
+      networkId,
+      routes,
+      canaries,
+      thumbprint,
+      fingerprints: [...table.certificates.keys()],
+    };
     this.#sentFingerprints = new Set(
       state.fingerprints.filter((fingerprint) => this.#sentFingerprints.has(fingerprint)),
     );

@@ -6,7 +6,7 @@ import { type ProxyState, toProxyConfig } from "./proxy-config.ts";
 function toRules(routes: ProxyState["routes"]): readonly string[] {
   const config = toProxyConfig({
     routes,
-    backendsOf: () => ["10.0.0.2"],
+    backendsOf: () => [{ address: "10.0.0.2" }],
     certificates: [],
     fallback: { chainPem: "", keyPem: "" },
     httpsPort: 443,

@@ -1,7 +1,9 @@
 // Builds Traefik's dynamic configuration. Traefik expands Go templates in the file and parses rules, so only validated
 // routes, addresses and canonical PEM go into it.
+
 import type { GatewayRoute } from "@swarmkit/proto/types";
 import { formatRoute, parseRoute } from "@swarmkit/spec/gateway";
+import type { Backend } from "./backends.ts";
 import type { KeyPair } from "./certificate-store.ts";
 
 /** A request for this host returns the revision of the configuration in effect, in `revisionHeader`. */
@@ -13,8 +15,8 @@ export const responderPort = 8089;
 
 export interface ProxyState {
   readonly routes: readonly GatewayRoute[];
-  /** Returns the addresses of a service's healthy tasks. */
-  readonly backendsOf: (serviceId: string) => readonly string[];
+  /** Returns a service's healthy tasks. */
+  readonly backendsOf: (serviceId: string) => readonly Backend[];
   readonly certificates: readonly KeyPair[];
   /** Served for unknown hosts. Without it, Traefik generates an RSA key on every reload. */
   readonly fallback: KeyPair;
@@ -111,8 +113,9 @@ function addGroup(
   const pathName = path.replace(/[^a-z0-9]/g, (character) => `_${character.charCodeAt(0)}_`);
   for (const { scheme, ...match } of variants) {
     const service = `${serviceId.replace(/\W/g, "_")}-${port}-${scheme}`;
-    const servers = backendsOf(serviceId).map((address) => ({
+    const servers = backendsOf(serviceId).map(({ address, weight }) => ({
       url: `${scheme}://${address}:${port}`,
+      ...(weight !== undefined && { weight }),
     }));
     services[service] = {
       loadBalancer: { passHostHeader: true, ...(servers.length > 0 && { servers }) },

@@ -5,6 +5,10 @@ import { RootRotator, type RootRotatorOptions } from "../ca/root-rotator.ts";
 import type { IdSource } from "../lib/ids.ts";
 import { ConstraintEnforcer } from "../orchestrator/constraint-enforcer/constraint-enforcer.ts";
 import { Orchestrator } from "../orchestrator/orchestrator.ts";
+import {
+  ReleaseManager,
+  type ReleaseManagerOptions,
+} from "../orchestrator/releases/release-manager.ts";
 import { RunReaper } from "../orchestrator/run-reaper/run-reaper.ts";
 import { SlotRecorder } from "../orchestrator/slot-recorder/slot-recorder.ts";
 import { TaskReaper } from "../orchestrator/task-reaper/task-reaper.ts";
@@ -12,7 +16,10 @@ import { VolumeEnforcer } from "../orchestrator/volume-enforcer/volume-enforcer.
 import { Scheduler } from "../scheduler/scheduler.ts";
 import type { Component } from "../store/component.ts";
 
-export interface ComponentOptions extends AllocatorOptions, RootRotatorOptions {
+export interface ComponentOptions
+  extends AllocatorOptions,
+    ReleaseManagerOptions,
+    RootRotatorOptions {
   readonly ids: IdSource;
 }
 
@@ -31,6 +38,8 @@ export function createComponents(options: ComponentOptions): readonly Component[
       newTaskId: options.ids,
       addTask: (task, store, now) => allocator.addTask(task, store, now),
     }),
+    // Judges a run after the orchestrator has had the chance to retry its failed task.
+    new ReleaseManager(options),
     new ConstraintEnforcer(),
     new VolumeEnforcer(),
     new TaskReaper(),

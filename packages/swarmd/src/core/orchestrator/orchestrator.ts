@@ -7,7 +7,8 @@
 // and nodes that it affects, plus one check per global service for each node.
 //
 // Reads services, tasks, nodes and the cluster. Creates and removes tasks, and writes their desired states, the
-// services' update statuses and, on rollback, their specs. The mover also writes drain, move and slot records.
+// services' update statuses and holds and, on rollback, their specs. The mover also writes drain, move and slot records.
+
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal, isJob, isOfThisRun, isTerminal, isWanted } from "@swarmkit/spec";
 import type { IdSource } from "../lib/ids.ts";
@@ -16,6 +17,7 @@ import type { Component } from "../store/component.ts";
 import type { Batch, Commit, StoreEvent } from "../store/types.ts";
 import { isSlotDirty } from "./dirty-slots.ts";
 import { findPlace, findPlaces, planGlobal } from "./global/plan-global.ts";
+import { omitPinned } from "./held-versions.ts";
 import { planReplicatedJob, replanDelay } from "./jobs/plan-replicated-job.ts";
 import { Mover } from "./mover/mover.ts";
 import { isRelevantChange } from "./node-fitness.ts";
@@ -32,6 +34,7 @@ import {
 } from "./service-plan.ts";
 import { StepwisePlans } from "./stepwise-plans.ts";
 import { isNodeInvalid, needsRestart } from "./task-health.ts";
+import { chooseCanaries } from "./update/choose-canaries.ts";
 import { UpdateSupervisor } from "./update/update-supervisor.ts";
 import { addTaskAsItIs } from "./writes.ts";
 
@@ -204,7 +207,9 @@ export class Orchestrator implements Component {
       const plan = planGlobal(store, service, [place], this.#findStanding);
       carryOut(store, service, plan, { ...this.#means, now });
       // A node that was paused during an update has missed that update.
-      const dirty = plan.kept.filter((tasks) => isSlotDirty(store, service, tasks));
+      const dirty = omitPinned(store, service, plan.kept).filter((tasks) =>
+        isSlotDirty(store, service, tasks),
+      );
       if (dirty.length > 0) this.#updates.update(store, service, dirty, now);
     }
   }
@@ -228,7 +233,8 @@ export class Orchestrator implements Component {
         : planService(store, service, this.#findStanding, now);
     // Jobs have no rolling updates. A new spec starts a new run.
     if (service !== undefined && !isJob(service.spec)) {
-      this.#updates.update(store, service, plan.kept, now);
+      chooseCanaries(store, service, plan.kept, now);
+      this.#updates.update(store, store.get("service", serviceId) ?? service, plan.kept, now);
     }
     this.#plans.begin(serviceId, { service, plan }, store, now);
     return plan.kept.length + plan.added.length + plan.ended.length + plan.discarded.length;

@@ -1,11 +1,13 @@
 // A plan lists the tasks that a service needs added or removed. Each mode has a read-only planner that computes it from
 // the latest state, and `carryOut` performs the writes for all modes.
+
 import type { Service, Task } from "@swarmkit/proto/types";
 import type { IdSource } from "../lib/ids.ts";
 import type { Millis } from "../lib/time.ts";
 import { newTask } from "../model/new-task.ts";
 import { findCluster } from "../store/find-cluster.ts";
 import type { Batch, ReadView } from "../store/types.ts";
+import { findVersionFor, lacksVersion } from "./held-versions.ts";
 import type { Instance } from "./instance.ts";
 import type { RestartSupervisor } from "./restart/restart-supervisor.ts";
 import { mayRun } from "./task-health.ts";
@@ -103,8 +105,9 @@ export function carryOut(
   }
   const cluster = findCluster(store);
   for (const { instance, waitsForStop } of plan.added) {
-    if (service === undefined) break;
-    const task = newTask({ ...instance, id: newTaskId(), service, cluster, now });
+    if (service === undefined || lacksVersion(store, service)) break;
+    const version = findVersionFor(store, service, instance);
+    const task = newTask({ ...instance, id: newTaskId(), service: version, cluster, now });
     addTask(waitsForStop ? { ...task, desiredState: "READY" } : task, store, now);
     if (waitsForStop)
       restarts.delayStart({ taskId: task.id, instance, delayMs: 0, waitsForStop }, now);

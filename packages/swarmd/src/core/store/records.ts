@@ -1,5 +1,5 @@
 // Reads and writes the typed records that are stored as resources.
-import type { Resource } from "@swarmkit/proto/types";
+import type { Any, Resource } from "@swarmkit/proto/types";
 import type { RecordKind } from "@swarmkit/spec/stateful";
 import { assert } from "../lib/assert.ts";
 import { isEqual } from "../lib/equal.ts";
@@ -19,9 +19,14 @@ export function findRecord<T>(view: ReadView, kind: RecordKind<T>, key: string):
   return resource && kind.read(resource);
 }
 
-/** Returns all records of a kind, by key. */
-export function listRecords<T>(view: ReadView, kind: RecordKind<T>): ReadonlyMap<string, T> {
-  const resources = view.find("resource", { by: "name-prefix", prefix: kind.namePrefix });
+/** Returns the records of a kind whose keys start with `keyPrefix`, by key. */
+export function listRecords<T>(
+  view: ReadView,
+  kind: RecordKind<T>,
+  keyPrefix = "",
+): ReadonlyMap<string, T> {
+  const prefix = kind.namePrefix + keyPrefix;
+  const resources = view.find("resource", { by: "name-prefix", prefix });
   return new Map(resources.map((resource) => [keyOf(kind, resource), kind.read(resource)]));
 }
 
@@ -37,13 +42,14 @@ export function putRecord<T>(
   kind: RecordKind<T>,
   key: string,
   record: T,
+  payload?: Any,
 ): void {
   const annotations = kind.write(key, record);
   const old = findResource(transaction, kind, key);
   if (isEqual(old?.annotations.labels, annotations.labels)) return;
   registerKind(transaction, kind);
   // The name is unique, and no random ID has this form.
-  const fresh = { id: annotations.name, meta: emptyMeta, annotations, kind: kind.kind };
+  const fresh = { id: annotations.name, meta: emptyMeta, annotations, kind: kind.kind, payload };
   const written = old
     ? transaction.update("resource", { ...old, annotations, kind: kind.kind })
     : transaction.create("resource", fresh);

@@ -145,6 +145,7 @@ function createCore(options: ManagerOptions, links: ManagerLinks): ManagerCore {
     ids,
     randomBytes,
     readRoot,
+    wallNow: Date.now,
     // Other executors have no overlay networks.
     readHostSubnets: ["auto", "docker"].includes(options.flags.executor)
       ? readHostSubnets

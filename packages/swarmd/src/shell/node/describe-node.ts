@@ -2,7 +2,7 @@ import { hostname } from "node:os";
 import type { GenericResource, NodeDescription } from "@swarmkit/proto/types";
 import { reportedLabels } from "@swarmkit/spec/labels";
 import { withNodeAddresses } from "@swarmkit/spec/overlay";
-import { imagesFeature, isCdiName, statefulFeature } from "@swarmkit/spec/policies";
+import { isCdiName, leaderFeatures } from "@swarmkit/spec/policies";
 import { withSwarmdVersion } from "@swarmkit/spec/swarmd-version";
 import { standaloneLabel } from "../../core/model/engine-support.ts";
 import { readHostSubnets } from "../base/host-subnets.ts";
@@ -48,7 +48,7 @@ export async function describeNode(
   const labels = {
     ...engine?.labels,
     [standaloneLabel]: "true",
-    [reportedLabels.features]: [statefulFeature, imagesFeature].join(","),
+    [reportedLabels.features]: leaderFeatures.join(","),
     ...(pressure && { [reportedLabels.pressure]: pressure }),
   };
   const { genericResources: given } = flags;

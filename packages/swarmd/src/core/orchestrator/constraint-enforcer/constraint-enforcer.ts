@@ -1,12 +1,14 @@
 // Rejects tasks whose node has changed so that it no longer satisfies the service's constraints or has enough
 // resources. The orchestrator then replaces them. Paused nodes are skipped because they keep their tasks, and drained
 // nodes because they are emptied anyway. Reads nodes, tasks and services, and writes Task.status.
+
 import type { Node, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, meetsConstraints } from "@swarmkit/spec";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
 import { compareByCreation } from "../../model/task-time.ts";
 import type { Component } from "../../store/component.ts";
 import type { Batch, Commit, ReadView } from "../../store/types.ts";
+import { findVersionFor } from "../held-versions.ts";
 import { isRelevantChange } from "../node-fitness.ts";
 import { mustWrite } from "../writes.ts";
 import { NodeAllowance } from "./node-allowance.ts";
@@ -80,6 +82,7 @@ function isEnforceable({ desiredState, status }: Task): boolean {
  * nodes satisfy them, and those tasks retain their old spec.
  */
 function isWellPlaced(view: ReadView, node: Node, task: Task): boolean {
-  const spec = view.get("service", task.serviceId)?.spec.task ?? task.spec;
+  const service = view.get("service", task.serviceId);
+  const spec = service === undefined ? task.spec : findVersionFor(view, service, task).spec.task;
   return meetsConstraints(spec, node);
 }

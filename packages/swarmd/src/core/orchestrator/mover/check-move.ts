@@ -13,7 +13,7 @@ import {
 import { hostOf } from "../../model/engine-support.ts";
 import { hasEarlierWriter } from "../../store/slot-data.ts";
 import type { ReadView } from "../../store/types.ts";
-import { isTaskDirtyIn } from "../dirty-slots.ts";
+import { awaitsUpdate } from "../held-versions.ts";
 import { isNodeLost } from "../task-health.ts";
 
 const noCopyAdvice = "use --no-copy to start the task without its data";
@@ -33,7 +33,7 @@ export function checkRequest(
   if (service.spec.replicated === undefined) return "only a replicated service's tasks can move";
   if (task === undefined) return "the slot has no task";
   if (restartCondition(task) === "NONE") return "its restart condition allows no replacement";
-  if (wanted.length > 1 || isTaskDirtyIn(view, service, task)) {
+  if (wanted.length > 1 || awaitsUpdate(view, service, task)) {
     return "the task is being replaced; wait for the update to finish, or roll it back";
   }
   if (move.sourceId === "") return "the task has no node yet";

@@ -6,7 +6,7 @@ import { isMoveOver, moveRecords, newMove, slotRecords } from "@swarmkit/spec/st
 import { findRecord, listRecords, putRecord } from "../../store/records.ts";
 import { findDataNode, keyOfSlot } from "../../store/slot-data.ts";
 import type { Batch } from "../../store/types.ts";
-import { isSlotDirty } from "../dirty-slots.ts";
+import { awaitsUpdate } from "../held-versions.ts";
 import { findWriterNode } from "./shared-volumes.ts";
 
 interface Slot {
@@ -27,7 +27,7 @@ export function moveNextVolumes(store: Batch, node: Node): readonly string[] {
     const serviceId = service.id;
     const wanted = store.find("task", { by: "slot", serviceId, slot }).filter(isWanted);
     const [task] = wanted;
-    if (task === undefined || wanted.length > 1 || isSlotDirty(store, service, wanted)) continue;
+    if (task === undefined || wanted.length > 1 || awaitsUpdate(store, service, task)) continue;
     // A reader waits for its writer, and then follows it.
     const targetId = findWriterNode(store, { ...task, nodeId: node.id }) ?? "";
     if (targetId === node.id) continue;

@@ -11,7 +11,7 @@ import { hasFailedToStart } from "../../model/start-failure.ts";
 import { withMoveMarker, withTaskLabels } from "../../model/task-markers.ts";
 import { findDataNode, recordDataNode } from "../../store/slot-data.ts";
 import type { WriteTransaction } from "../../store/types.ts";
-import { isTaskDirtyIn } from "../dirty-slots.ts";
+import { awaitsUpdate } from "../held-versions.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { isNodeLost, mayRun } from "../task-health.ts";
 import { createTask, mustWrite, setDesiredState } from "../writes.ts";
@@ -106,7 +106,7 @@ function findProblem(world: MoveWorld, move: MoveRecord, incoming: Task): string
   const { err, state } = incoming.status;
   if (incoming.desiredState === "REMOVE") return "the service was scaled down";
   const wanted = othersOf(world, move).filter(isWanted);
-  const isUpdated = [incoming, ...wanted].some((task) => isTaskDirtyIn(transaction, service, task));
+  const isUpdated = [incoming, ...wanted].some((task) => awaitsUpdate(transaction, service, task));
   if (isUpdated || !isWanted(incoming)) return "the service was updated";
   if (isTerminal(state)) return `the target rejected the task: ${err}`;
   if (hasLeftSource(world, move, wanted)) return "the task was restarted on another node";

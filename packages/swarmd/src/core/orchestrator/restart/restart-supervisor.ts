@@ -12,6 +12,7 @@ import {
   restartCondition,
   restartDelay,
 } from "@swarmkit/spec";
+import { backOffOf, withBackOff } from "@swarmkit/spec/releases";
 import {
   isHeld,
   isIncoming,
@@ -24,22 +25,26 @@ import type { Millis } from "../../lib/time.ts";
 import { availabilityFor } from "../../model/availability.ts";
 import { newTask } from "../../model/new-task.ts";
 import { withMoveMarker } from "../../model/task-markers.ts";
-import { compareByCreation } from "../../model/task-time.ts";
+import { compareByCreation, creationTime } from "../../model/task-time.ts";
 import { findCluster } from "../../store/find-cluster.ts";
 import type { Batch, ReadView, StoreEvent, WriteTransaction } from "../../store/types.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";
+import { findVersionFor } from "../held-versions.ts";
 import { findInstanceTasks, type Instance, instanceOf } from "../instance.ts";
 import { isOpen } from "../node-fitness.ts";
 import { isDone, isNodeInvalid, isNodeLost, needsRestart } from "../task-health.ts";
 import { createTask, mustWrite, setDesiredState } from "../writes.ts";
+import { planBackOff } from "./back-off.ts";
 import { type DelayedStart, DelayedStarts } from "./delayed-starts.ts";
 import { findSpared } from "./pull-first.ts";
 import { RestartHistory } from "./restart-history.ts";
+import { WaitingDependents } from "./waiting-dependents.ts";
 
 export class RestartSupervisor {
   readonly #newTaskId: IdSource;
   readonly #history = new RestartHistory();
   readonly #starts = new DelayedStarts();
+  readonly #dependents = new WaitingDependents();
 
   constructor(options: { readonly newTaskId: IdSource }) {
     this.#newTaskId = options.newTaskId;
@@ -61,10 +66,14 @@ export class RestartSupervisor {
     if (others.some((other) => isIncoming(other) && !isHeld(other))) return;
     const marker = inheritMarker(transaction, task, others);
     const plain = this.newReadyTask(transaction, instance, service, now);
-    const successor = marker === undefined ? plain : withMoveMarker(plain, marker);
+    const moved = marker === undefined ? plain : withMoveMarker(plain, marker);
+    const isCrash = !isNodesFault(transaction, task);
+    const backOff = planBackOff(transaction, service, { task, successor: moved, isCrash, now });
+    const successor = backOff === undefined ? moved : withBackOff(moved, backOff);
     createTask(transaction, successor);
     this.#history.record(instance, successor);
-    const delayMs = isNodesFault(transaction, task) ? 0 : restartDelay(task);
+    const delayMs = backOff?.delayMs ?? (isCrash ? restartDelay(task) : 0);
+    if (backOff !== undefined) this.#dependents.add(successor.id, service);
     this.#starts.add({ taskId: successor.id, instance, delayMs, waitsForStop: true }, now);
   }
 
@@ -87,7 +96,8 @@ export class RestartSupervisor {
   /** Returns a task, not stored yet, that will be scheduled and prepared but not started. */
   newReadyTask(view: ReadView, instance: Instance, service: Service, now: Millis): Task {
     const id = this.#newTaskId();
-    const task = newTask({ ...instance, id, service, cluster: findCluster(view), now });
+    const version = findVersionFor(view, service, instance);
+    const task = newTask({ ...instance, id, service: version, cluster: findCluster(view), now });
     return { ...task, desiredState: "READY" };
   }
 
@@ -123,6 +133,21 @@ export class RestartSupervisor {
     this.#starts.add(start, now);
   }
 
+  /**
+   * Takes over a previous leader's delayed start. The delay runs from the task's creation, and is capped so that a
+   * clock that moved backward cannot extend it.
+   */
+  resumeStart(task: Task, service: Service, now: Millis): void {
+    const backOff = backOffOf(task);
+    const delay = backOff?.delayMs ?? restartDelay(task);
+    const delayMs = Math.max(0, Math.min(delay, creationTime(task) + delay - now));
+    if (backOff !== undefined) this.#dependents.add(task.id, service);
+    this.#starts.add(
+      { taskId: task.id, instance: instanceOf(task, service), delayMs, waitsForStop: true },
+      now,
+    );
+  }
+
   isStartDelayed(taskId: string): boolean {
     return this.#starts.has(taskId);
   }
@@ -137,20 +162,25 @@ export class RestartSupervisor {
   }
 
   /** Watches for stopped tasks and lost nodes, which delayed starts may be waiting for. */
-  observe(event: StoreEvent, view: ReadView, now: Millis): void {
+  observe(event: StoreEvent, store: Batch, now: Millis): void {
     if (this.#starts.isEmpty) return;
     if (event.table === "task") {
-      this.#observeTask(event.object, view, now);
-      if (event.kind === "remove") this.#starts.cancel(event.object.id);
+      this.#observeTask(event.object, store, now);
+      for (const taskId of this.#dependents.takeRelieved(event, store)) {
+        store.update((transaction) => this.#endBackOff(transaction, taskId, now));
+      }
+      if (event.kind !== "remove") return;
+      this.#starts.cancel(event.object.id);
+      this.#dependents.delete(event.object.id);
     } else if (event.table === "service" && event.kind === "update") {
       // The service may no longer require its tasks to confirm that they have stopped.
       if (replaceAfterMs(event.old.spec) === replaceAfterMs(event.object.spec)) return;
-      for (const task of view.find("task", { by: "service", serviceId: event.object.id })) {
-        this.#observeTask(task, view, now);
+      for (const task of store.find("task", { by: "service", serviceId: event.object.id })) {
+        this.#observeTask(task, store, now);
       }
-    } else if (event.table === "node" && isNodeInvalid(view.get("node", event.object.id))) {
-      for (const task of view.find("task", { by: "node", nodeId: event.object.id })) {
-        this.#observeTask(task, view, now);
+    } else if (event.table === "node" && isNodeInvalid(store.get("node", event.object.id))) {
+      for (const task of store.find("task", { by: "node", nodeId: event.object.id })) {
+        this.#observeTask(task, store, now);
       }
     }
   }
@@ -176,7 +206,20 @@ export class RestartSupervisor {
     if (service !== undefined) this.#starts.wake(instanceOf(task, service), now);
   }
 
+  #endBackOff(transaction: WriteTransaction, taskId: string, now: Millis): void {
+    const task = transaction.get("task", taskId);
+    const service = task && transaction.get("service", task.serviceId);
+    if (task?.desiredState !== "READY" || service === undefined) return;
+    const cleared = withBackOff(task, { crashes: 0, delayMs: 0 });
+    mustWrite(transaction.update("task", cleared));
+    this.#starts.add(
+      { taskId, instance: instanceOf(task, service), delayMs: 0, waitsForStop: true },
+      now,
+    );
+  }
+
   #start(transaction: WriteTransaction, { instance, taskId }: DelayedStart, now: Millis): void {
+    this.#dependents.delete(taskId);
     const task = transaction.get("task", taskId);
     if (task === undefined || compareTaskStates(task.desiredState, "RUNNING") >= 0) return;
     if (isHeld(task)) return;

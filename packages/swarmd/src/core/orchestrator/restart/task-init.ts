@@ -1,7 +1,7 @@
 import type { Task } from "@swarmkit/proto/types";
-import { isGlobal, restartDelay } from "@swarmkit/spec";
+import { isGlobal } from "@swarmkit/spec";
 import type { Millis } from "../../lib/time.ts";
-import { compareByCreation, creationTime } from "../../model/task-time.ts";
+import { compareByCreation } from "../../model/task-time.ts";
 import type { Batch } from "../../store/types.ts";
 import { groupTasks, type Instance, instanceOf } from "../instance.ts";
 import { needsRestart } from "../task-health.ts";
@@ -32,9 +32,7 @@ export function takeOverTasks(options: TaskInitOptions): readonly string[] {
     }
     for (const task of tasks) {
       if (needsRestart(store, task)) toRestart.push(task.id);
-      else if (task.desiredState === "READY") {
-        resumeStart(restarts, task, instanceOf(task, service), now);
-      }
+      else if (task.desiredState === "READY") restarts.resumeStart(task, service, now);
     }
     // Use numeric keys where possible, since there may be 100,000 slots.
     const byInstance = groupTasks<number | string>(tasks, ({ slot, nodeId }) =>
@@ -47,18 +45,6 @@ export function takeOverTasks(options: TaskInitOptions): readonly string[] {
     }
   }
   return toRestart;
-}
-
-/** The delay runs from the task's creation. It is capped so that a clock that moved backward cannot extend it. */
-function resumeStart(
-  restarts: RestartSupervisor,
-  task: Task,
-  instance: Instance,
-  now: Millis,
-): void {
-  const delay = restartDelay(task);
-  const left = Math.max(0, Math.min(delay, creationTime(task) + delay - now));
-  restarts.delayStart({ taskId: task.id, instance, delayMs: left, waitsForStop: true }, now);
 }
 
 /** Among the tasks with the newest task's spec version and job run, each one after the first counts as a restart. */

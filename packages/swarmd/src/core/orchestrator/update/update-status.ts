@@ -1,8 +1,13 @@
 // Writes an update's status to its service. Each function takes the service as read in the transaction. The caller must
 // have checked that the update is still current.
+
 import type { Service, UpdateStatus, UpdateStatusUpdateState } from "@swarmkit/proto/types";
 import { isUpdateUnderWay } from "@swarmkit/spec";
+import { holdRecords } from "@swarmkit/spec/releases";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
+import { findHold, writeHold } from "../../store/holds.ts";
+import { removeRecord } from "../../store/records.ts";
+import { recordRevision } from "../../store/revisions.ts";
 import type { WriteTransaction } from "../../store/types.ts";
 import { updateService } from "../writes.ts";
 import { findRollbackObstacle } from "./rollback-obstacle.ts";
@@ -31,8 +36,14 @@ export function writeStarted(transaction: WriteTransaction, service: Service, no
   });
 }
 
+/** An update that was limited to its canaries is not complete, and waits to be promoted. */
 export function writeCompleted(transaction: WriteTransaction, service: Service, now: Millis): void {
   if (!isUpdateUnderWay(service)) return;
+  const hold = findHold(transaction, service);
+  if (hold !== undefined) {
+    writeHold(transaction, service, { ...hold, stage: "promotion", since: now }, now);
+    return;
+  }
   const isRollback = service.updateStatus?.state === "ROLLBACK_STARTED";
   const state = isRollback ? "ROLLBACK_COMPLETED" : "COMPLETED";
   const message = isRollback ? "rollback completed" : "update completed";
@@ -45,6 +56,12 @@ export function writePaused(
   service: Service,
   failure: UpdateFailure,
 ): void {
+  const hold = findHold(transaction, service);
+  if (hold !== undefined) {
+    const why = `task ${failure.taskId}${failure.reason === undefined ? " exited" : `: ${failure.reason}`}`;
+    writeHold(transaction, service, { ...hold, failure: why }, failure.now);
+    return;
+  }
   const isRollback = service.updateStatus?.state === "ROLLBACK_STARTED";
   const state: UpdateStatusUpdateState = isRollback ? "ROLLBACK_PAUSED" : "PAUSED";
   const what = isRollback ? "rollback paused" : "update paused";
@@ -66,6 +83,14 @@ export function writeRolledBack(
     writePaused(transaction, service, reason === undefined ? failure : { ...failure, reason });
     return;
   }
+  const cause = "automatic rollback";
+  recordRevision(transaction, service, {
+    spec: previousSpec,
+    cause,
+    isRollback: true,
+    now: failure.now,
+  });
+  removeRecord(transaction, holdRecords, service.id);
   updateService(transaction, service, {
     spec: previousSpec,
     specVersion: service.previousSpecVersion,

@@ -1,4 +1,5 @@
 // Runs at most one updater per service. Each orchestrator has its own supervisor.
+
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { isIncoming } from "@swarmkit/spec/stateful";
@@ -6,6 +7,7 @@ import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { earliest, type Millis } from "../../lib/time.ts";
 import type { Batch } from "../../store/types.ts";
 import { isSlotDirty } from "../dirty-slots.ts";
+import { omitPinned } from "../held-versions.ts";
 import { instanceOf } from "../instance.ts";
 import type { RestartSupervisor } from "../restart/restart-supervisor.ts";
 import { setDesiredState } from "../writes.ts";
@@ -30,10 +32,12 @@ export class UpdateSupervisor {
 
   /**
    * Updates the slots to the service's spec, in the given order. An update in progress for the same spec continues and
-   * adds any new slots, while one for a different spec is canceled. No slots are replaced while the update is paused.
+   * adds any new slots, while one for a different spec is canceled. No slots are replaced while the update is paused,
+   * and only the canaries while it is held.
    * `service` must be the latest version, and each slot must list its current tasks.
    */
-  update(store: Batch, service: Service, slots: readonly (readonly Task[])[], now: Millis): void {
+  update(store: Batch, service: Service, all: readonly (readonly Task[])[], now: Millis): void {
+    const slots = omitPinned(store, service, all);
     const dirty: DirtySlot[] = [];
     const clean: Task[] = [];
     // A slot that a move has taken down goes first, so that it counts toward the update's parallelism.
@@ -53,12 +57,13 @@ export class UpdateSupervisor {
       return;
     }
     this.cancel(service.id);
-    if (isUpdatePaused(service)) {
-      // The previous leader may have had settlements pending.
-      const doubles = slots.filter((tasks) => tasks.length > 1);
-      for (const task of doubles.flat()) this.settle(store, service, task, now);
-      return;
+    // The previous leader may have had settlements pending, which no updater completes.
+    const updated = new Set(isUpdatePaused(service) ? [] : slots);
+    for (const tasks of all) {
+      if (tasks.length < 2 || updated.has(tasks) || tasks.some(isIncoming)) continue;
+      for (const task of tasks) this.settle(store, service, task, now);
     }
+    if (isUpdatePaused(service)) return;
     const isUpdate = dirty.length > 0 || isUpdateUnderWay(service);
     const begun = isUpdate ? findBegun(store, service, slots) : [];
     if (dirty.length + begun.length === 0) {

@@ -19,6 +19,7 @@ import {
   controlHandlers,
 } from "../../../core/control/handlers.ts";
 import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
+import type { WriteTransaction } from "../../../core/store/types.ts";
 import type { SecretProvider } from "../../plugins/secret-provider.ts";
 import type { RootChanges } from "../ca/root-changes.ts";
 import type { StoreClient } from "../store/store-client.ts";
@@ -69,10 +70,19 @@ export class ControlApi {
       const fresh = await store.readFresh();
       return fresh.ok ? handler.run(request, fresh.value, context()) : fresh;
     }
-    const need = handler.needs?.(request);
+    return await this.write(handler.run, request, handler.needs?.(request));
+  }
+
+  /** Runs a handler in a transaction, after the preparation that it needs. */
+  async write<Request, Response>(
+    run: (request: Request, tx: WriteTransaction, context: ControlContext) => Outcome<Response>,
+    request: Request,
+    need?: Need,
+  ): Promise<Outcome<Response>> {
+    const { context, store } = this.#options;
     const prepared = need === undefined ? {} : await this.#prepare(need);
     return await store.write((transaction) =>
-      handler.run(request, transaction, { ...context(), ...prepared }),
+      run(request, transaction, { ...context(), ...prepared }),
     );
   }
 

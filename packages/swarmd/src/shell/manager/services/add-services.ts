@@ -40,6 +40,7 @@ import { addListService } from "./list-service.ts";
 import { addLogServices } from "./log-service.ts";
 import { addBlobService, addPushedImageService } from "./pushed-image-service.ts";
 import { addRaftMembershipService } from "./raft-membership-service.ts";
+import { addReleaseService } from "./release-service.ts";
 import { addWatchService } from "./watch-service.ts";
 
 export interface ManagerServices {
@@ -97,6 +98,7 @@ export function addServices(
   addAttachmentService(server, services.attachments, proxied);
   addLeftoversService(server, services.leftovers, proxied);
   addDryRunService(server, services.control, proxied);
+  addReleaseService(server, services.control, proxied);
   addListService(server, services.lists, proxied);
   addWatchService(server, services.watches, { gate, log });
   addEndpointService(server, services.endpoints, { gate, log });

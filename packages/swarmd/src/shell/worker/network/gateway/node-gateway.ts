@@ -5,6 +5,7 @@ import { createHash } from "node:crypto";
 import type { GatewayMessage, Task } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { gatewayName, gatewayPortsOf, isGatewayTask } from "@swarmkit/spec/gateway";
+import { type Backend, weighBackends } from "../../../../core/gateway/backends.ts";
 import type { KeyPair } from "../../../../core/gateway/certificate-store.ts";
 import { toProxyConfig } from "../../../../core/gateway/proxy-config.ts";
 import type { Millis } from "../../../../core/lib/time.ts";
@@ -168,16 +169,18 @@ export class NodeGateway {
   }
 
   #render(
-    { certificates, networkId, routes }: GatewayMessage,
+    { canaries, certificates, networkId, routes }: GatewayMessage,
     task: Task,
   ): { readonly revision: string; readonly text: string } {
     this.#fallback ??= createFallback();
-    const backendsOf = (serviceId: string): readonly string[] =>
-      this.#options.map
-        .tasksOfService(networkId, serviceId)
-        .filter(({ state }) => state === "ACTIVE")
-        .map(({ address }) => bare(address))
-        .sort();
+    const backendsOf = (serviceId: string): readonly Backend[] =>
+      weighBackends(
+        this.#options.map
+          .tasksOfService(networkId, serviceId)
+          .filter(({ state }) => state === "ACTIVE")
+          .map(({ address, taskId }) => ({ address: bare(address), taskId })),
+        canaries.find((canary) => canary.serviceId === serviceId),
+      );
     // No route can contain this text.
     const placeholder = "<revision>";
     const draft = JSON.stringify(

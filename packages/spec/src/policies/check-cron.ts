@@ -1,0 +1,31 @@
+// Validates the cron policies against the rest of a service's spec.
+import type { ServiceSpec } from "@swarmkit/proto/types";
+import { cronPolicies, cronPolicy, isCronJob } from "./cron-policies.ts";
+import { isPolicySet, type Policy } from "./policy.ts";
+import { canaryPolicy, preDeployPolicy } from "./release-policies.ts";
+import { routesPolicy } from "./service-policies.ts";
+
+/** `added` are the policies that the request sets. `before` is undefined for a new service. */
+export function findCronProblem(
+  spec: ServiceSpec,
+  before: ServiceSpec | undefined,
+  added: readonly Policy[],
+): string | undefined {
+  if (!isCronJob(spec)) {
+    const orphan = added.find((policy) => cronPolicies.includes(policy));
+    return orphan && `label ${orphan.label} has no effect without a schedule: add --cron`;
+  }
+  const isNew = added.includes(cronPolicy);
+  const replicas = spec.replicated?.replicas ?? 0;
+  if (replicas > 0 && (isNew || replicas !== before?.replicated?.replicas)) {
+    return "a cron job must have 0 replicas: use --cron-tasks to set the number of tasks in each run";
+  }
+  const ports = spec.endpoint?.ports.length ?? 0;
+  if (ports > (isNew ? 0 : (before?.endpoint?.ports.length ?? 0))) {
+    return "a cron job cannot publish ports";
+  }
+  const misplaced = [canaryPolicy, preDeployPolicy, routesPolicy].find((policy) =>
+    isNew ? isPolicySet(policy, spec) : added.includes(policy),
+  );
+  return misplaced && `label ${misplaced.label} does not apply to a cron job: remove it`;
+}

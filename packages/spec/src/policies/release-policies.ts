@@ -1,0 +1,118 @@
+// The policies that control how a new version is released, and how a crashing task is restarted.
+import { accept, refuse } from "../words/parsed.ts";
+import { parseShellWords } from "../words/shell-words.ts";
+import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
+import { formatShare, parseShare, type Share } from "./share-type.ts";
+import { durationOrNever, durationType, listType } from "./types.ts";
+
+const canaryType: PolicyType<Share> = {
+  placeholder: "count|percent",
+  parse: (text) => {
+    if (/^0%?$/.test(text)) return accept({ amount: 0, isPercent: false });
+    const share = parseShare(text);
+    if (share.ok) return share;
+    return refuse("it is not a count or a percentage", "use a whole number, or 0% to 100%");
+  },
+  format: formatShare,
+};
+
+const weightType: PolicyType<number | "auto"> = {
+  placeholder: "percent",
+  choices: ["auto"],
+  parse: (text) => {
+    if (text.toLowerCase() === "auto") return accept("auto");
+    const percent = /^\d{1,3}%?$/.test(text) ? Number.parseInt(text, 10) : Number.NaN;
+    if (percent <= 100) return accept(percent);
+    return refuse("it is not a percentage", "use a whole number from 0% to 100%, or auto");
+  },
+  format: (weight) => (weight === "auto" ? weight : `${weight}%`),
+};
+
+/** The label keeps the user's quoting. */
+const commandType: PolicyType<string> = {
+  placeholder: "command",
+  parse: (text) => {
+    const words = parseShellWords(text, { hasComments: false });
+    if (!words.ok) return words;
+    const unquoted = text.replace(/"(?:[^"\\]|\\.)*"|'[^']*'|\\./gs, "x");
+    const operator = /&&|\|\||[;|<>]/.exec(unquoted)?.[0];
+    if (operator === undefined) return accept(text.trim());
+    return refuse(`no shell interprets the ${operator}`, "use sh -c '...' for shell syntax");
+  },
+  format: String,
+};
+
+export const canaryPolicy: Policy<Share> = definePolicy({
+  name: "update-canary",
+  title: "Canaries",
+  summary: "update this many tasks, then hold the update until it is promoted (default 0)",
+  type: canaryType,
+  default: { amount: 0, isPercent: false },
+  modes: ["replicated", "global"],
+  controlsReleases: true,
+});
+
+export const promoteAfterPolicy: Policy<number> = definePolicy({
+  name: "update-promote-after",
+  title: "Promote After",
+  summary: "promote an update once its canaries have run for this long (default never)",
+  type: durationOrNever(),
+  default: Number.POSITIVE_INFINITY,
+  modes: ["replicated", "global"],
+});
+
+export const canaryWeightPolicy: Policy<number | "auto"> = definePolicy<number | "auto">({
+  name: "update-canary-weight",
+  title: "Canary Weight",
+  summary: "share of the gateway's requests for the canaries (default auto: equal for all tasks)",
+  type: weightType,
+  default: "auto",
+  modes: ["replicated", "global"],
+});
+
+export const preDeployPolicy: Policy<string> = definePolicy({
+  name: "pre-deploy",
+  title: "Pre-deploy",
+  summary: "command that must succeed with each new version before any of its tasks start",
+  type: commandType,
+  default: "",
+  modes: ["replicated", "global"],
+  controlsReleases: true,
+});
+
+export const preDeployTimeoutPolicy: Policy<number> = definePolicy({
+  name: "pre-deploy-timeout",
+  title: "Pre-deploy Timeout",
+  summary: "fail the pre-deploy command after this long (default 10m)",
+  type: durationOrNever(1000),
+  default: 10 * 60_000,
+  modes: ["replicated", "global"],
+});
+
+/** Also a policy of the cluster, which applies to the services that do not set it. */
+export const restartMaxDelayPolicy: Policy<number> = definePolicy({
+  name: "restart-max-delay",
+  title: "Restart Max Delay",
+  summary:
+    "double the restart delay after each consecutive crash, up to this limit (default 0s: off)",
+  type: durationType,
+  default: 0,
+});
+
+export const pinPolicy: Policy<readonly string[]> = definePolicy<readonly string[]>({
+  name: "pin",
+  title: "Pinned",
+  summary: "configs and secrets that 'config update' and 'secret update' leave at their version",
+  type: listType("name", accept, String),
+  default: [],
+});
+
+export const releasePolicies: readonly Policy[] = [
+  pinPolicy,
+  preDeployPolicy,
+  preDeployTimeoutPolicy,
+  restartMaxDelayPolicy,
+  canaryPolicy,
+  canaryWeightPolicy,
+  promoteAfterPolicy,
+];

@@ -1,0 +1,77 @@
+// A hold limits an update to its canaries, or keeps it from starting at all. Its record says why, and the service's
+// update status says the same in a form that every client shows and every manager obeys.
+import type { Service, UpdateStatus } from "@swarmkit/proto/types";
+import { resourceKinds } from "../labels.ts";
+import { defineRecordKind, type RecordKind } from "../stateful/record-kind.ts";
+import { isUpdatePaused } from "../update-state.ts";
+
+/**
+ * - `hook`: the pre-deploy hook has not succeeded yet.
+ * - `canary`: the canaries are being updated.
+ * - `promotion`: the canaries have been updated, and wait to be promoted.
+ * - `rollout`: nothing but the user's pause holds the update.
+ */
+export type HoldStage = "hook" | "canary" | "promotion" | "rollout";
+
+/** Keyed by service ID. */
+export interface HoldRecord {
+  /** The service's spec version. If it differs, a leader that ignores holds has changed the service. */
+  readonly specIndex: number;
+  readonly stage: HoldStage;
+  /** When the stage began or was resumed. */
+  readonly since: number;
+  /** Set by the user, in any stage. */
+  readonly isPaused: boolean;
+  /** Why the hook or the canaries failed. */
+  readonly failure: string;
+  /** The ID of the hook's job. Empty until it is created. */
+  readonly hookId: string;
+  /** Comma-separated slot numbers or, for a global service, node IDs. Empty until they are chosen. */
+  readonly canaries: string;
+}
+
+export const newHold: HoldRecord = {
+  specIndex: 0,
+  stage: "rollout",
+  since: 0,
+  isPaused: false,
+  failure: "",
+  hookId: "",
+  canaries: "",
+};
+
+export const holdRecords: RecordKind<HoldRecord> = defineRecordKind(
+  resourceKinds.hold,
+  "Updates that wait for a hook, a promotion or the user",
+  newHold,
+);
+
+/** Clients match on these messages, because a watch on the service is all that they have. */
+const messages = {
+  hook: "update held until the pre-deploy hook completes",
+  "hook-failed": "update paused because the pre-deploy hook failed",
+  promotion: "update held until the canaries are promoted",
+  "canary-failed": "update paused because a canary failed",
+  paused: "update paused by the user",
+} as const;
+
+export type HoldReason = keyof typeof messages;
+
+export function describeHold(hold: HoldRecord): Pick<UpdateStatus, "state" | "message"> {
+  const { failure, isPaused, stage } = hold;
+  if (failure !== "") {
+    const what = messages[stage === "hook" ? "hook-failed" : "canary-failed"];
+    return { state: "PAUSED", message: `${what}: ${failure}` };
+  }
+  if (isPaused || stage === "rollout") return { state: "PAUSED", message: messages.paused };
+  if (stage === "canary") return { state: "UPDATING", message: "canary update in progress" };
+  return { state: "PAUSED", message: messages[stage] };
+}
+
+/** Returns undefined unless a hold has paused the service's update. */
+export function findHoldReason(service: Service): HoldReason | undefined {
+  if (!isUpdatePaused(service)) return undefined;
+  const message = service.updateStatus?.message ?? "";
+  const reasons = Object.keys(messages) as readonly HoldReason[];
+  return reasons.find((reason) => message.startsWith(messages[reason]));
+}

@@ -1,0 +1,58 @@
+// Held updates, cron jobs, service history and restart back-off: their policies, and the state that the leader keeps.
+export { findLatestTime, findNextTime } from "../cron/schedule.ts";
+export {
+  cronHistoryPolicy,
+  cronOverlapPolicy,
+  cronPolicy,
+  cronTasksPolicy,
+  cronTimeoutPolicy,
+  cronWindowPolicy,
+  cronZonePolicy,
+  isCronJob,
+  toCronTemplate,
+} from "../policies/cron-policies.ts";
+export {
+  canaryPolicy,
+  canaryWeightPolicy,
+  pinPolicy,
+  preDeployPolicy,
+  preDeployTimeoutPolicy,
+  promoteAfterPolicy,
+  restartMaxDelayPolicy,
+} from "../policies/release-policies.ts";
+export { type BackOff, backOffOf, withBackOff } from "./back-off.ts";
+export {
+  describeHold,
+  findHoldReason,
+  type HoldReason,
+  type HoldRecord,
+  holdRecords,
+  newHold,
+} from "./holds.ts";
+export {
+  describeCurrent,
+  digestRevision,
+  type Revision,
+  type RevisionOutcome,
+  type RevisionRecord,
+  readRevisionSpec,
+  revisionBytesMax,
+  revisionKey,
+  revisionRecords,
+  revisionsMax,
+  toRevisionPayload,
+  withoutCredentials,
+} from "./revisions.ts";
+export {
+  type CronRecord,
+  cronRecords,
+  formatRunTime,
+  newCron,
+  newRun,
+  ownerIdOf,
+  type RunRecord,
+  type RunResult,
+  type RunTrigger,
+  runKey,
+  runRecords,
+} from "./runs.ts";

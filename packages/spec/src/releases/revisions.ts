@@ -1,0 +1,122 @@
+// A service's history. A revision is stored when it is replaced, so a record never changes and a service that was
+// never updated has none. The current revision is the service itself.
+import { getCodec } from "@swarmkit/proto";
+import type { Any, Resource, Service, ServiceSpec } from "@swarmkit/proto/types";
+import { resourceKinds, serviceMarkers } from "../labels.ts";
+import { defineRecordKind, type RecordKind } from "../stateful/record-kind.ts";
+import { findHoldReason } from "./holds.ts";
+
+/** Per service, including the current one. */
+export const revisionsMax = 10;
+/** A larger spec is not kept, so that an update still fits in a Raft entry. */
+export const revisionBytesMax: number = 128 * 1024;
+
+export type RevisionOutcome =
+  | "deployed"
+  | "in progress"
+  | "held"
+  | "paused"
+  | "failed"
+  | "superseded"
+  | "rolled back";
+
+/** Keyed by `revisionKey`. The resource's payload is the spec. */
+export interface RevisionRecord {
+  readonly number: number;
+  /** 0 if unknown. */
+  readonly createdAt: number;
+  readonly cause: string;
+  readonly outcome: RevisionOutcome;
+  /** The next revision. Its digest shows whether a leader that keeps no history has changed the service since. */
+  readonly nextAt: number;
+  readonly nextCause: string;
+  readonly nextDigest: string;
+}
+
+export const revisionRecords: RecordKind<RevisionRecord> = defineRecordKind<RevisionRecord>(
+  resourceKinds.revision,
+  "Earlier revisions of services",
+  {
+    number: 0,
+    createdAt: 0,
+    cause: "",
+    outcome: "deployed",
+    nextAt: 0,
+    nextCause: "",
+    nextDigest: "",
+  },
+);
+
+export function revisionKey(ownerKey: string, number: number): string {
+  return `${ownerKey}/${number}`;
+}
+
+export type Revision = Pick<RevisionRecord, "number" | "createdAt" | "cause" | "outcome">;
+
+/** `last` is the newest stored revision. */
+export function describeCurrent(service: Service, last: RevisionRecord | undefined): Revision {
+  const outcome = findOutcome(service);
+  const { meta, spec } = service;
+  if (last === undefined) {
+    const createdAt = (meta.createdAt?.seconds ?? 0) * 1000;
+    return { number: 1, createdAt, cause: "initial", outcome };
+  }
+  if (last.nextDigest === digestRevision(spec)) {
+    return { number: last.number + 1, createdAt: last.nextAt, cause: last.nextCause, outcome };
+  }
+  return { number: last.number + 2, createdAt: 0, cause: "unrecorded updates", outcome };
+}
+
+function findOutcome(service: Service): RevisionOutcome {
+  const reason = findHoldReason(service);
+  if (reason === "hook" || reason === "promotion") return "held";
+  if (reason === "paused") return "paused";
+  const state = service.updateStatus?.state;
+  if (state === "PAUSED" || state === "ROLLBACK_PAUSED") return "failed";
+  return state === "UPDATING" || state === "ROLLBACK_STARTED" ? "in progress" : "deployed";
+}
+
+/** Removes what a history must not keep. */
+export function withoutCredentials(spec: ServiceSpec): ServiceSpec {
+  const { container } = spec.task;
+  if (container?.pullOptions === undefined) return spec;
+  return { ...spec, task: { ...spec.task, container: { ...container, pullOptions: undefined } } };
+}
+
+/** Equal for two specs of the same revision. Scaling and new registry credentials make no revision. */
+export function digestRevision(spec: ServiceSpec): string {
+  const { [serviceMarkers.restartDependents]: _, ...labels } = spec.annotations.labels;
+  const annotations = { ...spec.annotations, labels };
+  const text = JSON.stringify(
+    { ...withoutCredentials(spec), annotations, replicated: undefined },
+    sortKeys,
+  );
+  // Two FNV-1a hashes with different multipliers.
+  let [low, high] = [0x811c9dc5, 0x811c9dc5];
+  for (let position = 0; position < text.length; position += 1) {
+    low = Math.imul(low ^ text.charCodeAt(position), 0x01000193);
+    high = Math.imul(high ^ text.charCodeAt(position), 0x5bd1e995);
+  }
+  return `${(high >>> 0).toString(16)}-${(low >>> 0).toString(16)}`;
+}
+
+/** Maps have no order on the wire. */
+function sortKeys(this: Record<string, unknown>, key: string, converted: unknown): unknown {
+  const value = this[key];
+  if (value instanceof Uint8Array) return value.join();
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return converted;
+  const entries = Object.entries(value).filter(([name]) => !name.startsWith("$"));
+  return Object.fromEntries(entries.sort(([left], [right]) => (left < right ? -1 : 1)));
+}
+
+const specType = "docker.swarmkit.v1.ServiceSpec";
+
+/** Returns undefined if the spec is too large. */
+export function toRevisionPayload(spec: ServiceSpec): Any | undefined {
+  const value = getCodec("ServiceSpec").encode(withoutCredentials(spec));
+  return value.length > revisionBytesMax ? undefined : { typeUrl: specType, value };
+}
+
+export function readRevisionSpec({ payload }: Resource): ServiceSpec | undefined {
+  return payload?.typeUrl === specType ? getCodec("ServiceSpec").decode(payload.value) : undefined;
+}

@@ -1,0 +1,187 @@
+// Handlers of the Releases API: pausing, resuming and promoting updates, restoring versions and starting cron jobs.
+import type {
+  PauseUpdateRequest,
+  PromoteUpdateRequest,
+  ReleaseResponse,
+  RestoreServiceRequest,
+  ResumeUpdateRequest,
+  RunJobRequest,
+  Service,
+  UpdateStatus,
+} from "@swarmkit/proto/types";
+import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
+import { readPolicy } from "@swarmkit/spec/policies";
+import { cronOverlapPolicy, type HoldRecord, isCronJob, newHold } from "@swarmkit/spec/releases";
+import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
+import { findHealthySince } from "../store/canaries.ts";
+import { findHold, findHoldAfterHook, writeHold } from "../store/holds.ts";
+import { activeRunsMax, listRuns, startRun } from "../store/runs.ts";
+import type { ReadView, WriteTransaction } from "../store/types.ts";
+import type { ControlContext } from "./context.ts";
+import { getById } from "./find-objects.ts";
+import { createService, updateService } from "./services.ts";
+
+const causeLengthMax = 100;
+
+export function pauseUpdate(
+  { serviceId }: PauseUpdateRequest,
+  tx: WriteTransaction,
+  { now }: ControlContext,
+): Outcome<ReleaseResponse> {
+  return changeUpdate(tx, serviceId, (service, hold) => {
+    if (hold !== undefined) writeHold(tx, service, { ...hold, isPaused: true }, now);
+    else if (isUpdatePaused(service)) return undefined;
+    else if (!isUpdateUnderWay(service)) return refuseFor(service, "has no update in progress");
+    else if (service.updateStatus?.state === "ROLLBACK_STARTED") {
+      // A rollback already starts only tasks of the proven version.
+      writeStatus(tx, service, "ROLLBACK_PAUSED", "rollback paused by the user");
+    } else writeHold(tx, service, { ...newHold, since: now, isPaused: true }, now);
+    return undefined;
+  });
+}
+
+export function resumeUpdate(
+  { serviceId }: ResumeUpdateRequest,
+  tx: WriteTransaction,
+  { now }: ControlContext,
+): Outcome<ReleaseResponse> {
+  return changeUpdate(tx, serviceId, (service, hold) => {
+    if (hold !== undefined) return resumeHold(tx, service, hold, now);
+    if (!isUpdatePaused(service) && !isUpdateUnderWay(service))
+      return refuseFor(service, "has no paused update");
+    const state = service.updateStatus?.state;
+    if (state === "PAUSED") writeStatus(tx, service, "UPDATING", "update in progress");
+    if (state === "ROLLBACK_PAUSED")
+      writeStatus(tx, service, "ROLLBACK_STARTED", "rollback resumed");
+    return undefined;
+  });
+}
+
+function resumeHold(
+  tx: WriteTransaction,
+  service: Service,
+  hold: HoldRecord,
+  now: number,
+): Refusal | undefined {
+  const { failure, isPaused, stage } = hold;
+  if (stage === "hook" && failure !== "") return refuseFailedHook(service);
+  if (stage === "promotion" && failure === "" && !isPaused) {
+    return refuseFor(
+      service,
+      "is waiting for its canaries to be promoted: run 'swarmctl service promote'",
+    );
+  }
+  // Failed canaries are monitored again, as if they were new.
+  const resumed = {
+    ...hold,
+    stage: failure === "" ? stage : "canary",
+    since: now,
+    isPaused: false,
+    failure: "",
+  };
+  writeHold(tx, service, stage === "rollout" ? undefined : resumed, now);
+  return undefined;
+}
+
+export function promoteUpdate(
+  { force, serviceId }: PromoteUpdateRequest,
+  tx: WriteTransaction,
+  { now }: ControlContext,
+): Outcome<ReleaseResponse> {
+  return changeUpdate(tx, serviceId, (service, hold) => {
+    if (hold === undefined || hold.stage === "rollout") {
+      const remedy = isUpdatePaused(service)
+        ? ": run 'swarmctl service resume' to continue its update"
+        : "";
+      return refuseFor(service, `has no canaries to promote${remedy}`);
+    }
+    if (hold.stage === "hook") {
+      if (hold.failure === "") return refuseFor(service, "is waiting for its pre-deploy hook");
+      if (!force) return refuseFailedHook(service);
+      writeHold(tx, service, findHoldAfterHook(service, false, now), now);
+      return undefined;
+    }
+    const doubt = force ? undefined : findDoubt(tx, service, hold);
+    if (doubt !== undefined) return refuseFor(service, `${doubt}: use --force to promote anyway`);
+    writeHold(tx, service, undefined, now);
+    return undefined;
+  });
+}
+
+function findDoubt(view: ReadView, service: Service, hold: HoldRecord): string | undefined {
+  if (hold.failure !== "") return "has a failed canary";
+  if (hold.stage === "canary") return "is still updating its canaries";
+  return findHealthySince(view, service, hold) === undefined
+    ? "has a canary that is not running"
+    : undefined;
+}
+
+export function restoreService(
+  request: RestoreServiceRequest,
+  tx: WriteTransaction,
+  context: ControlContext,
+): Outcome<ReleaseResponse> {
+  const { cause, serviceId, serviceVersion, spec } = request;
+  if (cause.length > causeLengthMax) {
+    return refuse("invalid-argument", `the cause is longer than ${causeLengthMax} characters`);
+  }
+  if (serviceId === "") return createService({ spec }, tx, context, { cause });
+  return updateService({ serviceId, serviceVersion, spec, rollback: "NONE" }, tx, context, {
+    cause,
+  });
+}
+
+export function runJob(
+  { serviceId }: RunJobRequest,
+  tx: WriteTransaction,
+  { ids, now }: ControlContext,
+): Outcome<ReleaseResponse> {
+  const found = getById(tx, "service", serviceId);
+  if (!found.ok) return found;
+  const owner = found.value;
+  if (!isCronJob(owner.spec)) return refuseFor(owner, "is not a cron job");
+  const active = listRuns(tx, serviceId).filter(({ result }) => result === "running");
+  const limit = readPolicy(cronOverlapPolicy, owner.spec) === "allow" ? activeRunsMax : 1;
+  if (active.length >= limit) {
+    const name = active.at(-1)?.name;
+    return refuseFor(
+      owner,
+      `is still running as ${name}: wait for it, or stop it with 'swarmctl service rm ${name}'`,
+    );
+  }
+  const id = ids();
+  startRun(tx, owner, { id, trigger: "manual", plannedAt: 0, now });
+  return succeed({ service: tx.get("service", id) });
+}
+
+function changeUpdate(
+  tx: WriteTransaction,
+  serviceId: string,
+  change: (service: Service, hold: HoldRecord | undefined) => Refusal | undefined,
+): Outcome<ReleaseResponse> {
+  const found = getById(tx, "service", serviceId);
+  if (!found.ok) return found;
+  return (
+    change(found.value, findHold(tx, found.value)) ??
+    succeed({ service: tx.get("service", serviceId) })
+  );
+}
+
+function writeStatus(
+  tx: WriteTransaction,
+  service: Service,
+  state: UpdateStatus["state"],
+  message: string,
+): void {
+  tx.update("service", { ...service, updateStatus: { ...service.updateStatus, state, message } });
+}
+
+function refuseFailedHook(service: Service): Refusal {
+  const remedy =
+    "run it again with 'swarmctl service update --force', or skip it with 'swarmctl service promote --force'";
+  return refuseFor(service, `has a failed pre-deploy hook: ${remedy}`);
+}
+
+function refuseFor({ spec }: Service, problem: string): Refusal {
+  return refuse("failed-precondition", `service ${spec.annotations.name} ${problem}`);
+}

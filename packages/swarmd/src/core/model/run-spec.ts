@@ -1,0 +1,117 @@
+// Derives the job that runs a cron schedule or a pre-deploy hook from the service that owns it.
+import type {
+  ContainerSpec,
+  RestartPolicy,
+  Service,
+  ServiceSpec,
+  TaskSpec,
+} from "@swarmkit/proto/types";
+import { defaultPlacement, defaultRestartPolicy, wantedNetworks } from "@swarmkit/spec";
+import { serviceMarkers } from "@swarmkit/spec/labels";
+import { containerPolicies, readPolicy } from "@swarmkit/spec/policies";
+import { cronTasksPolicy, preDeployPolicy } from "@swarmkit/spec/releases";
+import { dependenciesLabel } from "@swarmkit/spec/stack";
+import { parseShellWords } from "@swarmkit/spec/words";
+
+const noRestart: RestartPolicy = { ...defaultRestartPolicy, condition: "NONE" };
+const noHealthCheck = { test: ["NONE"], retries: 0 };
+/** No node matches this, so a finished global job gets no task on a node that joins later. */
+const noNode = "node.id==none";
+
+export function toCronSpec(owner: Service, name: string): ServiceSpec {
+  const { task } = owner.spec;
+  const count = readPolicy(cronTasksPolicy, owner.spec);
+  // The image's own health check is usually meant for its server, and would fail the job.
+  const container = task.container && {
+    ...task.container,
+    healthcheck: task.container.healthcheck ?? noHealthCheck,
+  };
+  return {
+    ...toJobSpec(owner, name, { ...task, container, restart: toRetries(task.restart) }),
+    ...(count === "global"
+      ? { globalJob: {} }
+      : { replicatedJob: { maxConcurrent: count, totalCompletions: count } }),
+  };
+}
+
+/** The command replaces the arguments and keeps the entrypoint, as in `docker run`. */
+export function toHookSpec(
+  owner: Service,
+  name: string,
+  dataNodeId: string | undefined,
+): ServiceSpec {
+  const { task } = owner.spec;
+  const words = parseShellWords(readPolicy(preDeployPolicy, owner.spec), { hasComments: false });
+  const container = task.container && {
+    ...expandInMounts(task.container, "Task.Slot", "1"),
+    args: words.ok ? words.value : [],
+    healthcheck: noHealthCheck,
+  };
+  const hook = { ...task, container, restart: noRestart };
+  return {
+    ...toJobSpec(
+      owner,
+      name,
+      dataNodeId === undefined ? hook : constrain(hook, `node.id==${dataNodeId}`),
+    ),
+    replicatedJob: { maxConcurrent: 1, totalCompletions: 1 },
+  };
+}
+
+/** A finished run starts no more tasks, and keeps no network, secret, config or volume from being removed. */
+export function toRetiredSpec(spec: ServiceSpec): ServiceSpec {
+  const { container } = spec.task;
+  const task = {
+    ...constrain(spec.task, noNode),
+    networks: [],
+    resourceReferences: [],
+    container: container && { ...container, secrets: [], configs: [], mounts: [] },
+  };
+  const replicatedJob = spec.replicatedJob && { ...spec.replicatedJob, maxConcurrent: 0 };
+  return { ...spec, task, replicatedJob };
+}
+
+/** The run gets no ports, aliases or labels by which clients, proxies or a stack would take it for its owner. */
+function toJobSpec({ id, spec }: Service, name: string, task: TaskSpec): ServiceSpec {
+  const kept = [dependenciesLabel, ...containerPolicies.map(({ label }) => label)];
+  const inherited = Object.entries(spec.annotations.labels).filter(([key]) => kept.includes(key));
+  const labels = { ...Object.fromEntries(inherited), [serviceMarkers.runOf]: id };
+  const networks = wantedNetworks(task, spec).map((network) => ({
+    ...network,
+    aliases: [],
+    addresses: [],
+  }));
+  const container =
+    task.container && expandInMounts(task.container, "Service.Name", spec.annotations.name);
+  return {
+    annotations: { name, labels, indices: [] },
+    task: { ...task, container, networks },
+    networks: [],
+    endpoint: { mode: "DNSRR", ports: [] },
+  };
+}
+
+/** Restarting without limit is the default for services, so it does not count as a request for retries. */
+function toRetries(policy: RestartPolicy | undefined): RestartPolicy {
+  if (policy === undefined || (policy.condition === "ANY" && policy.maxAttempts === 0))
+    return noRestart;
+  return policy;
+}
+
+/** A templated volume name must mean the owner's volume, not a new one for each run. */
+function expandInMounts(container: ContainerSpec, field: string, value: string): ContainerSpec {
+  const expand = (action: string, name: string): string => (name === field ? value : action);
+  const mounts = container.mounts.map((mount) => ({
+    ...mount,
+    source: mount.source.replace(/\{\{\s*\.([\w.]+)\s*\}\}/g, expand),
+  }));
+  return { ...container, mounts };
+}
+
+function constrain(task: TaskSpec, constraint: string): TaskSpec {
+  const placement = task.placement ?? defaultPlacement;
+  return {
+    ...task,
+    placement: { ...placement, constraints: [...placement.constraints, constraint] },
+  };
+}

@@ -1,0 +1,108 @@
+// Creates a cron job's runs. A run is created in the transaction that advances the job's record, so each scheduled
+// time gets one run or one recorded skip, whichever leader handles it.
+import type { Service } from "@swarmkit/proto/types";
+import { readLabel } from "@swarmkit/spec/labels";
+import { readPolicy } from "@swarmkit/spec/policies";
+import {
+  type CronRecord,
+  cronOverlapPolicy,
+  cronPolicy,
+  cronRecords,
+  cronWindowPolicy,
+  cronZonePolicy,
+  findLatestTime,
+  findNextTime,
+  isCronJob,
+  newCron,
+} from "@swarmkit/spec/releases";
+import type { IdSource } from "../../lib/ids.ts";
+import { fromTimestamp, type Millis } from "../../lib/time.ts";
+import { findRecord, putRecord, removeRecord } from "../../store/records.ts";
+import { activeRunsMax, listRuns, startRun } from "../../store/runs.ts";
+import type { Batch } from "../../store/types.ts";
+import { isRunActive } from "./judge-run.ts";
+import { finishRun } from "./tend-runs.ts";
+
+/** A clock that goes back further than this was wrong before, and waiting for it would suspend the job. */
+const correctionMsMin: Millis = 24 * 3_600_000;
+
+export interface CronMoment {
+  readonly store: Batch;
+  readonly ids: IdSource;
+  readonly now: Millis;
+  /** The time of day, which schedules follow. Unlike `now`, it can be set. */
+  readonly wallNow: Millis;
+}
+
+/** Returns the time of day at which the job is next due. Undefined if it waits for a run to stop, or has no schedule. */
+export function tendCron(moment: CronMoment, service: Service): Millis | undefined {
+  const { store, wallNow } = moment;
+  if (!isCronJob(service.spec)) {
+    store.update((transaction) => removeRecord(transaction, cronRecords, service.id));
+    return undefined;
+  }
+  const record = ensureRecord(moment, service);
+  if (record.nextAt === 0) return undefined;
+  return record.nextAt > wallNow ? record.nextAt : fire(moment, service, record);
+}
+
+/** A changed schedule counts from the change. */
+function ensureRecord({ now, store, wallNow }: CronMoment, service: Service): CronRecord {
+  const { labels } = service.spec.annotations;
+  const expression = readLabel(labels, cronPolicy.label) ?? "";
+  const zone = readLabel(labels, cronZonePolicy.label) ?? cronZonePolicy.default;
+  const old = findRecord(store, cronRecords, service.id) ?? newCron;
+  const isCorrected = Math.max(old.lastAt, old.setAt) > wallNow + correctionMsMin;
+  if (old.expression === expression && old.zone === zone && !isCorrected) return old;
+  const { updatedAt } = service.meta;
+  const ageMs =
+    updatedAt === undefined || isCorrected ? 0 : Math.max(0, now - fromTimestamp(updatedAt));
+  const setAt = Math.floor(wallNow - ageMs);
+  const lastAt = isCorrected ? 0 : old.lastAt;
+  const isValid = cronPolicy.type.parse(expression).ok && cronZonePolicy.type.parse(zone).ok;
+  const nextAt = (isValid && findNextTime({ expression, zone }, Math.max(setAt, lastAt))) || 0;
+  const record = { ...old, expression, zone, setAt, lastAt, nextAt };
+  store.update((transaction) => putRecord(transaction, cronRecords, service.id, record));
+  return record;
+}
+
+function fire(moment: CronMoment, service: Service, old: CronRecord): Millis | undefined {
+  const { ids, now, store, wallNow } = moment;
+  const following = findNextTime(old, old.nextAt) ?? 0;
+  const hasMissed = following !== 0 && following <= wallNow;
+  const plannedAt = hasMissed ? findLatestTime(old, following, wallNow) : old.nextAt;
+  const isLate = wallNow - plannedAt > readPolicy(cronWindowPolicy, service.spec);
+  if (!isLate && stopReplaced(moment, service)) return undefined;
+  const skipReason = isLate ? "it could not start within its window" : findOverlap(store, service);
+  const record = {
+    ...old,
+    lastAt: plannedAt,
+    nextAt: hasMissed ? (findNextTime(old, plannedAt) ?? 0) : following,
+    ...(hasMissed && { skippedAt: old.nextAt, skipReason: "a later run was already due" }),
+    ...(skipReason !== undefined && { skippedAt: plannedAt, skipReason }),
+  };
+  store.update((transaction) => {
+    putRecord(transaction, cronRecords, service.id, record);
+    if (skipReason === undefined)
+      startRun(transaction, service, { id: ids(), trigger: "schedule", plannedAt, now });
+  });
+  return record.nextAt || undefined;
+}
+
+/** Returns true if the new run must wait for the runs that it replaces to stop. */
+function stopReplaced({ now, store }: CronMoment, service: Service): boolean {
+  if (readPolicy(cronOverlapPolicy, service.spec) !== "replace") return false;
+  for (const run of listRuns(store, service.id)) {
+    if (run.result === "running")
+      finishRun(store, run, { result: "replaced", error: "the next run was due" }, now);
+  }
+  return listRuns(store, service.id).some((run) => isRunActive(store, run));
+}
+
+function findOverlap(store: Batch, service: Service): string | undefined {
+  const active = listRuns(store, service.id).filter((run) => isRunActive(store, run));
+  if (readPolicy(cronOverlapPolicy, service.spec) !== "allow") {
+    return active[0] && `${active[0].name} had not finished`;
+  }
+  return active.length < activeRunsMax ? undefined : `${activeRunsMax} runs had not finished`;
+}

@@ -1,0 +1,97 @@
+// Advances a held update: runs its hook, watches its canaries, and promotes them when they have proved themselves.
+// The updater replaces the canaries' tasks.
+import type { Service, Task } from "@swarmkit/proto/types";
+import { isTerminal } from "@swarmkit/spec";
+import { readPolicy } from "@swarmkit/spec/policies";
+import { type HoldRecord, holdRecords, promoteAfterPolicy } from "@swarmkit/spec/releases";
+import type { IdSource } from "../../lib/ids.ts";
+import type { Millis } from "../../lib/time.ts";
+import { creationTime, statusTime } from "../../model/task-time.ts";
+import { canaryKeys, findCanaryTasks, findHealthySince } from "../../store/canaries.ts";
+import { findHold, findHoldAfterHook, writeHold } from "../../store/holds.ts";
+import { removeRecord } from "../../store/records.ts";
+import { listRuns, startRun } from "../../store/runs.ts";
+import type { Batch, WriteTransaction } from "../../store/types.ts";
+import { planUpdate } from "../update/update-plan.ts";
+import { writePaused, writeRolledBack } from "../update/update-status.ts";
+import { isRunActive } from "./judge-run.ts";
+
+export interface HoldMoment {
+  readonly store: Batch;
+  readonly ids: IdSource;
+  readonly now: Millis;
+}
+
+/** Returns when the canaries are due for promotion. */
+export function tendHold({ ids, now, store }: HoldMoment, service: Service): Millis | undefined {
+  const hold = findHold(store, service);
+  if (hold === undefined)
+    store.update((transaction) => removeRecord(transaction, holdRecords, service.id));
+  if (hold === undefined || hold.failure !== "") return undefined;
+  if (hold.stage === "hook")
+    store.update((transaction) => tendHook(transaction, service, hold, { ids, now }));
+  return hold.stage === "promotion" ? tendCanaries(store, service, hold, now) : undefined;
+}
+
+function tendHook(
+  tx: WriteTransaction,
+  service: Service,
+  hold: HoldRecord,
+  { ids, now }: Omit<HoldMoment, "store">,
+): void {
+  const runs = listRuns(tx, service.id);
+  if (hold.hookId === "") {
+    // Two migrations must not run at once, so an earlier version's hook finishes first.
+    if (hold.isPaused || runs.some((run) => isRunActive(tx, run))) return;
+    const hookId = ids();
+    startRun(tx, service, { id: hookId, trigger: "hook", plannedAt: 0, now });
+    writeHold(tx, service, { ...hold, hookId }, now);
+    return;
+  }
+  const run = runs.find(({ serviceId }) => serviceId === hold.hookId);
+  if (run?.result === "succeeded")
+    writeHold(tx, service, findHoldAfterHook(service, hold.isPaused, now), now);
+  else if (run === undefined || tx.get("service", hold.hookId) === undefined) {
+    writeHold(tx, service, { ...hold, failure: "its job was removed" }, now);
+  } else if (run.result !== "running")
+    writeHold(tx, service, { ...hold, failure: run.error || run.result }, now);
+}
+
+function tendCanaries(
+  store: Batch,
+  service: Service,
+  hold: HoldRecord,
+  now: Millis,
+): Millis | undefined {
+  const { failureAction, maxFailureRatio } = planUpdate(service);
+  const failed = [...findCanaryTasks(store, service, hold).values()].flatMap(
+    (tasks) => tasks.find((task) => hasCrashed(task, tasks, hold.since)) ?? [],
+  );
+  const [first] = failed;
+  if (
+    first !== undefined &&
+    failureAction !== "CONTINUE" &&
+    failed.length / canaryKeys(hold).size > maxFailureRatio
+  ) {
+    const write = failureAction === "ROLLBACK" ? writeRolledBack : writePaused;
+    store.update((transaction) => write(transaction, service, { taskId: first.id, now }));
+    return undefined;
+  }
+  const healthySince = hold.isPaused ? undefined : findHealthySince(store, service, hold);
+  const dueAt =
+    (healthySince ?? Number.POSITIVE_INFINITY) + readPolicy(promoteAfterPolicy, service.spec);
+  if (dueAt > now) return Number.isFinite(dueAt) ? dueAt : undefined;
+  store.update((transaction) => writeHold(transaction, service, undefined, now));
+  return undefined;
+}
+
+/** A task that had been replaced before it exited was lost with its node, which says nothing about its version. */
+function hasCrashed(task: Task, siblings: readonly Task[], since: Millis): boolean {
+  const { state } = task.status;
+  const endedAt = statusTime(task);
+  if (!isTerminal(state) || state === "SHUTDOWN" || state === "ORPHANED" || endedAt < since)
+    return false;
+  return !siblings.some(
+    (other) => creationTime(other) > creationTime(task) && creationTime(other) < endedAt,
+  );
+}

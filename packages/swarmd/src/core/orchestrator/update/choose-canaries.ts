@@ -1,0 +1,45 @@
+import type { Service, Task } from "@swarmkit/proto/types";
+import { readPolicy } from "@swarmkit/spec/policies";
+import { canaryPolicy } from "@swarmkit/spec/releases";
+import type { Millis } from "../../lib/time.ts";
+import { canaryKey } from "../../store/canaries.ts";
+import { findHold, writeHold } from "../../store/holds.ts";
+import type { Batch } from "../../store/types.ts";
+import { isSlotDirty, isTaskDirtyIn } from "../dirty-slots.ts";
+
+/**
+ * Chooses the canaries of an update that has none yet. They are never chosen again, so nothing can make the new version
+ * spread. `slots` must be all of the service's slots, in update order.
+ */
+export function chooseCanaries(
+  store: Batch,
+  service: Service,
+  slots: readonly (readonly Task[])[],
+  now: Millis,
+): void {
+  const hold = findHold(store, service);
+  if (hold?.stage !== "canary" || hold.canaries !== "") return;
+  const { amount, isPercent } = readPolicy(canaryPolicy, service.spec);
+  const count = Math.max(1, isPercent ? Math.ceil((slots.length * amount) / 100) : amount);
+  const proven = {
+    ...service,
+    spec: service.previousSpec ?? service.spec,
+    specVersion: service.previousSpecVersion,
+  };
+  // The canaries of an abandoned version go first, so that a series of attempts does not use up the proven tasks.
+  // A slot that is not running would not show whether the new version works.
+  const rank = (tasks: readonly Task[]): number => {
+    if (tasks.some((task) => isTaskDirtyIn(store, proven, task))) return 0;
+    return tasks.some(({ status }) => status.state === "RUNNING") ? 1 : 2;
+  };
+  const canaries = slots
+    .map((tasks) => ({ tasks, rank: rank(tasks) }))
+    .sort((left, right) => left.rank - right.rank)
+    .slice(0, count)
+    .flatMap(({ tasks: [task] }) => (task === undefined ? [] : [canaryKey(service, task)]))
+    .join(",");
+  const isNeeded = slots.some((tasks) => isSlotDirty(store, service, tasks));
+  store.update((transaction) =>
+    writeHold(transaction, service, isNeeded ? { ...hold, canaries } : undefined, now),
+  );
+}

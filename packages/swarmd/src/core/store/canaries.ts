@@ -1,0 +1,66 @@
+// Finds the instances and tasks that a held update has given the new version.
+import type { Service, Task } from "@swarmkit/proto/types";
+import { isGlobal, isWanted } from "@swarmkit/spec";
+import type { HoldRecord } from "@swarmkit/spec/releases";
+import type { Millis } from "../lib/time.ts";
+import { isTaskDirty } from "../model/task-dirty.ts";
+import { statusTime } from "../model/task-time.ts";
+import type { ReadView } from "./types.ts";
+
+/** Identifies a slot or, for a global service, a node in a hold's list of canaries. */
+export function canaryKey(
+  { spec }: Service,
+  { nodeId, slot }: Pick<Task, "nodeId" | "slot">,
+): string {
+  return isGlobal(spec) ? nodeId : String(slot);
+}
+
+/** The last list that was split. A plan asks about each of up to 100,000 instances in turn. */
+let parsed = { text: "", keys: new Set<string>() };
+
+export function canaryKeys({ canaries }: HoldRecord): ReadonlySet<string> {
+  if (parsed.text !== canaries) {
+    parsed = { text: canaries, keys: new Set(canaries === "" ? [] : canaries.split(",")) };
+  }
+  return parsed.keys;
+}
+
+/** Returns the tasks of the new version in the canary instances, in any state, by instance. */
+export function findCanaryTasks(
+  view: ReadView,
+  service: Service,
+  hold: HoldRecord,
+): ReadonlyMap<string, readonly Task[]> {
+  const keys = canaryKeys(hold);
+  const byInstance = new Map<string, Task[]>();
+  for (const task of view.find("task", { by: "service", serviceId: service.id })) {
+    const key = canaryKey(service, task);
+    if (!keys.has(key) || task.desiredState === "REMOVE") continue;
+    if (isTaskDirty(service, task, view.get("node", task.nodeId))) continue;
+    byInstance.set(key, [...(byInstance.get(key) ?? []), task]);
+  }
+  return byInstance;
+}
+
+/**
+ * Returns since when all canaries have been running, or undefined if one is not or there are none. A global service's
+ * canary does not count once its node no longer needs a task.
+ */
+export function findHealthySince(
+  view: ReadView,
+  service: Service,
+  hold: HoldRecord,
+): Millis | undefined {
+  let since: Millis | undefined;
+  for (const tasks of findCanaryTasks(view, service, hold).values()) {
+    const wanted = tasks.filter(isWanted);
+    if (wanted.length === 0 && isGlobal(service.spec)) continue;
+    const running = wanted.filter(
+      ({ nodeId, status }) =>
+        status.state === "RUNNING" && view.get("node", nodeId)?.status.state !== "DOWN",
+    );
+    if (running.length === 0) return undefined;
+    since = Math.max(since ?? 0, Math.min(...running.map(statusTime)));
+  }
+  return since;
+}

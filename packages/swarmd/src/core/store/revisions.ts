@@ -1,0 +1,52 @@
+// Writes a service's history, in the transaction that replaces its spec.
+import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import {
+  describeCurrent,
+  digestRevision,
+  type RevisionOutcome,
+  revisionKey,
+  revisionRecords,
+  revisionsMax,
+  toRevisionPayload,
+} from "@swarmkit/spec/releases";
+import type { Millis } from "../lib/time.ts";
+import { listRecords, putRecord, removeRecord } from "./records.ts";
+import type { WriteTransaction } from "./types.ts";
+
+export interface Successor {
+  readonly spec: ServiceSpec;
+  readonly cause: string;
+  readonly isRollback: boolean;
+  readonly now: Millis;
+}
+
+/** Stores the service's current revision, unless the new spec belongs to the same one. */
+export function recordRevision(tx: WriteTransaction, service: Service, next: Successor): void {
+  const nextDigest = digestRevision(next.spec);
+  if (nextDigest === digestRevision(service.spec)) return;
+  const stored = [...listRecords(tx, revisionRecords, `${service.id}/`)].sort(
+    ([, left], [, right]) => right.number - left.number,
+  );
+  const current = describeCurrent(service, stored[0]?.[1]);
+  const record = {
+    ...current,
+    outcome: conclude(current.outcome, next.isRollback),
+    nextAt: Math.floor(next.now),
+    nextCause: next.cause,
+    nextDigest,
+  };
+  const key = revisionKey(service.id, current.number);
+  putRecord(tx, revisionRecords, key, record, toRevisionPayload(service.spec));
+  for (const [oldKey] of stored.slice(revisionsMax - 2)) removeRecord(tx, revisionRecords, oldKey);
+}
+
+export function removeRevisions(tx: WriteTransaction, serviceId: string): void {
+  for (const key of listRecords(tx, revisionRecords, `${serviceId}/`).keys()) {
+    removeRecord(tx, revisionRecords, key);
+  }
+}
+
+function conclude(outcome: RevisionOutcome, isRollback: boolean): RevisionOutcome {
+  if (isRollback) return "rolled back";
+  return outcome === "deployed" || outcome === "failed" ? outcome : "superseded";
+}

@@ -1,0 +1,78 @@
+// Creates and finds the runs of cron jobs and pre-deploy hooks.
+import type { Service } from "@swarmkit/proto/types";
+import {
+  formatRunTime,
+  newRun,
+  type RunRecord,
+  type RunTrigger,
+  runKey,
+  runRecords,
+} from "@swarmkit/spec/releases";
+import { assert } from "../lib/assert.ts";
+import { type Millis, toTimestamp } from "../lib/time.ts";
+import { emptyMeta } from "../model/empty.ts";
+import { toCronSpec, toHookSpec } from "../model/run-spec.ts";
+import { listRecords, putRecord } from "./records.ts";
+import { findDataNode } from "./slot-data.ts";
+import type { ReadView, WriteTransaction } from "./types.ts";
+
+/** Per owner. Bounds a job that allows overlap and takes longer than its interval. */
+export const activeRunsMax = 20;
+/** A service's name is one DNS label. */
+const nameLengthMax = 63;
+
+export interface RunRequest {
+  readonly id: string;
+  readonly trigger: RunTrigger;
+  /** 0 unless the trigger is the schedule. */
+  readonly plannedAt: Millis;
+  readonly now: Millis;
+}
+
+/** Returns the owner's runs, newest first. */
+export function listRuns(view: ReadView, ownerId: string): readonly RunRecord[] {
+  return [...listRecords(view, runRecords, `${ownerId}/`).values()].sort(
+    (left, right) => right.number - left.number,
+  );
+}
+
+export function startRun(tx: WriteTransaction, owner: Service, request: RunRequest): void {
+  const { id, now, plannedAt, trigger } = request;
+  const name = chooseName(tx, owner, request);
+  const spec =
+    trigger === "hook"
+      ? toHookSpec(owner, name, findDataNode(tx, owner, 1))
+      : toCronSpec(owner, name);
+  const jobStatus = { jobIteration: { index: 0 }, lastExecution: toTimestamp(now) };
+  const job = {
+    id,
+    meta: emptyMeta,
+    spec,
+    pendingDelete: false,
+    specVersion: { index: 0 },
+    jobStatus,
+  };
+  assert(tx.create("service", job).ok, `cannot create the run ${name}`);
+  const number = (listRuns(tx, owner.id)[0]?.number ?? 0) + 1;
+  const run = {
+    ...newRun,
+    ownerId: owner.id,
+    serviceId: id,
+    name,
+    number,
+    trigger,
+    plannedAt,
+    startedAt: Math.floor(now),
+  };
+  putRecord(tx, runRecords, runKey(run), run);
+}
+
+/** Returns a name such as `backup-20261228-023000`, in UTC. The run's ID takes the place of a name that is in use. */
+function chooseName(view: ReadView, owner: Service, request: RunRequest): string {
+  const { id, now, plannedAt, trigger } = request;
+  const time = formatRunTime(plannedAt || now);
+  const withSuffix = (suffix: string): string =>
+    owner.spec.annotations.name.slice(0, nameLengthMax - suffix.length) + suffix;
+  const name = withSuffix(trigger === "hook" ? `-pre-deploy-${time}` : `-${time}`);
+  return view.find("service", { by: "name", name }).length === 0 ? name : withSuffix(`-${id}`);
+}

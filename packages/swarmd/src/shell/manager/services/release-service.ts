@@ -1,0 +1,45 @@
+// The Releases API over gRPC.
+import type { Server } from "@grpc/grpc-js";
+import type {
+  PauseUpdateRequest,
+  PromoteUpdateRequest,
+  RestoreServiceRequest,
+  ResumeUpdateRequest,
+  RunJobRequest,
+} from "@swarmkit/proto/types";
+import {
+  pauseUpdate,
+  promoteUpdate,
+  restoreService,
+  resumeUpdate,
+  runJob,
+} from "../../../core/control/releases.ts";
+import type { Logger } from "../../base/log.ts";
+import { unwrap } from "../../base/refusal-error.ts";
+import type { LeaderRoute } from "../../grpc/forward/leader-route.ts";
+import type { Gate } from "../../grpc/server/call-context.ts";
+import type { ServiceHandlers } from "../../grpc/server/service.ts";
+import { addService } from "../../grpc/server/service.ts";
+import type { ControlApi } from "../api/control-api.ts";
+
+export function addReleaseService(
+  server: Server,
+  control: ControlApi,
+  options: { readonly gate: Gate; readonly log: Logger; readonly leader: LeaderRoute },
+): void {
+  const handlers: ServiceHandlers<"Releases"> = {
+    PauseUpdate: (request: PauseUpdateRequest) => control.write(pauseUpdate, request).then(unwrap),
+    ResumeUpdate: (request: ResumeUpdateRequest) =>
+      control.write(resumeUpdate, request).then(unwrap),
+    PromoteUpdate: (request: PromoteUpdateRequest) =>
+      control.write(promoteUpdate, request).then(unwrap),
+    RestoreService: (request: RestoreServiceRequest) => {
+      const { serviceId, spec } = request;
+      return control
+        .write(restoreService, request, spec && { kind: "signatures", spec, serviceId })
+        .then(unwrap);
+    },
+    RunJob: (request: RunJobRequest) => control.write(runJob, request).then(unwrap),
+  };
+  addService(server, "Releases", handlers, options);
+}
