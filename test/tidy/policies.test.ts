@@ -12,9 +12,21 @@ const commands: Record<string, string> = {
   cluster: "`cluster update`",
 };
 
-function toRow({ label, flag, type, summary, protectsData, modes }: Policy): string {
+function toRow({
+  label,
+  flag,
+  type,
+  summary,
+  protectsData,
+  controlsReleases,
+  modes,
+}: Policy): string {
   const value = (type.placeholder ?? "true|false").replaceAll("|", " or ");
-  const notes = [modes && `${modes.join(" and ")} services only`, protectsData && "protects data"];
+  const notes = [
+    modes && `${modes.join(" and ")} services only`,
+    protectsData && "protects data",
+    controlsReleases && "controls releases",
+  ];
   const description = [summary, ...notes.filter(Boolean)].join("; ");
   return `| \`${label}\` | \`${flagName(flag)}\` | ${value} | ${description} |\n`;
 }

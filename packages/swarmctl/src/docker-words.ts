@@ -1,6 +1,5 @@
 // Hints for Docker commands that swarmctl does not have.
 
-const noChange = "it cannot be updated: create a new one and add it to its services with";
 const severalNames = "with several names; objects in use are not removed";
 
 const answers: Readonly<Record<string, string>> = {
@@ -16,14 +15,12 @@ const answers: Readonly<Record<string, string>> = {
     "use 'swarmctl task ls' for all tasks, or 'swarmctl service ps NAME' for one service",
   "swarmctl run": "use 'swarmctl service create' to run containers as a service",
   "swarmctl stats": "use 'swarmctl task stats' to see the resource usage of tasks",
-  "swarmctl config update": `${noChange} 'swarmctl service update NAME --config-add'`,
   "swarmctl network connect": "attach a service with 'swarmctl service create --network'",
   "swarmctl network disconnect":
     "detach a service with 'swarmctl service update NAME --network-rm'",
   "swarmctl network prune": `use 'swarmctl network rm' ${severalNames}`,
   "swarmctl node availability": "use 'swarmctl node update NODE --availability'",
   "swarmctl node label": "use 'swarmctl node update NODE --label-add'",
-  "swarmctl secret update": `${noChange} 'swarmctl service update NAME --secret-add'`,
   "swarmctl service restart": "use 'swarmctl service update NAME --force' to replace its tasks",
   "swarmctl service start": "use 'swarmctl service scale NAME=1'",
   "swarmctl service stop": "use 'swarmctl service scale NAME=0'",

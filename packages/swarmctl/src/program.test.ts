@@ -97,7 +97,6 @@ test("what Docker has under another name is answered with that", async () => {
     "ps",
     "node availability drain a",
     "service stop web",
-    "secret update key",
     "network prune",
   ];
   await expect(await transcribe(lines, { handlers })).toMatchFileSnapshot(golden("docker-words"));

@@ -1,8 +1,10 @@
 // Every command as its users see it: on a wide terminal, on an ordinary one, in a pipe, and as JSON.
+
 import { expect, test } from "vitest";
 import { commandArguments } from "./testing/command-arguments.ts";
 import { listCommands } from "./testing/list-commands.ts";
 import { type RunOptions, runSwarmctl } from "./testing/run-swarmctl.ts";
+import { smallReleases } from "./testing/small-releases.ts";
 import { smallSwarm } from "./testing/small-swarm.ts";
 
 function onTerminal(columns: number): RunOptions {
@@ -15,6 +17,9 @@ const files = new Map([
   ["/shop/compose.yaml", Buffer.from(compose)],
   ["/shop/own.pem", Buffer.from("PEM")],
 ]);
+
+const releaseCommands =
+  /^job |^service (?:history|pause|promote|resume)|^stack (?:history|rollback)/;
 
 const views: readonly (readonly [string, string, RunOptions])[] = [
   ["On a terminal of 160 columns", "", onTerminal(160)],
@@ -32,7 +37,7 @@ test.each(await listCommands())(
     for (const [title, flags, options] of views) {
       if (flags !== "" && command.flags["format"] === undefined) continue;
       const run = await runSwarmctl(line + flags, {
-        handlers: smallSwarm,
+        handlers: releaseCommands.test(words) ? smallReleases : smallSwarm,
         files: new Map(files),
         ...options,
       });

@@ -4,7 +4,7 @@
 import type { ChildProcess } from "node:child_process";
 import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
-import { formatShellLine } from "../../../packages/swarmctl/src/format/shell-line.ts";
+import { formatShellLine } from "../../../packages/spec/src/words/index.ts";
 import { runOrThrow } from "../../../scripts/lib/base/run.ts";
 import { ContainerHosts, type HostsOptions } from "../../../scripts/lib/hosts/container-hosts.ts";
 import { startUpstream } from "../../../scripts/lib/hosts/dns-upstream.ts";

@@ -188,7 +188,7 @@ test("a migration that is still running is waited for, and not started again", a
     for (const { conduct } of agents) conduct.ailing = new Set();
   };
   expect(await world.run(command)).toMatchObject({ exitCode: 0, writes: [] });
-  expect((await world.run(command)).writes).toEqual(["UpdateService"]);
+  expect((await world.run(command)).writes).toEqual(["UpdateService", "CreateResource"]);
 });
 
 describe("--prune", () => {
@@ -213,7 +213,7 @@ describe("--prune", () => {
     const using = (key: string) => `{${key}: {image: db, volumes: ['data:/d']}}\nvolumes: {data: }`;
     await world.run(deploy(using("db")));
     const { writes } = await world.run(deploy(using("postgres"), "--prune"));
-    expect(writes.slice(-2)).toEqual(["RemoveService", "CreateService"]);
+    expect(writes.slice(-3, -1)).toEqual(["RemoveService", "CreateService"]);
   });
 });
 
@@ -248,11 +248,11 @@ describe("a secret", () => {
       .map(({ spec }) => Buffer.from(spec.data).toString())
       .sort();
 
-  test("keeps only its current version and the one for a rollback", async () => {
+  test("keeps only the versions of the last three deployments", async () => {
     const world = new DeployWorld();
-    for (const password of ["1", "2"]) await world.run(using(password));
+    for (const password of ["0", "1", "2"]) await world.run(using(password));
     expect((await world.run(using("3"))).stdout).toMatch(/^- secret +shop_key +old version$/m);
-    expect(listData(world)).toEqual(["2", "3"]);
+    expect(listData(world)).toEqual(["1", "2", "3"]);
     expect((await world.run(using("3"))).writes).toEqual([]);
   });
 

@@ -8,12 +8,20 @@ import type {
   WatchMessage,
 } from "../../../packages/proto/gen/types.ts";
 import { getCodec } from "../../../packages/proto/src/index.ts";
+import { ownerIdOf } from "../../../packages/spec/src/releases/index.ts";
 import type { ControlClient } from "../../../packages/swarmctl/src/client/control-client.ts";
 import { RpcError } from "../../../packages/swarmctl/src/client/rpc-error.ts";
 import { fakeClient, type Handlers } from "../../../packages/swarmctl/src/testing/fake-client.ts";
 import { type Run, runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
 import { checkChange } from "../../../packages/swarmd/src/core/control/check-change.ts";
 import { controlHandlers } from "../../../packages/swarmd/src/core/control/handlers.ts";
+import {
+  pauseUpdate,
+  promoteUpdate,
+  restoreService,
+  resumeUpdate,
+  runJob,
+} from "../../../packages/swarmd/src/core/control/releases.ts";
 import { type Outcome, succeed } from "../../../packages/swarmd/src/core/lib/outcome.ts";
 import { createPrng, type Prng } from "../../../packages/swarmd/src/core/lib/prng.ts";
 import {
@@ -58,6 +66,13 @@ interface Process {
 
 /** A task with this command runs briefly and then exits with an error. */
 export const crashingCommand = "false";
+const releaseHandlers = {
+  PauseUpdate: { kind: "write", run: pauseUpdate },
+  PromoteUpdate: { kind: "write", run: promoteUpdate },
+  RestoreService: { kind: "write", run: restoreService },
+  ResumeUpdate: { kind: "write", run: resumeUpdate },
+  RunJob: { kind: "write", run: runJob },
+};
 const stepMs = 1000;
 const commandMsMax = 3_600_000;
 
@@ -86,7 +101,10 @@ export class DeployWorld {
       for (const id of ["node-1", "node-2"]) {
         const description = { hostname: id, resources: { nanoCpus: 1e9 }, engine: { plugins } };
         tx.create("node", aNode({ id, status: { state: "UNKNOWN" }, description }));
-        this.swarm.addAgent(id);
+        this.swarm.addAgent(id).isJobBroken = ({ serviceAnnotations, spec }) =>
+          !this.isCauseFixed &&
+          ownerIdOf({ annotations: serviceAnnotations }) !== undefined &&
+          spec.container?.args[0] === crashingCommand;
       }
       return succeed(undefined);
     });
@@ -195,18 +213,20 @@ export class DeployWorld {
 
   #toHandlers({ lacksDryRun = false }: Command, writes: string[]): Handlers {
     const { swarm } = this;
-    const control = Object.entries(controlHandlers).map(([method, handler]) => {
-      const run = handler.run as (...parts: readonly unknown[]) => Outcome<object>;
-      const answer = (request: object): object => {
-        if (handler.kind === "read")
-          return unwrap(run(request, swarm.view, swarm.controlContext()));
-        const response = unwrap(swarm.write((tx) => run(request, tx, swarm.controlContext())));
-        writes.push(method);
-        swarm.settle();
-        return response;
-      };
-      return [method, answer];
-    });
+    const control = Object.entries({ ...controlHandlers, ...releaseHandlers }).map(
+      ([method, handler]) => {
+        const run = handler.run as (...parts: readonly unknown[]) => Outcome<object>;
+        const answer = (request: object): object => {
+          if (handler.kind === "read")
+            return unwrap(run(request, swarm.view, swarm.controlContext()));
+          const response = unwrap(swarm.write((tx) => run(request, tx, swarm.controlContext())));
+          writes.push(method);
+          swarm.settle();
+          return response;
+        };
+        return [method, answer];
+      },
+    );
     const dryRun: Handlers = { CheckChanges: (request) => this.#checkChanges(request) };
     return {
       ...Object.fromEntries(control),

@@ -9,9 +9,13 @@ export function findMethod(name: ManagerMethod): Method {
   if (name === "RemoveImage") return services.PushedImages.RemoveImage;
   if (name === "CountTasks") return services.Lists.CountTasks;
   if (name === "CheckChanges") return services.DryRun.CheckChanges;
-  return isGatewayMethod(name) ? services.Gateway[name] : services.Control[name];
+  if (isMethodOf(services.Releases, name)) return services.Releases[name];
+  return isMethodOf(services.Gateway, name) ? services.Gateway[name] : services.Control[name];
 }
 
-function isGatewayMethod(name: string): name is keyof typeof services.Gateway {
-  return Object.hasOwn(services.Gateway, name);
+function isMethodOf<Service extends object>(
+  service: Service,
+  name: string,
+): name is keyof Service & string {
+  return Object.hasOwn(service, name);
 }

@@ -1,5 +1,5 @@
-// Reads and writes the records in which the leader keeps the state of moves, drains and backups.
-import type { Resource } from "@swarmkit/proto/types";
+// Reads and writes the records in which the leader keeps the state of moves, drains, backups and releases.
+import type { Any, Resource } from "@swarmkit/proto/types";
 import type { RecordKind } from "@swarmkit/spec/stateful";
 import type { ControlClient } from "./control-client.ts";
 import { RpcError } from "./rpc-error.ts";
@@ -15,8 +15,27 @@ export async function listRecords<T>(
   kind: RecordKind<T>,
   key?: string,
 ): Promise<readonly Stored<T>[]> {
-  const names = key === undefined ? [] : [kind.namePrefix + key];
-  const { resources } = await client.call("ListResources", { filters: { kind: kind.kind, names } });
+  return await list(client, kind, { names: key === undefined ? [] : [kind.namePrefix + key] });
+}
+
+/** Lists the numbered records of one service or stack, oldest first. */
+export async function listRecordsOf<T extends { readonly number: number }>(
+  client: ControlClient,
+  kind: RecordKind<T>,
+  owner: string,
+): Promise<readonly Stored<T>[]> {
+  const all = await list(client, kind, { namePrefixes: [`${kind.namePrefix}${owner}/`] });
+  return all.toSorted((left, right) => left.record.number - right.record.number);
+}
+
+async function list<T>(
+  client: ControlClient,
+  kind: RecordKind<T>,
+  filters: { readonly names?: readonly string[]; readonly namePrefixes?: readonly string[] },
+): Promise<readonly Stored<T>[]> {
+  const { resources } = await client.call("ListResources", {
+    filters: { kind: kind.kind, ...filters },
+  });
   return resources.map((resource) => ({
     key: resource.annotations.name.slice(kind.namePrefix.length),
     record: kind.read(resource),
@@ -29,6 +48,7 @@ export async function createRecord<T>(
   { description, kind, write }: RecordKind<T>,
   key: string,
   record: T,
+  payload?: Any,
 ): Promise<string> {
   await client
     .call("CreateExtension", { annotations: { name: kind }, description })
@@ -36,6 +56,7 @@ export async function createRecord<T>(
   const { resource } = await client.call("CreateResource", {
     kind,
     annotations: write(key, record),
+    payload,
   });
   return resource?.id ?? "";
 }

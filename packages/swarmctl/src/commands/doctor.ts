@@ -1,6 +1,6 @@
+import { formatShellLine } from "@swarmkit/spec/words";
 import { type AnyCommand, defineCommand } from "../define-command.ts";
 import { CommandExit, exitCodes, usageError } from "../errors.ts";
-import { formatShellLine } from "../format/shell-line.ts";
 import { diagnoseHost } from "../hosts/diagnose-host.ts";
 import { formatReport } from "../hosts/format-report.ts";
 import { sshArguments } from "../ssh/target.ts";

@@ -1,4 +1,4 @@
-// Arguments and flags shared by `secret create` and `config create`.
+// Arguments and flags shared by the commands that create and update secrets and configs.
 import type { ConfigSpec, DeepPartial } from "@swarmkit/proto/types";
 import { parseName } from "../args/text.ts";
 import type { CommandInput, FlagRecords, FlagValues, OptionalArgument } from "../define-command.ts";
@@ -33,7 +33,10 @@ export const payloadFlags: FlagRecords<PayloadFlags> = {
 };
 
 /** Returns the data file, or undefined if none is given. Throws CliError if two are given. */
-export function findPayloadFile({ more, flags }: CommandInput<PayloadFlags>): string | undefined {
+export function findPayloadFile({
+  more,
+  flags,
+}: CommandInput<Pick<PayloadFlags, "file">>): string | undefined {
   const [file] = more;
   if (file === undefined || flags.file === undefined) return file ?? flags.file;
   const what = `both ${file} and --file ${flags.file} were given`;

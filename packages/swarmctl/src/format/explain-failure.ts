@@ -1,7 +1,9 @@
 // Explains why a task or its predecessors in the slot failed, and suggests a fix.
+
 import type { Task } from "@swarmkit/proto/types";
+import { backOffOf } from "@swarmkit/spec/releases";
 import type { Reason } from "./explain-placement.ts";
-import { formatAgo, formatSpan, toMs } from "./time.ts";
+import { formatAgo, formatRelative, formatSpan, toMs } from "./time.ts";
 
 /** A task that has run this long has recovered from earlier failures, unless those spanned a longer time. */
 const recoveredMs = 10 * 60_000;
@@ -89,6 +91,8 @@ export interface Failures {
   readonly count: number;
   readonly first: Task;
   readonly last: Task;
+  /** Set if the leader counts the crashes, in which case `count` is exact. 0 once the next attempt has started. */
+  readonly retryAtMs?: number;
 }
 
 /** Finds the failures of earlier tasks in the slot. Undefined if there are none or the task has recovered. */
@@ -97,9 +101,12 @@ export function findFailures(
   places: readonly Task[],
   nowMs: number,
 ): Failures | undefined {
+  const backOff = backOffOf(task);
+  // With back-off, a task that exits with 0 and is restarted has crashed too.
+  const states = ["FAILED", "REJECTED", ...(backOff === undefined ? [] : ["COMPLETE"])];
   const failed = places
     .filter((other) => toMs(other.meta.createdAt) < toMs(task.meta.createdAt))
-    .filter(({ status }) => status.state === "FAILED" || status.state === "REJECTED")
+    .filter(({ status }) => states.includes(status.state))
     .filter((other) => isAskedAlike(other, task))
     .sort((left, right) => endedMs(left) - endedMs(right));
   const [first] = failed;
@@ -107,7 +114,9 @@ export function findFailures(
   if (first === undefined || last === undefined) return undefined;
   const isOver = nowMs - endedMs(last) > Math.max(recoveredMs, endedMs(last) - endedMs(first));
   if (task.status.state === "RUNNING" && isOver) return undefined;
-  return { count: failed.length, first, last };
+  if (backOff === undefined || backOff.crashes === 0) return { count: failed.length, first, last };
+  const retryAtMs = task.desiredState === "READY" ? toMs(task.meta.createdAt) + backOff.delayMs : 0;
+  return { count: backOff.crashes, first, last, retryAtMs };
 }
 
 function describeFailures(failures: Failures, nowMs: number): string {
@@ -118,9 +127,14 @@ function describeFailures(failures: Failures, nowMs: number): string {
 
 /**
  * For example `has failed at least 6 times in 2 minutes, most recently with exit code 3`. The count is a lower bound, because
- * task history is limited.
+ * task history is limited, unless the service has restart back-off.
  */
-export function describeLoop({ count, first, last }: Failures, nowMs: number): string {
+export function describeLoop({ count, first, last, retryAtMs }: Failures, nowMs: number): string {
+  if (retryAtMs !== undefined) {
+    const next =
+      retryAtMs === 0 ? "" : ` (next attempt ${formatRelative(Math.max(retryAtMs, nowMs), nowMs)})`;
+    return `has crashed ${count} times in a row, most recently${describeEnd(last)}${next}`;
+  }
   const span = formatSpan(nowMs - endedMs(first)) || "1 second";
   return `has failed at least ${count} times in ${span}, most recently${describeEnd(last)}`;
 }
@@ -140,6 +154,7 @@ function lastWords({ status }: Task): string {
 
 /** Returns the text after "failed": ` with exit code 3`, or the node's error message. */
 export function describeEnd(task: Task): string {
+  if (task.status.state === "COMPLETE") return " with exit code 0";
   const words = lastWords(task);
   const [, code, cause] = /non-zero exit \((\d+)\)(?:: (.*))?/.exec(words) ?? [];
   if (code === undefined) return `: ${words}`;

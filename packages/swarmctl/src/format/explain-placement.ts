@@ -2,6 +2,7 @@
 
 import type { Node, PortConfig, Task } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
+import { formatShellLine } from "@swarmkit/spec/words";
 import { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
 import { describeMissingOverlays } from "./explain-networks.ts";
 import { adviseOnFull, fullNetworksIn } from "./explain-subnets.ts";
@@ -9,7 +10,6 @@ import { findLocalData, type LocalData, warnOfMove } from "./local-data.ts";
 import { nameSome, nodeName } from "./names.ts";
 import { findPredecessor, type Predecessor, placementParts } from "./predecessor.ts";
 import { formatBytes, formatCpus, formatGenericResource } from "./quantity.ts";
-import { formatShellLine } from "./shell-line.ts";
 
 /** A reason why a task is not running, and its remedy. */
 export interface Reason {

@@ -3,6 +3,7 @@ import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { engineShutdownMessage, isTerminal, isWanted } from "@swarmkit/spec";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import { isAwaitingNode, isHeld, type MoveRecord } from "@swarmkit/spec/stateful";
+import { formatShellLine } from "@swarmkit/spec/words";
 import { formatDetails } from "./details.ts";
 import { explainAwaited } from "./explain-awaited.ts";
 import {
@@ -19,7 +20,6 @@ import { findLocalData, warnOfMove } from "./local-data.ts";
 import { nodeName } from "./names.ts";
 import { placeOf } from "./predecessor.ts";
 import { toPrintable } from "./printable.ts";
-import { formatShellLine } from "./shell-line.ts";
 import { latestTask } from "./slot-task.ts";
 import { findPortProblems } from "./taken-ports.ts";
 import { formatAgo, toMs } from "./time.ts";

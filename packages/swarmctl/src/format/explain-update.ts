@@ -1,5 +1,7 @@
 // Explains a service update that was paused or rolled back.
+
 import type { Service, Task } from "@swarmkit/proto/types";
+import { findHoldReason, type HoldReason } from "@swarmkit/spec/releases";
 import { adviseAfter, describeEnd } from "./explain-failure.ts";
 import type { Reason } from "./explain-placement.ts";
 import { formatAgo, toMs } from "./time.ts";
@@ -16,7 +18,7 @@ export function explainUpdate(
   const { completedAt, message = "", state } = service.updateStatus ?? {};
   const { name } = service.spec.annotations;
   if (state === "PAUSED" || state === "ROLLBACK_PAUSED") {
-    const remedy = `apply a fix with 'swarmctl service update ${name}', or run 'swarmctl service rollback ${name}'`;
+    const remedy = adviseOnPause(findHoldReason(service), name);
     return [{ why: `its service is ${state}: ${message}`, remedy }];
   }
   if (state !== "ROLLBACK_STARTED" && state !== "ROLLBACK_COMPLETED") return [];
@@ -32,6 +34,20 @@ export function explainUpdate(
   }
   const why = state === "ROLLBACK_STARTED" ? `${what}: ${message}` : what;
   return [{ why, remedy: `run 'swarmctl service ps ${name}' to see the tasks of both versions` }];
+}
+
+export function adviseOnPause(hold: HoldReason | undefined, name: string): string {
+  const run = (verb: string): string => `'swarmctl ${verb} ${name}'`;
+  if (hold === "hook" || hold === "hook-failed")
+    return `run ${run("job logs")} to see the hook's output`;
+  const fix = `apply a fix with ${run("service update")}`;
+  const next =
+    hold === "promotion"
+      ? `run ${run("service promote")}`
+      : hold === "paused"
+        ? `run ${run("service resume")}`
+        : fix;
+  return `${next}, or run ${run("service rollback")}`;
 }
 
 function findFailedInUpdate(

@@ -3,7 +3,7 @@ import type { CertificateStatus, RouteStatus, Timestamp } from "@swarmkit/proto/
 import { routeKey } from "@swarmkit/spec/gateway";
 import type { Rows } from "./rows/row.ts";
 import type { Table } from "./table.ts";
-import { formatSpan } from "./time.ts";
+import { formatRelative } from "./time.ts";
 
 export interface ListedRoute extends RouteStatus {
   /** The host and the path. */
@@ -101,9 +101,5 @@ function stateOf({ problem, state }: CertificateStatus): string {
 }
 
 function formatMoment(moment: Timestamp | undefined, nowMs: number): string {
-  if (moment === undefined) return "";
-  const spanMs = moment.seconds * 1000 - nowMs;
-  const span = formatSpan(Math.abs(spanMs));
-  if (span === "") return "now";
-  return spanMs > 0 ? `in ${span}` : `${span} ago`;
+  return formatRelative((moment?.seconds ?? 0) * 1000, nowMs);
 }

@@ -1,6 +1,9 @@
 // Formats the progress of a rollout.
+
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
+import { readPolicy, showPolicy } from "@swarmkit/spec/policies";
+import { findHoldReason, promoteAfterPolicy } from "@swarmkit/spec/releases";
 import type { NamesById } from "./names.ts";
 import { placeOf, type TasksByPlace } from "./predecessor.ts";
 import { toPrintable } from "./printable.ts";
@@ -13,10 +16,26 @@ export interface Counts {
 }
 
 /** Formats a line such as `web: 3/5 tasks running`. */
-export function formatCounts({ spec, jobStatus }: Service, counts: Counts): string {
+export function formatCounts(service: Service, counts: Counts): string {
+  const { spec, jobStatus } = service;
   const { ready, wanted = ready + counts.pending.length } = counts;
-  const verb = jobStatus === undefined ? "running" : "completed";
+  const running = findHoldReason(service) === undefined ? "running" : "running the new version";
+  const verb = jobStatus === undefined ? running : "completed";
   return `${toPrintable(spec.annotations.name)}: ${ready}/${wanted} tasks ${verb}`;
+}
+
+/** Says what a held update is waiting for. Undefined if it is not waiting. */
+export function describeWaiting(service: Service): string | undefined {
+  const name = toPrintable(service.spec.annotations.name);
+  const reason = findHoldReason(service);
+  if (reason === "hook") return `${name}: waiting for the pre-deploy hook`;
+  if (reason !== "promotion") return undefined;
+  const commands = `'swarmctl service promote ${name}' or 'swarmctl service rollback ${name}'`;
+  if (!Number.isFinite(readPolicy(promoteAfterPolicy, service.spec))) {
+    return `${name}: the update is held at its canaries; run ${commands}`;
+  }
+  const period = showPolicy(promoteAfterPolicy, service.spec);
+  return `${name}: the update continues once its canaries have run for ${period}; to decide now, run ${commands}`;
 }
 
 /** Formats the counts, followed by as many in-progress tasks as fit on the terminal. */
@@ -31,7 +50,10 @@ export function formatLive(
   },
 ): readonly string[] {
   const isByNode = isGlobal(service.spec);
-  const sorted = [...counts.pending].sort((left, right) => left.slot - right.slot);
+  // A held update is not waiting for the tasks that it leaves alone.
+  const isHeld = findHoldReason(service) !== undefined;
+  const pending = counts.pending.filter(({ status }) => !isHeld || status.state !== "RUNNING");
+  const sorted = pending.sort((left, right) => left.slot - right.slot);
   const shown = sorted.slice(0, Math.max(0, room.rows));
   const lines = shown.map((task) => {
     const node = room.nodeNames.get(task.nodeId) ?? task.nodeId;

@@ -25,6 +25,14 @@ export function formatAgo(timestamp: Timestamp | undefined, nowMs: number): stri
   return agoMs > 0 ? `${words} ago` : `${words} from now`;
 }
 
+/** Formats a time in Unix milliseconds as "in 3 minutes" or "3 minutes ago". Empty for 0. */
+export function formatRelative(timeMs: number, nowMs: number): string {
+  if (timeMs === 0) return "";
+  const span = formatSpan(Math.abs(timeMs - nowMs));
+  if (span === "") return "now";
+  return timeMs > nowMs ? `in ${span}` : `${span} ago`;
+}
+
 /** Formats a duration such as "3 minutes". Empty for less than a second. */
 export function formatSpan(spanMs: number): string {
   const [name, unitMs] = units.find(([, lengthMs]) => spanMs >= lengthMs) ?? [];

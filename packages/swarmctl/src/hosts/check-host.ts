@@ -1,5 +1,5 @@
 // Checks a host using only its facts. These functions are pure, because the facts include the host's time.
-import { formatShellLine } from "../format/shell-line.ts";
+import { formatShellLine } from "@swarmkit/spec/words";
 import { checkSwarmd } from "./check-swarmd.ts";
 import { type Finding, sortFindings } from "./finding.ts";
 import {

@@ -7,6 +7,7 @@ import {
   findNewPolicies,
   findUnawareManagers,
   readPolicy,
+  releasesFeature,
   servicePolicies,
   signatureKeysPolicy,
   storesImages,
@@ -34,6 +35,7 @@ export function checkResilience(facts: ResilienceFacts, nowMs: number): readonly
     ...checkCertificates(facts, nowMs),
     ...checkZones(facts),
     ...checkPolicies(facts),
+    ...checkReleases(facts),
     ...checkSignatures(facts),
     ...checkPressure(facts),
   ];
@@ -117,6 +119,26 @@ function checkPolicies({ nodes, services }: ResilienceFacts): readonly Finding[]
       weight: "limits",
       what: `the data of ${nameSome(exposed.map(serviceName))} is not protected under every leader`,
       why: `${nameSome(unaware)} would ignore --sticky-volumes and --replace-after`,
+      remedy: "upgrade or demote these managers",
+    },
+  ];
+}
+
+function checkReleases({ nodes, services }: ResilienceFacts): readonly Finding[] {
+  const unaware = findUnawareManagers(nodes, releasesFeature);
+  if (unaware.length === 0) return [];
+  const exposed = services.filter(({ spec }) =>
+    findNewPolicies(servicePolicies, spec, undefined).some(
+      ({ controlsReleases }) => controlsReleases,
+    ),
+  );
+  if (exposed.length === 0) return [];
+  return [
+    {
+      subject: "managers",
+      weight: "limits",
+      what: `${nameSome(exposed.map(serviceName))} would not work as configured under every leader`,
+      why: `${nameSome(unaware)} would ignore --cron, --pre-deploy and --update-canary`,
       remedy: "upgrade or demote these managers",
     },
   ];

@@ -1,16 +1,25 @@
 // Decides whether a service has converged.
+
 import { isDeepStrictEqual } from "node:util";
 import type { Service, Task } from "@swarmkit/proto/types";
-import { defaultUpdateMonitorMs, fromDuration } from "@swarmkit/spec";
+import { defaultUpdateMonitorMs, fromDuration, isWanted } from "@swarmkit/spec";
+import { readPolicy } from "@swarmkit/spec/policies";
+import { findHoldReason, type HoldReason, promoteAfterPolicy } from "@swarmkit/spec/releases";
 import type { Instances } from "./count-instances.ts";
 import type { ServiceView } from "./service-view.ts";
 
 export type Verdict =
   /** `checkAtMs` is when the service may be done without any further event. */
   | { readonly kind: "under-way"; readonly checkAtMs?: number }
+  /** Also when the canaries are running and only the user can promote them. */
   | { readonly kind: "done" }
   | { readonly kind: "removed" }
-  | { readonly kind: "paused"; readonly why: string; readonly wayBack: WayBack }
+  | {
+      readonly kind: "paused";
+      readonly why: string;
+      readonly wayBack: WayBack;
+      readonly hold?: HoldReason;
+    }
   | { readonly kind: "rolled-back" | "failed" | "crash-loop"; readonly why: string };
 
 /** What a rollback would restore. */
@@ -40,8 +49,12 @@ export function judge(situation: Situation): Verdict {
   if (service === undefined || instances === undefined) return { kind: "removed" };
   if (view.isOutdated) return { kind: "under-way" };
   const { state, message = "" } = service.updateStatus ?? {};
+  const hold = findHoldReason(service);
+  if (hold === "hook") return { kind: "under-way" };
+  if (hold === "promotion") return { kind: awaitsUser(view, service) ? "done" : "under-way" };
   if (state === "PAUSED" || state === "ROLLBACK_PAUSED") {
-    return { kind: "paused", why: explain(view, message), wayBack: findWayBack(service) };
+    const why = explain(view, message);
+    return { kind: "paused", why, wayBack: findWayBack(service), ...(hold && { hold }) };
   }
   if (state === "UPDATING" || state === "ROLLBACK_STARTED") return { kind: "under-way" };
   if (state === "ROLLBACK_COMPLETED" && rolledBackWhy !== undefined) {
@@ -60,9 +73,28 @@ export function judge(situation: Situation): Verdict {
   return situation.nowMs >= checkAtMs ? { kind: "done" } : { kind: "under-way", checkAtMs };
 }
 
-function findWayBack({ spec, previousSpec, updateStatus }: Service): WayBack {
-  // An automatic rollback clears the previous spec.
-  if (previousSpec === undefined && updateStatus?.state === "ROLLBACK_PAUSED") {
+export function hasHookFailed(verdict: Verdict): boolean {
+  return verdict.kind === "paused" && verdict.hold === "hook-failed";
+}
+
+/** Whether the held service has all its tasks, of either version, and no timer will promote it. */
+function awaitsUser({ tasks }: ServiceView, { spec }: Service): boolean {
+  const slots = new Set(
+    tasks.filter(({ desiredState }) => desiredState !== "REMOVE").map(({ slot }) => slot),
+  );
+  return (
+    !Number.isFinite(readPolicy(promoteAfterPolicy, spec)) &&
+    slots.size >= (spec.replicated?.replicas ?? 0) &&
+    tasks.filter(isWanted).every(({ status }) => status.state === "RUNNING")
+  );
+}
+
+function findWayBack(service: Service): WayBack {
+  const { spec, previousSpec, updateStatus } = service;
+  // An automatic rollback clears the previous spec, and a held first deployment has none.
+  const mayLack =
+    updateStatus?.state === "ROLLBACK_PAUSED" || findHoldReason(service) !== undefined;
+  if (previousSpec === undefined && mayLack) {
     return { kind: "none" };
   }
   const isSame = previousSpec !== undefined && isDeepStrictEqual(previousSpec.task, spec.task);

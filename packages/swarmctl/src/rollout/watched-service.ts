@@ -15,6 +15,8 @@ export class WatchedService {
   hasChanged = true;
   /** The final task count has been printed. */
   isConcluded = false;
+  /** The last line printed about a hold. */
+  waiting: string | undefined;
   readonly #rollout: Rollout;
   readonly #crashes: CrashWatch | undefined;
   #progress: Progress = unknown({ kind: "under-way" });

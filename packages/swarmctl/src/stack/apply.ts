@@ -4,7 +4,7 @@ import { RpcError } from "../client/rpc-error.ts";
 import { RetryBudget } from "../commands/retry-budget.ts";
 import type { CommandContext } from "../context.ts";
 import { CliError } from "../errors.ts";
-import { DeploymentRecord } from "./deployment-record.ts";
+import { DeploymentRecord, toIntent } from "./deployment-record.ts";
 import type { Changes, ObjectChange, ServiceChange } from "./list-changes.ts";
 import { type Prepared, planAndCheck } from "./plan-and-check.ts";
 import { loadPresent, nameOf } from "./present.ts";
@@ -54,7 +54,7 @@ class Deployment {
     this.#context = context;
     this.#options = options;
     this.#prepared = prepared;
-    this.#record = new DeploymentRecord(context, prepared.input);
+    this.#record = new DeploymentRecord(context, prepared.plan.stack, toIntent(prepared.input));
     this.#wait = new StackWait(context, options.isQuiet, given.timeoutMs);
   }
 

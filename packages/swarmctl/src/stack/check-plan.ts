@@ -4,6 +4,7 @@ import { getCodec } from "@swarmkit/proto";
 import type { Node, PortConfig, Service } from "@swarmkit/proto/types";
 import { isUpdatePaused, meetsConstraints } from "@swarmkit/spec";
 import type { BindSource, Problems, Stack, StackService } from "@swarmkit/spec/compose";
+import { findHoldReason } from "@swarmkit/spec/releases";
 import { stackOf } from "@swarmkit/spec/stack";
 import type { CommandContext } from "../context.ts";
 import { nodeName } from "../format/names.ts";
@@ -77,10 +78,11 @@ function warnOfPausedUpdates(services: StackPlan["services"], problems: Noting):
   for (const step of services) {
     if (step.kind !== "keep" || !isUpdatePaused(step.service)) continue;
     const { name } = step.wanted;
+    const isHeld = findHoldReason(step.service) !== undefined;
     problems.warn(undefined, {
       what: `the update of service ${name} is paused`,
-      why: "its new tasks have failed",
-      remedy: `run 'swarmctl service ps ${name}' to see them`,
+      why: isHeld ? (step.service.updateStatus?.message ?? "") : "its new tasks have failed",
+      remedy: `run 'swarmctl service ps ${name}' to see ${isHeld ? "its tasks" : "them"}`,
     });
   }
 }

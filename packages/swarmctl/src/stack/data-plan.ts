@@ -1,5 +1,6 @@
 // Matches the secrets and configs in the files to swarm objects. Their data is immutable, so changed data gets a new
 // object with a new name, and services are updated to use it.
+
 import { createHmac } from "node:crypto";
 import type {
   Config,
@@ -8,8 +9,10 @@ import type {
   Driver,
   Secret,
   SecretSpec,
+  ServiceSpec,
 } from "@swarmkit/proto/types";
 import { otherMarkers } from "@swarmkit/spec/labels";
+import { versionPrefixLengthMax } from "../versions/series.ts";
 import { nameOf } from "./present.ts";
 
 /**
@@ -20,7 +23,6 @@ export const contentLabel: string = otherMarkers.content;
 
 /** Digest length in hex digits, enough to avoid collisions between versions of one secret. */
 const digestLength = 12;
-const nameLengthMax = 64;
 
 export type DataKind = "secret" | "config";
 export type DataObject = Secret | Config;
@@ -54,7 +56,7 @@ export function digestOf({ spec, data }: WantedData, clusterId: string): string 
 
 /** Returns the name of a later version. The first version keeps the plain name, so that other clients can find it. */
 export function versionName(name: string, digest: string): string {
-  return `${name.slice(0, nameLengthMax - digestLength - 1)}-${digest}`;
+  return `${name.slice(0, versionPrefixLengthMax)}-${digest}`;
 }
 
 /** Whether an object is a version of the named secret or config. */
@@ -135,4 +137,10 @@ export function toDataSpec(
     ...(hasDigest ? { [contentLabel]: digestOf(wanted, clusterId) } : {}),
   };
   return { ...spec, annotations: { name, labels }, data };
+}
+
+/** Returns the IDs of the secrets and configs that a spec refers to. */
+export function listDataIds(spec: Pick<ServiceSpec, "task"> | undefined): readonly string[] {
+  const { secrets = [], configs = [] } = spec?.task.container ?? {};
+  return [...secrets.map(({ secretId }) => secretId), ...configs.map(({ configId }) => configId)];
 }

@@ -16,19 +16,23 @@ const digestLabel = "digest";
 /** Maximum attempts to write the record when racing with other deployments. */
 const attemptsMax = 10;
 
+/** Equal for deployments of identical files. */
+export function toIntent({ stack, data, present, prunes }: PlanInput): unknown {
+  const specs = [...stack.services, ...stack.networks].map(({ spec }) => spec);
+  const contents = data.map((wanted) => [wanted.spec, digestOf(wanted, present.clusterId)]);
+  return [specs, stack.volumes, contents, prunes];
+}
+
 export class DeploymentRecord {
   readonly #context: CommandContext;
   readonly #stack: string;
   readonly #digest: string;
 
-  /** Deployments of identical files have the same digest, so they do not cancel each other. */
-  constructor(context: CommandContext, { stack, data, present, prunes }: PlanInput) {
+  /** Deployments with the same `intent` do not cancel each other. */
+  constructor(context: CommandContext, stack: string, intent: unknown) {
     this.#context = context;
-    this.#stack = stack.name;
-    const specs = [...stack.services, ...stack.networks].map(({ spec }) => spec);
-    const contents = data.map((wanted) => [wanted.spec, digestOf(wanted, present.clusterId)]);
-    const wanted = JSON.stringify([specs, stack.volumes, contents, prunes]);
-    this.#digest = createHash("sha256").update(wanted).digest("hex");
+    this.#stack = stack;
+    this.#digest = createHash("sha256").update(JSON.stringify(intent)).digest("hex");
   }
 
   /** Makes this deployment the stack's newest. */

@@ -1,12 +1,13 @@
 // Finds the objects that a deployment removes: old versions of secrets and configs and, with --prune, anything no
 // longer in the files.
-import type { ServiceSpec } from "@swarmkit/proto/types";
+
 import { isCurrent } from "@swarmkit/spec";
-import { type DataKind, type DataObject, isVersionOf } from "./data-plan.ts";
+import { type DataKind, type DataObject, isVersionOf, listDataIds } from "./data-plan.ts";
 import { findNetworkUsers } from "./network-plan.ts";
 import type { PlanInput, StackPlan } from "./plan.ts";
 import { nameOf, ofStack } from "./present.ts";
 import type { ServiceStep } from "./service-plan.ts";
+import { listKeptDataIds } from "./stack-history.ts";
 
 export type RemovedKind = "service" | "network" | DataKind;
 
@@ -18,7 +19,7 @@ export interface Removal {
   readonly isOldVersion?: boolean;
 }
 
-type Input = Pick<PlanInput, "stack" | "present" | "prunes">;
+type Input = Pick<PlanInput, "stack" | "present" | "initial" | "prunes" | "history">;
 type Steps = Pick<StackPlan, "networks" | "data" | "services">;
 
 export function findRemovals(input: Input, steps: Steps): readonly Removal[] {
@@ -48,6 +49,7 @@ function findUnusedNetworks({ stack, present }: Input, { networks }: Steps): rea
 function findUnusedData(input: Input, steps: Steps): readonly Removal[] {
   const { stack, present, prunes } = input;
   const used = findUsedData(input, steps);
+  const recent = listKeptDataIds(input.history, isChanging(input, steps));
   const find = (kind: DataKind, objects: readonly DataObject[]): readonly Removal[] => {
     const declared = kind === "secret" ? stack.secrets : stack.configs;
     const external = new Set(declared.flatMap(({ name, spec }) => (spec ? [] : [name])));
@@ -55,18 +57,26 @@ function findUnusedData(input: Input, steps: Steps): readonly Removal[] {
       const name = nameOf(object);
       if (used.has(object.id) || external.has(name)) return [];
       const isOldVersion = declared.some((one) => one.spec && isVersionOf(one.name, object));
+      if (isOldVersion && recent.has(object.id)) return [];
       return isOldVersion || prunes ? [{ kind, id: object.id, name, isOldVersion }] : [];
     });
   };
   return [...find("secret", present.secrets), ...find("config", present.configs)];
 }
 
+/** Whether the deployment changes a service, or has done so before this plan was made. */
+function isChanging({ initial, present, stack }: Input, { services }: Steps): boolean {
+  const versions = new Map(initial.services.map(({ id, specVersion }) => [id, specVersion?.index]));
+  return (
+    services.some(({ kind }) => kind !== "keep") ||
+    ofStack(present.services, stack.name).some(
+      ({ id, specVersion }) => versions.get(id) !== specVersion?.index,
+    )
+  );
+}
+
 /** Returns the IDs of secrets and configs used by the files, current tasks, rollback specs or volumes. */
 function findUsedData({ present }: Input, { data, services }: Steps): ReadonlySet<string> {
-  const idsIn = (spec: Pick<ServiceSpec, "task"> | undefined): readonly string[] => {
-    const { secrets = [], configs = [] } = spec?.task.container ?? {};
-    return [...secrets.map(({ secretId }) => secretId), ...configs.map(({ configId }) => configId)];
-  };
   const idsOf = (kind: ServiceStep["kind"]): ReadonlySet<string> =>
     new Set(
       services.flatMap((step) =>
@@ -78,13 +88,13 @@ function findUsedData({ present }: Input, { data, services }: Steps): ReadonlySe
   const remaining = new Set(kept.map(({ id }) => id));
   return new Set([
     ...data.flatMap((step) => (step.kind === "create" ? [] : [step.object.id])),
-    ...services.flatMap((step) => (step.kind === "keep" ? [] : idsIn(step.spec))),
-    ...kept.flatMap(({ spec }) => idsIn(spec)),
+    ...services.flatMap((step) => (step.kind === "keep" ? [] : listDataIds(step.spec))),
+    ...kept.flatMap(({ spec }) => listDataIds(spec)),
     // An update replaces the previous spec. The actual removals come from the plan made after the update.
-    ...kept.flatMap(({ id, previousSpec }) => (updated.has(id) ? [] : idsIn(previousSpec))),
+    ...kept.flatMap(({ id, previousSpec }) => (updated.has(id) ? [] : listDataIds(previousSpec))),
     ...present.tasks
       .filter((task) => isCurrent(task) && remaining.has(task.serviceId))
-      .flatMap((task) => idsIn({ task: task.spec })),
+      .flatMap((task) => listDataIds({ task: task.spec })),
     ...present.volumes.flatMap(({ spec }) => spec.secrets.map(({ secret }) => secret)),
   ]);
 }

@@ -1,6 +1,8 @@
 // Finds services whose last deployment did not finish, and decides how to continue safely.
+
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isCurrent, isJob, isUpdatePaused, isWanted } from "@swarmkit/spec";
+import { findHoldReason } from "@swarmkit/spec/releases";
 import { toMs } from "../format/time.ts";
 import { countInstances } from "../rollout/count-instances.ts";
 import { monitorMs } from "../rollout/judge.ts";
@@ -19,7 +21,11 @@ export function findRetries(
   const tasksByService = Map.groupBy(tasks, ({ serviceId }) => serviceId);
   for (const service of services) {
     const own = tasksByService.get(service.id) ?? [];
-    if (hasFailedForGood(service, own)) retries.set(service.id, "rerun");
+    const hold = findHoldReason(service);
+    // A new attempt passes through the hook and the canaries again. Any other hold is not a failure.
+    if (hold === "hook-failed" || hold === "canary-failed") retries.set(service.id, "rerun");
+    else if (hold !== undefined) continue;
+    else if (hasFailedForGood(service, own)) retries.set(service.id, "rerun");
     else if (isJob(service.spec) && own.some(isCurrent)) retries.set(service.id, "await");
     else if (isUpdatePaused(service) && isAtFullStrength(service, own, nowMs)) {
       retries.set(service.id, "resume");

@@ -8,7 +8,12 @@ import type { ServiceStep } from "./service-plan.ts";
 import type { VolumeStep } from "./volume-plan.ts";
 
 /** `+` is created, `~` updated, `-` removed and `=` unchanged. */
-type Line = readonly [sign: "+" | "~" | "-" | "=", kind: string, name: string, remark: string];
+export type Line = readonly [
+  sign: "+" | "~" | "-" | "=",
+  kind: string,
+  name: string,
+  remark: string,
+];
 
 export function formatPlan(plan: StackPlan): string {
   const lines: readonly Line[] = [
@@ -27,15 +32,19 @@ export function formatPlan(plan: StackPlan): string {
   ];
   const changes = lines.filter(([sign]) => sign !== "=");
   const kept = lines.length - changes.length;
-  const width = Math.max(0, ...changes.map(([, , name]) => name.length));
-  const text = changes
+  const text = formatLines(changes);
+  if (changes.length === 0) return `Stack ${plan.stack} is up to date\n`;
+  return kept === 0 ? text : `${text}${kept} unchanged\n`;
+}
+
+export function formatLines(lines: readonly Line[]): string {
+  const width = Math.max(0, ...lines.map(([, , name]) => name.length));
+  return lines
     .map(([sign, kind, name, remark]) =>
       `${sign} ${kind.padEnd(7)} ${toPrintable(name).padEnd(width)}  ${toPrintable(remark)}`.trimEnd(),
     )
     .map((line) => `${line}\n`)
     .join("");
-  if (changes.length === 0) return `Stack ${plan.stack} is up to date\n`;
-  return kept === 0 ? text : `${text}${kept} unchanged\n`;
 }
 
 function describeNetwork(step: NetworkStep): Line {

@@ -1,5 +1,7 @@
 // Plans everything that a deployment will do, before any change is made.
+
 import type { Stack } from "@swarmkit/spec/compose";
+import { numberOf, seriesOf } from "../versions/series.ts";
 import {
   type Comparisons,
   type DataKind,
@@ -18,6 +20,7 @@ import {
   type ServiceFacts,
   type ServiceStep,
 } from "./service-plan.ts";
+import type { StackRevision } from "./stack-history.ts";
 import { planVolumes, type VolumeStep } from "./volume-plan.ts";
 
 export interface StackPlan {
@@ -38,6 +41,7 @@ export interface PlanInput extends Pick<ServiceFacts, "retries" | "images" | "pr
   readonly comparisons: Comparisons;
   /** Whether to remove objects that are no longer in the files. */
   readonly prunes: boolean;
+  readonly history: readonly StackRevision[];
 }
 
 export function planStack(input: PlanInput): StackPlan {
@@ -85,8 +89,12 @@ function toReferences(
     name: nameOf(object),
   });
   const files = (kind: DataKind, all: readonly DataObject[]): ReadonlyMap<string, FileObject> => {
-    // External objects are referenced by their own names.
+    // External objects are referenced by their own names, and a series by that of its first version.
     const found = new Map(all.map((object) => [nameOf(object), toFile(object)]));
+    const later = all.filter((object) => numberOf(object) > 1);
+    for (const object of later.sort((left, right) => numberOf(left) - numberOf(right))) {
+      found.set(seriesOf(object), toFile(object));
+    }
     for (const step of data.filter(({ wanted }) => wanted.kind === kind)) {
       const file =
         step.kind === "create"

@@ -17,6 +17,7 @@ import { type PlanInput, planAllData } from "./plan.ts";
 import { type Prepared, planAndCheck } from "./plan-and-check.ts";
 import { byName, loadPresent, ofStack } from "./present.ts";
 import { reportProblems } from "./report-problems.ts";
+import { loadStackHistory } from "./stack-history.ts";
 import { uploadBinds } from "./upload-binds.ts";
 import { compareSecrets } from "./validate-changes.ts";
 
@@ -115,6 +116,7 @@ async function prepareStack(
   const dataSteps = planAllData({ data, present, comparisons: new Map() });
   const input: PlanInput = {
     stack,
+    history: await loadStackHistory(context.client, stack.name),
     present,
     initial: present,
     retries: findRetries(present, context.now()),

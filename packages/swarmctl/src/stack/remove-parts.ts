@@ -1,4 +1,6 @@
 // Removes the objects of a stack.
+import { runRecords } from "@swarmkit/spec/releases";
+import { listRecords } from "../client/records.ts";
 import { RpcError } from "../client/rpc-error.ts";
 import type { CommandContext } from "../context.ts";
 import { CliError } from "../errors.ts";
@@ -45,12 +47,12 @@ export async function removeParts(
     }
   };
   const services = removals.filter(({ kind }) => kind === "service");
+  // A service's runs are removed with it, and their tasks may hold the networks.
+  const ids = new Set(services.map(({ id }) => id));
+  const runs = waits && ids.size > 0 ? await listRecords(context.client, runRecords) : [];
+  const runIds = runs.flatMap(({ record }) => (ids.has(record.ownerId) ? [record.serviceId] : []));
   for (const service of services) await remove(service);
-  if (waits)
-    await awaitGone(
-      context,
-      services.map(({ id }) => id),
-    );
+  if (waits) await awaitGone(context, [...ids, ...runIds]);
   for (const other of removals.filter(({ kind }) => kind !== "service")) await remove(other);
   if (failures.length === 0) return;
   throw new CliError("failed", {

@@ -16,16 +16,21 @@ export function orderServices(
     (present.get(name)?.endpoint?.ports ?? []).some(
       ({ publishedPort }) => (publishers.get(publishedPort) ?? name) !== name,
     );
-  return inDependencyOrder([...services.filter(handsOver), ...services]);
+  return sortByDependencies([...services.filter(handsOver), ...services]);
+}
+
+interface Dependent {
+  readonly name: string;
+  readonly dependencies: ReadonlyMap<string, unknown>;
 }
 
 /** Cycles were rejected when the files were loaded. Iterative, because a chain can have thousands of services. */
-function inDependencyOrder(services: readonly StackService[]): readonly StackService[] {
+export function sortByDependencies<T extends Dependent>(services: readonly T[]): readonly T[] {
   const known = new Map(services.map((service) => [service.name, service]));
-  const visited = new Set<StackService>();
-  const ordered: StackService[] = [];
-  const path: { service: StackService; dependencies: Iterator<string> }[] = [];
-  const visit = (service: StackService | undefined): void => {
+  const visited = new Set<T>();
+  const ordered: T[] = [];
+  const path: { service: T; dependencies: Iterator<string> }[] = [];
+  const visit = (service: T | undefined): void => {
     if (service === undefined || visited.has(service)) return;
     visited.add(service);
     path.push({ service, dependencies: service.dependencies.keys() });

@@ -1,20 +1,14 @@
 // Waits for all services of a deployment, changed or not, and shows the last log lines of a failed task.
+
 import type { Service, Task } from "@swarmkit/proto/types";
-import { RpcError } from "../client/rpc-error.ts";
+import { showHookLog, showLastLines } from "../commands/last-log-lines.ts";
 import { endOf, explainInterruptedWait } from "../commands/service/rollout-errors.ts";
 import { ServicesWatch, type WatchFailure } from "../commands/service/services-watch.ts";
 import type { CommandContext } from "../context.ts";
-import { CliError } from "../errors.ts";
 import { toPrintable } from "../format/printable.ts";
 import { toMs } from "../format/time.ts";
-import { monitorMs } from "../rollout/judge.ts";
-import { TimedIterator } from "../timed-iterator.ts";
+import { hasHookFailed, monitorMs } from "../rollout/judge.ts";
 import { nameOf } from "./present.ts";
-
-const logLinesMax = 10;
-const logLineLengthMax = 500;
-/** The node of a failed task may be unreachable, and the error must not wait for it. */
-const logTimeoutMs = 3000;
 
 export class StackWait {
   readonly #context: CommandContext;
@@ -67,7 +61,8 @@ export class StackWait {
       const { name, lastCrash } = failure.watched;
       const error = endOf(failure.verdict, name, this.#timeoutMs, "'swarmctl stack deploy'");
       if (!isTolerated(name) || error.kind !== "not-converged") {
-        if (lastCrash !== undefined) await showLastLines(this.#context, lastCrash);
+        if (hasHookFailed(failure.verdict)) await showHookLog(this.#context, failure.watched.id);
+        else if (lastCrash !== undefined) await showLastLines(this.#context, lastCrash);
         throw error;
       }
       this.#context.tell(`Warning: ${toPrintable(error.message)}\n`);
@@ -86,35 +81,4 @@ export class StackWait {
       throw explainInterruptedWait(error, [...names][0] ?? "");
     }
   }
-}
-
-async function showLastLines(context: CommandContext, task: Task): Promise<void> {
-  const lines = (await readLastOutput(context, task)).split(/\r?\n/).filter((line) => line !== "");
-  if (lines.length === 0) return;
-  const shown = lines.slice(-logLinesMax).map((line) => `  ${line.slice(0, logLineLengthMax)}`);
-  const heading = `Last log lines of ${task.serviceAnnotations.name} (task ${task.id}):`;
-  context.tell([heading, ...shown].map((line) => `${toPrintable(line)}\n`).join(""));
-}
-
-/** Returns the logs that arrive before the timeout. A rejected task has none, and some log drivers cannot be read. */
-async function readLastOutput(
-  { client, now, pause }: CommandContext,
-  { id }: Task,
-): Promise<string> {
-  const request = { selector: { taskIds: [id] }, options: { tail: -1 - logLinesMax } };
-  const stream = new TimedIterator(client.subscribeLogs(request), pause);
-  const deadlineMs = now() + logTimeoutMs;
-  const pieces: Uint8Array[] = [];
-  try {
-    while (now() < deadlineMs) {
-      const next = await stream.next(deadlineMs - now());
-      if (next === undefined || next.done === true) break;
-      pieces.push(...next.value.messages.map(({ data }) => data));
-    }
-  } catch (error) {
-    if (!(error instanceof RpcError || error instanceof CliError)) throw error;
-  } finally {
-    stream.close();
-  }
-  return Buffer.concat(pieces).toString();
 }

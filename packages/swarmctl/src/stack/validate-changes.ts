@@ -1,4 +1,5 @@
 // Asks the manager to validate every change before the first is applied, and maps rejections to lines in the files.
+
 import { getCodec } from "@swarmkit/proto";
 import type { DeepPartial, PlannedChange, RefusedChange, ServiceSpec } from "@swarmkit/proto/types";
 import {
@@ -17,7 +18,7 @@ import {
   servicePolicies,
 } from "@swarmkit/spec/policies";
 import { findRefusedField } from "@swarmkit/spec/stack";
-import { isUnknownCall, RpcError } from "../client/rpc-error.ts";
+import { dryRun } from "../client/dry-run.ts";
 import { checkManagers } from "../commands/service/check-policies.ts";
 import type { CommandContext } from "../context.ts";
 import type { Comparisons, DataStep } from "./data-plan.ts";
@@ -52,7 +53,7 @@ export async function validateChanges(
   if (all.length === 0) return;
   const changes = all.map(({ request }) => getCodec("PlannedChange").create(request));
   const refusals =
-    (await dryRun(context, withoutPlainData(changes))) ?? checkAlone(changes, present);
+    (await dryRun(context.client, withoutPlainData(changes))) ?? checkAlone(changes, present);
   if (refusals.length === 0) {
     await checkManagers(
       context,
@@ -82,25 +83,11 @@ export async function compareSecrets(
   for (const step of steps) {
     if (step.kind !== "compare") continue;
     const requests = changeData(step, clusterId).map(({ request }) => request);
-    const refusals = await dryRun(context, requests);
+    const refusals = await dryRun(context.client, requests);
     if (refusals === undefined) break;
     comparisons.set(step.object.id, refusals.length === 0 ? "same" : "other");
   }
   return comparisons;
-}
-
-/** Returns undefined if the manager does not support dry runs or the request is too large. */
-async function dryRun(
-  { client }: CommandContext,
-  changes: readonly DeepPartial<PlannedChange>[],
-): Promise<readonly RefusedChange[] | undefined> {
-  try {
-    return (await client.call("CheckChanges", { changes })).refusals;
-  } catch (error) {
-    if (isUnknownCall(error)) return undefined;
-    if (error instanceof RpcError && /larger than max/.test(error.message)) return undefined;
-    throw error;
-  }
 }
 
 /**

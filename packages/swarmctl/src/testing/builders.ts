@@ -8,7 +8,7 @@ import type {
   Timestamp,
 } from "@swarmkit/proto/types";
 import { reportedLabels } from "@swarmkit/spec/labels";
-import { statefulFeature } from "@swarmkit/spec/policies";
+import { releasesFeature, statefulFeature } from "@swarmkit/spec/policies";
 
 /** The current time in tests: 2026-03-01T12:00:00Z. */
 export const testNowMs: number = Date.UTC(2026, 2, 1, 12);
@@ -31,7 +31,10 @@ export function aNode(hostname: string, parts: DeepPartial<Node> = {}): DeepPart
 
 /** The engine of a node that supports the policies and can copy volumes. */
 export function statefulEngine(engineVersion = ""): DeepPartial<EngineDescription> {
-  return { engineVersion, labels: { [reportedLabels.features]: statefulFeature } };
+  return {
+    engineVersion,
+    labels: { [reportedLabels.features]: `${statefulFeature},${releasesFeature}` },
+  };
 }
 
 export function aService(name: string, parts: DeepPartial<Service> = {}): DeepPartial<Service> {

@@ -169,7 +169,9 @@ function describeRequest(request: object): string {
     request,
     (key, value: unknown) => {
       if (isEmpty(value) && !presences.has(key)) return undefined;
-      return value instanceof Uint8Array ? Buffer.from(value).toString() : value;
+      if (!(value instanceof Uint8Array)) return value;
+      // zlib's output depends on the CPU.
+      return value[0] === 0x1f ? "(gzip data)" : Buffer.from(value).toString();
     },
     2,
   );

@@ -1,5 +1,6 @@
 // A fake manager that stores changes, for commands that read their own writes. It runs no tasks and does not support
 // dry runs.
+import type { DeepPartial, Resource } from "@swarmkit/proto/types";
 import type { Handlers } from "./fake-client.ts";
 import { fakeCluster, type Objects } from "./fake-cluster.ts";
 
@@ -15,7 +16,7 @@ export function storingCluster(initial: Objects): Handlers {
     secrets: [...secrets],
     configs: [...configs],
   };
-  const resources: Stored[] = [];
+  const resources: DeepPartial<Resource>[] = [];
   let count = 0;
   const create = <T extends Stored>(table: T[], object: T): T => {
     count += 1;
@@ -48,7 +49,11 @@ export function storingCluster(initial: Objects): Handlers {
     CreateConfig: ({ spec }) => ({ config: create(tables.configs, { spec }) }),
     RemoveConfig: ({ configId }) => remove(tables.configs, configId),
     CreateExtension: () => ({}),
-    ListResources: () => ({ resources }),
+    ListResources: ({ filters }) => ({
+      resources: resources.filter(({ annotations: { name = "" } = {}, kind }) =>
+        filters?.kind ? kind === filters.kind : filters?.names.includes(name),
+      ),
+    }),
     CreateResource: (request) => ({ resource: create(resources, request as Stored) }),
     UpdateResource: ({ resourceId, ...change }) => ({
       resource: update(resources, resourceId, change as Stored),

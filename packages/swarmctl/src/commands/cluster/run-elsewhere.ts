@@ -1,11 +1,12 @@
 // Docker runs `swarm init`, `join` and `unlock` through its engine. Here they are done by starting swarmd, so these
 // commands only print the command lines to run.
+
+import { formatShellLine } from "@swarmkit/spec/words";
 import { defaultPort, portOf, withPort } from "../../args/node-address.ts";
 import { parseText } from "../../args/text.ts";
 import type { CommandContext } from "../../context.ts";
 import type { FlagRecords, FlagValues, ValueFlag } from "../../define-command.ts";
 import { CliError, type ErrorParts } from "../../errors.ts";
-import { formatShellLine } from "../../format/shell-line.ts";
 
 export type Line = readonly string[];
 

@@ -1,6 +1,9 @@
-// Waits for one service to converge, and reports progress on stderr.
+// Waits for services to converge, and reports progress on stderr.
+
 import type { Service } from "@swarmkit/proto/types";
 import type { CommandContext } from "../../context.ts";
+import { hasHookFailed } from "../../rollout/judge.ts";
+import { showHookLog } from "../last-log-lines.ts";
 import { endOf, explainInterruptedWait } from "./rollout-errors.ts";
 import { ServicesWatch } from "./services-watch.ts";
 
@@ -13,14 +16,27 @@ export interface Awaited {
 
 /** Resolves when the service has converged. Throws CliError on failure or timeout. */
 export async function awaitService(context: CommandContext, awaited: Awaited): Promise<void> {
-  const { service, isRollback = false, isQuiet = false } = awaited;
-  const { name } = service.spec.annotations;
+  await awaitServices(context, [awaited.service], awaited);
+}
+
+/** Like `awaitService`. The first failure ends the wait. */
+export async function awaitServices(
+  context: CommandContext,
+  services: readonly Service[],
+  { isQuiet = false, isRollback = false }: Omit<Awaited, "service">,
+): Promise<void> {
+  const names = services.map(({ spec }) => spec.annotations.name);
+  if (names[0] === undefined) return;
   try {
     const watch = await ServicesWatch.open(context, { isQuiet, detectsCrashLoops: false });
-    watch.add({ service, sinceIndex: service.meta.version.index, isRollback });
-    const failure = await watch.until(new Set([name]));
-    if (failure !== undefined) throw endOf(failure.verdict, name, context.timeoutMs);
+    for (const service of services)
+      watch.add({ service, sinceIndex: service.meta.version.index, isRollback });
+    const failure = await watch.until(new Set(names));
+    if (failure === undefined) return;
+    const { verdict, watched } = failure;
+    if (hasHookFailed(verdict)) await showHookLog(context, watched.id);
+    throw endOf(verdict, watched.name, context.timeoutMs);
   } catch (error) {
-    throw explainInterruptedWait(error, name);
+    throw explainInterruptedWait(error, names[0]);
   }
 }

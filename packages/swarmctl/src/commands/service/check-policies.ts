@@ -7,6 +7,7 @@ import {
   checkServicePolicies,
   findNewPolicies,
   type Policy,
+  requiredFeature,
   servicePolicies,
 } from "@swarmkit/spec/policies";
 import { isUnknownCall, RpcError } from "../../client/rpc-error.ts";
@@ -23,7 +24,7 @@ export async function checkPolicies(
   await checkManagers(context, findNewPolicies(servicePolicies, spec, before));
 }
 
-/** Throws if a manager would ignore routes, or a policy that protects data. */
+/** Throws if a manager would ignore routes, or a policy that protects data or controls releases. */
 export async function checkManagers(
   { client }: CommandContext,
   policies: readonly Policy[],
@@ -35,7 +36,7 @@ export async function checkManagers(
       throw new RpcError("INVALID_ARGUMENT", `${why}: upgrade the managers first`);
     });
   }
-  if (!policies.some(({ protectsData }) => protectsData)) return;
+  if (policies.every((policy) => requiredFeature(policy) === undefined)) return;
   const [{ nodes }, { clusters }] = await Promise.all([
     client.call("ListNodes", { filters: { roles: ["MANAGER"] } }),
     client.call("ListClusters", {}),

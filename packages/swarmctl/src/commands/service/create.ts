@@ -1,5 +1,6 @@
 import { getCodec } from "@swarmkit/proto";
 import type { ServiceSpec } from "@swarmkit/proto/types";
+import { toCronTemplate } from "@swarmkit/spec/releases";
 import { type AnyCommand, defineCommand, flagName } from "../../define-command.ts";
 import { usageError } from "../../errors.ts";
 import { checkPolicies } from "./check-policies.ts";
@@ -19,7 +20,7 @@ export const serviceCreate: AnyCommand = defineCommand<WaitFlags>({
   async run(context, { flags, more }) {
     if (flags.quiet !== true) context.tell(explainMisplaced(more[1]));
     const change = await findChange(context, addWords(flags, more));
-    const changed = change(newSpec());
+    const changed = toCronTemplate(change(newSpec()));
     const { annotations, task } = changed;
     const name = annotations.name || makeServiceName(task.container?.image ?? "", context.random);
     const spec = { ...changed, annotations: { ...annotations, name } };

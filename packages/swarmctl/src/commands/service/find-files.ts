@@ -1,8 +1,11 @@
 // Resolves the secrets and configs that a service references.
+
 import type { ConfigReference, FileTarget, SecretReference } from "@swarmkit/proto/types";
 import type { FileReference } from "../../args/file-reference.ts";
 import type { CommandContext } from "../../context.ts";
 import type { ObjectKind } from "../../define-command.ts";
+import { type Described, nameOf } from "../../stack/present.ts";
+import { findNewest, versionPrefixLengthMax } from "../../versions/series.ts";
 import { notFound } from "../find-object.ts";
 
 /** Resolves secret names to references. Throws CliError if a secret does not exist. */
@@ -11,12 +14,12 @@ export async function findSecrets(
   wanted: readonly FileReference[] = [],
 ): Promise<readonly SecretReference[]> {
   if (wanted.length === 0) return [];
-  const filters = { names: wanted.map(({ name }) => name) };
+  const filters = toFilters(wanted);
   const { secrets } = await client.call("ListSecrets", { filters });
-  const idOf = idFinder("secret", secrets);
+  const find = toFinder("secret", secrets);
   return wanted.map((reference) => ({
-    secretId: idOf(reference.name),
-    secretName: reference.name,
+    secretId: find(reference.name).id,
+    secretName: nameOf(find(reference.name)),
     file: toFile(reference),
   }));
 }
@@ -27,27 +30,30 @@ export async function findConfigs(
   wanted: readonly FileReference[] = [],
 ): Promise<readonly ConfigReference[]> {
   if (wanted.length === 0) return [];
-  const filters = { names: wanted.map(({ name }) => name) };
+  const filters = toFilters(wanted);
   const { configs } = await client.call("ListConfigs", { filters });
-  const idOf = idFinder("config", configs);
+  const find = toFinder("config", configs);
   return wanted.map((reference) => ({
-    configId: idOf(reference.name),
-    configName: reference.name,
+    configId: find(reference.name).id,
+    configName: nameOf(find(reference.name)),
     file: toFile(reference),
   }));
 }
 
-interface Named {
-  readonly id: string;
-  readonly spec: { readonly annotations: { readonly name: string } };
+/** The prefixes match later versions, whose names may be truncated to make room for the digest. */
+function toFilters(wanted: readonly FileReference[]): { readonly namePrefixes: readonly string[] } {
+  return { namePrefixes: wanted.map(({ name }) => name.slice(0, versionPrefixLengthMax)) };
 }
 
-function idFinder(kind: ObjectKind, objects: readonly Named[]): (name: string) => string {
-  const ids = new Map(objects.map(({ id, spec }) => [spec.annotations.name, id]));
+/** The name of a series stands for its newest version. */
+function toFinder<T extends Described>(
+  kind: ObjectKind,
+  objects: readonly T[],
+): (name: string) => T {
   return (name) => {
-    const id = ids.get(name);
-    if (id === undefined) throw notFound(kind, name, []);
-    return id;
+    const object = findNewest(objects, name);
+    if (object === undefined) throw notFound(kind, name, []);
+    return object;
   };
 }
 

@@ -1,6 +1,9 @@
 import type { Service } from "@swarmkit/proto/types";
+import { findHoldReason } from "@swarmkit/spec/releases";
 import type { CommandContext } from "../../context.ts";
 import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { adviseOnPause } from "../../format/explain-update.ts";
+import { toPrintable } from "../../format/printable.ts";
 import { describeTakenPort, findPortProblems } from "../../format/taken-ports.ts";
 import { findService } from "../find-object.ts";
 import { listTasks, type TaskListFlags, taskListFlags } from "../list-tasks.ts";
@@ -14,6 +17,7 @@ export const servicePs: AnyCommand = defineCommand<TaskListFlags>({
     for (const name of names) services.push(await findService(context, name));
     const isForPeople = flags.quiet !== true && (flags.format ?? "table") === "table";
     if (isForPeople) await tellTakenPorts(context, services);
+    if (isForPeople) for (const service of services) tellHold(context, service);
     await listTasks(context, flags, {
       filters: { serviceIds: services.map(({ id }) => id) },
       isCurrent: flags.current === true,
@@ -21,6 +25,15 @@ export const servicePs: AnyCommand = defineCommand<TaskListFlags>({
     });
   },
 });
+
+function tellHold({ tell }: CommandContext, service: Service): void {
+  const hold = findHoldReason(service);
+  if (hold === undefined) return;
+  const { name } = service.spec.annotations;
+  tell(
+    `${toPrintable(`${name}: ${service.updateStatus?.message}; ${adviseOnPause(hold, name)}`)}\n`,
+  );
+}
 
 /** Reports published ports that a node cannot open. The task list does not show this problem. */
 async function tellTakenPorts(

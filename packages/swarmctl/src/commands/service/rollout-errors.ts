@@ -32,7 +32,7 @@ export function endOf(
       return new CliError("conflict", parts);
     }
     case "paused": {
-      const ways = [`use ${update} to apply a fix`, ...describeWayBack(verdict, name)];
+      const ways = [describeWayOn(verdict, name, update), ...describeWayBack(verdict, name)];
       const remedy = ways.join(", or ");
       const parts = { what: `the update of service ${name} is paused`, why: verdict.why, remedy };
       return new CliError("not-converged", parts);
@@ -58,6 +58,16 @@ export function endOf(
 /** Formats a timeout without trailing zero units: `5m` rather than `5m0s`. */
 function formatTimeout(timeoutMs: number): string {
   return formatDuration(toDuration(timeoutMs)).replace(/(?<=h)0m0s$|(?<=m)0s$/, "");
+}
+
+function describeWayOn(
+  { hold }: Extract<Verdict, { kind: "paused" }>,
+  name: string,
+  update: string,
+): string {
+  if (hold === "paused") return `use 'swarmctl service resume ${name}' to continue`;
+  const fix = `use ${update} to apply a fix`;
+  return hold === "hook-failed" ? `check 'swarmctl job logs ${name}' and ${fix}` : fix;
 }
 
 /** Names the image that a rollback would restore. After several updates, it may not be the most recent one. */

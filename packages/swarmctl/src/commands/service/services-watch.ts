@@ -1,8 +1,10 @@
 // Watches services on a single stream until they converge or one fails, and reports progress on stderr.
+
 import type { Service, WatchMessage } from "@swarmkit/proto/types";
 import { RpcError } from "../../client/rpc-error.ts";
 import type { CommandContext } from "../../context.ts";
 import type { NamesById } from "../../format/names.ts";
+import { describeWaiting } from "../../format/rollout.ts";
 import type { Verdict } from "../../rollout/judge.ts";
 import { PortReporter } from "../../rollout/port-reporter.ts";
 import { ServiceView } from "../../rollout/service-view.ts";
@@ -147,6 +149,9 @@ export class ServicesWatch {
       const isLast = progress.verdict.kind !== "under-way";
       for (const line of this.#ports.take(service, isLast || isOutOfTime)) this.#output.say(line);
       this.#output.report(progress);
+      const waiting = service && describeWaiting(service);
+      if (waiting !== undefined && waiting !== watched.waiting) this.#output.say(waiting);
+      watched.waiting = waiting;
       if (isLast && !watched.isConcluded) this.#output.conclude(service, progress);
       watched.isConcluded = isLast;
     }

@@ -1,6 +1,8 @@
 import type { Service } from "@swarmkit/proto/types";
+import { isCronJob } from "@swarmkit/spec/releases";
 import type { CommandContext } from "../../context.ts";
 import type { FlagRecords, FlagValues } from "../../define-command.ts";
+import { describeNextRun } from "../../format/next-run.ts";
 import { tellNowhere } from "./tell-nowhere.ts";
 
 /** Flags of commands that wait for a service to converge. */
@@ -26,6 +28,10 @@ export async function waitAsFlagged(
 ): Promise<void> {
   const { service, isRollback = false } = awaited;
   if (service === undefined) return;
+  if (isCronJob(service.spec)) {
+    if (flags.quiet !== true) context.tell(describeNextRun(service, context.now()));
+    return;
+  }
   if (flags.detach !== true) {
     const { awaitService } = await import("./await-service.ts");
     await awaitService(context, { service, isRollback, isQuiet: flags.quiet });

@@ -1,11 +1,15 @@
+import type { ServiceSpec } from "@swarmkit/proto/types";
 import type { CommandContext } from "../../context.ts";
 import { type AnyCommand, defineCommand, type FlagRecords } from "../../define-command.ts";
 import { CliError } from "../../errors.ts";
 import { pushImage } from "../../images/push-image.ts";
 import { applyPlan } from "../../stack/apply.ts";
 import { formatPlan } from "../../stack/format-plan.ts";
+import { specsOf } from "../../stack/judge-revisions.ts";
 import type { StackPlan } from "../../stack/plan.ts";
+import type { Prepared } from "../../stack/plan-and-check.ts";
 import { type PlanFlags, planFlags, withPreparedStack } from "../../stack/prepare.ts";
+import { withRevision } from "../../stack/record-revision.ts";
 import { type WaitFlags, waitFlags } from "../service/wait-flags.ts";
 import { type YesFlag, yesFlag } from "./yes-flag.ts";
 
@@ -32,13 +36,31 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
       if (flags.dryRun === true) return;
       if (flags.yes !== true) await askFirst(context, plan);
       for (const image of images) await pushImage(context, image, flags.quiet === true);
-      await applyPlan(context, prepared, {
-        isDetached: flags.detach === true,
-        isQuiet: flags.quiet === true,
-      });
+      const options = { isDetached: flags.detach === true, isQuiet: flags.quiet === true };
+      const { history, present } = prepared.input;
+      const change = {
+        stack: plan.stack,
+        cause: "deploy",
+        present,
+        history,
+        specs: listPlannedSpecs(prepared),
+        isDetached: options.isDetached,
+      };
+      await withRevision(context, change, () => applyPlan(context, prepared, options));
     });
   },
 });
+
+/** Includes the services that are not in the files, unless they are pruned. */
+function listPlannedSpecs({ input, plan }: Prepared): readonly ServiceSpec[] {
+  const specs = new Map(
+    specsOf(input.present, plan.stack).map((spec) => [spec.annotations.name, spec]),
+  );
+  for (const step of plan.services)
+    if (step.kind !== "keep") specs.set(step.wanted.name, step.spec);
+  for (const { kind, name } of plan.removals) if (kind === "service") specs.delete(name);
+  return [...specs.values()];
+}
 
 /** Managers enforce dependencies only when a service first starts. Ordering updates requires this command to wait. */
 function warnOfUnorderedUpdates({ tell }: CommandContext, { services }: StackPlan): void {

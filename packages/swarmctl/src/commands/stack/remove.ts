@@ -5,6 +5,7 @@ import { removeDeploymentRecord } from "../../stack/deployment-record.ts";
 import type { Removal, RemovedKind } from "../../stack/find-removals.ts";
 import { type Described, loadPresent, nameOf, ofStack } from "../../stack/present.ts";
 import { removeParts } from "../../stack/remove-parts.ts";
+import { removeStackHistory } from "../../stack/stack-history.ts";
 import { type YesFlag, yesFlag } from "./yes-flag.ts";
 
 interface Flags extends YesFlag {
@@ -23,7 +24,10 @@ export const stackRemove: AnyCommand = defineCommand<Flags>({
   async run(context, { names, flags }) {
     const removals = await findParts(context, names);
     if (removals.length > 0 && flags.yes !== true) await askFirst(context, names);
-    for (const name of names) await removeDeploymentRecord(context, name);
+    for (const name of names) {
+      await removeDeploymentRecord(context, name);
+      await removeStackHistory(context.client, name);
+    }
     await removeParts(context, removals, { isQuiet: false, waits: flags.detach !== true });
   },
 });

@@ -1,11 +1,13 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
+import { findHoldReason, isCronJob } from "@swarmkit/spec/releases";
 import { moveMarkerOf, moveRecords, slotKey } from "@swarmkit/spec/stateful";
 import { listRecords } from "../../client/records.ts";
 import type { CommandContext } from "../../context.ts";
 import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { CliError } from "../../errors.ts";
 import { chooseTask, explainTask, formatExplanation } from "../../format/explain-task.ts";
+import { adviseOnPause } from "../../format/explain-update.ts";
 import { placeOf } from "../../format/predecessor.ts";
 import { latestTask } from "../../format/slot-task.ts";
 import { placeName } from "../../format/task-event.ts";
@@ -69,6 +71,15 @@ async function findServiceById(
 function noTasks(name: string, service: Service | undefined, nodes: readonly Node[]): CliError {
   const constraints = service?.spec.task.placement?.constraints ?? [];
   const what = `service ${name} has no tasks`;
+  if (service !== undefined && isCronJob(service.spec)) {
+    const remedy = `run 'swarmctl job ls ${name}' to see its runs`;
+    return new CliError("not-found", { what, why: "it is a cron job", remedy });
+  }
+  const hold = service && findHoldReason(service);
+  if (hold !== undefined) {
+    const why = service?.updateStatus?.message ?? "";
+    return new CliError("not-found", { what, why, remedy: adviseOnPause(hold, name) });
+  }
   const isEmpty = service?.spec.replicated?.replicas === 0;
   if (isEmpty) {
     const remedy = `run 'swarmctl service scale ${name}=1' to start one`;

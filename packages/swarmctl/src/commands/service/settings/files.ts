@@ -1,9 +1,11 @@
 // Secrets and configs mounted as files, and credential specs for Windows containers.
+
 import type { ConfigReference, Privileges, SecretReference } from "@swarmkit/proto/types";
 import { parseCredentialSpec, type WantedCredentialSpec } from "../../../args/credential-spec.ts";
 import { type FileReference, parseFileReferences } from "../../../args/file-reference.ts";
 import { detail } from "../../../format/details.ts";
 import { configDetails, secretDetails } from "../../../format/inspect-container.ts";
+import { withoutDigest } from "../../../versions/series.ts";
 import { findConfigs, findSecrets } from "../find-files.ts";
 import { value } from "./flags.ts";
 import { type ListSpelling, listSetting } from "./list-setting.ts";
@@ -27,7 +29,7 @@ function fileWords(name: "secret" | "config", noun: string): FileWords {
 const secretWords: ListWords<FileReference, SecretReference> = {
   ...fileWords("secret", "secrets"),
   find: findSecrets,
-  parseRemoval: byName(({ secretName }) => secretName),
+  parseRemoval: byName(({ secretName }) => [secretName, withoutDigest(secretName)]),
 };
 
 const secrets: Setting = listSetting<SecretReference>({
@@ -53,7 +55,7 @@ const secrets: Setting = listSetting<SecretReference>({
 const configWords: ListWords<FileReference, ConfigReference> = {
   ...fileWords("config", "configs"),
   find: findConfigs,
-  parseRemoval: byName(({ configName }) => configName),
+  parseRemoval: byName(({ configName }) => [configName, withoutDigest(configName)]),
 };
 
 const configs: Setting = listSetting<ConfigReference>({

@@ -105,14 +105,16 @@ export async function asGiven<Item>(
   return wanted;
 }
 
-/** Removes items by name. */
+/** Removes items by name. An item may have several. */
 export function byName<Item>(
-  nameOf: (item: Item) => string,
+  nameOf: (item: Item) => string | readonly string[],
 ): ListWords<never, Item>["parseRemoval"] {
   return (items) => {
     const names = parseNames(items);
     if (!names.ok) return names;
-    return accept(async () => (item) => (names.value.includes(nameOf(item)) ? undefined : item));
+    const isNamed = (item: Item): boolean =>
+      [nameOf(item)].flat().some((name) => names.value.includes(name));
+    return accept(async () => (item) => (isNamed(item) ? undefined : item));
   };
 }
 

@@ -84,6 +84,20 @@ const samples: Readonly<Record<string, string>> = {
   dependsOn: "db=healthy",
   maxUnavailable: "25%",
   replaceAfter: "never",
+  pin: "site",
+  preDeploy: "migrate",
+  preDeployTimeout: "1m",
+  restartMaxDelay: "1m",
+  updateCanary: "10%",
+  updateCanaryWeight: "5%",
+  updatePromoteAfter: "10m",
+  cron: "@daily",
+  cronHistory: "5",
+  cronOverlap: "allow",
+  cronTasks: "global",
+  cronTimeout: "1h",
+  cronWindow: "5m",
+  cronZone: "Europe/Berlin",
   gpus: "2",
   cgroupns: "host",
   device: "/dev/fuse",
@@ -269,10 +283,12 @@ const neededFlags: Readonly<Record<string, string>> = {
   withRegistryAuth: "--force",
 };
 
+const cronFlags = "--cron @hourly --replicas 0 --publish-rm 80";
+
 async function describeFlag(use: Use, key: string): Promise<string> {
   const isSwitch = flagsOf(use)[key]?.kind === "switch";
   const words = isSwitch ? flagName(key) : `${flagName(key)} ${sampleOf(key)}`;
-  const needed = neededFlags[key] ?? "";
+  const needed = neededFlags[key] ?? (key.startsWith("cron") ? cronFlags : "");
   const service = key === "maxConcurrent" ? "job" : "old";
   const [before, after] =
     use === "create"

@@ -1,0 +1,4 @@
+import type { AnyCommand } from "../../define-command.ts";
+import { defineDataUpdate } from "../../versions/update-data.ts";
+
+export const configUpdate: AnyCommand = defineDataUpdate("config");

@@ -1,0 +1,147 @@
+import type { Service } from "@swarmkit/proto/types";
+import { compareText } from "@swarmkit/spec";
+import { cronRecords, isCronJob, type RunRecord, runRecords } from "@swarmkit/spec/releases";
+import { listRecords } from "../../client/records.ts";
+import type { CommandContext } from "../../context.ts";
+import { type AnyCommand, defineCommand, type FlagValues } from "../../define-command.ts";
+import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
+import {
+  describeCronJob,
+  describePlainJob,
+  describeSkip,
+  type ListedJob,
+  toJobValues,
+  toRunValues,
+} from "../../format/jobs.ts";
+import { toPrintable } from "../../format/printable.ts";
+import { findService } from "../find-object.ts";
+import { type ListFlags, type Listing, listFlags, writeList } from "../output-flags.ts";
+import { findRuns, isPlainJob } from "./find-runs.ts";
+
+const keys: FilterKeys<{ readonly name: string; readonly result: string }> = {
+  name: prefixKey(({ name }) => name),
+  result: prefixKey(({ result }) => result),
+};
+
+const jobColumns = ["Name", "Schedule", "Last Run", "Result", "Next Run", "Error"];
+const runColumns = ["Name", "Trigger", "Started", "Duration", "Result", "Error"];
+
+export const jobLs: AnyCommand = defineCommand<ListFlags>({
+  summary: "List jobs with their last result and next run, or the runs of one job",
+  moreArguments: [{ name: "job", completes: "service" }],
+  flags: listFlags(keys),
+  async run(context, { more: [wanted], flags }) {
+    const service = wanted === undefined ? undefined : await findService(context, wanted);
+    if (service !== undefined && !isPlainJob(service))
+      return await listRuns(context, flags, service);
+    const services = service ? [service] : (await context.client.call("ListServices", {})).services;
+    await listJobs(context, flags, services);
+  },
+});
+
+async function listJobs(
+  context: CommandContext,
+  flags: FlagValues<ListFlags>,
+  services: readonly Service[],
+): Promise<void> {
+  const { client, nowMs } = context;
+  const plain = services.filter(isPlainJob);
+  const filters = { serviceIds: plain.map(({ id }) => id) };
+  const [crons, runs, { tasks }] = await Promise.all([
+    listRecords(client, cronRecords),
+    listRecords(client, runRecords),
+    plain.length === 0 ? { tasks: [] } : client.call("ListTasks", { filters }),
+  ]);
+  const cronsById = new Map(crons.map(({ key, record }) => [key, record]));
+  const inOrder = runs
+    .map(({ record }) => record)
+    .sort((left, right) => left.number - right.number);
+  const lastRuns = new Map(inOrder.map((run) => [run.ownerId, run]));
+  const tasksById = Map.groupBy(tasks, ({ serviceId }) => serviceId);
+  const all: readonly ListedJob[] = [
+    ...services
+      .filter(({ spec }) => isCronJob(spec))
+      .map((job) => describeCronJob(job, cronsById.get(job.id), lastRuns.get(job.id))),
+    ...plain.map((job) => describePlainJob(job, tasksById.get(job.id) ?? [])),
+  ].sort((left, right) => compareText(left.name, right.name));
+  const jobs = filterObjects<ListedJob>(keys, flags.filter, all);
+  const objects = jobs.map((job) => ({
+    ...job,
+    lastAt: toIso(job.lastAt),
+    nextAt: toIso(job.nextAt),
+  }));
+  await writeList(
+    context,
+    flags,
+    toListing(
+      objects,
+      jobColumns,
+      jobs.map((job) => toJobValues(job, nowMs)),
+    ),
+  );
+  for (const { id, name } of jobs) {
+    const cron = cronsById.get(id);
+    // A skip is old news once a later time has had its run.
+    if (cron?.skippedAt === cron?.lastAt || cron?.nextAt === 0)
+      tellSkip(context, flags, cron && describeSkip(name, cron, nowMs));
+  }
+}
+
+async function listRuns(
+  context: CommandContext,
+  flags: FlagValues<ListFlags>,
+  service: Service,
+): Promise<void> {
+  const { client, nowMs } = context;
+  const runs = filterObjects<RunRecord>(keys, flags.filter, await findRuns(context, service));
+  const objects = runs.map(
+    ({ endedAt, error, name, plannedAt, result, serviceId: id, startedAt, trigger }) => ({
+      id,
+      name,
+      trigger,
+      plannedAt: toIso(plannedAt),
+      startedAt: toIso(startedAt),
+      endedAt: toIso(endedAt),
+      result,
+      error,
+    }),
+  );
+  await writeList(
+    context,
+    flags,
+    toListing(
+      objects,
+      runColumns,
+      runs.map((run) => toRunValues(run, nowMs)),
+    ),
+  );
+  const [cron] = await listRecords(client, cronRecords, service.id);
+  tellSkip(context, flags, cron && describeSkip(service.spec.annotations.name, cron.record, nowMs));
+}
+
+function toListing(
+  objects: Listing["objects"],
+  columns: readonly string[],
+  rows: readonly Readonly<Record<string, string>>[],
+): Listing {
+  const headings = Object.fromEntries(
+    columns.map((name) => [name.replace(" ", ""), name.toUpperCase()]),
+  );
+  return {
+    objects,
+    makeTable: () => ({ columns, rows: rows.map((row) => Object.values(row)), spares: ["Error"] }),
+    makeRows: async () => ({ headings, rows: rows.map((values) => ({ values })) }),
+  };
+}
+
+function tellSkip(
+  { tell }: CommandContext,
+  { format = "table", quiet }: FlagValues<ListFlags>,
+  line: string | undefined,
+): void {
+  if (line !== undefined && quiet !== true && format === "table") tell(`${toPrintable(line)}\n`);
+}
+
+function toIso(timeMs: number): string | undefined {
+  return timeMs === 0 ? undefined : new Date(timeMs).toISOString();
+}

@@ -1,0 +1,38 @@
+import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { findService } from "../find-object.ts";
+import { changeService } from "../service/change-service.ts";
+import { type WaitFlags, waitAsFlagged, waitFlags } from "../service/wait-flags.ts";
+import { awaitRun } from "./await-run.ts";
+import { isPlainJob } from "./find-runs.ts";
+
+export const jobRun: AnyCommand = defineCommand<WaitFlags>({
+  summary: "Run a job now and wait for its result",
+  argument: { name: "job", completes: "service" },
+  flags: {
+    ...waitFlags,
+    detach: {
+      kind: "switch",
+      short: "d",
+      summary: "exit immediately instead of waiting for the result",
+    },
+  },
+  async run(context, { names: [wanted], flags }) {
+    const job = await findService(context, wanted);
+    if (isPlainJob(job)) {
+      const response = await changeService(context, job, (spec) => ({
+        ...spec,
+        task: { ...spec.task, forceUpdate: spec.task.forceUpdate + 1 },
+      }));
+      context.write(`${job.spec.annotations.name}\n`);
+      return await waitAsFlagged(context, flags, response);
+    }
+    const { service } = await context.client.call("RunJob", { serviceId: job.id });
+    const run = {
+      ownerId: job.id,
+      serviceId: service?.id ?? "",
+      name: service?.spec.annotations.name ?? "",
+    };
+    context.write(`${run.name}\n`);
+    if (flags.detach !== true) await awaitRun(context, run, flags.quiet === true);
+  },
+});

@@ -1,0 +1,28 @@
+import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { findService } from "../find-object.ts";
+import { type WaitFlags, waitAsFlagged, waitFlags } from "./wait-flags.ts";
+
+interface Flags extends WaitFlags {
+  readonly force: boolean;
+}
+
+export const servicePromote: AnyCommand = defineCommand<Flags>({
+  summary: "Promote a service's canaries, and update its remaining tasks",
+  argument: { name: "service", completes: "service" },
+  flags: {
+    force: {
+      kind: "switch",
+      summary: "continue although a canary or the pre-deploy hook has failed",
+    },
+    ...waitFlags,
+  },
+  async run(context, { names: [wanted], flags }) {
+    const { id: serviceId } = await findService(context, wanted);
+    const response = await context.client.call("PromoteUpdate", {
+      serviceId,
+      force: flags.force === true,
+    });
+    context.write(`${serviceId}\n`);
+    await waitAsFlagged(context, flags, response);
+  },
+});

@@ -1,0 +1,16 @@
+import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { findService } from "../find-object.ts";
+import { type WaitFlags, waitAsFlagged, waitFlags } from "./wait-flags.ts";
+
+export const serviceResume: AnyCommand = defineCommand<WaitFlags>({
+  summary: "Resume a service's paused update",
+  argument: { name: "service", completes: "service" },
+  flags: waitFlags,
+  async run(context, { names: [wanted], flags }) {
+    const { id: serviceId } = await findService(context, wanted);
+    const { service } = await context.client.call("ResumeUpdate", { serviceId });
+    context.write(`${serviceId}\n`);
+    const isRollback = service?.updateStatus?.state === "ROLLBACK_STARTED";
+    await waitAsFlagged(context, flags, { service, isRollback });
+  },
+});

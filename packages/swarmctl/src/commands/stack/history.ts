@@ -1,0 +1,38 @@
+import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { CliError } from "../../errors.ts";
+import { writeHistory } from "../../history/write-history.ts";
+import { isSameRelease, judgeLatest, specsOf } from "../../stack/judge-revisions.ts";
+import { loadPresent } from "../../stack/present.ts";
+import { loadStackHistory } from "../../stack/stack-history.ts";
+import { type FormatFlags, formatFlags } from "../output-flags.ts";
+
+export const stackHistory: AnyCommand = defineCommand<FormatFlags>({
+  summary: "List a stack's deployments, with their outcomes and changes",
+  argument: { name: "stack" },
+  flags: formatFlags,
+  async run(context, { names: [stack], flags }) {
+    const [history, present] = await Promise.all([
+      loadStackHistory(context.client, stack),
+      loadPresent(context, stack),
+    ]);
+    const specs = specsOf(present, stack);
+    const latest = history.at(-1);
+    if (latest === undefined && specs.length === 0) {
+      const remedy = "run 'swarmctl stack ls' to list stacks";
+      throw new CliError("not-found", {
+        what: `stack ${stack} not found`,
+        why: "it has no services and no history",
+        remedy,
+      });
+    }
+    const listed = history.map((one) =>
+      one === latest ? { ...one, outcome: judgeLatest(one, present, stack) } : one,
+    );
+    await writeHistory(context, flags, listed);
+    if (latest === undefined)
+      context.tell("Note: the history starts with the stack's next deployment by swarmctl\n");
+    else if (latest.specs !== undefined && !isSameRelease(latest, specs)) {
+      context.tell(`Note: the stack's services have changed since revision ${latest.number}\n`);
+    }
+  },
+});

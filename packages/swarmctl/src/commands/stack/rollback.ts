@@ -1,0 +1,136 @@
+import type { Service } from "@swarmkit/proto/types";
+import { isJob } from "@swarmkit/spec";
+import type { CommandContext } from "../../context.ts";
+import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { CliError } from "../../errors.ts";
+import { findRevision, revisionFlag } from "../../history/revision-flag.ts";
+import { DeploymentRecord } from "../../stack/deployment-record.ts";
+import { formatLines } from "../../stack/format-plan.ts";
+import { specsOf } from "../../stack/judge-revisions.ts";
+import {
+  applySteps,
+  chooseRevision,
+  describeStep,
+  planRollback,
+  type RollbackStep,
+} from "../../stack/plan-rollback.ts";
+import { loadPresent, nameOf } from "../../stack/present.ts";
+import { withRevision } from "../../stack/record-revision.ts";
+import { removeParts } from "../../stack/remove-parts.ts";
+import { loadStackHistory } from "../../stack/stack-history.ts";
+import { StackWait } from "../../stack/stack-wait.ts";
+import type { WriteOptions } from "../../stack/write-changes.ts";
+import { changeNewest } from "../change-newest.ts";
+import { findService } from "../find-object.ts";
+import { type WaitFlags, waitFlags } from "../service/wait-flags.ts";
+import { type YesFlag, yesFlag } from "./yes-flag.ts";
+
+interface Flags extends WaitFlags, YesFlag {
+  readonly to: number;
+  readonly dryRun: boolean;
+}
+
+export const stackRollback: AnyCommand = defineCommand<Flags>({
+  summary: "Return a stack's services, configs and secrets to an earlier deployment",
+  argument: { name: "stack" },
+  flags: {
+    to: {
+      ...revisionFlag,
+      summary: "return to this revision (default: the previous successful one)",
+    },
+    dryRun: { kind: "switch", summary: "show the plan without changing anything" },
+    ...yesFlag,
+    ...waitFlags,
+  },
+  async run(context, { names: [stack], flags }) {
+    const [history, present] = await Promise.all([
+      loadStackHistory(context.client, stack),
+      loadPresent(context, stack),
+    ]);
+    const revision =
+      flags.to === undefined
+        ? chooseRevision(history, present, stack)
+        : findRevision(history, flags.to, { kind: "stack", name: stack });
+    const steps = await planRollback(context, present, stack, revision);
+    const options = { isDetached: flags.detach === true, isQuiet: flags.quiet === true };
+    const heading =
+      steps.length === 0 ? `Stack ${stack} already matches` : `Rolling back stack ${stack} to`;
+    if (!options.isQuiet || flags.dryRun === true)
+      context.write(
+        `${heading} revision ${revision.number}\n${formatLines(steps.map(describeStep))}`,
+      );
+    if (flags.dryRun === true || steps.length === 0) return;
+    if (flags.yes !== true) await askFirst(context, steps);
+    const cause = `rollback to ${revision.number}`;
+    const specs = applySteps(specsOf(present, stack), steps);
+    const record = new DeploymentRecord(context, stack, cause);
+    await withRevision(
+      context,
+      { stack, cause, present, history, specs, isDetached: options.isDetached },
+      () => apply(context, { steps, record, cause: `stack ${cause}` }, options),
+    );
+  },
+});
+
+interface Rollback {
+  readonly steps: readonly RollbackStep[];
+  readonly record: DeploymentRecord;
+  readonly cause: string;
+}
+
+async function apply(
+  context: CommandContext,
+  { cause, record, steps }: Rollback,
+  { isDetached, isQuiet }: WriteOptions,
+): Promise<void> {
+  await record.claim();
+  const wait = new StackWait(context, isQuiet, context.timeoutMs);
+  const names = new Set<string>();
+  const lastRestored = steps.findLastIndex(({ kind }) => kind !== "remove");
+  for (const [index, step] of steps.entries()) {
+    await record.check();
+    if (step.kind === "remove") {
+      const removal = { kind: "service", id: step.service.id, name: nameOf(step.service) } as const;
+      await removeParts(context, [removal], { isQuiet, waits: !isDetached });
+      continue;
+    }
+    const service = await restore(context, step, cause);
+    // A restored job has not been started, so the result of its last run says nothing about the rollback.
+    if (service !== undefined && (step.kind === "create" || !isJob(service.spec))) {
+      wait.addWritten(service);
+      names.add(nameOf(service));
+    }
+    // The version that is being replaced may still need the services that are removed next.
+    if (index === lastRestored && !isDetached) await wait.until(names, () => false);
+  }
+}
+
+async function restore(
+  context: CommandContext,
+  step: Exclude<RollbackStep, { kind: "remove" }>,
+  cause: string,
+): Promise<Service | undefined> {
+  const { client } = context;
+  const { spec } = step;
+  if (step.kind === "create") return (await client.call("RestoreService", { spec, cause })).service;
+  const { service } = await changeNewest(step.service, {
+    look: () => findService(context, step.service.id),
+    write: ({ id: serviceId, meta }) =>
+      client.call("RestoreService", { serviceId, serviceVersion: meta.version, spec, cause }),
+  });
+  return service;
+}
+
+async function askFirst(
+  { confirm }: CommandContext,
+  steps: readonly RollbackStep[],
+): Promise<void> {
+  const lost = steps.flatMap((step) => (step.kind === "remove" ? [nameOf(step.service)] : []));
+  if (lost.length === 0 || confirm === undefined || (await confirm(`Remove ${lost.join(", ")}?`)))
+    return;
+  throw new CliError("failed", {
+    what: "nothing was changed",
+    why: "you did not confirm",
+    remedy: "answer y, or use --yes",
+  });
+}

@@ -1,0 +1,94 @@
+// Formats cron jobs, ordinary jobs and runs.
+import type { Service, Task } from "@swarmkit/proto/types";
+import { isCurrent, isGlobal, isOfThisRun } from "@swarmkit/spec";
+import { showPolicy } from "@swarmkit/spec/policies";
+import type { CronRecord, RunRecord } from "@swarmkit/spec/releases";
+import { cronPolicy, cronZonePolicy } from "@swarmkit/spec/releases";
+import { formatRelative, formatSpan, toMs } from "./time.ts";
+
+/** Times are Unix milliseconds, or 0 if there is none. */
+export interface ListedJob {
+  readonly id: string;
+  readonly name: string;
+  readonly schedule: string;
+  readonly lastAt: number;
+  readonly result: string;
+  readonly error: string;
+  readonly nextAt: number;
+}
+
+export function describeCronJob(
+  { id, spec }: Service,
+  cron: CronRecord | undefined,
+  last: RunRecord | undefined,
+): ListedJob {
+  const zone = showPolicy(cronZonePolicy, spec);
+  return {
+    id,
+    name: spec.annotations.name,
+    schedule: (spec.annotations.labels[cronPolicy.label] ?? "") + (zone === "" ? "" : ` (${zone})`),
+    lastAt: last?.startedAt ?? 0,
+    result: last?.result ?? "",
+    error: last?.error ?? "",
+    nextAt: cron?.nextAt ?? 0,
+  };
+}
+
+export function describePlainJob(service: Service, all: readonly Task[]): ListedJob {
+  const { id, jobStatus, spec } = service;
+  const tasks = all.filter((task) => isOfThisRun(task, service));
+  const places = Map.groupBy(tasks, ({ nodeId, slot }) => (isGlobal(spec) ? nodeId : slot));
+  const failed = [...places.values()].find((own) =>
+    own.every(({ status }) => status.state !== "COMPLETE"),
+  );
+  const isRunning =
+    tasks.some(isCurrent) || places.size < (spec.replicatedJob?.totalCompletions ?? 0);
+  const result = isRunning ? "running" : failed === undefined ? "succeeded" : "failed";
+  const error = result === "failed" ? (failed?.at(-1)?.status.err ?? "") : "";
+  return {
+    id,
+    name: spec.annotations.name,
+    schedule: "",
+    lastAt: toMs(jobStatus?.lastExecution),
+    result,
+    error,
+    nextAt: 0,
+  };
+}
+
+export function toJobValues(job: ListedJob, nowMs: number): Readonly<Record<string, string>> {
+  return {
+    Name: job.name,
+    Schedule: job.schedule,
+    LastRun: formatRelative(job.lastAt, nowMs),
+    Result: job.result,
+    NextRun: job.nextAt === 0 ? "" : formatRelative(Math.max(job.nextAt, nowMs), nowMs),
+    Error: job.error,
+  };
+}
+
+export function toRunValues(run: RunRecord, nowMs: number): Readonly<Record<string, string>> {
+  return {
+    Name: run.name,
+    Trigger: run.trigger,
+    Started: formatRelative(run.startedAt, nowMs),
+    Duration: formatRunSpan(run, nowMs),
+    Result: run.result,
+    Error: run.error,
+  };
+}
+
+export function describeResult(run: RunRecord): string {
+  return `${run.result} after ${formatRunSpan(run, run.endedAt)}`;
+}
+
+/** Returns undefined if no scheduled time was skipped. */
+export function describeSkip(name: string, cron: CronRecord, nowMs: number): string | undefined {
+  if (cron.nextAt === 0) return `${name} never runs, because its schedule is invalid`;
+  if (cron.skippedAt === 0) return undefined;
+  return `${name} skipped the run that was due ${formatRelative(cron.skippedAt, nowMs)}, because ${cron.skipReason}`;
+}
+
+function formatRunSpan({ endedAt, startedAt }: RunRecord, nowMs: number): string {
+  return formatSpan((endedAt || nowMs) - startedAt) || "less than a second";
+}

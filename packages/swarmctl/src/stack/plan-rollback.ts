@@ -1,0 +1,156 @@
+// Plans the return of a stack to a revision from its history, and has the manager validate every step.
+
+import type { DeepPartial, PlannedChange, Service, ServiceSpec } from "@swarmkit/proto/types";
+import { isJob, modeOf } from "@swarmkit/spec";
+import { dependenciesOf, restartsLabel } from "@swarmkit/spec/stack";
+import { dryRun } from "../client/dry-run.ts";
+import type { CommandContext } from "../context.ts";
+import { CliError } from "../errors.ts";
+import { findLostImages, toRestoredSpec } from "../history/restored-spec.ts";
+import { findChanges } from "./find-changes.ts";
+import type { Line } from "./format-plan.ts";
+import { isSameRelease, judgeLatest, specsOf } from "./judge-revisions.ts";
+import { placeholderId } from "./plan.ts";
+import { byName, nameOf, ofStack, type Present } from "./present.ts";
+import { sortByDependencies } from "./service-order.ts";
+import type { StackRevision } from "./stack-history.ts";
+
+export type RollbackStep =
+  | { readonly kind: "create"; readonly spec: ServiceSpec }
+  | { readonly kind: "update"; readonly service: Service; readonly spec: ServiceSpec }
+  | { readonly kind: "remove"; readonly service: Service };
+
+/** Returns the newest successful deployment that differs from what the stack runs now. Throws CliError. */
+export function chooseRevision(
+  history: readonly StackRevision[],
+  present: Present,
+  stack: string,
+): StackRevision {
+  const latest = history.at(-1);
+  const isLatestGood = latest !== undefined && judgeLatest(latest, present, stack) === "deployed";
+  if (isLatestGood && !isSameRelease(latest, specsOf(present, stack))) return latest;
+  // After an automatic rollback the stack already runs the last good revision, and going further would be a surprise.
+  const isEarlier = (one: StackRevision): boolean =>
+    !isLatestGood || !isSameRelease(one, latest.specs ?? [], { comparesReplicas: true });
+  const found = history
+    .slice(0, -1)
+    .findLast((one) => one.outcome === "deployed" && isEarlier(one));
+  if (found !== undefined) return found;
+  throw new CliError("failed", {
+    what: `cannot roll back stack ${stack}`,
+    why: "its history has no earlier successful deployment",
+    remedy: `run 'swarmctl stack history ${stack}', or deploy the earlier files`,
+  });
+}
+
+/** Returns the steps in order. Throws CliError with every reason why one of them would fail. */
+export async function planRollback(
+  context: CommandContext,
+  present: Present,
+  stack: string,
+  { number, specs }: StackRevision,
+): Promise<readonly RollbackStep[]> {
+  const refuse = (reasons: readonly string[]): CliError =>
+    new CliError("failed", {
+      what: `cannot roll back stack ${stack} to revision ${number}, and nothing was changed`,
+      why: reasons.join("; "),
+      remedy: "choose another revision, or deploy the earlier files",
+    });
+  if (specs === undefined) throw refuse(["that revision was too large to keep"]);
+  const services = byName(ofStack(present.services, stack));
+  const restored = inDependencyOrder(specs).flatMap((spec) =>
+    planService(services.get(nameOf({ spec })), spec),
+  );
+  const names = new Set(specs.map((spec) => nameOf({ spec })));
+  const removed = [...services.values()]
+    .filter((one) => !names.has(nameOf(one)))
+    .map((service) => ({ kind: "remove", service }) as const);
+  const lost = await findLostImages(
+    context.client,
+    restored.flatMap((step) => (step.kind === "remove" ? [] : [step.spec])),
+  );
+  // Removals come last, unless a restored service needs a port, a route or the name of a removed one.
+  const steps = [...restored, ...removed];
+  const reordered = [...removed, ...restored];
+  const isValid = (await findRefusals(context, steps)).length === 0;
+  const reasons = [
+    ...lost.map((image) => `image ${image} has been removed from the swarm`),
+    ...(isValid ? [] : await findRefusals(context, reordered)),
+  ];
+  if (reasons.length > 0) throw refuse(reasons);
+  return isValid ? steps : reordered;
+}
+
+/** Returns the specs that the stack has after the steps. */
+export function applySteps(
+  before: readonly ServiceSpec[],
+  steps: readonly RollbackStep[],
+): readonly ServiceSpec[] {
+  const specs = new Map(before.map((spec) => [nameOf({ spec }), spec]));
+  for (const step of steps) {
+    if (step.kind === "remove") specs.delete(nameOf(step.service));
+    else specs.set(nameOf(step), step.spec);
+  }
+  return [...specs.values()];
+}
+
+export function describeStep(step: RollbackStep): Line {
+  if (step.kind === "remove") return ["-", "service", nameOf(step.service), ""];
+  if (step.kind === "create")
+    return ["+", "service", nameOf(step), step.spec.task.container?.image ?? ""];
+  const { fields, replacesTasks } = findChanges(step.service.spec, step.spec);
+  const effect = isJob(step.spec)
+    ? "; does not run again"
+    : replacesTasks
+      ? "; replaces tasks"
+      : "";
+  return ["~", "service", nameOf(step), fields.join(", ") + effect];
+}
+
+function planService(service: Service | undefined, recorded: ServiceSpec): readonly RollbackStep[] {
+  const { [restartsLabel]: _, ...labels } = recorded.annotations.labels;
+  const target = { ...recorded, annotations: { ...recorded.annotations, labels } };
+  if (service === undefined) return [{ kind: "create", spec: target }];
+  if (modeOf(service.spec) !== modeOf(target))
+    return [
+      { kind: "remove", service },
+      { kind: "create", spec: target },
+    ];
+  const spec = toRestoredSpec(service, target);
+  return findChanges(service.spec, spec).fields.length === 0
+    ? []
+    : [{ kind: "update", service, spec }];
+}
+
+/** The managers ignore a dependency that does not exist yet. */
+function inDependencyOrder(specs: readonly ServiceSpec[]): readonly ServiceSpec[] {
+  return sortByDependencies(
+    specs.map((spec) => ({ name: nameOf({ spec }), dependencies: dependenciesOf(spec), spec })),
+  ).map(({ spec }) => spec);
+}
+
+async function findRefusals(
+  { client }: CommandContext,
+  steps: readonly RollbackStep[],
+): Promise<readonly string[]> {
+  const refusals = await dryRun(client, steps.map(toChange));
+  if (refusals === undefined) return ["this manager cannot validate the changes"];
+  return refusals.map(({ index, message }) => {
+    const step = steps[index];
+    return `${step && nameOf(step.kind === "remove" ? step.service : step)}: ${message}`;
+  });
+}
+
+function toChange(step: RollbackStep): DeepPartial<PlannedChange> {
+  switch (step.kind) {
+    case "create":
+      return {
+        createdId: placeholderId("service", nameOf(step)),
+        createService: { spec: step.spec },
+      };
+    case "update":
+      return { updateService: { serviceId: step.service.id, spec: step.spec } };
+    case "remove":
+      return { removeService: { serviceId: step.service.id } };
+  }
+}

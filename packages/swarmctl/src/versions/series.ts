@@ -1,0 +1,33 @@
+// The versions of a config or secret form a series. The first has the plain name, and the others have a digest of their
+// data as a suffix, as in a stack. Outside a stack, labels say which version is the newest.
+import { otherMarkers, readLabel } from "@swarmkit/spec/labels";
+import { stackOf } from "@swarmkit/spec/stack";
+import { type Described, nameOf } from "../stack/present.ts";
+
+/** A name has at most 64 characters, of which a version's suffix takes 13. */
+export const versionPrefixLengthMax = 51;
+
+export function withoutDigest(name: string): string {
+  return name.replace(/-[0-9a-f]{12}$/, "");
+}
+
+export function seriesOf(object: Described): string {
+  const name = nameOf(object);
+  const labeled = readLabel(object.spec.annotations.labels, otherMarkers.series);
+  return labeled ?? (stackOf(object) === undefined ? name : withoutDigest(name));
+}
+
+export function numberOf({ spec }: Described): number {
+  return Number(readLabel(spec.annotations.labels, otherMarkers.seriesNumber)) || 1;
+}
+
+/** Returns the object that a name stands for: the newest version of its series, or the object with exactly that name. */
+export function findNewest<T extends Described>(
+  objects: readonly T[],
+  name: string,
+): T | undefined {
+  const isMeant = (object: T): boolean =>
+    nameOf(object) === name ||
+    readLabel(object.spec.annotations.labels, otherMarkers.series) === name;
+  return objects.filter(isMeant).sort((left, right) => numberOf(right) - numberOf(left))[0];
+}

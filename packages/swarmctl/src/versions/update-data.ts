@@ -1,0 +1,224 @@
+// `config update` and `secret update`. The objects stay immutable, so any manager sees only ordinary requests, and
+// running the command again finishes an interrupted one.
+import type { DeepPartial, PlannedChange, SecretSpec, Service } from "@swarmkit/proto/types";
+import { stackOf } from "@swarmkit/spec/stack";
+import { dryRun } from "../client/dry-run.ts";
+import { findConfig, findSecret } from "../commands/find-object.ts";
+import {
+  findPayloadFile,
+  type PayloadFlags,
+  payloadArguments,
+  payloadFlags,
+} from "../commands/payload-flags.ts";
+import { awaitServices } from "../commands/service/await-service.ts";
+import { changeService } from "../commands/service/change-service.ts";
+import { type WaitFlags, waitFlags } from "../commands/service/wait-flags.ts";
+import type { CommandContext } from "../context.ts";
+import { type AnyCommand, defineCommand, type FlagValues } from "../define-command.ts";
+import { CliError } from "../errors.ts";
+import {
+  type DataKind,
+  type DataObject,
+  type DataStep,
+  planData,
+  toDataSpec,
+} from "../stack/data-plan.ts";
+import { formatLines, type Line } from "../stack/format-plan.ts";
+import { placeholderId } from "../stack/plan.ts";
+import { byName, nameOf } from "../stack/present.ts";
+import { removeParts } from "../stack/remove-parts.ts";
+import type { FileObject } from "../stack/service-plan.ts";
+import { compareSecrets } from "../stack/validate-changes.ts";
+import {
+  findObsolete,
+  findSeries,
+  findUsers,
+  type Series,
+  switchVersion,
+  toWantedData,
+} from "./plan-version.ts";
+import { findNewest } from "./series.ts";
+
+interface Flags extends Pick<PayloadFlags, "file">, WaitFlags {
+  readonly dryRun: boolean;
+}
+
+/** The version that has the new data. `request` creates it, or makes an earlier version the newest again. */
+interface Target extends FileObject {
+  readonly request: DeepPartial<PlannedChange> | undefined;
+}
+
+export function defineDataUpdate(kind: DataKind): AnyCommand {
+  return defineCommand<Flags>({
+    summary: `Create the next version of a ${kind}, and update the services that use it`,
+    argument: { name: kind, completes: kind },
+    moreArguments: payloadArguments,
+    flags: {
+      file: payloadFlags.file,
+      dryRun: { kind: "switch", summary: "list the affected services without changing anything" },
+      ...waitFlags,
+    },
+    async run(context, input) {
+      const series = await loadSeries(context, kind, input.names[0]);
+      const data = await context.readInput(findPayloadFile(input) ?? "-");
+      await update(context, series, await planTarget(context, series, data), input.flags);
+    },
+  });
+}
+
+async function loadSeries(
+  context: CommandContext,
+  kind: DataKind,
+  wanted: string,
+): Promise<Series> {
+  const { client } = context;
+  const objects: readonly DataObject[] =
+    kind === "secret"
+      ? (await client.call("ListSecrets", {})).secrets
+      : (await client.call("ListConfigs", {})).configs;
+  const member =
+    findNewest(objects, wanted) ??
+    (await (kind === "secret" ? findSecret : findConfig)(context, wanted));
+  if ((member.spec as SecretSpec).driver === undefined) return findSeries(kind, objects, member);
+  throw new CliError("failed", {
+    what: `secret ${wanted} cannot be updated`,
+    why: "a driver supplies its data",
+    remedy: "change the data at its source, then run 'swarmctl service update --force'",
+  });
+}
+
+async function planTarget(
+  context: CommandContext,
+  series: Series,
+  data: Uint8Array,
+): Promise<Target> {
+  if (data.length === 0) {
+    throw new CliError("failed", {
+      what: `${series.kind} ${series.name} was not updated`,
+      why: "the new data is empty",
+      remedy: "check the input",
+    });
+  }
+  const clusterId = (await context.client.call("ListClusters", {})).clusters[0]?.id ?? "";
+  const wanted = toWantedData(series, data);
+  const known = byName(series.versions);
+  const first = planData(wanted, known, clusterId);
+  // A manager that cannot compare a secret's data gets a new version, which is harmless.
+  const unknown = first.kind === "compare" ? [[first.object.id, "other"] as const] : [];
+  const comparisons = new Map([...unknown, ...(await compareSecrets(context, [first], clusterId))]);
+  return toTarget(series, planData(wanted, known, clusterId, comparisons), clusterId);
+}
+
+function toTarget({ kind, newest }: Series, step: DataStep, clusterId: string): Target {
+  const name = step.kind === "create" ? step.name : nameOf(step.object);
+  const spec = toDataSpec(step.wanted, name, clusterId);
+  if (step.kind === "create") {
+    const id = placeholderId(kind, name);
+    return {
+      id,
+      name,
+      request: { createdId: id, [kind === "secret" ? "createSecret" : "createConfig"]: { spec } },
+    };
+  }
+  const { id, meta } = step.object;
+  if (id === newest.id || step.kind === "keep") return { id, name, request: undefined };
+  const request =
+    kind === "secret"
+      ? { updateSecret: { secretId: id, secretVersion: meta.version, spec } }
+      : { updateConfig: { configId: id, configVersion: meta.version, spec } };
+  return { id, name, request };
+}
+
+async function update(
+  context: CommandContext,
+  series: Series,
+  planned: Target,
+  flags: FlagValues<Flags>,
+): Promise<void> {
+  const { kind, name, newest } = series;
+  const listServices = async (): Promise<readonly Service[]> =>
+    (await context.client.call("ListServices", {})).services;
+  const users = findUsers(series, await listServices(), planned.id);
+  const updated = users.flatMap(({ exemption, service }) =>
+    exemption === undefined ? [service] : [],
+  );
+  await validate(context, series, planned, updated);
+  const isNew = planned.request?.createdId !== undefined;
+  const lines: readonly Line[] = [
+    [
+      isNew ? "+" : planned.request ? "~" : "=",
+      kind,
+      planned.name,
+      isNew ? "new version" : "already has this data",
+    ],
+    ...users.map(
+      ({ exemption, service }): Line => [
+        exemption ? "=" : "~",
+        "service",
+        nameOf(service),
+        exemption ?? "switches to this version",
+      ],
+    ),
+  ];
+  if (flags.quiet !== true || flags.dryRun === true) context.write(formatLines(lines));
+  if (flags.dryRun === true) return;
+  const stack = stackOf(newest);
+  if (stack !== undefined)
+    context.tell(
+      `Note: ${kind} ${name} belongs to stack ${stack}, so its next deployment restores the data from its files\n`,
+    );
+  const target = { name: planned.name, id: (await write(context, planned)) ?? planned.id };
+  const written: Service[] = [];
+  for (const service of updated) {
+    const response = await changeService(context, service, (spec) =>
+      switchVersion(spec, series, target),
+    );
+    written.push(response.service ?? service);
+  }
+  const isQuiet = flags.quiet === true;
+  if (flags.detach !== true) await awaitServices(context, written, { isQuiet });
+  const removals = findObsolete(series, await listServices(), target.id).map((old) => ({
+    kind,
+    id: old.id,
+    name: nameOf(old),
+    isOldVersion: true,
+  }));
+  await removeParts(context, removals, { isQuiet, waits: false });
+}
+
+async function validate(
+  context: CommandContext,
+  series: Series,
+  target: Target,
+  services: readonly Service[],
+): Promise<void> {
+  const updates = services.map(({ id: serviceId, spec }) => ({
+    updateService: { serviceId, spec: switchVersion(spec, series, target) },
+  }));
+  const changes = [target.request ?? [], updates].flat();
+  const [refusal] = (await dryRun(context.client, changes)) ?? [];
+  if (refusal === undefined) return;
+  const user = changes[refusal.index]?.updateService?.spec?.annotations?.name;
+  throw new CliError("failed", {
+    what: `${series.kind} ${series.name} was not updated`,
+    why:
+      user === undefined
+        ? refusal.message
+        : `service ${user} cannot use the new version (${refusal.message})`,
+    remedy: "fix the problem and try again",
+  });
+}
+
+/** Returns the ID of a created object. */
+async function write(
+  { client }: CommandContext,
+  { request = {} }: Target,
+): Promise<string | undefined> {
+  if (request.createSecret)
+    return (await client.call("CreateSecret", request.createSecret)).secret?.id;
+  if (request.createConfig)
+    return (await client.call("CreateConfig", request.createConfig)).config?.id;
+  if (request.updateSecret) await client.call("UpdateSecret", request.updateSecret);
+  if (request.updateConfig) await client.call("UpdateConfig", request.updateConfig);
+  return undefined;
+}
