@@ -11,6 +11,7 @@ import { measureCreateToRunning } from "./bench/create-to-running.ts";
 import { measureDockerApi } from "./bench/docker-api.ts";
 import { measureFailover } from "./bench/failover.ts";
 import { measureGateway } from "./bench/gateway.ts";
+import { measureIdleCron } from "./bench/idle-cron.ts";
 import { measureIdleMemory } from "./bench/idle-memory.ts";
 import { measureImageLookups } from "./bench/image-lookups.ts";
 import { measureImagePush } from "./bench/image-push.ts";
@@ -64,6 +65,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   "docker-api": measureDockerApi,
   failover: measureFailover,
   gateway: measureGateway,
+  "idle-cron": measureIdleCron,
   "image-push": measureImagePush,
   lists: measureLists,
   "mass-join": measureMassJoin,

@@ -1,18 +1,18 @@
 name: shop
 
-x-app: &app
-  image: shop-web
-  build: web
-  pull_policy: build
-  secrets: [db-password]
-
 services:
   web:
-    <<: *app
+    image: shop-web
+    build: web
+    pull_policy: build
+    secrets: [db-password]
+    # Runs once with each new version, before any replica is replaced.
+    x-pre_deploy:
+      command: [python3, migrate.py]
     ports: ["8000:8000"]
     networks: [frontend, backend]
     depends_on:
-      migrate: { condition: service_completed_successfully }
+      db: { condition: service_healthy }
       redis: { condition: service_healthy }
     healthcheck:
       test: [CMD, curl, -fsS, "http://localhost:8000/health"]
@@ -23,13 +23,6 @@ services:
       update_config:
         order: start-first
         failure_action: rollback
-
-  migrate:
-    <<: *app
-    command: [python3, migrate.py]
-    networks: [backend]
-    depends_on:
-      db: { condition: service_healthy }
 
   db:
     image: postgres:17
@@ -51,6 +44,27 @@ services:
       placement:
         constraints: [node.labels.shop-db == true]
 
+  dump:
+    image: postgres:17
+    # Keeps one dump for each day of the week. A dump that fails leaves the earlier one in place.
+    entrypoint: [sh, -ec]
+    command:
+      - |
+        export PGPASSWORD="$$(cat /run/secrets/db-password)"
+        pg_dump --host db --username shop --format custom --file /dumps/partial shop
+        mv -v /dumps/partial "/dumps/shop-$$(date +%a).dump"
+    user: root
+    secrets: [db-password]
+    networks: [backend]
+    volumes:
+      - db-dumps:/dumps
+    deploy:
+      labels:
+        swarmkit.ts.cron: "30 2 * * *"
+        swarmkit.ts.cron-timeout: 1h
+      placement:
+        constraints: [node.labels.shop-db == true]
+
   redis:
     image: redis:7
     networks: [backend]
@@ -65,6 +79,7 @@ networks:
 
 volumes:
   db-data:
+  db-dumps:
 
 secrets:
   db-password:

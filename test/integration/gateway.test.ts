@@ -30,6 +30,7 @@ describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
   test("routes by whole path segments, and refuses a route that has an owner", routeByPath);
   test("forwards HTTP/2, gRPC, a streamed response and a large upload", forwardProtocols);
   test("fails no request in an update, a renewal, a route change or a drain", changeUnderLoad);
+  test("gives a canary its share of the requests", weighCanary);
   test("keeps serving while swarmd restarts", restartUnderLoad);
   test("gets a certificate although the leader is killed during the order", killLeader);
   test("explains a closed port and DNS that points elsewhere", explainFailures);
@@ -89,6 +90,29 @@ async function forwardProtocols(): Promise<void> {
   expect(await curl(`https://${host}/upload`, "-T", lab.pebble.path("upload"))).toBe(
     createHash("sha256").update(data).digest("hex"),
   );
+}
+
+async function weighCanary(): Promise<void> {
+  const url = `https://${host}/weighed`;
+  const countCanary = async (): Promise<string> =>
+    String((await curl(`${url}?[1-100]`)).match(/canary /g)?.length ?? 0);
+  const flags = ["--update-canary", "1", "--update-monitor", "1s"];
+  await create("weighed", `${host}/weighed:8080`, "--replicas", "2", ...flags);
+  await ctl(
+    "service",
+    "update",
+    "weighed",
+    "--env-add",
+    "NAME=canary",
+    "--update-canary-weight",
+    "10%",
+  );
+  await lab.hosts.until("a tenth for the canary", countCanary, /^(?:9|10|11)$/);
+  await ctl("service", "update", "weighed", "--update-canary-weight", "0%");
+  await lab.hosts.until("nothing for the canary", countCanary, /^0$/);
+  await ctl("service", "promote", "weighed");
+  await lab.hosts.until("everything for the new version", countCanary, /^100$/);
+  await ctl("service", "rm", "weighed");
 }
 
 async function changeUnderLoad(): Promise<void> {

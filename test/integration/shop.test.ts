@@ -23,9 +23,9 @@ let lab: ShopLab;
 describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
   beforeAll(async () => {
     lab = await ShopLab.start({ swarmd: canUpgrade ? (await buildRelease()).swarmd : undefined });
-    // The previous release ignores the database's sticky-volumes policy.
+    // The previous release ignores the database's sticky-volumes policy, and the schedule of the dump.
     if (canUpgrade) await ctl("cluster", "update", "--allow-mixed-managers");
-    await lab.deploy(["probes.yaml", "preloaded.yaml"]);
+    await lab.deploy(["probes.yaml", "preloaded.yaml", "previous-release.yaml"]);
     await lab.untilServing();
     expect(await lab.runStep(readTutorialStep("Send requests"))).toMatch(
       /^\{"order": 1\}\n\{"release": "1", "replica": "\w+", "orders": 1, "visits": \d+\}\n$/,
@@ -46,12 +46,15 @@ describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
 
   test("is built from its directory, and its new tasks resolve every name", async () => {
     await lab.startWorkstation();
+    await ctl("service", "rm", "shop_migrate");
     await lab.deploy(["probes.yaml"], { PROBE_GENERATION: "2" });
-    expect(await ctl("image", "ls")).toMatch(/shop-web:latest .* shop_migrate, shop_web\n/);
+    expect(await ctl("image", "ls")).toMatch(/shop-web:latest .* shop_web\n/);
     expect((await readLookups(lab.hosts, 0)).filter(hasFailed)).toEqual([]);
   });
 
   test("shows its services, tasks, logs and data", inspectApplication);
+
+  test("has a nightly dump that can be restored", dumpDatabase);
 
   test("scales", async () => {
     await lab.runStep(readTutorialStep("Scale the application"));
@@ -67,6 +70,8 @@ describe.runIf(isPossible)(what, { timeout: 240_000 }, () => {
       await expectRelease("2");
     });
   });
+
+  test("fails no request or lookup in a rollback of the stack, and in one back", rollBackStack);
 
   test("fails no request or lookup while swarmd restarts on every host", async () => {
     const containers = await listContainers();
@@ -128,6 +133,36 @@ async function inspectApplication(): Promise<void> {
   expect(output).toMatch(/count *\n-+\n +1\n/);
 }
 
+async function dumpDatabase(): Promise<void> {
+  const output = await lab.runStep(readTutorialStep("Dump the database"));
+  expect(output).toMatch(/shop_dump +30 2 \* \* \* .* succeeded +in \d+ /);
+  const [, path = ""] = /-> '(.+)'/.exec(await ctl("job", "logs", "shop_dump")) ?? [];
+  const run = [
+    "run",
+    "--rm",
+    "--network",
+    "none",
+    "-v",
+    "shop_db-dumps:/dumps",
+    "--entrypoint",
+    "pg_restore",
+    "postgres:17",
+  ];
+  const script = await lab.hosts.engine(databaseHost).docker(...run, "--file", "-", path);
+  expect(script).toMatch(/COPY public\.orders .*\n1\t/);
+}
+
+async function rollBackStack(): Promise<void> {
+  const hooks = await ctl("job", "ls", "shop_web", "--quiet");
+  await expectNoFailure("stack rollback", async () => {
+    expect(await lab.runStep(readTutorialStep("Roll back"))).toMatch(/Rolling back stack shop/);
+    await expectRelease("1");
+    await ctl("stack", "rollback", "shop");
+    await expectRelease("2");
+  });
+  expect(await ctl("job", "ls", "shop_web", "--quiet")).toBe(hooks);
+}
+
 async function formEtcdCluster(): Promise<void> {
   const packages = ["etcd-server", "etcd-client"];
   await lab.importImage(
@@ -162,10 +197,11 @@ async function serveHttps(): Promise<void> {
 async function removeApplication(): Promise<void> {
   await lab.runStep(readTutorialStep("Remove the application"));
   expect((await listContainers()).filter((name) => name.startsWith("shop_"))).toEqual([]);
-  const list = () =>
-    lab.hosts.engine(databaseHost).docker("ps", "-aq", "--filter", "name=^shop_db");
+  const list = () => lab.hosts.engine(databaseHost).docker("ps", "-aq", "--filter", "name=^shop_d");
   await lab.hosts.until("the database's containers to be removed", list, /^$/);
-  expect(await lab.runStep(readTutorialStep("Delete the database volume"))).toBe("shop_db-data\n");
+  expect(await lab.runStep(readTutorialStep("Delete the volumes"))).toBe(
+    "shop_db-data\nshop_db-dumps\n",
+  );
 }
 
 function ctl(...words: readonly string[]): Promise<string> {

@@ -1,4 +1,4 @@
-"""Updates the database schema. This job runs on every deployment, so each statement is idempotent."""
+"""Updates the database schema. This hook runs with every new version, so each statement is idempotent."""
 
 from database import transaction
 
