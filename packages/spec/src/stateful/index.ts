@@ -30,9 +30,11 @@ export {
 export {
   dataLeftOn,
   formatAwaitedNode,
+  isAwaitingLostNode,
   isAwaitingNode,
   isHeld,
   isIncoming,
+  lostNodeObstacles,
   type MoveMarker,
   moveMarkerOf,
 } from "./task-moves.ts";

@@ -43,3 +43,10 @@ export function formatAwaitedNode(name: string, hasData: boolean, obstacle: stri
 export function isAwaitingNode({ status }: Task): boolean {
   return status.state === "PENDING" && status.err.startsWith(awaitedNodePrefix);
 }
+
+/** The obstacles after which the node's data cannot be copied. */
+export const lostNodeObstacles = { down: "it is down", removed: "it was removed" } as const;
+
+export function isAwaitingLostNode({ status }: Task): boolean {
+  return Object.values(lostNodeObstacles).some((obstacle) => status.err.endsWith(obstacle));
+}

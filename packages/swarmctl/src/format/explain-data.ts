@@ -1,8 +1,10 @@
 // Explains the tasks that wait for the node with their data, or that run without that data.
+
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import {
   dataLeftOn,
   hasStickyVolumes,
+  isAwaitingLostNode,
   type MoveRecord,
   moveMarkerOf,
   replaceAfterMs,
@@ -17,7 +19,7 @@ export function explainAwaitedNode(task: Task): Reason {
   if (moveMarkerOf(task) === "planned") return { why, remedy: "move the task to another node" };
   return {
     why,
-    remedy: `make that node available again, or ${adviseOnMove(task, /it (is down|was removed)$/.test(why))}`,
+    remedy: `make that node available again, or ${adviseOnMove(task, isAwaitingLostNode(task))}`,
   };
 }
 

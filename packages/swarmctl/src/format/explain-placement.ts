@@ -2,13 +2,20 @@
 
 import type { Node, PortConfig, Task } from "@swarmkit/proto/types";
 import { meetsConstraints } from "@swarmkit/spec";
+import {
+  adviseOnReason,
+  hasDiagnosis,
+  parseReasons,
+  type ReasonCode,
+  suggestsNode,
+  type WaitReason,
+} from "@swarmkit/spec/placement";
 import { formatShellLine } from "@swarmkit/spec/words";
 import { adviseOnFeatures, meetsOwnConstraints } from "./explain-features.ts";
 import { describeMissingOverlays } from "./explain-networks.ts";
-import { adviseOnFull, fullNetworksIn } from "./explain-subnets.ts";
 import { findLocalData, type LocalData, warnOfMove } from "./local-data.ts";
 import { nameSome, nodeName } from "./names.ts";
-import { findPredecessor, type Predecessor, placementParts } from "./predecessor.ts";
+import { findPredecessor, type Predecessor } from "./predecessor.ts";
 import { formatBytes, formatCpus, formatGenericResource } from "./quantity.ts";
 
 /** A reason why a task is not running, and its remedy. */
@@ -26,87 +33,62 @@ interface Home {
   readonly candidates: readonly Node[];
 }
 
-const unavailablePattern = /not available for new tasks/;
-const constraintsPattern = /constraints not satisfied/;
-
-interface SchedulerReason {
-  readonly pattern: RegExp;
-  /** `detail` replaces the scheduler's text after the node count. */
-  readonly isToldByNodes?: boolean;
-  /** Returns detail to append to the scheduler's message. */
-  detail(task: Task, nodes: readonly Node[]): string;
-  /** `update` is the command that updates the service, and `part` is the scheduler's message. */
-  remedy(update: string, task: Task, part: string, home: Home): string;
+interface Situation {
+  readonly task: Task;
+  readonly nodes: readonly Node[];
+  readonly home: Home;
+  readonly reason: WaitReason;
+  /** The command that updates the service. */
+  readonly update: string;
 }
 
-const schedulerReasons: readonly SchedulerReason[] = [
-  {
-    pattern: unavailablePattern,
-    detail: (_, nodes) => describeUnavailable(nodes),
-    remedy: (_update, _task, _part, home) => adviseOnUnavailable(home),
+/** What the client can add to a reason, because it knows the task and the nodes. */
+interface Refinement {
+  /** Appended to the scheduler's text. */
+  detail?(situation: Situation): string;
+  /** Replaces the reason's general remedy. */
+  remedy?(situation: Situation): string | undefined;
+}
+
+const refinements: Readonly<Partial<Record<ReasonCode, Refinement>>> = {
+  unavailable: {
+    detail: ({ nodes }) => describeUnavailable(nodes),
+    remedy: ({ home }) => adviseOnUnavailable(home),
   },
-  {
-    pattern: /insufficient resources/,
-    detail: (task) => `the task reserves ${describeReservations(task)}`,
+  resources: {
+    detail: ({ task }) => `the task reserves ${describeReservations(task)}`,
     remedy: adviseOnResources,
   },
-  {
-    pattern: constraintsPattern,
-    detail: ({ spec }) => `the task requires ${(spec.placement?.constraints ?? []).join(" and ")}`,
-    remedy: (update, task, _part, home) =>
+  constraints: {
+    detail: ({ task }) =>
+      `the task requires ${(task.spec.placement?.constraints ?? []).join(" and ")}`,
+    remedy: ({ home, task, update }) =>
       adviseOnFeatures(task.spec, home.candidates) ?? adviseOnConstraints(update, task, home),
   },
-  {
-    pattern: /unsupported platform/,
-    detail: ({ spec }) => {
-      const platforms = spec.placement?.platforms ?? [];
+  platform: {
+    detail: ({ task }) => {
+      const platforms = task.spec.placement?.platforms ?? [];
       return `the image supports ${platforms.map(({ os, architecture }) => `${os}/${architecture}`).join(", ")}`;
     },
-    remedy: () =>
-      "use an image built for the nodes' platform, or add a node with a supported platform",
   },
-  {
-    pattern: /without overlay networks/,
-    // The detail repeats the reasons with node names.
-    isToldByNodes: true,
-    detail: (task, nodes) => `${describePlugins(task)}; ${describeMissingOverlays(nodes)}`,
-    remedy: () =>
-      "fix the problem on a node and restart its swarmd, or use a node-local network " +
-      "('--network host' or '--network bridge')",
+  plugin: {
+    detail: ({ nodes, reason, task }) =>
+      hasDiagnosis(reason, "overlay")
+        ? `${describePlugins(task)}; ${describeMissingOverlays(nodes)}`
+        : describePlugins(task),
+    remedy: ({ reason }) =>
+      hasDiagnosis(reason, "overlay")
+        ? "fix the problem on a node and restart its swarmd, or use a node-local network ('--network host' or '--network bridge')"
+        : undefined,
   },
-  {
-    pattern: /missing plugin/,
-    detail: (task) => describePlugins(task),
-    remedy: () =>
-      "install the plugin on a node; run 'swarmctl node inspect NODE' to list a node's plugins",
+  "host-port": { detail: ({ task }) => hostPorts(task).map(formatPort).join(", ") },
+  "max-replicas": {
+    detail: ({ task }) => `the limit is ${task.spec.placement?.maxReplicas ?? 0} per node`,
   },
-  {
-    pattern: /host-mode port already in use/,
-    detail: (task) => hostPorts(task).map(formatPort).join(", "),
-    remedy: (update) =>
-      `publish another port ('${update} --publish-rm' and '--publish-add'), run fewer tasks, or add a node`,
-  },
-  {
-    pattern: /max replicas per node/,
-    detail: ({ spec }) => `the limit is ${spec.placement?.maxReplicas ?? 0} per node`,
-    remedy: (update) => `raise the limit ('${update} --replicas-max-per-node'), or add a node`,
-  },
-  {
-    pattern: /no free address/,
-    detail: () => "a node needs its own address on each network that its tasks use",
-    remedy: (_update, _task, part) => adviseOnFull(fullNetworksIn(part)[0] ?? "NETWORK"),
-  },
-  {
-    pattern: /CSI volume mounts/,
-    detail: () => "",
-    remedy: () => "run 'swarmctl volume inspect VOLUME' to see its state and the nodes that use it",
-  },
-];
+  address: { detail: () => "a node needs its own address on each network that its tasks use" },
+};
 
-/**
- * Splits a message such as `no suitable node (A on 2 nodes; B on 1 node)` into reasons with remedies. `places` are the
- * tasks of the same slot, or of the same node for a global service.
- */
+/** `places` are the tasks of the same slot, or of the same node for a global service. */
 export function explainPlacement(
   task: Task,
   { nodes, places }: { readonly nodes: readonly Node[]; readonly places: readonly Task[] },
@@ -117,22 +99,22 @@ export function explainPlacement(
   const withData = eligible.filter((node) => node === data?.node);
   const candidates = nodes.filter((node) => meetsOwnConstraints(task.spec, node));
   const home = { candidates, data, nodes: withData.length > 0 ? withData : eligible };
-  const parts = placementParts(task.status.err).toSorted(
-    (left, right) => rankPart(left, home) - rankPart(right, home),
+  const reasons = parseReasons(task.status.err).toSorted(
+    (left, right) => rank(left, home) - rank(right, home),
   );
-  return parts.map((part) => {
-    const predecessor = findPredecessor(task, places, part);
+  return reasons.map((reason) => {
+    const predecessor = findPredecessor(task, places, reason);
     if (predecessor !== undefined) return explainPredecessor(predecessor, update);
-    const known = schedulerReasons.find(({ pattern }) => pattern.test(part));
-    const detail = known?.detail(task, nodes) ?? "";
-    const fact = known?.isToldByNodes === true ? part.replace(/: .*/, "") : part;
-    const remedy =
-      known?.remedy(update, task, part, home) ??
-      "run 'swarmctl node ls' to check the nodes, and see swarmd's log on the leader for details";
-    const isMove = data !== undefined && /\badd a node\b/.test(remedy);
+    const situation = { task, nodes, home, reason, update };
+    const refinement = reason.code && refinements[reason.code];
+    const detail = refinement?.detail?.(situation) ?? "";
+    // The detail repeats these diagnoses with node names.
+    const fact = hasDiagnosis(reason, "overlay") ? reason.headline : reason.text;
+    const remedy = refinement?.remedy?.(situation) ?? adviseOnReason(reason, update);
     return {
       why: detail === "" ? fact : `${fact} (${detail})`,
-      remedy: isMove ? `${remedy}; ${warnOfMove(data)}` : remedy,
+      remedy:
+        data !== undefined && suggestsNode(reason) ? `${remedy}; ${warnOfMove(data)}` : remedy,
     };
   });
 }
@@ -141,9 +123,9 @@ export function explainPlacement(
  * The scheduler sorts its reasons by node count. Reasons that affect the task's eligible nodes are more useful, so they
  * go first.
  */
-function rankPart(part: string, { nodes }: Home): number {
-  if (constraintsPattern.test(part)) return nodes.length > 0 ? 2 : 0;
-  if (unavailablePattern.test(part)) return nodes.some(isUnavailable) ? -1 : 1;
+function rank({ code }: WaitReason, { nodes }: Home): number {
+  if (code === "constraints") return nodes.length > 0 ? 2 : 0;
+  if (code === "unavailable") return nodes.some(isUnavailable) ? -1 : 1;
   return 0;
 }
 
@@ -151,11 +133,9 @@ function isUnavailable({ spec, status }: Node): boolean {
   return status.state !== "READY" || spec.availability !== "ACTIVE";
 }
 
-function adviseOnUnavailable({ nodes }: Home): string {
+function adviseOnUnavailable({ nodes }: Home): string | undefined {
   const [only, ...others] = nodes.filter(isUnavailable);
-  if (only === undefined || others.length > 0) {
-    return "start swarmd and Docker Engine on nodes that are down, and run 'swarmctl node activate NODE' for nodes that should accept tasks again";
-  }
+  if (only === undefined || others.length > 0) return undefined;
   const name = nodeName(only);
   const steps = [
     ...(only.status.state === "READY"
@@ -178,14 +158,15 @@ function explainPredecessor({ task, what, isStopping }: Predecessor, update: str
 }
 
 /** Tailors the advice to the missing resource. Reserving less memory does not help if a GPU is missing. */
-function adviseOnResources(update: string, task: Task, part: string): string {
-  const lack = /: (.*)$/.exec(part)?.[1] ?? describeReservations(task);
+function adviseOnResources({ reason, task, update }: Situation): string {
+  // Go's managers do not say what is missing.
+  const lack = { ...reason, details: reason.details || describeReservations(task) };
   const generic = task.spec.resources?.reservations?.generic ?? [];
   const kinds = generic.map((resource) => formatGenericResource(resource)[0]);
-  const lacking = kinds.filter((kind) => lack.includes(kind));
+  const lacking = kinds.filter((kind) => lack.details.includes(kind));
   const flags = [
-    ...(/\bCPUs\b/.test(lack) ? ["--reserve-cpu"] : []),
-    ...(/\bmemory\b/.test(lack) ? ["--reserve-memory"] : []),
+    ...(hasDiagnosis(lack, "cpus") ? ["--reserve-cpu"] : []),
+    ...(hasDiagnosis(lack, "memory") ? ["--reserve-memory"] : []),
     ...(lacking.length > 0 ? ["--generic-resource-add"] : []),
   ];
   const [first = "--reserve-memory", ...more] = flags;
@@ -201,7 +182,11 @@ function adviseOnResources(update: string, task: Task, part: string): string {
  * Suggests labeling a node only for label constraints. Other attributes, such as role or hostname, are treated as
  * fixed.
  */
-function adviseOnConstraints(update: string, { spec }: Task, { data, nodes }: Home): string {
+function adviseOnConstraints(
+  update: string,
+  { spec }: Task,
+  { data, nodes }: Home,
+): string | undefined {
   const constraints = spec.placement?.constraints ?? [];
   const labels = constraints.flatMap((constraint) => {
     const [, key, value] = /^\s*node\.labels\.(\S+?)\s*==\s*(.*?)\s*$/i.exec(constraint) ?? [];
@@ -217,8 +202,7 @@ function adviseOnConstraints(update: string, { spec }: Task, { data, nodes }: Ho
     const lastResort = `change the constraints (${change}) only if the data is also on the new node or is not needed`;
     return `${safeStep}: ${warnOfMove(data)}; ${lastResort}`;
   }
-  if (labels.length === 0)
-    return `change the constraints (${change}), or add a node that meets them`;
+  if (labels.length === 0) return undefined;
   return `label a node ('swarmctl node update NODE${labels.join("")}'), or change the constraints (${change})`;
 }
 

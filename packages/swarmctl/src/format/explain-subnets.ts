@@ -1,4 +1,5 @@
 // Diagnoses overlay subnets that are exhausted or that overlap a host network.
+
 import type { Network, Node, Task } from "@swarmkit/proto/types";
 import {
   doSubnetsOverlap,
@@ -10,6 +11,7 @@ import {
   parseSubnet,
 } from "@swarmkit/spec";
 import { hostSubnetsOf } from "@swarmkit/spec/overlay";
+import { adviseOnFullNetwork, fullNetworksIn } from "@swarmkit/spec/placement";
 import type { Reason } from "./explain-placement.ts";
 import { nameSome, nodeName } from "./names.ts";
 import { findNetworkUse, type SwarmObjects } from "./network-members.ts";
@@ -64,7 +66,7 @@ export function explainFull(
   return [
     {
       why: `network ${name} has no free address for ${needy.join(" and ")}`,
-      remedy: adviseOnFull(name),
+      remedy: adviseOnFullNetwork(name),
     },
   ];
 }
@@ -76,21 +78,9 @@ export function explainUnattached(task: Task, node: Node): readonly Reason[] {
     const { name } = network.spec.annotations;
     return {
       why: `network ${name} has no free address for node ${nodeName(node)}`,
-      remedy: adviseOnFull(name),
+      remedy: adviseOnFullNetwork(name),
     };
   });
-}
-
-/** Extracts the names of exhausted networks from an allocator or scheduler message. */
-export function fullNetworksIn(message: string): readonly string[] {
-  return (
-    /networks? (\S+(?: and \S+)*) ha(?:s|ve) no free address/.exec(message)?.[1]?.split(" and ") ??
-    []
-  );
-}
-
-export function adviseOnFull(name: string): string {
-  return `run fewer tasks on the network, or move to one with a larger --subnet; each service, task and node uses one address (see 'swarmctl network inspect ${name}')`;
 }
 
 function isOn({ networks, status }: Task, { id }: Network): boolean {

@@ -1,6 +1,8 @@
 // Explains why a task is not running and what to do, based on the status of the task, its node and its service.
+
 import type { Node, Service, Task } from "@swarmkit/proto/types";
 import { engineShutdownMessage, isTerminal, isWanted } from "@swarmkit/spec";
+import { fullNetworksIn } from "@swarmkit/spec/placement";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import { isAwaitingNode, isHeld, type MoveRecord } from "@swarmkit/spec/stateful";
 import { formatShellLine } from "@swarmkit/spec/words";
@@ -14,7 +16,7 @@ import {
 } from "./explain-data.ts";
 import { explainFailure, explainPast } from "./explain-failure.ts";
 import { explainPlacement, type Reason } from "./explain-placement.ts";
-import { explainUnattached, fullNetworksIn } from "./explain-subnets.ts";
+import { explainUnattached } from "./explain-subnets.ts";
 import { explainUpdate } from "./explain-update.ts";
 import { findLocalData, warnOfMove } from "./local-data.ts";
 import { nodeName } from "./names.ts";

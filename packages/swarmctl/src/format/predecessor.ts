@@ -1,12 +1,14 @@
 // Detects a pending task that is blocked by the task it replaces, which still holds a resource that it needs.
+
 import type { Task } from "@swarmkit/proto/types";
 import { isTerminal, isWanted, publishedPortKey } from "@swarmkit/spec";
+import type { ReasonCode, WaitReason } from "@swarmkit/spec/placement";
 import { toMs } from "./time.ts";
 
 /** A limited resource that a task needs on its node. */
 interface Claim {
-  /** The scheduler's message when the resource is taken. */
-  readonly pattern: RegExp;
+  /** The scheduler's reason when the resource is taken. */
+  readonly code: ReasonCode;
   /** Its name in messages, such as `its port`. */
   readonly what: string;
   /** Whether stopping the older task frees enough for the newer one. */
@@ -15,7 +17,7 @@ interface Claim {
 
 const claims: readonly Claim[] = [
   {
-    pattern: /host-mode port already in use/,
+    code: "host-port",
     what: "its port",
     frees: (older, newer) => {
       const taken = hostPorts(older);
@@ -23,13 +25,13 @@ const claims: readonly Claim[] = [
     },
   },
   {
-    pattern: /max replicas per node/,
+    code: "max-replicas",
     what: "its replica slot on the node",
     // The scheduler counts only tasks whose desired state is active.
     frees: (older) => isWanted(older),
   },
   {
-    pattern: /insufficient resources/,
+    code: "resources",
     what: "the resources that it needs",
     frees: (older, newer) => {
       const freed = reservations(older);
@@ -37,7 +39,7 @@ const claims: readonly Claim[] = [
     },
   },
   {
-    pattern: /CSI volume mounts/,
+    code: "volume",
     what: "its volume",
     frees: (older, newer) => {
       const used = clusterVolumes(older);
@@ -45,11 +47,6 @@ const claims: readonly Claim[] = [
     },
   },
 ];
-
-/** Splits a scheduler message such as `no suitable node (A on 2 nodes; B on 1 node)` into its reasons. */
-export function placementParts(err: string): readonly string[] {
-  return /^no suitable node \((.*)\)$/.exec(err)?.[1]?.split("; ") ?? [err];
-}
 
 export interface Predecessor {
   readonly task: Task;
@@ -66,10 +63,10 @@ export interface Predecessor {
 export function findPredecessor(
   task: Task,
   places: readonly Task[],
-  words: string,
+  reason: WaitReason,
   isInTheWay: (older: Task, newer: Task) => boolean = isAlive,
 ): Predecessor | undefined {
-  const claim = claims.find(({ pattern }) => pattern.test(words));
+  const claim = claims.find(({ code }) => code === reason.code);
   if (claim === undefined) return undefined;
   const older = places.find(
     (other) =>

@@ -1,9 +1,10 @@
 import type { Task } from "@swarmkit/proto/types";
+import { hasDiagnosis, parseReasons } from "@swarmkit/spec/placement";
 import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import { isAwaitingNode } from "@swarmkit/spec/stateful";
 import { describeLeftData } from "./local-data.ts";
 import type { NamesById } from "./names.ts";
-import { findPredecessor, placementParts, wasAlive } from "./predecessor.ts";
+import { findPredecessor, wasAlive } from "./predecessor.ts";
 import { toPrintable } from "./printable.ts";
 
 /** A task event to report to the user. */
@@ -74,13 +75,14 @@ function describeWait(task: Task, err: string, node: string): string {
 export function describeTaskProblem(task: Task, places: readonly Task[]): string {
   const { state, err } = task.status;
   if (state !== "PENDING" || err === "" || isAwaitingNode(task)) return err;
-  const [predecessor] = placementParts(err).flatMap(
-    (part) => findPredecessor(task, places, part, wasAlive) ?? [],
+  const reasons = parseReasons(err);
+  const [predecessor] = reasons.flatMap(
+    (reason) => findPredecessor(task, places, reason, wasAlive) ?? [],
   );
   if (predecessor === undefined) return err;
   const { what, isStopping } = predecessor;
   // A node that is down never reports that its task has stopped.
-  if (isStopping) return /\bdown\b/.test(err) ? err : "";
+  if (isStopping) return reasons.some((reason) => hasDiagnosis(reason, "down")) ? err : "";
   const update = `swarmctl service update ${task.serviceAnnotations.name} --update-order stop-first`;
   return `the task being replaced still holds ${what}, and stops only after this task starts; run '${update}' to stop the old task first`;
 }

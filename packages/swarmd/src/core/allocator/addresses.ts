@@ -1,4 +1,5 @@
 // Allocates IP addresses on a network, which may have several subnets.
+
 import type { IPAMConfig, Network } from "@swarmkit/proto/types";
 import {
   formatIpv4,
@@ -9,6 +10,7 @@ import {
   usableRange,
 } from "@swarmkit/spec";
 import { toVersion6, version6SubnetOf } from "@swarmkit/spec/addresses";
+import { formatFullNetworks } from "@swarmkit/spec/placement";
 import { type Allocation, allocated, waitFor } from "./allocation.ts";
 import type { AllocationPool } from "./allocation-pool.ts";
 import { addressSpace } from "./claims.ts";
@@ -39,7 +41,7 @@ export function pickAddress(
     const address = held.pickNext(space, usableRange(subnet, range));
     if (address !== undefined) return allocated(toText(address, subnet));
   }
-  const why = `network ${name} has no free address: stop some of its tasks, or use a network with a larger subnet`;
+  const why = `${formatFullNetworks([name])}: stop some of its tasks, or use a network with a larger subnet`;
   return waitFor(why, addressKey(network.id));
 }
 

@@ -26,12 +26,10 @@ export function addressFilter(task: Task, addresses: NodeAddresses): Filter | un
       networks.every(
         (network) => addresses.isAttached(node.id, network.id) || !addresses.isFull(network),
       ),
-    explain: (nodeCount) => {
+    reason: "address",
+    networks: () => {
       const stillFull = networks.filter((network) => addresses.isFull(network));
-      const full = stillFull.length > 0 ? stillFull : networks;
-      const names = full.map(({ spec }) => spec.annotations.name).join(" and ");
-      const subject = full.length > 1 ? `networks ${names} have` : `network ${names} has`;
-      return `${subject} no free address for ${nodeCount} ${nodeCount === 1 ? "node" : "nodes"}`;
+      return (stillFull.length > 0 ? stillFull : networks).map(({ spec }) => spec.annotations.name);
     },
   };
 }

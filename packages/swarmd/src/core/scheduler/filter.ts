@@ -1,3 +1,4 @@
+import { formatReason, joinReasons, type ReasonCode } from "@swarmkit/spec/placement";
 import type { NodeInfo } from "./node-info.ts";
 
 /** One requirement that a node must meet to run a task. */
@@ -5,9 +6,10 @@ export interface Filter {
   /** True if placing more tasks of the group cannot change the result for a node. */
   readonly isStatic: boolean;
   passes(node: NodeInfo): boolean;
-  /** Describes why `nodeCount` nodes (at least 1) failed the filter. */
-  explain(nodeCount: number): string;
-  /** Briefly describes why a specific node failed, if `explain` is not specific enough. */
+  readonly reason: ReasonCode;
+  /** Returns the networks that the reason names. */
+  networks?(): readonly string[];
+  /** Briefly describes why a specific node failed, if the reason is not specific enough. */
   diagnose?(node: NodeInfo): string;
 }
 
@@ -29,32 +31,29 @@ export function toVerdict(filters: readonly Filter[], position: number, node: No
   return { position, diagnosis: filters[position]?.diagnose?.(node) ?? "" };
 }
 
-/**
- * Joins the reasons, ordered by the number of nodes that each rejected and then by filter order. Each starts with
- * SwarmKit's wording, which clients recognize: `insufficient resources on 2 nodes: 2 without 512 MiB of memory`.
- */
+/** Joins the reasons, ordered by the number of nodes that each rejected and then by filter order. */
 export function explainFailures(filters: readonly Filter[], verdicts: Iterable<Verdict>): string {
   const byPosition = filters.map(() => new Map<string, number>());
   for (const { position, diagnosis } of verdicts) {
     const counts = byPosition[position];
     counts?.set(diagnosis, (counts.get(diagnosis) ?? 0) + 1);
   }
-  return filters
+  const texts = filters
     .map((filter, position) => {
       const diagnoses = [...(byPosition[position] ?? [])].sort(byCount);
       return { filter, diagnoses, count: diagnoses.reduce((sum, [, count]) => sum + count, 0) };
     })
     .filter(({ count }) => count > 0)
     .sort((left, right) => right.count - left.count)
-    .map(({ filter, diagnoses, count }) => {
-      const details = diagnoses
-        .filter(([words]) => words !== "")
-        .map(([words, n]) => `${n} ${words}`);
-      return [filter.explain(count), ...(details.length > 0 ? [details.join(", ")] : [])].join(
-        ": ",
-      );
-    })
-    .join("; ");
+    .map(({ filter, diagnoses, count }) =>
+      formatReason({
+        code: filter.reason,
+        nodeCount: count,
+        networks: filter.networks?.() ?? [],
+        details: diagnoses.filter(([words]) => words !== ""),
+      }),
+    );
+  return joinReasons(texts);
 }
 
 function byCount(
@@ -62,9 +61,4 @@ function byCount(
   [right, rightCount]: [string, number],
 ): number {
   return rightCount - leftCount || (left < right ? -1 : 1);
-}
-
-/** Returns a formatter for `REASON on 1 node` or `REASON on N nodes`. */
-export function onNodes(reason: string): (nodeCount: number) => string {
-  return (nodeCount) => `${reason} on ${nodeCount} ${nodeCount === 1 ? "node" : "nodes"}`;
 }

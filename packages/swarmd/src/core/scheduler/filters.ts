@@ -1,18 +1,18 @@
 // The scheduler's node filters. They are created once per group of equivalent tasks and evaluated against many nodes.
-// Their messages match SwarmKit's.
 
 import type { Task } from "@swarmkit/proto/types";
 import { nodeMatches, parseConstraints } from "@swarmkit/spec";
 import { isGatewayTask } from "@swarmkit/spec/gateway";
 import { isPlatform } from "@swarmkit/spec/images";
 import { readLabel, taskMarkers } from "@swarmkit/spec/labels";
+import { diagnoses } from "@swarmkit/spec/placement";
 import { supportsStateful } from "@swarmkit/spec/policies";
 import { pressuresOf } from "@swarmkit/spec/stateful";
 import { hostPorts } from "../model/host-ports.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
 import type { NodeAddresses } from "../store/node-addresses.ts";
 import { addressFilter } from "./address-filter.ts";
-import { type Filter, onNodes } from "./filter.ts";
+import type { Filter } from "./filter.ts";
 import { type GenericRequest, toGenericRequest } from "./generic-resources.ts";
 import { pluginFilter } from "./plugin-filter.ts";
 import type { VolumeSet } from "./volume-set.ts";
@@ -44,9 +44,9 @@ export function filtersFor(
 const readyFilter: Filter = {
   isStatic: true,
   passes: ({ node }) => node.status.state === "READY" && node.spec.availability === "ACTIVE",
-  explain: (nodeCount) =>
-    `${nodeCount} ${nodeCount === 1 ? "node" : "nodes"} not available for new tasks`,
+  reason: "unavailable",
   diagnose: ({ node: { status, spec } }) => {
+    if (status.state === "DOWN") return diagnoses.down;
     if (status.state !== "READY") return status.state.toLowerCase();
     return spec.availability === "DRAIN" ? "drained" : "paused";
   },
@@ -59,7 +59,7 @@ const upFilter: Filter = { ...readyFilter, passes: ({ node }) => node.status.sta
 export const pressureFilter: Filter = {
   isStatic: true,
   passes: ({ node }) => pressuresOf(node).length === 0,
-  explain: onNodes("low disk space, inodes or memory"),
+  reason: "pressure",
 };
 
 function copyFilter({ annotations }: Task): Filter | undefined {
@@ -67,7 +67,7 @@ function copyFilter({ annotations }: Task): Filter | undefined {
   return {
     isStatic: true,
     passes: ({ node }) => supportsStateful(node),
-    explain: onNodes("volumes cannot be copied"),
+    reason: "copy",
   };
 }
 
@@ -83,10 +83,10 @@ function resourceFilter(task: Task): Filter | undefined {
       nanoCpus <= node.nanoCpusAvailable &&
       memoryBytes <= node.memoryBytesAvailable &&
       node.hasEnoughGeneric(generic),
-    explain: onNodes("insufficient resources"),
+    reason: "resources",
     diagnose: (node) => {
       const missing = [
-        ...(nanoCpus > node.nanoCpusAvailable ? [`${nanoCpus / 1e9} CPUs`] : []),
+        ...(nanoCpus > node.nanoCpusAvailable ? [`${nanoCpus / 1e9} ${diagnoses.cpus}`] : []),
         ...(memoryBytes > node.memoryBytesAvailable ? [formatMemory(memoryBytes)] : []),
         ...(node.hasEnoughGeneric(generic) ? [] : [formatGeneric(generic)]),
       ];
@@ -97,7 +97,7 @@ function resourceFilter(task: Task): Filter | undefined {
 
 function formatMemory(bytes: number): string {
   const mib = bytes / 2 ** 20;
-  return mib >= 1 ? `${Math.round(mib)} MiB of memory` : `${bytes} bytes of memory`;
+  return `${mib >= 1 ? `${Math.round(mib)} MiB` : `${bytes} bytes`} ${diagnoses.memory}`;
 }
 
 function formatGeneric(request: GenericRequest): string {
@@ -116,7 +116,7 @@ function constraintFilter(task: Task): Filter | undefined {
   return {
     isStatic: true,
     passes: ({ node }) => nodeMatches(parsed.constraints, node),
-    explain: onNodes("scheduling constraints not satisfied"),
+    reason: "constraints",
   };
 }
 
@@ -129,7 +129,7 @@ function platformFilter(task: Task): Filter | undefined {
       const actual = node.description?.platform;
       return actual !== undefined && platforms.some((wanted) => isPlatform(wanted, actual));
     },
-    explain: onNodes("unsupported platform"),
+    reason: "platform",
   };
 }
 
@@ -139,7 +139,7 @@ function hostPortFilter(task: Task): Filter | undefined {
   return {
     isStatic: false,
     passes: (node) => !ports.some((port) => node.usesPort(port)),
-    explain: onNodes("host-mode port already in use"),
+    reason: "host-port",
   };
 }
 
@@ -149,7 +149,7 @@ function maxReplicasFilter(task: Task): Filter | undefined {
   return {
     isStatic: false,
     passes: (node) => node.activeCountOf(task.serviceId) < maxReplicas,
-    explain: () => "max replicas per node limit exceed",
+    reason: "max-replicas",
     diagnose: () => "at the limit",
   };
 }
@@ -160,7 +160,7 @@ function volumeFilter(task: Task, volumes: VolumeSet): Filter | undefined {
   return {
     isStatic: false,
     passes: (node) => volumes.choose(mounts, node).ok,
-    explain: onNodes("cannot fulfill requested CSI volume mounts"),
+    reason: "volume",
     diagnose: (node) => {
       const choice = volumes.choose(mounts, node);
       return choice.ok ? "" : choice.obstacle;

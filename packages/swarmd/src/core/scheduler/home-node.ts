@@ -9,6 +9,7 @@ import {
   formatAwaitedNode,
   hasStickyVolumes,
   isStateful,
+  lostNodeObstacles,
   moveMarkerOf,
 } from "@swarmkit/spec/stateful";
 import { hostOf } from "../model/engine-support.ts";
@@ -56,7 +57,8 @@ export function chooseHome(
     const name = node === undefined ? home.nodeId : hostOf(node.node);
     return { kind: "wait", reason: formatAwaitedNode(name, home.hasData, obstacle) };
   };
-  if (node === undefined) return home.isRequired ? wait("it was removed") : { kind: "anywhere" };
+  if (node === undefined)
+    return home.isRequired ? wait(lostNodeObstacles.removed) : { kind: "anywhere" };
   const verdict = judge(filters, node);
   if (verdict === undefined) {
     const isInUse =
@@ -119,7 +121,7 @@ function mayReturn({ spec, status }: Node): boolean {
 }
 
 function describeUnavailable({ spec, status }: Node): string | undefined {
-  if (status.state === "DOWN") return "it is down";
+  if (status.state === "DOWN") return lostNodeObstacles.down;
   if (spec.availability === "ACTIVE")
     return status.state === "READY" ? undefined : "it is reconnecting";
   return spec.availability === "DRAIN" ? "it is drained" : "it is paused";

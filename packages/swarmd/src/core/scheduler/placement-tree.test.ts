@@ -47,7 +47,7 @@ function upTo(limits: Readonly<Record<string, number>>): Filter {
   return {
     isStatic: false,
     passes: (node) => node.activeCount < (limits[node.id] ?? Number.POSITIVE_INFINITY),
-    explain: () => "full",
+    reason: "resources",
   };
 }
 
@@ -135,7 +135,7 @@ describe("a tree that is used up", () => {
   it("gives no node, and has told of each once, with the filter that failed", () => {
     const nodes = [aLabelled("a", { zone: "x" }), aLabelled("b", { zone: "y" })];
     const rejected: string[] = [];
-    const never: Filter = { isStatic: true, passes: ({ id }) => id === "a", explain: () => "" };
+    const never: Filter = { isStatic: true, passes: ({ id }) => id === "a", reason: "resources" };
     const tree = new PlacementTree({
       nodes,
       countTasks: (node) => node.activeCountOf("service-1"),

@@ -1,8 +1,9 @@
 import type { EngineDescription, Task } from "@swarmkit/proto/types";
 import { overlayDriver } from "@swarmkit/spec";
 import { canEncrypt, isEncrypted, networkHindranceOf } from "@swarmkit/spec/overlay";
+import { diagnoses } from "@swarmkit/spec/placement";
 import { isPluginNamed } from "../model/plugin-name.ts";
-import { type Filter, onNodes } from "./filter.ts";
+import type { Filter } from "./filter.ts";
 
 interface Plugin {
   readonly type: "Volume" | "Network" | "Log";
@@ -24,25 +25,25 @@ export function pluginFilter(task: Task): Filter | undefined {
       const engine = node.description?.engine;
       return engine === undefined || wanted.every((plugin) => hasPlugin(engine, plugin));
     },
-    explain: onNodes("missing plugin"),
+    reason: "plugin",
     diagnose: ({ node }) => {
       const engine = node.description?.engine;
       const missing = wanted.find((plugin) => engine !== undefined && !hasPlugin(engine, plugin));
-      return missing === undefined ? "" : `without ${describeLack(missing, engine)}`;
+      return missing === undefined ? "" : describeLack(missing, engine);
     },
   };
 }
 
 function describeLack(plugin: Plugin, engine: EngineDescription | undefined): string {
   const { name, type } = plugin;
-  if (type !== "Network" || name !== overlayDriver) return `${type.toLowerCase()} driver ${name}`;
-  // Semicolons separate the messages of different filters.
-  const reason = networkHindranceOf(engine).replaceAll(";", ",");
+  if (type !== "Network" || name !== overlayDriver)
+    return `without ${type.toLowerCase()} driver ${name}`;
+  const reason = networkHindranceOf(engine);
   if (engine !== undefined && hasPlugin(engine, { type, name })) {
     const remedy = "install wireguard-tools, and also wireguard-go if the kernel lacks WireGuard";
-    return `encrypted networks (${reason || remedy})`;
+    return `without encrypted networks (${reason || remedy})`;
   }
-  return reason === "" ? "overlay networks" : `overlay networks (${reason})`;
+  return reason === "" ? diagnoses.overlay : `${diagnoses.overlay} (${reason})`;
 }
 
 function wantedPlugins(task: Task): readonly Plugin[] {

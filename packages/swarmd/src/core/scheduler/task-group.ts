@@ -1,4 +1,5 @@
 import type { Task } from "@swarmkit/proto/types";
+import { formatNoNode } from "@swarmkit/spec/placement";
 import type { Millis } from "../lib/time.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
 import { explainFailures, type Filter, judge, toVerdict, type Verdict } from "./filter.ts";
@@ -107,7 +108,6 @@ export class TaskGroup {
   }
 
   #explain(): void {
-    const reasons = explainFailures(this.filters, this.#verdicts?.values() ?? []);
-    this.#explanation = reasons === "" ? "no suitable node" : `no suitable node (${reasons})`;
+    this.#explanation = formatNoNode(explainFailures(this.filters, this.#verdicts?.values() ?? []));
   }
 }

@@ -1,5 +1,7 @@
 // Holds a task back until its overlay network is set up on this node, and explains why if that does not happen.
+
 import { isEncrypted } from "@swarmkit/spec/overlay";
+import { formatFullNetworks } from "@swarmkit/spec/placement";
 import type { Millis } from "../../../core/lib/time.ts";
 import { bare } from "../../../core/network/addresses.ts";
 import type { Clock } from "../../base/clock.ts";
@@ -52,7 +54,7 @@ function whyMissing(networkId: string, { endpoints, kernel }: WaitOptions): stri
   const isPlanned = endpoints.plans().some(({ id }) => id === networkId);
   if (!isPlanned) {
     const remedy = "stop some of its tasks, or use a network with a larger subnet";
-    return `network ${name} has no free address for this node: ${remedy}`;
+    return `${formatFullNetworks([name])} for this node: ${remedy}`;
   }
   const reason = kernel.failures.get(name) ?? "configuring the kernel is taking too long";
   return `cannot set up network ${name} on this node: ${reason}`;
