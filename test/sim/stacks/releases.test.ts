@@ -120,7 +120,54 @@ describe("a service", { timeout }, () => {
   });
 });
 
+describe("a held service", { timeout }, () => {
+  test.each([
+    ["requested", "--image web:2", 0],
+    ["automatic", `--args ${crashingCommand} --update-failure-action rollback`, 8],
+  ])("keeps its new canary setting through a %s rollback", async (_, flags, exitCode) => {
+    const swarm = new Swarm();
+    await swarm.ctl("service create --name web --replicas 3 web:1");
+    await swarm.ctl(`service update web --update-canary 1 ${flags}`, {}, exitCode);
+    if (exitCode === 0) await swarm.ctl("service rollback web");
+    await swarm.ctl("service update web --image web:3");
+    expect(swarm.images("web")).toBe("web:3 web:1 web:1");
+  });
+
+  test("keeps the revision that it runs, whatever is tried", async () => {
+    const swarm = new Swarm();
+    await swarm.ctl("service create --name web --replicas 3 --update-canary 1 web:1");
+    for (let number = 2; number < 14; number += 1)
+      await swarm.ctl(`service update web -d --image web:${number}`);
+    await swarm.ctl("service update web -d --update-canary-weight 5%");
+    expect(await swarm.ctl(`service history web ${template("Revision")}`)).toBe(
+      "1\n5\n6\n7\n8\n9\n10\n11\n12\n13\n",
+    );
+  });
+
+  test("is named when a rotation is repeated, and a rollback says that it restores the secret", async () => {
+    const swarm = new Swarm();
+    await swarm.ctl("secret create key /shop/key", { key: "one" });
+    await swarm.ctl("service create --name web --replicas 2 --update-canary 1 --secret key web:1");
+    await swarm.ctl("secret update key /shop/key", { key: "two" });
+    expect(await swarm.ctl("secret update key /shop/key", { key: "two" })).toContain(
+      "its update is held",
+    );
+    expect(await swarm.ctl("service rollback web")).toContain("Rolling back: secrets");
+  });
+});
+
 describe("a cron job", { timeout }, () => {
+  test("rolls back to its previous version, and shows why a run cannot start", async () => {
+    const swarm = new Swarm();
+    await swarm.ctl(
+      "service create --name dump --cron @daily --constraint node.labels.disk==ssd db:1",
+    );
+    for (const image of ["db:2", "db:3"]) await swarm.ctl(`service update dump --image ${image}`);
+    expect(await swarm.ctl("service rollback dump")).toContain("image db:3 → db:2");
+    await swarm.ctl("job run -d dump");
+    expect(await swarm.ctl(`job ls ${template("Error")}`)).toContain("no suitable node");
+  });
+
   test("shows its last result and next run, and can be run and awaited", async () => {
     const swarm = new Swarm();
     expect(
@@ -246,6 +293,33 @@ describe("a stack with a failed release", { timeout }, () => {
     expect(await swarm.ctl(`stack history shop ${template("Outcome")}`)).toBe(
       "deployed\nsuperseded\nfailed\nfailed\ndeployed\n",
     );
+  });
+
+  test("never returns to the mix that the rollback of one service has left", async () => {
+    const swarm = new Swarm();
+    const deploy = (number: number) =>
+      swarm.ctl("stack deploy", {
+        "compose.yaml": `services:
+  web: {image: 'web:${number}', deploy: {replicas: 2, labels: {swarmkit.ts.update-canary: '1'}}}
+  side: {image: 'side:${number}'}`,
+      });
+    await deploy(1);
+    await deploy(2);
+    await swarm.ctl("service rollback shop_web");
+    expect(await swarm.ctl(`stack history shop ${template("Outcome")}`)).toContain(
+      "deployed\nrolled back\n",
+    );
+    await deploy(3);
+    await swarm.ctl("stack rollback shop");
+    expect([swarm.images("shop_web"), swarm.images("shop_side")]).toEqual([
+      "web:1 web:1",
+      "side:1",
+    ]);
+  });
+
+  test("is refused if its hook's key is misspelled", async () => {
+    const files = release(1, ", x-pre-deploy: {command: migrate}");
+    expect(await new Swarm().ctl("stack deploy", files, 1)).toContain("rename it to x-pre_deploy");
   });
 
   test("runs a failed hook again with the next deployment, and records changes made by hand", async () => {

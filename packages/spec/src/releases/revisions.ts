@@ -1,8 +1,10 @@
 // A service's history. A revision is stored when it is replaced, so a record never changes and a service that was
 // never updated has none. The current revision is the service itself.
+
 import { getCodec } from "@swarmkit/proto";
 import type { Any, Resource, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { resourceKinds, serviceMarkers } from "../labels.ts";
+import { canaryWeightPolicy } from "../policies/release-policies.ts";
 import { defineRecordKind, type RecordKind } from "../stateful/record-kind.ts";
 import { findHoldReason } from "./holds.ts";
 
@@ -83,9 +85,13 @@ export function withoutCredentials(spec: ServiceSpec): ServiceSpec {
   return { ...spec, task: { ...spec.task, container: { ...container, pullOptions: undefined } } };
 }
 
-/** Equal for two specs of the same revision. Scaling and new registry credentials make no revision. */
+/** Equal for two specs of the same revision. Scaling, the canaries' weight and new registry credentials make no revision. */
 export function digestRevision(spec: ServiceSpec): string {
-  const { [serviceMarkers.restartDependents]: _, ...labels } = spec.annotations.labels;
+  const {
+    [serviceMarkers.restartDependents]: _marker,
+    [canaryWeightPolicy.label]: _weight,
+    ...labels
+  } = spec.annotations.labels;
   const annotations = { ...spec.annotations, labels };
   const text = JSON.stringify(
     { ...withoutCredentials(spec), annotations, replicated: undefined },

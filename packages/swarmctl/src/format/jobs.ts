@@ -21,6 +21,7 @@ export function describeCronJob(
   { id, spec }: Service,
   cron: CronRecord | undefined,
   last: RunRecord | undefined,
+  tasks: readonly Task[],
 ): ListedJob {
   const zone = showPolicy(cronZonePolicy, spec);
   return {
@@ -29,7 +30,7 @@ export function describeCronJob(
     schedule: (spec.annotations.labels[cronPolicy.label] ?? "") + (zone === "" ? "" : ` (${zone})`),
     lastAt: last?.startedAt ?? 0,
     result: last?.result ?? "",
-    error: last?.error ?? "",
+    error: last?.error || findPendingError(tasks),
     nextAt: cron?.nextAt ?? 0,
   };
 }
@@ -44,7 +45,7 @@ export function describePlainJob(service: Service, all: readonly Task[]): Listed
   const isRunning =
     tasks.some(isCurrent) || places.size < (spec.replicatedJob?.totalCompletions ?? 0);
   const result = isRunning ? "running" : failed === undefined ? "succeeded" : "failed";
-  const error = result === "failed" ? (failed?.at(-1)?.status.err ?? "") : "";
+  const error = result === "failed" ? (failed?.at(-1)?.status.err ?? "") : findPendingError(tasks);
   return {
     id,
     name: spec.annotations.name,
@@ -91,4 +92,9 @@ export function describeSkip(name: string, cron: CronRecord, nowMs: number): str
 
 function formatRunSpan({ endedAt, startedAt }: RunRecord, nowMs: number): string {
   return formatSpan((endedAt || nowMs) - startedAt) || "less than a second";
+}
+
+/** A run that no node can take counts as running, and may block later runs. */
+function findPendingError(tasks: readonly Task[]): string {
+  return tasks.find((task) => isCurrent(task) && task.status.state === "PENDING")?.status.err ?? "";
 }

@@ -78,9 +78,10 @@ function warnOfPausedUpdates(services: StackPlan["services"], problems: Noting):
   for (const step of services) {
     if (step.kind !== "keep" || !isUpdatePaused(step.service)) continue;
     const { name } = step.wanted;
-    const isHeld = findHoldReason(step.service) !== undefined;
+    const reason = findHoldReason(step.service);
+    const isHeld = reason !== undefined;
     problems.warn(undefined, {
-      what: `the update of service ${name} is paused`,
+      what: `the update of service ${name} is ${reason === "hook" || reason === "promotion" ? "held" : "paused"}`,
       why: isHeld ? (step.service.updateStatus?.message ?? "") : "its new tasks have failed",
       remedy: `run 'swarmctl service ps ${name}' to see ${isHeld ? "its tasks" : "them"}`,
     });

@@ -31,7 +31,7 @@ export function describeDifferences(
 
 /** Forced restarts do not make the stack a different release, and neither does scaling it by hand. */
 export function isSameRelease(
-  { specs }: StackRevision,
+  { specs }: Pick<StackRevision, "specs">,
   current: readonly ServiceSpec[],
   { comparesReplicas = false }: { readonly comparesReplicas?: boolean } = {},
 ): boolean {
@@ -67,7 +67,26 @@ export function judgeLatest(
   stack: string,
 ): RevisionOutcome {
   if (!isUndecided(latest.outcome)) return latest.outcome;
-  return isSameRelease(latest, specsOf(present, stack)) ? judgeStack(present, stack) : "superseded";
+  if (isSameRelease(latest, specsOf(present, stack))) return judgeStack(present, stack);
+  return isPartlyRolledBack(latest, present, stack) ? "rolled back" : "superseded";
+}
+
+/** Whether a service has been rolled back from a deployment that never completed, which leaves a mix of two releases. */
+export function isPartlyRolledBack(
+  latest: StackRevision,
+  present: Present,
+  stack: string,
+): boolean {
+  if (!isUndecided(latest.outcome)) return false;
+  const deployed = toMap(latest.specs ?? []);
+  return ofStack(present.services, stack).some(({ spec, updateStatus }) => {
+    const earlier = deployed.get(nameOf({ spec }));
+    return (
+      updateStatus?.state.startsWith("ROLLBACK") === true &&
+      earlier !== undefined &&
+      !isSameRelease({ specs: [earlier] }, [spec])
+    );
+  });
 }
 
 export function isUndecided(outcome: RevisionOutcome): boolean {

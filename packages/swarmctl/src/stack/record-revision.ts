@@ -7,6 +7,7 @@ import { CliError, type ErrorKind } from "../errors.ts";
 import { toPrintable } from "../format/printable.ts";
 import {
   describeDifferences,
+  isPartlyRolledBack,
   isSameRelease,
   isUndecided,
   judgeLatest,
@@ -66,13 +67,14 @@ async function recordBefore(
     await setOutcome(client, latest, conclude(judgeLatest(latest, present, stack)));
   const specs = specsOf(present, stack);
   if (specs.length === 0 || (latest !== undefined && isSameRelease(latest, specs))) return;
+  const isMixed = latest !== undefined && isPartlyRolledBack(latest, present, stack);
   await addRevision(
     client,
     { stack, history },
     {
       createdAt: Math.floor(now()),
       cause: "other changes",
-      outcome: conclude(judgeStack(present, stack)),
+      outcome: isMixed ? "failed" : conclude(judgeStack(present, stack)),
       changes: describeDifferences(latest?.specs ?? [], specs).join("; "),
       specs,
     },

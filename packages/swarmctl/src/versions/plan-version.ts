@@ -6,7 +6,7 @@ import type {
   Service,
   ServiceSpec,
 } from "@swarmkit/proto/types";
-import { isJob } from "@swarmkit/spec";
+import { isJob, isUpdatePaused } from "@swarmkit/spec";
 import { otherMarkers } from "@swarmkit/spec/labels";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { ownerIdOf, pinPolicy } from "@swarmkit/spec/releases";
@@ -77,11 +77,21 @@ export function findUsers(
 ): readonly User[] {
   const others = new Set(series.versions.map(({ id }) => id).filter((id) => id !== targetId));
   const names = [series.name, ...series.versions.map(nameOf)];
+  const usesOther = (spec: ServiceSpec | undefined): boolean =>
+    listDataIds(spec).some((id) => others.has(id));
+  const isHeld = (service: Service): boolean =>
+    isUpdatePaused(service) && usesOther(service.previousSpec);
   return services
     .filter(
-      ({ spec }) => ownerIdOf(spec) === undefined && listDataIds(spec).some((id) => others.has(id)),
+      (service) =>
+        ownerIdOf(service.spec) === undefined && (usesOther(service.spec) || isHeld(service)),
     )
     .map((service) => {
+      if (!usesOther(service.spec))
+        return {
+          service,
+          exemption: "its update is held or paused, so some tasks may still use an earlier version",
+        };
       if (isJob(service.spec))
         return { service, exemption: "a job, which an update would run again" };
       const isPinned = readPolicy(pinPolicy, service.spec).some((pin) => names.includes(pin));

@@ -46,12 +46,18 @@ async function listJobs(
 ): Promise<void> {
   const { client, nowMs } = context;
   const plain = services.filter(isPlainJob);
-  const filters = { serviceIds: plain.map(({ id }) => id) };
-  const [crons, runs, { tasks }] = await Promise.all([
+  const [crons, runs] = await Promise.all([
     listRecords(client, cronRecords),
     listRecords(client, runRecords),
-    plain.length === 0 ? { tasks: [] } : client.call("ListTasks", { filters }),
   ]);
+  const active = runs.flatMap(({ record }) =>
+    record.result === "running" ? [record.serviceId] : [],
+  );
+  const serviceIds = [...plain.map(({ id }) => id), ...active];
+  const { tasks } =
+    serviceIds.length === 0
+      ? { tasks: [] }
+      : await client.call("ListTasks", { filters: { serviceIds } });
   const cronsById = new Map(crons.map(({ key, record }) => [key, record]));
   const inOrder = runs
     .map(({ record }) => record)
@@ -61,7 +67,15 @@ async function listJobs(
   const all: readonly ListedJob[] = [
     ...services
       .filter(({ spec }) => isCronJob(spec))
-      .map((job) => describeCronJob(job, cronsById.get(job.id), lastRuns.get(job.id))),
+      .map((job) => {
+        const last = lastRuns.get(job.id);
+        return describeCronJob(
+          job,
+          cronsById.get(job.id),
+          last,
+          tasksById.get(last?.serviceId ?? "") ?? [],
+        );
+      }),
     ...plain.map((job) => describePlainJob(job, tasksById.get(job.id) ?? [])),
   ].sort((left, right) => compareText(left.name, right.name));
   const jobs = filterObjects<ListedJob>(keys, flags.filter, all);

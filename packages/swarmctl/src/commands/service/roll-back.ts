@@ -1,6 +1,8 @@
 import type { Service } from "@swarmkit/proto/types";
 import type { CommandContext } from "../../context.ts";
 import type { FlagValues } from "../../define-command.ts";
+import { toPrintable } from "../../format/printable.ts";
+import { findChanges } from "../../stack/find-changes.ts";
 import { type WaitFlags, waitAsFlagged } from "./wait-flags.ts";
 
 /** Reverts a service to its previous spec. */
@@ -17,5 +19,9 @@ export async function rollBack(
     rollback: "PREVIOUS",
   });
   context.write(`${response.service?.id ?? service.id}\n`);
+  const { fields } = findChanges(service.spec, response.service?.spec ?? service.spec);
+  // The last good version may be several changes back, and have earlier secrets.
+  if (flags.quiet !== true && fields.length > 0)
+    context.tell(`${toPrintable(`Rolling back: ${fields.join(", ")}`)}\n`);
   await waitAsFlagged(context, flags, { service: response.service, isRollback: true });
 }

@@ -13,7 +13,7 @@ import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { cronOverlapPolicy, type HoldRecord, isCronJob, newHold } from "@swarmkit/spec/releases";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
-import { findHealthySince } from "../store/canaries.ts";
+import { findCrashedCanaries, findHealthySince } from "../store/canaries.ts";
 import { findHold, findHoldAfterHook, writeHold } from "../store/holds.ts";
 import { activeRunsMax, listRuns, startRun } from "../store/runs.ts";
 import type { ReadView, WriteTransaction } from "../store/types.ts";
@@ -111,8 +111,11 @@ export function promoteUpdate(
 function findDoubt(view: ReadView, service: Service, hold: HoldRecord): string | undefined {
   if (hold.failure !== "") return "has a failed canary";
   if (hold.stage === "canary") return "is still updating its canaries";
-  return findHealthySince(view, service, hold) === undefined
-    ? "has a canary that is not running"
+  if (findHealthySince(view, service, hold) === undefined)
+    return "has a canary that is not running";
+  // With the failure action `continue`, a canary in a crash loop is running most of the time.
+  return findCrashedCanaries(view, service, hold).length > 0
+    ? "has a canary that has crashed"
     : undefined;
 }
 

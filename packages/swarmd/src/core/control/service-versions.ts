@@ -1,6 +1,7 @@
 // Maintains a service's previous spec so that a rollback returns to a version that worked. SwarmKit always keeps the
 // spec from before the last change. After two failed updates, or a failed update followed by scaling, its rollback
 // therefore moves from one broken version to another.
+
 import type { Service, ServiceSpec, Task, Version } from "@swarmkit/proto/types";
 import {
   defaultUpdateMonitorMs,
@@ -9,10 +10,12 @@ import {
   isOfThisRun,
   isUpdatePaused,
 } from "@swarmkit/spec";
+import { isCronJob } from "@swarmkit/spec/releases";
 import { isEqual } from "../lib/equal.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { isTaskDirty } from "../model/task-dirty.ts";
 import { statusTime } from "../model/task-time.ts";
+import { findRollbackSpec } from "../store/holds.ts";
 import type { ReadView } from "../store/types.ts";
 
 type Versions = Pick<Service, "previousSpec" | "previousSpecVersion">;
@@ -41,7 +44,7 @@ export function replaceSpec(
 export function rollBack(service: Service, moment: Moment): Service {
   return {
     ...service,
-    spec: service.previousSpec ?? service.spec,
+    spec: findRollbackSpec(moment.view, service) ?? service.spec,
     specVersion: service.previousSpecVersion,
     ...versionsToKeep(service, moment),
     updateStatus: {
@@ -63,7 +66,8 @@ function versionsToKeep(service: Service, moment: Moment): Versions {
 /** Whether the current spec is a good rollback target. Always true if there is no previous spec. */
 function hasProvedItself(service: Service, { view, now }: Moment): boolean {
   const { id: serviceId, spec, previousSpec, updateStatus } = service;
-  if (previousSpec === undefined) return true;
+  // A cron job has no tasks to judge it by, and may not have run since it was changed.
+  if (previousSpec === undefined || isCronJob(spec)) return true;
   const state = updateStatus?.state ?? "UNKNOWN";
   if (state !== "UNKNOWN") return state === "COMPLETED" || state === "ROLLBACK_COMPLETED";
   // No update status means that no task needed replacing, or that none has been replaced yet.

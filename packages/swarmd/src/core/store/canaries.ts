@@ -1,10 +1,10 @@
 // Finds the instances and tasks that a held update has given the new version.
 import type { Service, Task } from "@swarmkit/proto/types";
-import { isGlobal, isWanted } from "@swarmkit/spec";
+import { isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
 import type { HoldRecord } from "@swarmkit/spec/releases";
 import type { Millis } from "../lib/time.ts";
 import { isTaskDirty } from "../model/task-dirty.ts";
-import { statusTime } from "../model/task-time.ts";
+import { creationTime, statusTime } from "../model/task-time.ts";
 import type { ReadView } from "./types.ts";
 
 /** Identifies a slot or, for a global service, a node in a hold's list of canaries. */
@@ -63,4 +63,26 @@ export function findHealthySince(
     since = Math.max(since ?? 0, Math.min(...running.map(statusTime)));
   }
   return since;
+}
+
+/** Returns one task for each canary that has exited or failed to start since the hold's stage began. */
+export function findCrashedCanaries(
+  view: ReadView,
+  service: Service,
+  hold: HoldRecord,
+): readonly Task[] {
+  return [...findCanaryTasks(view, service, hold).values()].flatMap(
+    (tasks) => tasks.find((task) => hasCrashed(task, tasks, hold.since)) ?? [],
+  );
+}
+
+/** A task that had been replaced before it exited was lost with its node, which says nothing about its version. */
+function hasCrashed(task: Task, siblings: readonly Task[], since: Millis): boolean {
+  const { state } = task.status;
+  const endedAt = statusTime(task);
+  if (!isTerminal(state) || state === "SHUTDOWN" || state === "ORPHANED" || endedAt < since)
+    return false;
+  return !siblings.some(
+    (other) => creationTime(other) > creationTime(task) && creationTime(other) < endedAt,
+  );
 }

@@ -1,17 +1,23 @@
 // Reads and writes the hold on a service's update, together with the update status that mirrors it.
-import type { Service, UpdateStatus } from "@swarmkit/proto/types";
+import type { Service, ServiceSpec, UpdateStatus } from "@swarmkit/proto/types";
 import { readPolicy } from "@swarmkit/spec/policies";
 import {
   canaryPolicy,
+  canaryWeightPolicy,
   describeHold,
   type HoldRecord,
   holdRecords,
   newHold,
+  promoteAfterPolicy,
 } from "@swarmkit/spec/releases";
 import { assert } from "../lib/assert.ts";
 import { type Millis, toTimestamp } from "../lib/time.ts";
 import { findRecord, putRecord, removeRecord } from "./records.ts";
 import type { ReadView, WriteTransaction } from "./types.ts";
+
+const canaryLabels = new Set(
+  [canaryPolicy, canaryWeightPolicy, promoteAfterPolicy].map(({ label }) => label),
+);
 
 /** Ignores the record if a leader without holds has updated the service since, because that update was not held. */
 export function findHold(view: ReadView, service: Service): HoldRecord | undefined {
@@ -19,6 +25,19 @@ export function findHold(view: ReadView, service: Service): HoldRecord | undefin
   if (updateStatus?.state !== "PAUSED" && updateStatus?.state !== "UPDATING") return undefined;
   const hold = findRecord(view, holdRecords, id);
   return hold?.specIndex === (specVersion?.index ?? 0) ? hold : undefined;
+}
+
+/**
+ * Returns the spec that a rollback restores. A held update may have brought its canary settings with it. They stay,
+ * because the next attempt would otherwise replace every task at once.
+ */
+export function findRollbackSpec(view: ReadView, service: Service): ServiceSpec | undefined {
+  const { previousSpec, spec } = service;
+  if (previousSpec === undefined || findHold(view, service) === undefined) return previousSpec;
+  if (readPolicy(canaryPolicy, previousSpec).amount > 0) return previousSpec;
+  const kept = Object.entries(spec.annotations.labels).filter(([label]) => canaryLabels.has(label));
+  const labels = { ...previousSpec.annotations.labels, ...Object.fromEntries(kept) };
+  return { ...previousSpec, annotations: { ...previousSpec.annotations, labels } };
 }
 
 /** Writes the record, and returns the service with the matching status, for the caller to write. */

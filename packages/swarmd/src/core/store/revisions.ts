@@ -37,7 +37,14 @@ export function recordRevision(tx: WriteTransaction, service: Service, next: Suc
   };
   const key = revisionKey(service.id, current.number);
   putRecord(tx, revisionRecords, key, record, toRevisionPayload(service.spec));
-  for (const [oldKey] of stored.slice(revisionsMax - 2)) removeRecord(tx, revisionRecords, oldKey);
+  // A series of failures must not push out the revision that the tasks still run.
+  const lastGood =
+    record.outcome === "deployed"
+      ? undefined
+      : stored.find(([, old]) => old.outcome === "deployed");
+  const byWorth =
+    lastGood === undefined ? stored : [lastGood, ...stored.filter((old) => old !== lastGood)];
+  for (const [oldKey] of byWorth.slice(revisionsMax - 2)) removeRecord(tx, revisionRecords, oldKey);
 }
 
 export function removeRevisions(tx: WriteTransaction, serviceId: string): void {

@@ -210,3 +210,19 @@ describe("faults that Nomad's canaries have had", () => {
     expect(world.live().filter((line) => line.endsWith("RUNNING/RUNNING"))).toHaveLength(3);
   });
 });
+
+test("scaling down keeps a replica of the proven version", () => {
+  const world = aHeldWorld(4, { "update-canary": "2" });
+  world.scale(2);
+  expect(world.versions()).toBe("2 1");
+  world.scale(1);
+  expect(world.versions()).toBe("1");
+});
+
+test("a canary that has crashed is not promoted between its restarts", () => {
+  const world = aHeldWorld(3, {}, { update: { parallelism: 1, failureAction: "CONTINUE" } });
+  world.report(canaryOf(world).id, "FAILED");
+  world.harness.advance(minuteMs);
+  expect(canaryOf(world).status.state).toBe("RUNNING");
+  expect(() => world.request("promote")).toThrow("has a canary that has crashed");
+});

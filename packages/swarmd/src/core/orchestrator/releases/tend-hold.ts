@@ -1,13 +1,11 @@
 // Advances a held update: runs its hook, watches its canaries, and promotes them when they have proved themselves.
 // The updater replaces the canaries' tasks.
-import type { Service, Task } from "@swarmkit/proto/types";
-import { isTerminal } from "@swarmkit/spec";
+import type { Service } from "@swarmkit/proto/types";
 import { readPolicy } from "@swarmkit/spec/policies";
 import { type HoldRecord, holdRecords, promoteAfterPolicy } from "@swarmkit/spec/releases";
 import type { IdSource } from "../../lib/ids.ts";
 import type { Millis } from "../../lib/time.ts";
-import { creationTime, statusTime } from "../../model/task-time.ts";
-import { canaryKeys, findCanaryTasks, findHealthySince } from "../../store/canaries.ts";
+import { canaryKeys, findCrashedCanaries, findHealthySince } from "../../store/canaries.ts";
 import { findHold, findHoldAfterHook, writeHold } from "../../store/holds.ts";
 import { removeRecord } from "../../store/records.ts";
 import { listRuns, startRun } from "../../store/runs.ts";
@@ -64,9 +62,7 @@ function tendCanaries(
   now: Millis,
 ): Millis | undefined {
   const { failureAction, maxFailureRatio } = planUpdate(service);
-  const failed = [...findCanaryTasks(store, service, hold).values()].flatMap(
-    (tasks) => tasks.find((task) => hasCrashed(task, tasks, hold.since)) ?? [],
-  );
+  const failed = findCrashedCanaries(store, service, hold);
   const [first] = failed;
   if (
     first !== undefined &&
@@ -83,15 +79,4 @@ function tendCanaries(
   if (dueAt > now) return Number.isFinite(dueAt) ? dueAt : undefined;
   store.update((transaction) => writeHold(transaction, service, undefined, now));
   return undefined;
-}
-
-/** A task that had been replaced before it exited was lost with its node, which says nothing about its version. */
-function hasCrashed(task: Task, siblings: readonly Task[], since: Millis): boolean {
-  const { state } = task.status;
-  const endedAt = statusTime(task);
-  if (!isTerminal(state) || state === "SHUTDOWN" || state === "ORPHANED" || endedAt < since)
-    return false;
-  return !siblings.some(
-    (other) => creationTime(other) > creationTime(task) && creationTime(other) < endedAt,
-  );
 }

@@ -3,7 +3,9 @@ import { replicasOf } from "@swarmkit/spec";
 import { hasStickyVolumes } from "@swarmkit/spec/stateful";
 import type { Millis } from "../../lib/time.ts";
 import { toLabelReader } from "../../model/spread-labels.ts";
+import { findHold } from "../../store/holds.ts";
 import type { ReadView } from "../../store/types.ts";
+import { isPinned } from "../held-versions.ts";
 import { groupTasks } from "../instance.ts";
 import {
   type Addition,
@@ -40,7 +42,7 @@ export function planReplicated(
   const ranked = mayChoose
     ? orderByWorth([...live.values()], isSlotRecovering, toZoneReaders(view, service))
     : inOrder(live);
-  const kept = ranked.slice(0, replicas);
+  const kept = (mayChoose ? withProvenFirst(view, service, ranked) : ranked).slice(0, replicas);
   const keptSlots = new Set(kept.map(slotNumber));
   const added = new Map<number, Addition>();
   for (let slot = 1; added.size < replicas - kept.length; slot += 1) {
@@ -59,6 +61,17 @@ export function planReplicated(
       .map(([, tasks]) => ({ tasks, desired: "REMOVE" })),
     discarded: others.filter(([slot]) => !live.has(slot)).flatMap(([, tasks]) => tasks),
   };
+}
+
+/** Keeping nothing but canaries would release a held version to all users. */
+function withProvenFirst(
+  view: ReadView,
+  service: Service,
+  ranked: readonly Slot[],
+): readonly Slot[] {
+  if (findHold(view, service) === undefined) return ranked;
+  const proven = ranked.find(([task]) => task !== undefined && isPinned(view, service, task));
+  return proven === undefined ? ranked : [proven, ...ranked.filter((slot) => slot !== proven)];
 }
 
 /** Each reader includes the wider preferences, because racks in different zones can have the same name. */

@@ -5,7 +5,7 @@ import type { Service, UpdateStatus, UpdateStatusUpdateState } from "@swarmkit/p
 import { isUpdateUnderWay } from "@swarmkit/spec";
 import { holdRecords } from "@swarmkit/spec/releases";
 import { type Millis, toTimestamp } from "../../lib/time.ts";
-import { findHold, writeHold } from "../../store/holds.ts";
+import { findHold, findRollbackSpec, writeHold } from "../../store/holds.ts";
 import { removeRecord } from "../../store/records.ts";
 import { recordRevision } from "../../store/revisions.ts";
 import type { WriteTransaction } from "../../store/types.ts";
@@ -76,7 +76,7 @@ export function writeRolledBack(
   service: Service,
   failure: UpdateFailure,
 ): void {
-  const { previousSpec } = service;
+  const previousSpec = findRollbackSpec(transaction, service);
   const obstacle = previousSpec && findRollbackObstacle(transaction, service.id, previousSpec);
   if (previousSpec === undefined || obstacle !== undefined) {
     const reason = obstacle && `cannot roll back because ${obstacle}`;
