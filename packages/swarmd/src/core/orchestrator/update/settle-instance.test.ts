@@ -1,7 +1,10 @@
 import type { DeepPartial, Task } from "@swarmkit/proto/types";
+import { moveRecords, newMove } from "@swarmkit/spec/stateful";
 import { expect, test } from "vitest";
 import { aService, aTask } from "../../../testing/builders.ts";
 import { ComponentHarness } from "../../../testing/component-harness.ts";
+import { putRecord } from "../../store/records.ts";
+import { keyOfSlot } from "../../store/slot-data.ts";
 import { settleInstance } from "./settle-instance.ts";
 
 const clean = { specVersion: { index: 2 }, spec: { container: { image: "new:1" } } };
@@ -62,5 +65,22 @@ test("other slots are no business of this one's", () => {
   expect(settle("a", { ...clean, ...running }, { ...clean, ...running, slot: 2 })).toEqual([
     "a",
     "b",
+  ]);
+});
+
+test("a move's task stays even if a clock that is behind has made it look older", () => {
+  const harness = new ComponentHarness([]);
+  const service = aService({ specVersion: { index: 2 }, spec: { task: clean.spec } });
+  for (const id of ["moved", "source"]) {
+    harness.create("task", aTask({ id, ...clean, ...running }));
+    harness.advance(1_000);
+  }
+  const move = { ...newMove, phase: "starting", taskId: "moved" } as const;
+  harness.change((tx) => putRecord(tx, moveRecords, keyOfSlot(service, 1), move));
+  harness.batch((store) => settleInstance(store, service, "moved"));
+  harness.settle();
+  expect(["moved", "source"].map((id) => harness.get("task", id).desiredState)).toEqual([
+    "RUNNING",
+    "SHUTDOWN",
   ]);
 });

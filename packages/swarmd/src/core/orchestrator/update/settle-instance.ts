@@ -1,7 +1,9 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
-import { isHeld } from "@swarmkit/spec/stateful";
+import { isHeld, moveRecords } from "@swarmkit/spec/stateful";
 import { compareByCreation } from "../../model/task-time.ts";
+import { findRecord } from "../../store/records.ts";
+import { keyOfSlot } from "../../store/slot-data.ts";
 import type { Batch } from "../../store/types.ts";
 import { isTaskDirtyIn } from "../dirty-slots.ts";
 import { findInstanceTasks, instanceOf } from "../instance.ts";
@@ -20,9 +22,17 @@ export function settleInstance(store: Batch, service: Service, taskId: string): 
     (other) => isWanted(other) && !isHeld(other),
   );
   if (wanted.length < 2) return;
+  // Creation times mislead if the leader's clock has been set back, or is behind that of an earlier leader.
+  const move = findRecord(store, moveRecords, keyOfSlot(service, task.slot));
+  const isArriving = move?.phase === "starting" || move?.taskId === taskId;
+  const movedId = isArriving ? move?.taskId : undefined;
   const newestFirst = wanted
     .filter(isRunning)
-    .sort((left, right) => compareByCreation(right, left));
+    .sort(
+      (left, right) =>
+        Number(right.id === movedId) - Number(left.id === movedId) ||
+        compareByCreation(right, left),
+    );
   const clean = newestFirst.find((candidate) => !isTaskDirtyIn(store, service, candidate));
   const kept = clean ?? newestFirst[0];
   const surplus = clean === undefined ? newestFirst : wanted;
