@@ -69,6 +69,9 @@ catalogs:
     protobufjs:
       specifier: 8.8.1
       version: 8.8.1
+    re2js:
+      specifier: 2.10.0
+      version: 2.10.0
     react:
       specifier: 19.3.1
       version: 19.3.1
@@ -111,6 +114,9 @@ importers:
       croner:
         specifier: 'catalog:'
         version: 11.2.0
+      re2js:
+        specifier: 'catalog:'
+        version: 2.10.0
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
@@ -1187,6 +1193,10 @@ packages:
     resolution: {integrity: sha512-k9lSsjl36EJdK7I06v7APZCbyGT2vMTsYSRX1Q2nbYmnkBqgUhRkAuzH08Ciotteu/PLJmIF2+tti7o3C/ts2g==}
     engines: {node: '>=18'}
 
+  re2js@2.10.0:
+    resolution: {integrity: sha512-/P6FNnLbHjXJMRF1dPoZoVTyHvFcuVhbDpzml9DPMlbeErYlZ18GueAaG9GhYhAm/9AN7i7Y6crmDrLX0DeJ4Q==}
+    engines: {node: '>=20.0.0'}
+
   react-reconciler@0.34.0:
     resolution: {integrity: sha512-eVibvB1fc9j5Qf1KRkiM3GzRPBdjg2P6G6QV2f3P6Eb3OGMxRBhdg2rrUwjbV5JrQaJj8nOa8uajmmJA5tJWjQ==}
     engines: {node: '>=0.10.0'}
@@ -2229,6 +2239,8 @@ snapshots:
   quick-format-unescaped@4.0.4: {}
 
   quick-lru@7.3.0: {}
+
+  re2js@2.10.0: {}
 
   react-reconciler@0.34.0(react@19.3.1):
     dependencies:

@@ -39,6 +39,7 @@ catalog:
   pino: 10.4.0
   prom-client: 15.1.3
   protobufjs: 8.8.1
+  re2js: 2.10.0
   react: 19.3.1
   sorted-btree: 2.1.0
   typescript: 7.0.2

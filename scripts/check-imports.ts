@@ -40,6 +40,7 @@ export const layers: readonly Layer[] = [
     mayImportTypes: wireTypes,
   },
   { path: "packages/spec/src/cdi", mayImport: ["packages/spec/src", "yaml"] },
+  { path: "packages/spec/src/patterns", mayImport: ["packages/spec/src", "re2js"] },
   { path: "packages/spec/src/cron", mayImport: ["packages/spec/src", "croner"] },
   {
     path: "packages/spec/src/releases",
@@ -82,6 +83,14 @@ export const layers: readonly Layer[] = [
     `${core}/ca`,
     `${core}/orchestrator`,
     `${core}/scheduler`,
+  ),
+  // Runs the leader's components on a copy of the store.
+  component(
+    "plan",
+    `${core}/control`,
+    `${core}/leader`,
+    `${core}/scheduler`,
+    `${core}/volume-copy`,
   ),
   component("replica", "@swarmkit/raft"),
   // The Watch API returns the same objects as the Control API, in the same format.

@@ -52,6 +52,11 @@ describe.runIf(isPossible)(what, { timeout: 300_000 }, () => {
     expect(Math.min(traefik.done, web.done)).toBeGreaterThan(10);
   });
 
+  test(
+    "a fourth host gets its share from a rebalance, as planned, with no failed request",
+    rebalanceOntoNewHost,
+  );
+
   test("has kept every committed row, and its leader", async () => {
     const stored = (await query("SELECT id FROM orders")).match(/\d+/g)?.map(Number);
     expect(committed.length).toBeGreaterThan(10);
@@ -65,6 +70,27 @@ describe.runIf(isPossible)(what, { timeout: 300_000 }, () => {
     expect(deposed).toEqual([]);
   });
 });
+
+async function rebalanceOntoNewHost(): Promise<void> {
+  await ctl("service scale shop_web=8");
+  await lab.addHost("host-4");
+  const plan = await ctl("service rebalance shop_web --dry-run");
+  const { traefik, web } = await lab.underLoad(async () => {
+    expect(await ctl("service rebalance shop_web")).toBe("shop_web: moved 2 tasks\n");
+  });
+  say(`rebalance: ${traefik.done + web.done} requests`);
+  expect([...traefik.failures, ...web.failures]).toEqual([]);
+  expect(Math.min(traefik.done, web.done)).toBeGreaterThan(10);
+  const listReplicas = async (host: string) =>
+    (await lab.hosts.engine(host).docker("ps", "--format", "{{.Names}}"))
+      .match(/^shop_web\.\d+/gm)
+      ?.sort();
+  for (const host of hostNames) expect(await listReplicas(host)).toHaveLength(2);
+  expect(await listReplicas("host-4")).toEqual(plan.match(/shop_web\.\d+(?= +host-\d +host-4)/g));
+  expect(await ctl("service rebalance --all")).toMatch(
+    /shop_db: skipped.*shop_web: already balanced/s,
+  );
+}
 
 /** Places orders during the action, and records those that were confirmed. */
 async function whileOrdering(action: () => Promise<unknown>): Promise<void> {

@@ -29,6 +29,7 @@ export const crowded: Partial<RunConfig> = {
   hasServices: true,
   hasStateful: false,
   hasReleases: false,
+  hasPlacements: false,
 };
 
 /** Replaces a method or getter on a prototype, and returns an undo function. */

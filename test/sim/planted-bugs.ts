@@ -26,6 +26,7 @@ import type { Random } from "./engine/random.ts";
 import type { MakeManager } from "./machine/cluster.ts";
 import { type Recovered, SimDisk } from "./machine/disk.ts";
 import { SimManager } from "./machine/manager.ts";
+import { placementBugs } from "./placement-bugs.ts";
 import { crowded, noFaults, type PlantedBug, replace } from "./planted-bug.ts";
 import { releaseBugs } from "./release-bugs.ts";
 import type { RunConfig } from "./run-config.ts";
@@ -195,6 +196,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...agentBugs,
   ...statefulBugs,
   ...releaseBugs,
+  ...placementBugs,
   {
     title: "a new leader gives out addresses without looking at those in use",
     breaks: ["one owner"],

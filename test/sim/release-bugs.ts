@@ -17,6 +17,7 @@ const releases: Partial<RunConfig> = {
   hasServices: true,
   hasStateful: false,
   hasReleases: true,
+  hasPlacements: false,
 };
 
 function miswrite<T>(kind: RecordKind<T>, spoil: (record: T) => T): () => void {
@@ -56,8 +57,8 @@ export const releaseBugs: readonly PlantedBug[] = [
   {
     title: "an update starts its canaries without its hook",
     breaks: ["hook first"],
-    seedsMax: 10,
-    config: releases,
+    seedsMax: 30,
+    config: { ...releases, faults: { "task failures": 1000 } },
     spoil: () =>
       miswrite(holdRecords, (hold) => (hold.stage === "hook" ? { ...hold, canaries: "1" } : hold)),
   },

@@ -53,6 +53,8 @@ export interface RunConfig {
   readonly hasStateful: boolean;
   /** Whether there are cron jobs, and services with canaries and hooks. They need services and agents. */
   readonly hasReleases: boolean;
+  /** Whether there are services with affinity rules and a zone limit. They need services and two agents. */
+  readonly hasPlacements: boolean;
   /** The number of root CA rotations during the fault phase. */
   readonly rotationsCount: number;
   readonly snapshotIntervalEntries: number;
@@ -114,6 +116,7 @@ export function drawConfig(seed: number, forced: Partial<RunConfig> = {}): RunCo
     hasStartOrder: new Random(seed, "start order").chance(0.3),
     hasStateful: new Random(seed, "stateful").chance(0.4),
     hasReleases: new Random(seed, "has releases").chance(0.3),
+    hasPlacements: new Random(seed, "has placements").chance(0.3),
     rotationsCount: new Random(seed, "rotations").pick([0, 0, 1, 2]),
     snapshotIntervalEntries: random.pick([10, 20, 50, 200]),
     keptEntries: random.pick([0, 0, 5, 20, 100]),

@@ -14,6 +14,8 @@ import { Faults } from "./machine/faults.ts";
 import { findLeftover } from "./machine/leftovers.ts";
 import { SimManager } from "./machine/manager.ts";
 import { findMoveTrouble } from "./machine/moves.ts";
+import type { Wish } from "./machine/named-services.ts";
+import { Placements } from "./machine/placements.ts";
 import { Releases } from "./machine/releases.ts";
 import { findRootTrouble } from "./machine/roots.ts";
 import { findServiceTrouble } from "./machine/services.ts";
@@ -74,6 +76,7 @@ class Simulation {
   readonly #cluster: Cluster;
   readonly #faults: Faults;
   readonly #releases: Releases;
+  readonly #placements: Placements | undefined;
   #isJudged = false;
 
   constructor(config: RunConfig, { makeManager, watcher }: RunOptions) {
@@ -88,9 +91,13 @@ class Simulation {
       makeManager: makeManager ?? ((managerOptions) => new SimManager(managerOptions)),
     });
     this.#faults = new Faults(this.#world, this.#cluster, config);
-    this.#releases = new Releases(config.seed, this.#checks.releases, (label, change) =>
-      this.#cluster.operator.wishWrite(label, change),
-    );
+    const wish: Wish = (label, change) => this.#cluster.operator.wishWrite(label, change);
+    this.#releases = new Releases(config.seed, this.#checks.releases, wish);
+    const { agentsCount, hasPlacements, hasServices, seed } = config;
+    this.#placements =
+      hasPlacements && hasServices && agentsCount > 1
+        ? new Placements(seed, agentsCount, wish)
+        : undefined;
     this.#checks.log.momentFound = (moment, raftId) => this.#faults.momentFound(moment, raftId);
   }
 
@@ -144,6 +151,7 @@ class Simulation {
     operator.changeServices();
     if (this.#config.hasStateful) operator.changeStateful();
     if (this.#hasReleases) this.#releases.change();
+    this.#placements?.change();
     for (const manager of managers) this.#rest.look(manager, this.#world.nowMs);
   }
 
@@ -185,7 +193,27 @@ class Simulation {
     for (const manager of managers) {
       if (manager.isUp) this.#checks.store.compareView(manager, manager.view());
     }
+    if (this.#placements !== undefined) this.#rebalanceTwice(this.#placements);
     if (this.#config.hasServices) this.#removeAll();
+  }
+
+  #rebalanceTwice(placements: Placements): void {
+    // The first pass only waits until the other workloads are idle.
+    for (let count = 0; count < 3; count += 1) {
+      if (count > 0) placements.rebalanceAll();
+      const untilMs = this.#world.nowMs + healingMsMax;
+      for (
+        let trouble = this.#findTrouble();
+        trouble !== undefined;
+        trouble = this.#findTrouble()
+      ) {
+        this.#expect(this.#world.nowMs < untilMs, `after a rebalance: ${trouble}`);
+        this.#world.runUntil(this.#world.nowMs + probeMs);
+      }
+    }
+    const view = this.#cluster.leader()?.view();
+    const [unbalanced] = view === undefined ? [] : placements.listUnbalanced(view);
+    if (unbalanced !== undefined) throw new Violation("second rebalance", unbalanced);
   }
 
   /** Transfers leadership and checks that the new leader leaves running tasks alone. */
@@ -218,6 +246,7 @@ class Simulation {
     this.#expectRest();
     operator.removeAll();
     if (this.#hasReleases) this.#releases.removeAll();
+    this.#placements?.removeAll();
     const untilMs = this.#world.nowMs + removalMsMax;
     const findTrouble = (): string | undefined =>
       operator.isContent ? findLeftover(this.#cluster) : "services or networks cannot be removed";
@@ -275,16 +304,20 @@ class Simulation {
     if (!operator.isContent) return "the operator's wishes are not fulfilled";
     return (
       this.#findManagerTrouble() ??
-      this.#settleReleases() ??
+      this.#settleWorkloads() ??
       this.#findAgentTrouble() ??
       this.#findRootTrouble()
     );
   }
 
-  #settleReleases(): string | undefined {
+  #settleWorkloads(): string | undefined {
     const leader = this.#cluster.leader();
     const agents = this.#cluster.agents.map(({ name }) => name);
-    return leader && this.#releases.settle(leader.view(), leader.now(), agents);
+    if (leader === undefined) return undefined;
+    return (
+      this.#releases.settle(leader.view(), leader.now(), agents) ??
+      this.#placements?.findTrouble(leader.view(), agents)
+    );
   }
 
   #findManagerTrouble(): string | undefined {

@@ -15,6 +15,7 @@ const stateful: Partial<RunConfig> = {
   hasServices: true,
   hasStateful: true,
   hasReleases: false,
+  hasPlacements: false,
 };
 
 export const statefulBugs: readonly PlantedBug[] = [

@@ -19,6 +19,7 @@ function toRow({
   summary,
   protectsData,
   controlsReleases,
+  restrictsPlacement,
   modes,
 }: Policy): string {
   const value = (type.placeholder ?? "true|false").replaceAll("|", " or ");
@@ -26,6 +27,7 @@ function toRow({
     modes && `${modes.join(" and ")} services only`,
     protectsData && "protects data",
     controlsReleases && "controls releases",
+    restrictsPlacement && "restricts placement",
   ];
   const description = [summary, ...notes.filter(Boolean)].join("; ");
   return `| \`${label}\` | \`${flagName(flag)}\` | ${value} | ${description} |\n`;

@@ -132,6 +132,13 @@ export const enums: Readonly<Record<string, Readonly<Record<string, number>>>> =
     READY: 2,
     DISCONNECTED: 3,
   },
+  PlannedAction: {
+    START: 0,
+    STOP: 1,
+    REPLACE: 2,
+    MOVE: 3,
+    WAIT: 4,
+  },
   PortConfigProtocol: {
     TCP: 0,
     UDP: 1,
@@ -1266,6 +1273,14 @@ export const messages: Readonly<Record<string, string>> = {
 4 max_replicas uint64`,
   PlacementPreference: `docker.swarmkit.v1.PlacementPreference
 1 spread SpreadOver oneof=Preference`,
+  PlanChangesRequest: `swarmkit.extension.v1.PlanChangesRequest
+1 changes PlannedChange repeated`,
+  PlanChangesResponse: `swarmkit.extension.v1.PlanChangesResponse
+1 tasks PlannedTask repeated
+2 counts uint32 map
+3 held_services string repeated
+4 skipped_services string map
+5 partial bool`,
   PlannedChange: `swarmkit.extension.v1.PlannedChange
 1 created_id string
 2 create_service CreateServiceRequest oneof=request
@@ -1278,7 +1293,19 @@ export const messages: Readonly<Record<string, string>> = {
 9 create_config CreateConfigRequest oneof=request
 10 update_config UpdateConfigRequest oneof=request
 11 create_volume CreateVolumeRequest oneof=request
-12 update_volume UpdateVolumeRequest oneof=request`,
+12 update_volume UpdateVolumeRequest oneof=request
+13 update_node UpdateNodeRequest oneof=request
+14 remove_node RemoveNodeRequest oneof=request
+15 restore_service RestoreServiceRequest oneof=request
+16 rebalance RebalanceRequest oneof=request`,
+  PlannedTask: `swarmkit.extension.v1.PlannedTask
+1 action PlannedAction
+2 service_name string
+3 slot uint64
+4 from_node string
+5 to_node string
+6 reason string
+7 shortfall string`,
   Platform: `docker.swarmkit.v1.Platform
 1 architecture string
 2 os string`,
@@ -1405,6 +1432,10 @@ export const messages: Readonly<Record<string, string>> = {
 1 conf_state RaftpbConfState non-nullable
 2 index uint64 non-nullable
 3 term uint64 non-nullable`,
+  RebalanceRequest: `swarmkit.extension.v1.RebalanceRequest
+1 service_ids string repeated`,
+  RebalanceResponse: `swarmkit.extension.v1.RebalanceResponse
+1 skipped string map`,
   RefusedChange: `swarmkit.extension.v1.RefusedChange
 1 index uint32
 2 message string

@@ -359,6 +359,16 @@ export interface Services {
     /** Blocks until the certificate has been issued or the request has been rejected. */
     readonly NodeCertificateStatus: Method<"NodeCertificateStatusRequest", "NodeCertificateStatusResponse">;
   };
+  /** A client API, served by the leader. */
+  readonly Placements: {
+    /** Starts to move tasks to better nodes. A resource of kind swarmkit.ts.rebalance has each service's progress. */
+    readonly Rebalance: Method<"RebalanceRequest", "RebalanceResponse">;
+    /**
+     * Applies the changes to a copy of the store, and runs the leader's components on it as if every task started.
+     * Returns the error of the first change that would be rejected, and RESOURCE_EXHAUSTED if too many plans are running.
+     */
+    readonly PlanChanges: Method<"PlanChangesRequest", "PlanChangesResponse">;
+  };
   /** Changes the set of pushed images. Served by the leader. */
   readonly PushedImages: {
     /**
@@ -1513,6 +1523,32 @@ export const services: Services = {
       authorization: {
         roles: [],
         insecure: true,
+      },
+    },
+  },
+  Placements: {
+    Rebalance: {
+      path: "/swarmkit.extension.v1.Placements/Rebalance",
+      request: "RebalanceRequest",
+      response: "RebalanceResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+    PlanChanges: {
+      path: "/swarmkit.extension.v1.Placements/PlanChanges",
+      request: "PlanChangesRequest",
+      response: "PlanChangesResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
       },
     },
   },

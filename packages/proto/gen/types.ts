@@ -189,6 +189,14 @@ export type NodeStatusState =
   | "READY"
   | "DISCONNECTED";
 
+/** What happens to a slot's task. */
+export type PlannedAction =
+  | "START"
+  | "STOP"
+  | "REPLACE"
+  | "MOVE"
+  | "WAIT";
+
 /** The port's transport protocol. */
 export type PortConfigProtocol =
   | "TCP"
@@ -2462,6 +2470,25 @@ export interface PlacementPreference extends Message {
   readonly spread?: SpreadOver | undefined;
 }
 
+/** The changes, in the order in which the client would make them. Their versions are ignored. */
+export interface PlanChangesRequest extends Message {
+  readonly changes: readonly PlannedChange[];
+}
+
+/** What would happen to the tasks. */
+export interface PlanChangesResponse extends Message {
+  /** At most 1,000: those that find no node, and then the others by service and slot. */
+  readonly tasks: readonly PlannedTask[];
+  /** How many tasks each action applies to, by the action's name. */
+  readonly counts: Readonly<Record<string, number>>;
+  /** The names of the services whose updates would be held or paused. */
+  readonly heldServices: readonly string[];
+  /** Why a rebalance would leave a service alone, by its name. */
+  readonly skippedServices: Readonly<Record<string, string>>;
+  /** True if the manager ran out of time, so that only the first part of the changes is shown. */
+  readonly partial: boolean;
+}
+
 /** A Control API request. */
 export interface PlannedChange extends Message {
   /** The ID of the object that the request creates, so that later changes can refer to it. */
@@ -2488,6 +2515,31 @@ export interface PlannedChange extends Message {
   readonly createVolume?: CreateVolumeRequest | undefined;
   /** At most one of `request` is set. */
   readonly updateVolume?: UpdateVolumeRequest | undefined;
+  /**
+   * Managers that lack Placements.PlanChanges reject the following ones as invalid.
+   * At most one of `request` is set.
+   */
+  readonly updateNode?: UpdateNodeRequest | undefined;
+  /** At most one of `request` is set. */
+  readonly removeNode?: RemoveNodeRequest | undefined;
+  /** At most one of `request` is set. */
+  readonly restoreService?: RestoreServiceRequest | undefined;
+  /** At most one of `request` is set. */
+  readonly rebalance?: RebalanceRequest | undefined;
+}
+
+/** The change to one slot, or to one node of a global service. */
+export interface PlannedTask extends Message {
+  readonly action: PlannedAction;
+  readonly serviceName: string;
+  /** 0 for a global service. */
+  readonly slot: number;
+  /** The names of the nodes before and after. Empty if there is no task. */
+  readonly fromNode: string;
+  readonly toNode: string;
+  /** For WAIT: the status that the task would have, and what the node that comes closest lacks. */
+  readonly reason: string;
+  readonly shortfall: string;
 }
 
 /** An operating system and CPU architecture. An empty field matches any value. */
@@ -2765,6 +2817,17 @@ export interface RaftpbSnapshotMetadata extends Message {
   readonly confState: RaftpbConfState;
   readonly index: number;
   readonly term: number;
+}
+
+/** At most 100 services. */
+export interface RebalanceRequest extends Message {
+  readonly serviceIds: readonly string[];
+}
+
+/** The result of starting a rebalance. */
+export interface RebalanceResponse extends Message {
+  /** Why a service is left alone, by its ID. */
+  readonly skipped: Readonly<Record<string, string>>;
 }
 
 /** Why a change would be rejected. */
@@ -4090,7 +4153,10 @@ export interface MessageTypes {
   readonly Peer: Peer;
   readonly Placement: Placement;
   readonly PlacementPreference: PlacementPreference;
+  readonly PlanChangesRequest: PlanChangesRequest;
+  readonly PlanChangesResponse: PlanChangesResponse;
   readonly PlannedChange: PlannedChange;
+  readonly PlannedTask: PlannedTask;
   readonly Platform: Platform;
   readonly PluginDescription: PluginDescription;
   readonly PortConfig: PortConfig;
@@ -4123,6 +4189,8 @@ export interface MessageTypes {
   readonly RaftpbMessage: RaftpbMessage;
   readonly RaftpbSnapshot: RaftpbSnapshot;
   readonly RaftpbSnapshotMetadata: RaftpbSnapshotMetadata;
+  readonly RebalanceRequest: RebalanceRequest;
+  readonly RebalanceResponse: RebalanceResponse;
   readonly RefusedChange: RefusedChange;
   readonly ReleaseResponse: ReleaseResponse;
   readonly RemoveCertificateRequest: RemoveCertificateRequest;
@@ -4286,6 +4354,7 @@ export interface EnumTypes {
   readonly NodeSpecAvailability: NodeSpecAvailability;
   readonly NodeSpecMembership: NodeSpecMembership;
   readonly NodeStatusState: NodeStatusState;
+  readonly PlannedAction: PlannedAction;
   readonly PortConfigProtocol: PortConfigProtocol;
   readonly PortConfigPublishMode: PortConfigPublishMode;
   readonly PrivilegesAppArmorOptsAppArmorMode: PrivilegesAppArmorOptsAppArmorMode;

@@ -29,6 +29,7 @@ const ownEnums: readonly string[] = [
   "CertificateState",
   "EndpointState",
   "EngineRefusalReason",
+  "PlannedAction",
   "ServiceDetail",
   "TaskDetail",
 ];

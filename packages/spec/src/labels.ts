@@ -82,6 +82,7 @@ export const resourceKinds = {
   cron: "swarmkit.ts.cron",
   run: "swarmkit.ts.run",
   hold: "swarmkit.ts.hold",
+  rebalance: "swarmkit.ts.rebalance",
   revision: "swarmkit.ts.revision",
   stackRevision: "swarmkit.ts.stack-revision",
 } as const;

@@ -19,7 +19,7 @@ const files = new Map([
 ]);
 
 const releaseCommands =
-  /^job |^service (?:history|pause|promote|resume)|^stack (?:history|rollback)/;
+  /^job |^service (?:history|pause|promote|rebalance|resume)|^stack (?:history|rollback)/;
 
 const views: readonly (readonly [string, string, RunOptions])[] = [
   ["On a terminal of 160 columns", "", onTerminal(160)],

@@ -90,6 +90,13 @@ export class ShopLab {
     await Promise.all(names.map((name) => importImage(this.hosts.engine(name).socketPath, image)));
   }
 
+  /** Joins a worker that has the images of the services without constraints. */
+  async addHost(name: string): Promise<void> {
+    await (await this.hosts.local.startWorker(name)).waitUntilReady();
+    await this.importImage(await buildWebImage(), [name]);
+    await this.importImage(await buildRedisImage(), [name]);
+  }
+
   /** Runs the commands of a tutorial step and returns their output. */
   async runStep(script: string): Promise<string> {
     const { environment } = toNodeCommand(this.hosts.local.manager, []);

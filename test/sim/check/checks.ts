@@ -9,6 +9,7 @@ import type { SimManager } from "../machine/manager.ts";
 import { checkBudgets } from "./budget-check.ts";
 import { CronCheck } from "./cron-check.ts";
 import { LogCheck } from "./log-check.ts";
+import { checkPlacement } from "./placement-check.ts";
 import { ReleaseCheck } from "./release-check.ts";
 import { StoreCheck } from "./store-check.ts";
 import { TaskCheck } from "./task-check.ts";
@@ -53,6 +54,7 @@ export class Checks {
     if (!isNew) return;
     this.#lastIndex = commit.index;
     checkBudgets(commit, manager.view());
+    checkPlacement(commit, manager.view());
     this.#crons.take(commit);
     this.releases.take(commit);
     for (const { object, table } of commit.events) {

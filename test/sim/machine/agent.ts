@@ -21,7 +21,7 @@ import { SimExecutor } from "./executor.ts";
 import type { LocalDisks } from "./local-disks.ts";
 import type { SimManager } from "./manager.ts";
 import { NodeEndpoints } from "./node-endpoints.ts";
-import { features, type Room, resourcesOf } from "./node-resources.ts";
+import { features, type Room, resourcesOf, zoneOf } from "./node-resources.ts";
 import { NodeVolumes } from "./node-volumes.ts";
 import { describeIssuer, firstRoot, renewCertificate } from "./roots.ts";
 import { type Storage, storageDriver } from "./storage.ts";
@@ -165,7 +165,10 @@ export class SimAgent implements Endpoint {
           id: this.name,
           description: {
             tlsInfo,
-            engine: { labels: features, plugins: [{ type: "Network", name: "overlay" }] },
+            engine: {
+              labels: { ...features, zone: zoneOf(this.name) },
+              plugins: [{ type: "Network", name: "overlay" }],
+            },
             resources: resourcesOf(this.name, this.#room),
             csiInfo: [{ pluginName: storageDriver, nodeId: this.name }],
           },

@@ -1,4 +1,5 @@
 import { isIngress, isPredefined } from "../../../packages/spec/src/index.ts";
+import { rebalanceRecords } from "../../../packages/spec/src/placement/index.ts";
 import {
   cronRecords,
   holdRecords,
@@ -15,9 +16,13 @@ export function findLeftover(cluster: Cluster): string | undefined {
   if (task !== undefined) {
     return `task ${task.id} is ${task.desiredState}/${task.status.state} on ${task.nodeId}`;
   }
-  const kinds: readonly string[] = [cronRecords, holdRecords, revisionRecords, runRecords].map(
-    ({ kind }) => kind,
-  );
+  const kinds: readonly string[] = [
+    cronRecords,
+    holdRecords,
+    rebalanceRecords,
+    revisionRecords,
+    runRecords,
+  ].map(({ kind }) => kind);
   const record = view.find("resource", { by: "all" }).find(({ kind }) => kinds.includes(kind));
   if (record !== undefined) return `record ${record.annotations.name} is there`;
   const network = view

@@ -23,3 +23,8 @@ export function resourcesOf(agentName: string, room: Room): DeepPartial<Resource
 export const features: Readonly<Record<string, string>> = {
   [reportedLabels.features]: leaderFeatures.join(","),
 };
+
+/** Agents alternate between two zones. */
+export function zoneOf(agentName: string): string {
+  return `zone-${Number(agentName.split("-").at(-1)) % 2}`;
+}

@@ -15,6 +15,7 @@ import { fakeClient, type Handlers } from "../../../packages/swarmctl/src/testin
 import { type Run, runSwarmctl } from "../../../packages/swarmctl/src/testing/run-swarmctl.ts";
 import { checkChange } from "../../../packages/swarmd/src/core/control/check-change.ts";
 import { controlHandlers } from "../../../packages/swarmd/src/core/control/handlers.ts";
+import { rebalance } from "../../../packages/swarmd/src/core/control/rebalance.ts";
 import {
   pauseUpdate,
   promoteUpdate,
@@ -57,6 +58,12 @@ export interface Result extends Pick<Run, "stdout" | "stderr"> {
   readonly elapsedMs: number;
 }
 
+export interface NodeParts {
+  readonly id: string;
+  readonly labels?: Readonly<Record<string, string>>;
+  readonly resources?: { readonly nanoCpus: number; readonly memoryBytes?: number };
+}
+
 /** A command that has not finished. */
 interface Process {
   readonly requests: (() => void)[];
@@ -69,6 +76,7 @@ export const crashingCommand = "false";
 const releaseHandlers = {
   PauseUpdate: { kind: "write", run: pauseUpdate },
   PromoteUpdate: { kind: "write", run: promoteUpdate },
+  Rebalance: { kind: "write", run: rebalance },
   RestoreService: { kind: "write", run: restoreService },
   ResumeUpdate: { kind: "write", run: resumeUpdate },
   RunJob: { kind: "write", run: runJob },
@@ -85,7 +93,7 @@ export class DeployWorld {
   readonly #prng: Prng;
   readonly #watchers = new Set<(commit: Commit) => void>();
 
-  constructor(seed = 1) {
+  constructor(seed = 1, nodes: readonly NodeParts[] = [{ id: "node-1" }, { id: "node-2" }]) {
     this.#prng = createPrng(seed);
     this.swarm = new SwarmWorld(createPrng(seed + 1), (commit) => {
       for (const watcher of this.#watchers) watcher(commit);
@@ -97,18 +105,27 @@ export class DeployWorld {
       for (const network of [newIngressNetwork("ingress"), ...predefined]) {
         tx.create("network", network);
       }
-      const plugins = ["overlay", "host", "bridge"].map((name) => ({ type: "Network", name }));
-      for (const id of ["node-1", "node-2"]) {
-        const description = { hostname: id, resources: { nanoCpus: 1e9 }, engine: { plugins } };
-        tx.create("node", aNode({ id, status: { state: "UNKNOWN" }, description }));
-        this.swarm.addAgent(id).isJobBroken = ({ serviceAnnotations, spec }) =>
-          !this.isCauseFixed &&
-          ownerIdOf({ annotations: serviceAnnotations }) !== undefined &&
-          spec.container?.args[0] === crashingCommand;
-      }
       return succeed(undefined);
     });
+    for (const node of nodes) this.addNode(node);
     this.advance(10_000);
+  }
+
+  /** The node connects when time next advances. */
+  addNode({ id, labels = {}, resources = { nanoCpus: 1e9 } }: NodeParts): void {
+    const plugins = ["overlay", "host", "bridge"].map((name) => ({ type: "Network", name }));
+    const description = { hostname: id, resources, engine: { plugins } };
+    const node = aNode({
+      id,
+      spec: { annotations: { labels } },
+      status: { state: "UNKNOWN" },
+      description,
+    });
+    this.swarm.write((tx) => succeed(tx.create("node", node)));
+    this.swarm.addAgent(id).isJobBroken = ({ serviceAnnotations, spec }) =>
+      !this.isCauseFixed &&
+      ownerIdOf({ annotations: serviceAnnotations }) !== undefined &&
+      spec.container?.args[0] === crashingCommand;
   }
 
   get view(): ReadView {
@@ -227,7 +244,10 @@ export class DeployWorld {
         return [method, answer];
       },
     );
-    const dryRun: Handlers = { CheckChanges: (request) => this.#checkChanges(request) };
+    const dryRun: Handlers = {
+      CheckChanges: (request) => this.#checkChanges(request),
+      PlanChanges: ({ changes }) => unwrap(this.swarm.plan(changes)),
+    };
     return {
       ...Object.fromEntries(control),
       ...(lacksDryRun ? {} : dryRun),

@@ -1,44 +1,7 @@
 // Releases as users drive them: the real swarmctl against a real leader.
 import { describe, expect, test } from "vitest";
-import { isWanted } from "../../../packages/spec/src/index.ts";
-import { crashingCommand, DeployWorld } from "./deploy-world.ts";
-
-class Swarm extends DeployWorld {
-  /** Runs a command that must exit with the given code, and returns all that it printed. */
-  async ctl(line: string, files: Record<string, string> = {}, exitCode = 0): Promise<string> {
-    const result = await this.run({ line, files });
-    const output = result.stdout + result.stderr;
-    expect(result.exitCode, output).toBe(exitCode);
-    return output;
-  }
-
-  names(table: "service" | "config" | "secret"): string[] {
-    return this.view
-      .find(table, { by: "all" })
-      .map(({ spec }) => spec.annotations.name)
-      .sort();
-  }
-
-  tasksOf(name: string) {
-    const [service] = this.view.find("service", { by: "name", name });
-    return this.view
-      .find("task", { by: "service", serviceId: service?.id ?? "" })
-      .filter(isWanted)
-      .sort((left, right) => left.slot - right.slot);
-  }
-
-  images(name: string): string {
-    return this.tasksOf(name)
-      .map(({ spec }) => spec.container?.image)
-      .join(" ");
-  }
-
-  /** Returns the data of the config that the service's first task mounts. */
-  configOf(name: string): string {
-    const id = this.tasksOf(name)[0]?.spec.container?.configs[0]?.configId ?? "";
-    return Buffer.from(this.view.get("config", id)?.spec.data ?? []).toString();
-  }
-}
+import { crashingCommand } from "./deploy-world.ts";
+import { Swarm } from "./user-swarm.ts";
 
 const timeout = 30_000;
 const template = (fields: string) => `--format ${fields.replace(/\w+/g, "{{.$&}}")}`;

@@ -1,5 +1,21 @@
 // Where tasks run: the reasons why they wait, and the policies that steer the scheduler.
+
+export { compilePattern, type Pattern } from "../patterns/pattern.ts";
+export {
+  affinityPolicy,
+  autoRebalancePolicy,
+  canBinpack,
+  defaultStrategyPolicy,
+  findZoneAttribute,
+  findZoneLimit,
+  type Strategy,
+  strategyPolicy,
+  zoneMaxPolicy,
+} from "../policies/placement-policies.ts";
+export { type AffinityRule, formatAffinity, listImageNames } from "./affinity.ts";
+export { type Condition, formatCondition, splitCondition } from "./condition.ts";
 export { adviseOnFullNetwork, formatFullNetworks, fullNetworksIn } from "./full-networks.ts";
+export type { NodeAttribute } from "./node-attributes.ts";
 export {
   adviseOnReason,
   diagnoses,
@@ -13,3 +29,9 @@ export {
   suggestsNode,
   type WaitReason,
 } from "./reasons.ts";
+export {
+  newRebalance,
+  type RebalanceRecord,
+  rebalancedServicesMax,
+  rebalanceRecords,
+} from "./records.ts";

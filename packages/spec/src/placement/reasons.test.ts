@@ -21,6 +21,8 @@ const texts: Record<ReasonCode, string> = {
   address: "networks a and b have no free address for 2 nodes",
   copy: "volumes cannot be copied on 2 nodes",
   pressure: "low disk space, inodes or memory on 2 nodes",
+  affinity: "affinity rules not satisfied on 2 nodes",
+  "zone-max": "zone limit reached on 2 nodes",
 };
 const codes = Object.keys(texts) as ReasonCode[];
 const write = (code: ReasonCode, diagnosis?: string) =>

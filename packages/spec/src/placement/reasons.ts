@@ -24,7 +24,9 @@ export type ReasonCode =
   | "volume"
   | "address"
   | "copy"
-  | "pressure";
+  | "pressure"
+  | "affinity"
+  | "zone-max";
 
 const reasons: Readonly<Record<ReasonCode, ReasonRecord>> = {
   unavailable: {
@@ -82,6 +84,18 @@ const reasons: Readonly<Record<ReasonCode, ReasonRecord>> = {
   pressure: {
     words: "low disk space, inodes or memory",
     remedy: () => "run 'swarmctl node df' to see what is using the space",
+  },
+  affinity: {
+    words: "affinity rules not satisfied",
+    remedy: (update) =>
+      `change the rule ('${update} --affinity', with ~ for a preference), run fewer tasks, or add a node that satisfies it`,
+    suggestsNode: true,
+  },
+  "zone-max": {
+    words: "zone limit reached",
+    remedy: (update) =>
+      `raise the limit ('${update} --zone-max'), or label or add a node in another zone`,
+    suggestsNode: true,
   },
 };
 

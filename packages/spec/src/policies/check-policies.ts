@@ -11,6 +11,7 @@ import { clusterPolicies } from "./cluster-policies.ts";
 import { containerPolicies, loopbackPortsPolicy, networkModePolicy } from "./container-policies.ts";
 import { formatLoopbackPort, isSamePort } from "./loopback-ports-type.ts";
 import { nodePolicies } from "./node-policies.ts";
+import { findZoneProblem } from "./placement-policies.ts";
 import { type Labeled, type Policy, readPolicy, showPolicy } from "./policy.ts";
 import { routesPolicy, servicePolicies } from "./service-policies.ts";
 
@@ -108,7 +109,10 @@ function checkCombination(
   before: ServiceSpec | undefined,
 ): SpecRefusal | undefined {
   const added = findNewPolicies(servicePolicies, spec, before);
-  const problem = findModeProblem(spec, added) ?? findCronProblem(spec, before, added);
+  const problem =
+    findModeProblem(spec, added) ??
+    findCronProblem(spec, before, added) ??
+    findZoneProblem(spec, before);
   return problem === undefined ? undefined : refuse("invalid-argument", problem);
 }
 

@@ -1,9 +1,10 @@
 // The policies of the swarm as a whole.
 
 import { accept, refuse } from "../words/parsed.ts";
+import { defaultStrategyPolicy } from "./placement-policies.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
 import { publicKeysType } from "./public-keys-type.ts";
-import { restartMaxDelayPolicy } from "./release-policies.ts";
+import { defaultRestartMaxDelayPolicy } from "./release-policies.ts";
 import { booleanType, countType, durationOrNever, durationType } from "./types.ts";
 
 const minuteMs = 60_000;
@@ -75,8 +76,7 @@ export const backupDirectoryPolicy: Policy<string> = definePolicy({
 export const mixedManagersPolicy: Policy<boolean> = definePolicy({
   name: "allow-mixed-managers",
   title: "Allow Mixed Managers",
-  summary:
-    "accept policies that protect data or control releases even if some managers would ignore them",
+  summary: "accept policies that need every manager even if some managers would ignore them",
   type: booleanType,
   default: false,
 });
@@ -102,10 +102,11 @@ export const clusterPolicies: readonly Policy[] = [
   backupDirectoryPolicy,
   backupIntervalPolicy,
   backupKeepPolicy,
+  defaultStrategyPolicy,
   expiryGracePolicy,
   mixedManagersPolicy,
   removeDownNodesPolicy,
-  restartMaxDelayPolicy,
+  defaultRestartMaxDelayPolicy,
   signatureKeysPolicy,
   unsignedPushesPolicy,
 ];

@@ -38,7 +38,6 @@ export {
   imagesFeature,
   leaderFeatures,
   pullsFirst,
-  releasesFeature,
   requiredFeature,
   statefulFeature,
   storesImages,

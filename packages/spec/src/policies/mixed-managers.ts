@@ -1,5 +1,5 @@
 // Any manager can become the leader, and a leader that runs Docker or an older swarmd ignores the policies. That is
-// acceptable for a convenience, but not for a policy that protects data or controls releases.
+// acceptable for a convenience, but not for a policy that protects data, controls releases or restricts placement.
 import type { ClusterSpec, Node } from "@swarmkit/proto/types";
 import { refuse, type SpecRefusal } from "../checks/refusal.ts";
 import { readLabel, reportedLabels } from "../labels.ts";
@@ -9,9 +9,15 @@ import { type Policy, readPolicy } from "./policy.ts";
 /** The values that this release reports in the `features` engine label, a comma-separated list. */
 export const statefulFeature = "stateful";
 export const imagesFeature = "images";
-export const releasesFeature = "releases";
+const releasesFeature = "releases";
+const placementFeature = "placement";
 
-export const leaderFeatures: readonly string[] = [statefulFeature, imagesFeature, releasesFeature];
+export const leaderFeatures: readonly string[] = [
+  statefulFeature,
+  imagesFeature,
+  releasesFeature,
+  placementFeature,
+];
 
 /** Whether the node can enforce the policies as a leader, and copy volumes as an agent. */
 export function supportsStateful(node: Node): boolean {
@@ -44,7 +50,12 @@ export function findUnawareManagers(
 }
 
 /** Returns the feature that every manager must have for the policy to be accepted. */
-export function requiredFeature({ controlsReleases, protectsData }: Policy): string | undefined {
+export function requiredFeature({
+  controlsReleases,
+  protectsData,
+  restrictsPlacement,
+}: Policy): string | undefined {
+  if (restrictsPlacement === true) return placementFeature;
   if (controlsReleases === true) return releasesFeature;
   return protectsData === true ? statefulFeature : undefined;
 }

@@ -39,6 +39,8 @@ interface PolicyRecord<T> {
   readonly protectsData?: boolean;
   /** True if a leader that ignores the policy would release an unproven version, or skip scheduled runs. */
   readonly controlsReleases?: boolean;
+  /** True if a leader that ignores the policy would put tasks where they must not run. */
+  readonly restrictsPlacement?: boolean;
   /** For a policy that nodes apply to containers: what a node needs for a value other than the default. */
   requires?(value: T): NodeFeature;
 }

@@ -2,19 +2,8 @@
 import { accept, refuse } from "../words/parsed.ts";
 import { parseShellWords } from "../words/shell-words.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
-import { formatShare, parseShare, type Share } from "./share-type.ts";
+import { type Share, shareOrZeroType } from "./share-type.ts";
 import { durationOrNever, durationType, listType } from "./types.ts";
-
-const canaryType: PolicyType<Share> = {
-  placeholder: "count|percent",
-  parse: (text) => {
-    if (/^0%?$/.test(text)) return accept({ amount: 0, isPercent: false });
-    const share = parseShare(text);
-    if (share.ok) return share;
-    return refuse("it is not a count or a percentage", "use a whole number, or 0% to 100%");
-  },
-  format: formatShare,
-};
 
 const weightType: PolicyType<number | "auto"> = {
   placeholder: "percent",
@@ -46,7 +35,7 @@ export const canaryPolicy: Policy<Share> = definePolicy({
   name: "update-canary",
   title: "Canaries",
   summary: "update this many tasks, then hold the update until it is promoted (default 0)",
-  type: canaryType,
+  type: shareOrZeroType,
   default: { amount: 0, isPercent: false },
   modes: ["replicated", "global"],
   controlsReleases: true,
@@ -89,14 +78,29 @@ export const preDeployTimeoutPolicy: Policy<number> = definePolicy({
   modes: ["replicated", "global"],
 });
 
-/** Also a policy of the cluster, which applies to the services that do not set it. */
-export const restartMaxDelayPolicy: Policy<number> = definePolicy({
+const delayOrDefaultType: PolicyType<number | "default"> = {
+  placeholder: "duration",
+  choices: ["default"],
+  parse: (text) =>
+    text.toLowerCase() === "default" ? accept("default") : durationType.parse(text),
+  format: (delayMs) => (delayMs === "default" ? delayMs : durationType.format(delayMs)),
+};
+
+export const defaultRestartMaxDelayPolicy: Policy<number> = definePolicy({
+  name: "restart-max-delay",
+  title: "Restart Max Delay",
+  summary: "restart back-off limit of the services that set none (default 0s: off)",
+  type: durationType,
+  default: 0,
+});
+
+export const restartMaxDelayPolicy: Policy<number | "default"> = definePolicy<number | "default">({
   name: "restart-max-delay",
   title: "Restart Max Delay",
   summary:
-    "double the restart delay after each consecutive crash, up to this limit (default 0s: off)",
-  type: durationType,
-  default: 0,
+    "double the restart delay after each crash, up to this limit; 0s is off (default: the swarm's limit)",
+  type: delayOrDefaultType,
+  default: "default",
 });
 
 export const pinPolicy: Policy<readonly string[]> = definePolicy<readonly string[]>({

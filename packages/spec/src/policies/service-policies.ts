@@ -5,6 +5,7 @@ import { accept, refuse } from "../words/parsed.ts";
 import { containerPolicies } from "./container-policies.ts";
 import { cronPolicies } from "./cron-policies.ts";
 import { type Dependencies, dependenciesType } from "./dependencies-type.ts";
+import { placementPolicies } from "./placement-policies.ts";
 import { definePolicy, type Policy, type PolicyType } from "./policy.ts";
 import { releasePolicies } from "./release-policies.ts";
 import { type Route, routesType } from "./routes-type.ts";
@@ -90,6 +91,7 @@ export const servicePolicies: readonly Policy[] = [
   routesPolicy,
   stickyPolicy,
   stickyVolumesPolicy,
+  ...placementPolicies,
   ...releasePolicies,
   ...cronPolicies,
   ...containerPolicies,

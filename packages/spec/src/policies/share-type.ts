@@ -1,5 +1,6 @@
 import { replicasMax } from "../replicas.ts";
-import { accept, type Parsed } from "../words/parsed.ts";
+import { accept, type Parsed, refuse } from "../words/parsed.ts";
+import type { PolicyType } from "./policy.ts";
 import { parseCount } from "./types.ts";
 
 /** A number of replicas, or a percentage of them. */
@@ -17,3 +18,14 @@ export function parseShare(text: string): Parsed<Share> {
 export function formatShare({ amount, isPercent }: Share): string {
   return `${amount}${isPercent ? "%" : ""}`;
 }
+
+export const shareOrZeroType: PolicyType<Share> = {
+  placeholder: "count|percent",
+  parse: (text) => {
+    if (/^0%?$/.test(text)) return accept({ amount: 0, isPercent: false });
+    const share = parseShare(text);
+    if (share.ok) return share;
+    return refuse("it is not a count or a percentage", "use a whole number, or 0% to 100%");
+  },
+  format: formatShare,
+};

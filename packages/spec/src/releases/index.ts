@@ -14,6 +14,7 @@ export {
 export {
   canaryPolicy,
   canaryWeightPolicy,
+  defaultRestartMaxDelayPolicy,
   pinPolicy,
   preDeployPolicy,
   preDeployTimeoutPolicy,

@@ -18,6 +18,7 @@ export {
   backupRecords,
   drainRecords,
   isMoveOver,
+  leaderChangedError,
   type MovePhase,
   type MoveRecord,
   moveRecords,

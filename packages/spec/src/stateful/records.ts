@@ -80,6 +80,9 @@ export const moveRecords: RecordKind<MoveRecord> = defineRecordKind(
   newMove,
 );
 
+/** The error of a move that a new leader has aborted. It can simply be requested again. */
+export const leaderChangedError = "the swarm's leader changed";
+
 export function isMoveOver({ phase }: MoveRecord): boolean {
   return phase === "done" || phase === "failed";
 }

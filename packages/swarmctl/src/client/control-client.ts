@@ -29,6 +29,7 @@ type Methods = Services["Control"] &
   Services["Images"] &
   Pick<Services["Blobs"], "FindBlobs"> &
   Services["Gateway"] &
+  Services["Placements"] &
   Services["Releases"] &
   Pick<Services["PushedImages"], "RemoveImage"> &
   Pick<Services["Lists"], "CountTasks">;

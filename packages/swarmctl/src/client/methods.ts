@@ -9,6 +9,7 @@ export function findMethod(name: ManagerMethod): Method {
   if (name === "RemoveImage") return services.PushedImages.RemoveImage;
   if (name === "CountTasks") return services.Lists.CountTasks;
   if (name === "CheckChanges") return services.DryRun.CheckChanges;
+  if (isMethodOf(services.Placements, name)) return services.Placements[name];
   if (isMethodOf(services.Releases, name)) return services.Releases[name];
   return isMethodOf(services.Gateway, name) ? services.Gateway[name] : services.Control[name];
 }

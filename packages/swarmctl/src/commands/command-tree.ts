@@ -180,6 +180,11 @@ export const nouns: readonly Noun[] = [
       verb("pause", async () => (await import("./service/pause.ts")).servicePause),
       verb("promote", async () => (await import("./service/promote.ts")).servicePromote),
       verb("ps", async () => (await import("./service/ps.ts")).servicePs),
+      verb(
+        "rebalance",
+        async () => (await import("./service/rebalance.ts")).serviceRebalance,
+        "balance",
+      ),
       verb("remove", async () => (await import("./service/remove.ts")).serviceRemove, "rm"),
       verb("resume", async () => (await import("./service/resume.ts")).serviceResume, "continue"),
       verb("rollback", async () => (await import("./service/rollback.ts")).serviceRollback),

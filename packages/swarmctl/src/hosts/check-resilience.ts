@@ -7,7 +7,7 @@ import {
   findNewPolicies,
   findUnawareManagers,
   readPolicy,
-  releasesFeature,
+  requiredFeature,
   servicePolicies,
   signatureKeysPolicy,
   storesImages,
@@ -35,7 +35,7 @@ export function checkResilience(facts: ResilienceFacts, nowMs: number): readonly
     ...checkCertificates(facts, nowMs),
     ...checkZones(facts),
     ...checkPolicies(facts),
-    ...checkReleases(facts),
+    ...checkNewerPolicies(facts),
     ...checkSignatures(facts),
     ...checkPressure(facts),
   ];
@@ -124,24 +124,25 @@ function checkPolicies({ nodes, services }: ResilienceFacts): readonly Finding[]
   ];
 }
 
-function checkReleases({ nodes, services }: ResilienceFacts): readonly Finding[] {
-  const unaware = findUnawareManagers(nodes, releasesFeature);
-  if (unaware.length === 0) return [];
-  const exposed = services.filter(({ spec }) =>
-    findNewPolicies(servicePolicies, spec, undefined).some(
-      ({ controlsReleases }) => controlsReleases,
-    ),
-  );
-  if (exposed.length === 0) return [];
-  return [
-    {
-      subject: "managers",
-      weight: "limits",
-      what: `${nameSome(exposed.map(serviceName))} would not work as configured under every leader`,
-      why: `${nameSome(unaware)} would ignore --cron, --pre-deploy and --update-canary`,
-      remedy: "upgrade or demote these managers",
-    },
-  ];
+function checkNewerPolicies({ nodes, services }: ResilienceFacts): readonly Finding[] {
+  return servicePolicies.flatMap((policy): readonly Finding[] => {
+    const feature = policy.protectsData === true ? undefined : requiredFeature(policy);
+    const unaware = feature === undefined ? [] : findUnawareManagers(nodes, feature);
+    if (unaware.length === 0) return [];
+    const exposed = services.filter(
+      ({ spec }) => findNewPolicies([policy], spec, undefined).length > 0,
+    );
+    if (exposed.length === 0) return [];
+    return [
+      {
+        subject: "managers",
+        weight: "limits",
+        what: `${nameSome(exposed.map(serviceName))} would not work as configured under every leader`,
+        why: `${nameSome(unaware)} would ignore --${policy.name}`,
+        remedy: "upgrade or demote these managers",
+      },
+    ];
+  });
 }
 
 function checkSignatures({ cluster, nodes }: ResilienceFacts): readonly Finding[] {

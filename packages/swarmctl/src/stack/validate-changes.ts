@@ -94,7 +94,7 @@ export async function compareSecrets(
  * Strips data that validation does not need, because five configs could exceed the request limit. Only templates need
  * it, and sizes were checked on load.
  */
-function withoutPlainData(
+export function withoutPlainData(
   changes: readonly PlannedChange[],
 ): readonly DeepPartial<PlannedChange>[] {
   return changes.map((change) => {

@@ -8,7 +8,7 @@ import type {
   Timestamp,
 } from "@swarmkit/proto/types";
 import { reportedLabels } from "@swarmkit/spec/labels";
-import { releasesFeature, statefulFeature } from "@swarmkit/spec/policies";
+import { leaderFeatures } from "@swarmkit/spec/policies";
 
 /** The current time in tests: 2026-03-01T12:00:00Z. */
 export const testNowMs: number = Date.UTC(2026, 2, 1, 12);
@@ -33,7 +33,7 @@ export function aNode(hostname: string, parts: DeepPartial<Node> = {}): DeepPart
 export function statefulEngine(engineVersion = ""): DeepPartial<EngineDescription> {
   return {
     engineVersion,
-    labels: { [reportedLabels.features]: `${statefulFeature},${releasesFeature}` },
+    labels: { [reportedLabels.features]: leaderFeatures.join(",") },
   };
 }
 

@@ -21,6 +21,7 @@ export const commandArguments: Readonly<Record<string, string>> = {
   "service history": "web",
   "service pause": "web",
   "service promote": "web",
+  "service rebalance": "web",
   "service resume": "web",
   "stack history": "shop",
   "stack rollback": "shop --dry-run",

@@ -1,8 +1,10 @@
 // Adds a cron job and histories to the small swarm, for the commands that show them.
+
 import { gzipSync } from "node:zlib";
 import { getCodec } from "@swarmkit/proto";
 import type { Any } from "@swarmkit/proto/types";
 import { resourceKinds } from "@swarmkit/spec/labels";
+import { newRebalance, rebalanceRecords } from "@swarmkit/spec/placement";
 import {
   cronPolicy,
   cronRecords,
@@ -92,6 +94,7 @@ const resources = [
     endedAt: startedAt + 95_000,
   }),
   toResource(revisionRecords, `${web.id}/1`, revision, toRevisionPayload(aSpec("web", "web:1"))),
+  toResource(rebalanceRecords, `${web.id}`, { ...newRebalance, state: "done", movesCount: 2 }),
   aDeployment(1, "web: created"),
   aDeployment(2, "web: image web:1 → web:2"),
 ];
@@ -107,6 +110,7 @@ export const smallReleases: Handlers = {
   CheckChanges: () => ({}),
   PauseUpdate: () => ({}),
   PromoteUpdate: () => ({}),
+  Rebalance: () => ({}),
   ResumeUpdate: () => ({}),
   RunJob: () => ({ service: aService("backup-20260301-120000") }),
 };

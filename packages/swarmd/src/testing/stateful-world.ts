@@ -2,7 +2,7 @@
 import type { DeepPartial, ServiceSpec } from "@swarmkit/proto/types";
 import { isTerminal } from "@swarmkit/spec";
 import { type Labels, labelPrefix, reportedLabels } from "@swarmkit/spec/labels";
-import { releasesFeature, statefulFeature } from "@swarmkit/spec/policies";
+import { leaderFeatures } from "@swarmkit/spec/policies";
 import { type MoveRecord, moveRecords, newMove } from "@swarmkit/spec/stateful";
 import { createComponents } from "../core/leader/components.ts";
 import { findRecord, putRecord } from "../core/store/records.ts";
@@ -48,7 +48,7 @@ export class StatefulWorld extends OrchestrationWorld {
   /** Sets the engine labels that a node reports. */
   describe(id: string, labels: Labels): void {
     const engine = {
-      labels: { [reportedLabels.features]: `${statefulFeature},${releasesFeature}`, ...labels },
+      labels: { [reportedLabels.features]: leaderFeatures.join(","), ...labels },
     };
     const { description } = aNode({ id, description: { hostname: id, engine } });
     this.harness.patch("node", id, { description });

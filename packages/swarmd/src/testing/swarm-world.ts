@@ -1,7 +1,9 @@
 // A simulated leader: all components, the dispatcher, the Control API and fake agents on one store, without Raft,
 // networking or processes. The test decides when proposals commit, so the latest state runs ahead of the committed
 // state, as it does with a real log. The test can also change the leader.
+
 import { getCodec } from "@swarmkit/proto";
+import type { PlanChangesResponse, PlannedChange } from "@swarmkit/proto/types";
 import type { ControlContext } from "../core/control/context.ts";
 import { controlHandlers } from "../core/control/handlers.ts";
 import { Dispatcher } from "../core/dispatcher/dispatcher.ts";
@@ -11,6 +13,8 @@ import { createIdSource, type IdSource } from "../core/lib/ids.ts";
 import { type Outcome, refuse } from "../core/lib/outcome.ts";
 import type { Prng } from "../core/lib/prng.ts";
 import { earliest, type Millis } from "../core/lib/time.ts";
+import { computePlan } from "../core/plan/plan-request.ts";
+import { Planner } from "../core/plan/planner.ts";
 import type { Component } from "../core/store/component.ts";
 import { MemoryStore } from "../core/store/memory-store.ts";
 import type {
@@ -58,6 +62,16 @@ export class SwarmWorld {
 
   scratch(): Scratch {
     return this.#store.scratch(this.now);
+  }
+
+  plan(changes: readonly PlannedChange[]): Outcome<PlanChangesResponse> {
+    const planner = new Planner(this.#store.fork(), this.#ids, this.now);
+    const steps = changes.map((change) => ({ change, context: this.controlContext() }));
+    const work = computePlan(planner, steps, () => false);
+    for (;;) {
+      const step = work.next();
+      if (step.done) return step.value;
+    }
   }
 
   get inFlightCount(): number {

@@ -10,13 +10,14 @@ import { listRecords, removeRecord } from "../../client/records.ts";
 import type { CommandContext } from "../../context.ts";
 import { type AnyCommand, defineCommand, type FlagValues } from "../../define-command.ts";
 import { usageError } from "../../errors.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../dry-run.ts";
 import { findNode } from "../find-object.ts";
 import { applyPolicyFlags, policyFlags } from "../policy-flags.ts";
 import { checkManagers } from "../service/check-policies.ts";
 import { changeNode, noChange } from "./change-node.ts";
 import { warnOfLocalData } from "./warn-of-local-data.ts";
 
-interface Flags {
+interface Flags extends DryRunFlags {
   readonly now: boolean;
   readonly wait: boolean;
   readonly quiet: boolean;
@@ -30,6 +31,7 @@ export const nodeDrain: AnyCommand = defineCommand<Flags>({
     now: { kind: "switch", summary: "stop all tasks at once, regardless of their availability" },
     wait: { kind: "switch", summary: "wait until the tasks have left (default on a terminal)" },
     quiet: { kind: "switch", short: "q", summary: "suppress progress output" },
+    ...dryRunFlags,
   },
   async run(context, { names, flags }) {
     const settings = toSettings(flags);
@@ -38,16 +40,24 @@ export const nodeDrain: AnyCommand = defineCommand<Flags>({
     const nodes = await Promise.all(names.map((name) => findNode(context, name)));
     const isPlain =
       flags.wait !== true && nodePolicies.every(({ flag }) => settings[flag] === undefined);
-    if (isPlain && nodes.every(({ spec }) => spec.availability === "DRAIN")) {
+    const isPlan = isDryRun(flags);
+    if (isPlain && !isPlan && nodes.every(({ spec }) => spec.availability === "DRAIN")) {
       throw noChange(`node ${names.join(", ")} is already drained`);
     }
-    if (settings[moveVolumesPolicy.flag] === true) await prepareMoves(context, nodes);
+    if (settings[moveVolumesPolicy.flag] === true && !isPlan) await prepareMoves(context, nodes);
     for (const node of nodes)
       await warnOfLocalData(context, node, readPolicy(moveVolumesPolicy, change(node.spec)));
     // Close the other nodes before the first one is drained, so that no task moves to one of them.
-    for (const node of nodes.slice(1).filter(({ spec }) => spec.availability === "ACTIVE")) {
-      await changeNode(context, node, { availability: "PAUSE" });
+    const closing = nodes.slice(1).filter(({ spec }) => spec.availability === "ACTIVE");
+    if (isPlan) {
+      return await showTaskPlan(context, flags, [
+        ...closing.map(({ id, spec }) => ({
+          updateNode: { nodeId: id, spec: { ...spec, availability: "PAUSE" as const } },
+        })),
+        ...nodes.map(({ id, spec }) => ({ updateNode: { nodeId: id, spec: change(spec) } })),
+      ]);
     }
+    for (const node of closing) await changeNode(context, node, { availability: "PAUSE" });
     for (const node of nodes) await changeNode(context, node, change);
     if (!(flags.wait ?? context.terminal !== undefined)) return;
     const { awaitDrain } = await import("./await-drain.ts");

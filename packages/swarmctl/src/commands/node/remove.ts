@@ -1,8 +1,9 @@
 import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../dry-run.ts";
 import { findNode } from "../find-object.ts";
 import { removeEach } from "../remove-each.ts";
 
-interface Flags {
+interface Flags extends DryRunFlags {
   readonly force: boolean;
 }
 
@@ -11,11 +12,21 @@ export const nodeRemove: AnyCommand = defineCommand<Flags>({
   argument: { name: "node", completes: "node", isVariadic: true },
   flags: {
     force: { kind: "switch", short: "f", summary: "remove a node even if it is not down" },
+    ...dryRunFlags,
   },
   async run(context, { names, flags }) {
+    const force = flags.force === true;
+    if (isDryRun(flags)) {
+      const nodes = await Promise.all(names.map((name) => findNode(context, name)));
+      return await showTaskPlan(
+        context,
+        flags,
+        nodes.map(({ id: nodeId }) => ({ removeNode: { nodeId, force } })),
+      );
+    }
     await removeEach(context, names, async (wanted) => {
       const { id: nodeId } = await findNode(context, wanted);
-      await context.client.call("RemoveNode", { nodeId, force: flags.force === true });
+      await context.client.call("RemoveNode", { nodeId, force });
     });
   },
 });

@@ -3,20 +3,22 @@ import type { ServiceSpec } from "@swarmkit/proto/types";
 import { toCronTemplate } from "@swarmkit/spec/releases";
 import { type AnyCommand, defineCommand, flagName } from "../../define-command.ts";
 import { usageError } from "../../errors.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../dry-run.ts";
 import { checkPolicies } from "./check-policies.ts";
 import { makeServiceName } from "./make-service-name.ts";
 import type { Values } from "./settings/setting.ts";
 import { findChange, flagsOf } from "./settings/table.ts";
+import { tellUnpacked } from "./tell-unpacked.ts";
 import { tellUnprotected } from "./tell-unprotected.ts";
 import { type WaitFlags, waitAsFlagged, waitFlags } from "./wait-flags.ts";
 
-export const serviceCreate: AnyCommand = defineCommand<WaitFlags>({
+export const serviceCreate: AnyCommand = defineCommand<DryRunFlags & WaitFlags>({
   summary: "Create a service",
   moreArguments: [
     { name: "image", endsFlags: true },
     { name: "argument", isVariadic: true },
   ],
-  flags: { ...flagsOf("create"), ...waitFlags },
+  flags: { ...flagsOf("create"), ...dryRunFlags, ...waitFlags },
   async run(context, { flags, more }) {
     if (flags.quiet !== true) context.tell(explainMisplaced(more[1]));
     const change = await findChange(context, addWords(flags, more));
@@ -25,6 +27,8 @@ export const serviceCreate: AnyCommand = defineCommand<WaitFlags>({
     const name = annotations.name || makeServiceName(task.container?.image ?? "", context.random);
     const spec = { ...changed, annotations: { ...annotations, name } };
     await checkPolicies(context, spec, undefined);
+    if (flags.quiet !== true) tellUnpacked(context, spec, undefined);
+    if (isDryRun(flags)) return await showTaskPlan(context, flags, [{ createService: { spec } }]);
     const { service } = await context.client.call("CreateService", { spec });
     context.write(`${service?.id ?? ""}\n`);
     if (flags.quiet !== true) await tellUnprotected(context, spec, undefined);

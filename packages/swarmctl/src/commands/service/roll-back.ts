@@ -3,21 +3,24 @@ import type { CommandContext } from "../../context.ts";
 import type { FlagValues } from "../../define-command.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { findChanges } from "../../stack/find-changes.ts";
+import { type DryRunFlags, isDryRun, showTaskPlan } from "../dry-run.ts";
 import { type WaitFlags, waitAsFlagged } from "./wait-flags.ts";
 
 /** Reverts a service to its previous spec. */
 export async function rollBack(
   context: CommandContext,
   service: Service,
-  flags: FlagValues<WaitFlags>,
+  flags: FlagValues<DryRunFlags & WaitFlags>,
 ): Promise<void> {
-  const response = await context.client.call("UpdateService", {
+  const request = {
     serviceId: service.id,
     serviceVersion: service.meta.version,
     // The manager validates this spec but applies the previous one.
     spec: service.spec,
     rollback: "PREVIOUS",
-  });
+  } as const;
+  if (isDryRun(flags)) return await showTaskPlan(context, flags, [{ updateService: request }]);
+  const response = await context.client.call("UpdateService", request);
   context.write(`${response.service?.id ?? service.id}\n`);
   const { fields } = findChanges(service.spec, response.service?.spec ?? service.spec);
   // The last good version may be several changes back, and have earlier secrets.

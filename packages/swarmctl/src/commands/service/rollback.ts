@@ -1,4 +1,4 @@
-import type { Service, ServiceSpec } from "@swarmkit/proto/types";
+import type { RestoreServiceRequest, Service, ServiceSpec } from "@swarmkit/proto/types";
 import type { CommandContext } from "../../context.ts";
 import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { CliError } from "../../errors.ts";
@@ -6,31 +6,34 @@ import { findLostImages, toRestoredSpec } from "../../history/restored-spec.ts";
 import { findRevision, revisionFlag } from "../../history/revision-flag.ts";
 import { loadServiceHistory } from "../../history/service-history.ts";
 import { changeNewest } from "../change-newest.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../dry-run.ts";
 import { findService } from "../find-object.ts";
 import { rollBack } from "./roll-back.ts";
 import { type WaitFlags, waitAsFlagged, waitFlags } from "./wait-flags.ts";
 
-interface Flags extends WaitFlags {
+interface Flags extends DryRunFlags, WaitFlags {
   readonly to: number;
 }
 
 export const serviceRollback: AnyCommand = defineCommand<Flags>({
   summary: "Revert a service to its previous configuration, or to an earlier revision",
   argument: { name: "service", completes: "service" },
-  flags: { to: revisionFlag, ...waitFlags },
+  flags: { to: revisionFlag, ...dryRunFlags, ...waitFlags },
   async run(context, { names: [wanted], flags }) {
     const service = await findService(context, wanted);
     if (flags.to === undefined) return await rollBack(context, service, flags);
     const target = await findTarget(context, service, flags.to);
+    const toRequest = (newest: Service): RestoreServiceRequest => ({
+      serviceId: newest.id,
+      serviceVersion: newest.meta.version,
+      spec: { ...toRestoredSpec(newest, target), replicated: newest.spec.replicated },
+      cause: `rollback to ${flags.to}`,
+    });
+    if (isDryRun(flags))
+      return await showTaskPlan(context, flags, [{ restoreService: toRequest(service) }]);
     const response = await changeNewest(service, {
       look: () => findService(context, service.id),
-      write: (newest) =>
-        context.client.call("RestoreService", {
-          serviceId: newest.id,
-          serviceVersion: newest.meta.version,
-          spec: { ...toRestoredSpec(newest, target), replicated: newest.spec.replicated },
-          cause: `rollback to ${flags.to}`,
-        }),
+      write: (newest) => context.client.call("RestoreService", toRequest(newest)),
     });
     context.write(`${service.id}\n`);
     await waitAsFlagged(context, flags, response);

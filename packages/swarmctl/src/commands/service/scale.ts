@@ -3,27 +3,38 @@ import { isUpdatePaused } from "@swarmkit/spec";
 import { parseServiceSize, type ServiceSize } from "../../args/service-size.ts";
 import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { usageError } from "../../errors.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan, toUpdate } from "../dry-run.ts";
 import { findService } from "../find-object.ts";
 import { changeService } from "./change-service.ts";
 import { type WaitFlags, waitAsFlagged, waitFlags } from "./wait-flags.ts";
 
-export const serviceScale: AnyCommand = defineCommand<WaitFlags>({
+interface Resizing {
+  readonly service: Service;
+  readonly replicas: number;
+}
+
+export const serviceScale: AnyCommand = defineCommand<DryRunFlags & WaitFlags>({
   summary: "Set the number of replicas of services",
   argument: { name: "service=count", completes: "service", isVariadic: true },
-  flags: waitFlags,
+  flags: { ...dryRunFlags, ...waitFlags },
   async run(context, { names, flags }) {
     const sizes = joinWords(names).map(parseSize);
     // Validate all services before changing any.
-    const found: { readonly service: Service; readonly replicas: number }[] = [];
+    const found: Resizing[] = [];
     for (const { name, replicas } of sizes) {
       const service = await findService(context, name);
       resize(service.spec, replicas);
       found.push({ service, replicas });
     }
+    if (isDryRun(flags)) {
+      const updates = found
+        .filter(isChange)
+        .map(({ service, replicas }) => toUpdate(service, resize(service.spec, replicas)));
+      return await showTaskPlan(context, flags, updates);
+    }
     const changed: (Service | undefined)[] = [];
     for (const { service, replicas } of found) {
-      if (isUpdatePaused(service) && service.spec.replicated?.replicas === replicas) {
-        // Sending the same spec again would resume the paused update.
+      if (!isChange({ service, replicas })) {
         changed.push(service);
         context.write(`${service.id}\n`);
         continue;
@@ -35,6 +46,11 @@ export const serviceScale: AnyCommand = defineCommand<WaitFlags>({
     for (const service of changed) await waitAsFlagged(context, flags, { service });
   },
 });
+
+/** Sending the same spec again would resume a paused update. */
+function isChange({ service, replicas }: Resizing): boolean {
+  return !isUpdatePaused(service) || service.spec.replicated?.replicas !== replicas;
+}
 
 /** Accepts `web 5` as `web=5`. */
 function joinWords(words: readonly string[]): readonly string[] {

@@ -9,11 +9,13 @@ import {
   flagName,
 } from "../../define-command.ts";
 import { CliError, usageError } from "../../errors.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan, toUpdate } from "../dry-run.ts";
 import { findService } from "../find-object.ts";
 import { changeService } from "./change-service.ts";
 import { checkPolicies } from "./check-policies.ts";
 import { rollBack } from "./roll-back.ts";
 import { findChange, flagsOf } from "./settings/table.ts";
+import { tellUnpacked } from "./tell-unpacked.ts";
 import { tellUnprotected } from "./tell-unprotected.ts";
 import { type WaitFlags, waitAsFlagged, waitFlags } from "./wait-flags.ts";
 
@@ -34,10 +36,10 @@ const ownFlags: FlagRecords<OwnFlags> = {
   },
 };
 
-export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & WaitFlags>({
+export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & DryRunFlags & WaitFlags>({
   summary: "Update a service",
   argument: { name: "service", completes: "service" },
-  flags: { ...flagsOf("update"), ...ownFlags, ...waitFlags },
+  flags: { ...flagsOf("update"), ...ownFlags, ...dryRunFlags, ...waitFlags },
   async run(context, { names: [wanted], flags }) {
     const service = await findService(context, wanted);
     checkName(service, flags.name);
@@ -47,11 +49,15 @@ export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & WaitFlags>({
     }
     const change = await findChange(context, flags, service.spec);
     if (isSame(change(service.spec), service.spec)) {
+      if (isDryRun(flags)) return await showTaskPlan(context, flags, []);
       if (!takesAwayOnly(flags)) throw noChanges(wanted);
       context.write(`${service.id}\n`);
       return await waitAsFlagged(context, flags, { service });
     }
     await checkPolicies(context, change(service.spec), service.spec);
+    if (flags.quiet !== true) tellUnpacked(context, change(service.spec), service.spec);
+    if (isDryRun(flags))
+      return await showTaskPlan(context, flags, [toUpdate(service, change(service.spec))]);
     const response = await changeService(context, service, change);
     context.write(`${response.service?.id ?? service.id}\n`);
     if (flags.quiet !== true) await tellUnprotected(context, change(service.spec), service.spec);
@@ -60,7 +66,7 @@ export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & WaitFlags>({
 });
 
 /** Flags that do not affect the spec. */
-const withoutEffect: readonly string[] = ["name", ...Object.keys(waitFlags)];
+const withoutEffect: readonly string[] = ["name", ...Object.keys({ ...dryRunFlags, ...waitFlags })];
 
 /** A rollback restores the previous spec unchanged, so it excludes all other changes. */
 function checkAlone(flags: object): void {

@@ -10,15 +10,16 @@ import type { StackPlan } from "../../stack/plan.ts";
 import type { Prepared } from "../../stack/plan-and-check.ts";
 import { type PlanFlags, planFlags, withPreparedStack } from "../../stack/prepare.ts";
 import { withRevision } from "../../stack/record-revision.ts";
+import { showStackTasks } from "../../stack/show-tasks.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun } from "../dry-run.ts";
 import { type WaitFlags, waitFlags } from "../service/wait-flags.ts";
 import { type YesFlag, yesFlag } from "./yes-flag.ts";
 
-interface Flags extends PlanFlags, WaitFlags, YesFlag {
-  readonly dryRun: boolean;
-}
+type Flags = PlanFlags & DryRunFlags & WaitFlags & YesFlag;
 
 const flagRecords: FlagRecords<Flags> = {
   ...planFlags,
+  ...dryRunFlags,
   dryRun: { kind: "switch", summary: "show the plan without changing anything" },
   ...yesFlag,
   ...waitFlags,
@@ -29,11 +30,12 @@ export const stackDeploy: AnyCommand = defineCommand<Flags>({
   moreArguments: [{ name: "stack" }],
   flags: flagRecords,
   async run(context, { more: [name], flags }) {
+    const isPlan = isDryRun(flags);
     await withPreparedStack(context, { flags, name }, async (prepared, images) => {
       const { plan } = prepared;
-      if (flags.quiet !== true || flags.dryRun === true) context.write(formatPlan(plan));
+      if (flags.quiet !== true || isPlan) context.write(formatPlan(plan));
       if (flags.detach === true) warnOfUnorderedUpdates(context, plan);
-      if (flags.dryRun === true) return;
+      if (isPlan) return await showStackTasks(context, flags, prepared);
       if (flags.yes !== true) await askFirst(context, plan);
       for (const image of images) await pushImage(context, image, flags.quiet === true);
       const options = { isDetached: flags.detach === true, isQuiet: flags.quiet === true };

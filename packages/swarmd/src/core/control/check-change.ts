@@ -1,4 +1,5 @@
 // Dry runs for the Control API. Changes go through the normal handlers, but against a scratch copy of the store.
+
 import type {
   PlannedChange,
   RefusedChange,
@@ -13,7 +14,11 @@ import { transactionBytesMax } from "../store/limits.ts";
 import type { ReadView, TableName, WriteResult, WriteTransaction } from "../store/types.ts";
 import type { ControlContext } from "./context.ts";
 import { createNetwork, removeNetwork } from "./networks.ts";
+import { removeNode } from "./node-removal.ts";
+import { updateNode } from "./nodes.ts";
+import { rebalance } from "./rebalance.ts";
 import { invalidArgument } from "./refusals.ts";
+import { restoreService } from "./releases.ts";
 import { createConfig, createSecret, updateConfig, updateSecret } from "./secrets-and-configs.ts";
 import { createService, removeService, updateService } from "./services.ts";
 import { createVolume, updateVolume } from "./volumes.ts";
@@ -41,8 +46,34 @@ function runChange(
   tx: WriteTransaction,
   context: ControlContext,
 ): Outcome<object> {
-  if (change.createService) return createService(change.createService, tx, context);
   if (change.updateService) return updateAndReleasePorts(change.updateService, tx, context);
+  return applyChange(change, tx, context);
+}
+
+/** Runs the change's handler on the latest version of its object. */
+export function applyChange(
+  change: PlannedChange,
+  tx: WriteTransaction,
+  context: ControlContext,
+): Outcome<object> {
+  const { updateService: service, restoreService: restored, updateNode: node } = change;
+  if (service)
+    return updateService(
+      { ...service, serviceVersion: versionOf(tx, "service", service.serviceId) },
+      tx,
+      context,
+    );
+  if (restored)
+    return restoreService(
+      { ...restored, serviceVersion: versionOf(tx, "service", restored.serviceId) },
+      tx,
+      context,
+    );
+  if (node)
+    return updateNode({ ...node, nodeVersion: versionOf(tx, "node", node.nodeId) }, tx, context);
+  if (change.removeNode) return removeNode(change.removeNode, tx, context);
+  if (change.rebalance) return rebalance(change.rebalance, tx);
+  if (change.createService) return createService(change.createService, tx, context);
   if (change.removeService) return removeService(change.removeService, tx);
   if (change.createNetwork) return createNetwork(change.createNetwork, tx, context);
   if (change.removeNetwork) return removeNetwork(change.removeNetwork, tx);

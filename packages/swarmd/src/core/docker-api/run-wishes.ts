@@ -1,14 +1,10 @@
 // Parses the placement constraints and affinities of a `docker run` container. Classic Docker Swarm read them from
 // environment variables or labels.
+import { type Condition, splitCondition } from "@swarmkit/spec/placement";
 import { type Outcome, refuse, succeed } from "../lib/outcome.ts";
 
-export interface Wish {
+export interface Wish extends Condition {
   readonly kind: "constraint" | "affinity";
-  readonly key: string;
-  readonly isEqual: boolean;
-  readonly value: string;
-  /** True for a preference, which is ignored if no node satisfies it. */
-  readonly isSoft: boolean;
 }
 
 export interface ReadWishes {
@@ -39,15 +35,15 @@ export function readWishes(
   ];
   const wishes: Wish[] = [];
   for (const { kind, text } of written) {
-    const wish = readWish(kind, text);
-    if (wish === undefined) {
+    const condition = splitCondition(text);
+    if (condition === undefined) {
       const form = `${kind}:KEY==VALUE`;
       return refuse(
         "invalid-argument",
         `invalid ${kind} "${kind}:${text}": use ${form}, with the operator ==, != or ==~`,
       );
     }
-    wishes.push(wish);
+    wishes.push({ ...condition, kind });
   }
   return succeed({
     wishes,
@@ -56,12 +52,6 @@ export function readWishes(
       Object.entries(labels).filter(([label]) => !Object.hasOwn(labelKinds, label)),
     ),
   });
-}
-
-function readWish(kind: Wish["kind"], text: string): Wish | undefined {
-  const [, key, operator, soft, value] = /^([^=!]+)(==|!=)(~?)(.+)$/s.exec(text) ?? [];
-  if (key === undefined || value === undefined) return undefined;
-  return { kind, key: key.trim(), isEqual: operator === "==", value, isSoft: soft === "~" };
 }
 
 function readList(text: string | undefined): readonly string[] {

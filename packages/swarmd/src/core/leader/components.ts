@@ -29,6 +29,18 @@ export interface ComponentOptions
  * come last.
  */
 export function createComponents(options: ComponentOptions): readonly Component[] {
+  return [
+    ...createTaskComponents(options),
+    new KeyManager(options),
+    new PendingNodeReaper(),
+    new RootRotator(options),
+  ];
+}
+
+/** The components that decide which tasks run where. */
+export function createTaskComponents(
+  options: AllocatorOptions & ReleaseManagerOptions,
+): readonly Component[] {
   const allocator = new Allocator(options);
   return [
     allocator,
@@ -45,8 +57,5 @@ export function createComponents(options: ComponentOptions): readonly Component[
     new TaskReaper(),
     new RunReaper(),
     new Scheduler(allocator.nodeAddresses),
-    new KeyManager(options),
-    new PendingNodeReaper(),
-    new RootRotator(options),
   ];
 }

@@ -1,4 +1,5 @@
 // Derives the job that runs a cron schedule or a pre-deploy hook from the service that owns it.
+
 import type {
   ContainerSpec,
   RestartPolicy,
@@ -7,7 +8,13 @@ import type {
   TaskSpec,
 } from "@swarmkit/proto/types";
 import { defaultPlacement, defaultRestartPolicy, wantedNetworks } from "@swarmkit/spec";
-import { serviceMarkers } from "@swarmkit/spec/labels";
+import { type Labels, serviceMarkers } from "@swarmkit/spec/labels";
+import {
+  affinityPolicy,
+  formatAffinity,
+  strategyPolicy,
+  zoneMaxPolicy,
+} from "@swarmkit/spec/placement";
 import { containerPolicies, readPolicy } from "@swarmkit/spec/policies";
 import { cronTasksPolicy, preDeployPolicy } from "@swarmkit/spec/releases";
 import { dependenciesLabel } from "@swarmkit/spec/stack";
@@ -21,13 +28,22 @@ const noNode = "node.id==none";
 export function toCronSpec(owner: Service, name: string): ServiceSpec {
   const { task } = owner.spec;
   const count = readPolicy(cronTasksPolicy, owner.spec);
+  const names = [affinityPolicy, strategyPolicy, zoneMaxPolicy].map(({ label }) => label);
+  const placementLabels = Object.fromEntries(
+    Object.entries(owner.spec.annotations.labels).filter(([key]) => names.includes(key)),
+  );
   // The image's own health check is usually meant for its server, and would fail the job.
   const container = task.container && {
     ...task.container,
     healthcheck: task.container.healthcheck ?? noHealthCheck,
   };
   return {
-    ...toJobSpec(owner, name, { ...task, container, restart: toRetries(task.restart) }),
+    ...toJobSpec(
+      owner,
+      name,
+      { ...task, container, restart: toRetries(task.restart) },
+      placementLabels,
+    ),
     ...(count === "global"
       ? { globalJob: {} }
       : { replicatedJob: { maxConcurrent: count, totalCompletions: count } }),
@@ -47,12 +63,15 @@ export function toHookSpec(
     args: words.ok ? words.value : [],
     healthcheck: noHealthCheck,
   };
+  // The tasks that the service keeps away from may be its own, which are on every node that the hook could use.
+  const rules = readPolicy(affinityPolicy, owner.spec).filter(({ subject }) => subject === "node");
   const hook = { ...task, container, restart: noRestart };
   return {
     ...toJobSpec(
       owner,
       name,
       dataNodeId === undefined ? hook : constrain(hook, `node.id==${dataNodeId}`),
+      rules.length === 0 ? {} : { [affinityPolicy.label]: formatAffinity(rules) },
     ),
     replicatedJob: { maxConcurrent: 1, totalCompletions: 1 },
   };
@@ -72,10 +91,10 @@ export function toRetiredSpec(spec: ServiceSpec): ServiceSpec {
 }
 
 /** The run gets no ports, aliases or labels by which clients, proxies or a stack would take it for its owner. */
-function toJobSpec({ id, spec }: Service, name: string, task: TaskSpec): ServiceSpec {
+function toJobSpec({ id, spec }: Service, name: string, task: TaskSpec, more: Labels): ServiceSpec {
   const kept = [dependenciesLabel, ...containerPolicies.map(({ label }) => label)];
   const inherited = Object.entries(spec.annotations.labels).filter(([key]) => kept.includes(key));
-  const labels = { ...Object.fromEntries(inherited), [serviceMarkers.runOf]: id };
+  const labels = { ...Object.fromEntries(inherited), ...more, [serviceMarkers.runOf]: id };
   const networks = wantedNetworks(task, spec).map((network) => ({
     ...network,
     aliases: [],

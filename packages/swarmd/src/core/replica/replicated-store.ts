@@ -7,7 +7,7 @@ import type { Load } from "../lib/load.ts";
 import { type Outcome, type Refusal, refuse, succeed } from "../lib/outcome.ts";
 import type { Millis } from "../lib/time.ts";
 import type { DroppedUpdate } from "../store/batch-writer.ts";
-import { MemoryStore, type Transacted } from "../store/memory-store.ts";
+import { MemoryStore, type StoreFork, type Transacted } from "../store/memory-store.ts";
 import type {
   Batch,
   Commit,
@@ -118,6 +118,10 @@ export class ReplicatedStore {
 
   scratch(now: Millis): Scratch {
     return this.#memory.scratch(now);
+  }
+
+  fork(): StoreFork {
+    return this.#memory.fork();
   }
 
   /** Calls `listener` for each commit, in order. Returns a function that unsubscribes it. */

@@ -86,13 +86,23 @@ function resourceFilter(task: Task): Filter | undefined {
     reason: "resources",
     diagnose: (node) => {
       const missing = [
-        ...(nanoCpus > node.nanoCpusAvailable ? [`${nanoCpus / 1e9} ${diagnoses.cpus}`] : []),
-        ...(memoryBytes > node.memoryBytesAvailable ? [formatMemory(memoryBytes)] : []),
+        ...formatAmounts(
+          nanoCpus > node.nanoCpusAvailable ? nanoCpus : 0,
+          memoryBytes > node.memoryBytesAvailable ? memoryBytes : 0,
+        ),
         ...(node.hasEnoughGeneric(generic) ? [] : [formatGeneric(generic)]),
       ];
       return `without ${missing.join(" and ")}`;
     },
   };
+}
+
+/** Leaves out an amount that is 0. */
+export function formatAmounts(nanoCpus: number, memoryBytes: number): readonly string[] {
+  return [
+    ...(nanoCpus > 0 ? [`${nanoCpus / 1e9} ${diagnoses.cpus}`] : []),
+    ...(memoryBytes > 0 ? [formatMemory(memoryBytes)] : []),
+  ];
 }
 
 function formatMemory(bytes: number): string {

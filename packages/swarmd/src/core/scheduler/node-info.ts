@@ -67,6 +67,25 @@ export class NodeInfo {
     return this.#activeByService.get(serviceId) ?? 0;
   }
 
+  activeCountAmong(serviceIds: ReadonlySet<string>): number {
+    let count = 0;
+    if (serviceIds.size <= this.#activeByService.size) {
+      for (const id of serviceIds) count += this.activeCountOf(id);
+    } else {
+      for (const [id, tasks] of this.#activeByService) if (serviceIds.has(id)) count += tasks;
+    }
+    return count;
+  }
+
+  /** The larger of the reserved shares of the node's CPUs and memory, from 0 to 1. */
+  get reservedShare(): number {
+    const { memoryBytes = 0, nanoCpus = 0 } = this.#node.description?.resources ?? {};
+    return Math.max(
+      this.#nanoCpusReserved / (nanoCpus || 1),
+      this.#memoryBytesReserved / (memoryBytes || 1),
+    );
+  }
+
   usesPort(key: string): boolean {
     return this.#ports.has(key);
   }

@@ -3,11 +3,11 @@
 //
 // Reads nodes, services, tasks, volumes and slot records. Writes Task.Annotations, Task.NodeID,
 // Task.Status (PENDING to ASSIGNED or SHUTDOWN),
-// Task.AssignedGenericResources, Task.Volumes and the volumes' publish statuses.
+// Task.AssignedGenericResources, Task.Volumes and the volumes' publish statuses. A rebalance also writes move records.
 
 import type { Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
-import { isStateful, moveMarkerOf, pressuresOf } from "@swarmkit/spec/stateful";
+import { isStateful, moveMarkerOf } from "@swarmkit/spec/stateful";
 import { earliest, type Millis } from "../lib/time.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
 import type { Component } from "../store/component.ts";
@@ -18,16 +18,19 @@ import { unlimitedAddresses } from "./address-filter.ts";
 import { assignTask, describeFailure, shutDownTask } from "./decisions.ts";
 import { DependencyGate } from "./dependency-gate.ts";
 import { explainFailures, type Filter, judge } from "./filter.ts";
-import { filtersFor, pressureFilter } from "./filters.ts";
+import { filtersFor } from "./filters.ts";
 import { chooseHome, mayHaveHome } from "./home-node.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { NodeSet } from "./node-set.ts";
-import { PlacementTree } from "./placement-tree.ts";
+import { placeGroup } from "./place-group.ts";
+import { Rebalancer } from "./rebalance/rebalancer.ts";
 import { ReplacedTasks } from "./replaced-tasks.ts";
+import { findLeavingNodes, PlacementRules, selectFilters } from "./rules/placement-rules.ts";
 import { findSharedNode } from "./shared-place.ts";
-import { groupKey, type Rejection, TaskGroup } from "./task-group.ts";
+import { groupKey, TaskGroup, uniqueKey } from "./task-group.ts";
 import { VolumeSet } from "./volume-set.ts";
 import { withdrawVolume } from "./volume-writes.ts";
+import { compareWaiting } from "./waiting-tasks.ts";
 
 /**
  * A commit with this many new tasks suggests that more will follow. Scheduling then waits briefly to handle them in one
@@ -43,7 +46,7 @@ export class Scheduler implements Component {
   readonly #volumes = new VolumeSet();
   /** Tasks that are waiting for their dependencies and are not being scheduled yet. */
   readonly #gate = new DependencyGate();
-  /** Groups of pending tasks that can go to any node, in arrival order. */
+  /** Groups of pending tasks that can go to any node. */
   readonly #groups = new Map<string, TaskGroup>();
   /** The group key of each task in `#groups`. */
   readonly #groupOf = new Map<string, string>();
@@ -53,6 +56,12 @@ export class Scheduler implements Component {
   readonly #homed = new Set<string>();
   #isHomeDue = false;
   readonly #replaced = new ReplacedTasks();
+  readonly #rules = new PlacementRules();
+  /** The services whose tasks have been placed or stopped since the last pass. Empty in a swarm without rules. */
+  readonly #shiftedIds = new Set<string>();
+  /** Set when a service or node has changed in a swarm with rules, which can change the result of any rule. */
+  #areRulesStale = false;
+  readonly #rebalancer = new Rebalancer();
   /** The entries of `#groups` and `#preassigned` that have not been tried since they were added. */
   readonly #untriedGroups = new Set<string>();
   readonly #untriedPreassigned = new Set<string>();
@@ -70,6 +79,9 @@ export class Scheduler implements Component {
     this.#gate.begin(now);
     for (const node of store.find("node", { by: "all" })) this.#nodes.put(node);
     this.#volumes.refresh(store.find("volume", { by: "all" }));
+    for (const service of store.find("service", { by: "all" }))
+      this.#rules.put(service.id, service);
+    this.#rebalancer.start(store, now);
     for (const task of store.find("task", { by: "all" })) this.#putTask(task, store, now);
     this.#letIn(store, now);
     this.#pass(store, now);
@@ -89,20 +101,33 @@ export class Scheduler implements Component {
     const isPassDue = this.#passAt !== undefined && now >= this.#passAt;
     if (this.#letIn(store, now) || isPassDue) this.#pass(store, now);
     if (this.#explainAt !== undefined && now >= this.#explainAt) this.#explainGroups(store, now);
+    this.#rebalancer.tick(store, now, {
+      nodes: this.#nodes,
+      rules: this.#rules,
+      filtersFor: (task) => filtersFor(task, this.#volumes, this.#addresses),
+    });
   }
 
   nextDeadline(): Millis | undefined {
-    return earliest([this.#passAt, this.#explainAt, this.#gate.nextDeadline()]);
+    return earliest([
+      this.#passAt,
+      this.#explainAt,
+      this.#gate.nextDeadline(),
+      this.#rebalancer.nextDeadline(),
+    ]);
   }
 
   get #hasWork(): boolean {
     if (this.#untriedGroups.size > 0 || this.#untriedPreassigned.size > 0) return true;
+    if (this.#areRulesStale || this.#shiftedIds.size > 0) return true;
     return this.#isHomeDue || this.#nodes.hasChanged || this.#volumes.hasChanged;
   }
 
   #learn(event: StoreEvent, store: Batch, now: Millis): void {
     const { id } = event.object;
     this.#gate.observe(event);
+    this.#rebalancer.observe(event, now);
+    this.#learnRules(event, store);
     if (event.table === "node") {
       const node = store.get("node", id);
       if (node === undefined) this.#dropNode(id);
@@ -121,6 +146,38 @@ export class Scheduler implements Component {
     }
     if (event.table === "service" || event.table === "resource")
       this.#isHomeDue ||= this.#homed.size > 0;
+  }
+
+  #learnRules(event: StoreEvent, store: Batch): void {
+    const { id } = event.object;
+    const wasEmpty = this.#rules.isEmpty;
+    if (event.table === "service") this.#rules.put(id, store.get("service", id));
+    if (wasEmpty && this.#rules.isEmpty) return;
+    if (event.table === "task" && !isMereProgress(event))
+      this.#shiftedIds.add(event.object.serviceId);
+    this.#areRulesStale ||= event.table === "service" || event.table === "node";
+    if (event.table !== "service" || !this.#rules.has(id) || this.#groupOf.size === 0) return;
+    // The service may just have got rules, and its replacements then need groups of their own.
+    for (const task of store.find("task", { by: "service", serviceId: id })) {
+      if (this.#groupOf.get(task.id) === groupKey(task) && this.#isUnique(task, store)) {
+        this.#leaveGroup(task.id);
+        this.#joinGroup(task, store);
+      }
+    }
+  }
+
+  /** A planned move has a filter of its own, and rules do not count the tasks that a replacement replaces. */
+  #isUnique(task: Task, store: Batch): boolean {
+    if (moveMarkerOf(task) === "planned") return true;
+    return this.#rules.has(task.serviceId) && findLeavingNodes(task, store).length > 0;
+  }
+
+  /** Returns the filters for a task that can go to only one node. */
+  #filtersForOne(task: Task, store: Batch): readonly Filter[] {
+    const own = filtersFor(task, this.#volumes, this.#addresses, findSharedNode(task, store));
+    if (this.#rules.isEmpty) return own;
+    const rules = this.#rules.build(task.serviceId, { view: store, nodes: this.#nodes });
+    return [...own, ...selectFilters(rules, false, findLeavingNodes(task, store))];
   }
 
   #homeTasksOf(serviceId: string, store: Batch): void {
@@ -187,17 +244,16 @@ export class Scheduler implements Component {
     } else if (mayHaveHome(task, store)) {
       this.#homed.add(task.id);
       this.#isHomeDue = true;
-    } else this.#joinGroup(task);
+    } else this.#joinGroup(task, store);
   }
 
-  #joinGroup(task: Task): void {
-    // The task of a planned move has a filter of its own.
-    const key = moveMarkerOf(task) === "planned" ? `task ${task.id}` : groupKey(task);
+  #joinGroup(task: Task, store: Batch): void {
+    const key = this.#isUnique(task, store) ? uniqueKey(task) : groupKey(task);
     const group =
       this.#groups.get(key) ??
       new TaskGroup(key, task, filtersFor(task, this.#volumes, this.#addresses));
     this.#groups.set(key, group);
-    group.add(task.id);
+    group.add(task);
     this.#groupOf.set(task.id, key);
     this.#untriedGroups.add(key);
   }
@@ -222,12 +278,12 @@ export class Scheduler implements Component {
     if (key === undefined) return;
     this.#groupOf.delete(taskId);
     const group = this.#groups.get(key);
-    group?.taskIds.delete(taskId);
-    if (group?.taskIds.size === 0) this.#dropGroup(group);
+    group?.tasks.delete(taskId);
+    if (group?.tasks.size === 0) this.#dropGroup(group);
   }
 
   #dropGroup(group: TaskGroup): void {
-    for (const taskId of group.taskIds) this.#groupOf.delete(taskId);
+    for (const taskId of group.tasks.ids()) this.#groupOf.delete(taskId);
     this.#groups.delete(group.key);
     this.#untriedGroups.delete(group.key);
     this.#unexplained.delete(group.key);
@@ -244,17 +300,30 @@ export class Scheduler implements Component {
     const changed = this.#nodes.takeChanged();
     const volumes = this.#volumes.takeChanged();
     if (volumes.size > 0) this.#retryForVolumes(store);
+    if (this.#areRulesStale || this.#shiftedIds.size > 0) {
+      for (const taskId of this.#preassigned.keys()) this.#untriedPreassigned.add(taskId);
+    }
     this.#tryPreassigned(changed, store, now);
     this.#tryHomed(store, now);
-    for (const group of [...this.#groups.values()]) {
-      const isRetry = group.isBlocked && !(group.needsVolumes && volumes.size > 0);
+    for (const group of [...this.#groups.values()].sort((left, right) =>
+      compareWaiting(left.tasks, right.tasks),
+    )) {
+      const isRetry =
+        group.isBlocked && !(group.needsVolumes && volumes.size > 0) && !this.#hasStaleRules(group);
       if (isRetry) this.#retryGroup(group, changed, store, now);
       else this.#placeGroup(group, store, now);
     }
     this.#untriedGroups.clear();
+    // The commits of this pass's assignments mark their services again.
+    this.#shiftedIds.clear();
+    this.#areRulesStale = false;
     // Withdraw volumes last, so that a volume stays published if its next user is on the same node.
     for (const volumeId of volumes) withdrawVolume(volumeId, this.#volumes, store);
     this.#explainGroups(store, now);
+  }
+
+  #hasStaleRules({ rules: { countedIds } }: TaskGroup): boolean {
+    return this.#areRulesStale || [...this.#shiftedIds].some((id) => countedIds.has(id));
   }
 
   /** Retries preassigned tasks that may be waiting for a volume. */
@@ -274,7 +343,7 @@ export class Scheduler implements Component {
       const node = this.#nodes.get(nodeId);
       // If the node does not exist, the task waits until the node appears or the orchestrator removes the task.
       if (task === undefined || node === undefined) continue;
-      const filters = filtersFor(task, this.#volumes, this.#addresses, findSharedNode(task, store));
+      const filters = this.#filtersForOne(task, store);
       const verdict = judge(filters, node);
       if (verdict === undefined) this.#assign(task, node, store, now);
       else describeFailure(taskId, explainFailures(filters, [verdict]), store, now);
@@ -287,10 +356,10 @@ export class Scheduler implements Component {
     for (const taskId of [...this.#homed]) {
       const task = store.get("task", taskId);
       if (task === undefined) continue;
-      const filters = filtersFor(task, this.#volumes, this.#addresses, findSharedNode(task, store));
+      const filters = this.#filtersForOne(task, store);
       const decision = chooseHome(task, store, this.#nodes, filters);
       if (decision.kind === "anywhere") {
-        if (!this.#groupOf.has(taskId)) this.#joinGroup(task);
+        if (!this.#groupOf.has(taskId)) this.#joinGroup(task, store);
         continue;
       }
       this.#leaveGroup(taskId);
@@ -315,35 +384,21 @@ export class Scheduler implements Component {
       this.#dropGroup(group);
       return;
     }
-    const hasPressure = [...this.#nodes.values()].some(({ node }) => pressuresOf(node).length > 0);
-    if (hasPressure) this.#fill(group, [...group.filters, pressureFilter], store, now);
-    const rejected = this.#fill(group, group.filters, store, now);
-    if (group.taskIds.size === 0) return;
+    group.setRules(this.#rules.build(sample.serviceId, { view: store, nodes: this.#nodes }), store);
+    const rejected = placeGroup(group, {
+      view: store,
+      now,
+      nodes: [...this.#nodes.values()],
+      replaced: this.#replaced.countByNode(sample.serviceId, store),
+      assign: (taskId, task, node) => {
+        const isAssigned = task !== undefined && this.#assign(task, node, store, now);
+        if (!isAssigned) this.#dropWaiting(taskId);
+        return isAssigned;
+      },
+    });
+    if (group.tasks.size === 0) return;
     group.block(rejected);
     this.#unexplained.add(group.key);
-  }
-
-  /** Assigns the group's tasks until no node passes the filters. Returns the nodes that were rejected. */
-  #fill(group: TaskGroup, filters: readonly Filter[], store: Batch, now: Millis): Rejection[] {
-    const { serviceId, spec } = group.sample;
-    const replaced = this.#replaced.countByNode(serviceId, store);
-    const rejected: Rejection[] = [];
-    const tree = new PlacementTree({
-      nodes: this.#nodes.values(),
-      countTasks: (node) => node.activeCountOf(serviceId) - (replaced.get(node.id) ?? 0),
-      preferences: spec.placement?.preferences ?? [],
-      filters,
-      isFaulty: (node) => node.isFaulty(group.key, now),
-      onRejected: (node, position) => rejected.push({ node, position }),
-    });
-    for (const taskId of [...group.taskIds]) {
-      const node = tree.next();
-      if (node === undefined) break;
-      const task = store.get("task", taskId);
-      if (task !== undefined && this.#assign(task, node, store, now)) tree.confirm();
-      else this.#dropWaiting(taskId);
-    }
-    return rejected;
   }
 
   /** Writes the assignment and updates the totals immediately. Returns false if the write was not applied. */
@@ -354,6 +409,7 @@ export class Scheduler implements Component {
     if (!assigned) return false;
     this.#dropWaiting(task.id);
     this.#countTask(assigned);
+    if (!this.#rules.isEmpty) this.#shiftedIds.add(task.serviceId);
     this.#addresses.attach(assigned, store);
     return true;
   }
@@ -370,7 +426,8 @@ export class Scheduler implements Component {
       this.#unexplained.delete(key);
       if (group?.isBlocked !== true) continue;
       group.markExplained(now);
-      for (const taskId of group.taskIds) describeFailure(taskId, group.explanation, store, now);
+      for (const taskId of group.tasks.ids())
+        describeFailure(taskId, group.explanation, store, now);
     }
   }
 }

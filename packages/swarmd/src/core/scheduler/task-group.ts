@@ -2,8 +2,16 @@ import type { Task } from "@swarmkit/proto/types";
 import { formatNoNode } from "@swarmkit/spec/placement";
 import type { Millis } from "../lib/time.ts";
 import { clusterMounts } from "../model/volume-sources.ts";
+import type { ReadView } from "../store/types.ts";
 import { explainFailures, type Filter, judge, toVerdict, type Verdict } from "./filter.ts";
 import type { NodeInfo } from "./node-info.ts";
+import {
+  findLeavingNodes,
+  noRules,
+  type ServiceRules,
+  selectFilters,
+} from "./rules/placement-rules.ts";
+import { WaitingTasks } from "./waiting-tasks.ts";
 
 /** Minimum interval between updates to a pending task's explanation. */
 const explanationIntervalMs: Millis = 1000;
@@ -20,8 +28,13 @@ export interface Rejection {
 /** Returns the key that groups equivalent tasks, which share a service and a spec version. */
 export function groupKey(task: Task): string {
   // Without a spec version, tasks cannot be assumed to be equivalent.
-  if (task.specVersion === undefined) return `task ${task.id}`;
+  if (task.specVersion === undefined) return uniqueKey(task);
   return `${task.serviceId} ${task.specVersion.index}`;
+}
+
+/** The key of a group with only this task. */
+export function uniqueKey({ id }: Task): string {
+  return `task ${id}`;
 }
 
 /**
@@ -32,11 +45,14 @@ export class TaskGroup {
   readonly key: string;
   /** A representative task. All tasks in the group have the same requirements. */
   readonly sample: Task;
-  readonly filters: readonly Filter[];
+  /** The filters that follow from the tasks' spec alone. */
+  readonly #ownFilters: readonly Filter[];
+  #filters: readonly Filter[];
+  #softFilters: readonly Filter[] = [];
+  #rules = noRules;
   /** If true, a volume change may make any node suitable. */
   readonly needsVolumes: boolean;
-  /** Task IDs in arrival order. */
-  readonly taskIds: Set<string> = new Set();
+  readonly tasks: WaitingTasks = new WaitingTasks();
   /** The reason why each node was rejected. Undefined until all nodes have been tried. */
   #verdicts: Map<string, Verdict> | undefined;
   #explanation = "";
@@ -47,8 +63,32 @@ export class TaskGroup {
   constructor(key: string, sample: Task, filters: readonly Filter[]) {
     this.key = key;
     this.sample = sample;
-    this.filters = filters;
+    this.#ownFilters = filters;
+    this.#filters = filters;
     this.needsVolumes = clusterMounts(sample).length > 0;
+  }
+
+  /** Includes the hard rules. */
+  get filters(): readonly Filter[] {
+    return this.#filters;
+  }
+
+  get softFilters(): readonly Filter[] {
+    return this.#softFilters;
+  }
+
+  get rules(): ServiceRules {
+    return this.#rules;
+  }
+
+  /** Rules count other tasks, so they are built anew for each attempt on all nodes. */
+  setRules(rules: ServiceRules, view: ReadView): void {
+    // The sample of a shared group may have been placed long ago, and its slot says nothing about the others.
+    const isAlone = rules.filters.length > 0 && this.key === uniqueKey(this.sample);
+    const leaving = isAlone ? findLeavingNodes(this.sample, view) : [];
+    this.#rules = rules;
+    this.#filters = [...this.#ownFilters, ...selectFilters(rules, false, leaving)];
+    this.#softFilters = selectFilters(rules, true, leaving);
   }
 
   get isBlocked(): boolean {
@@ -60,8 +100,8 @@ export class TaskGroup {
     return this.#explanation;
   }
 
-  add(taskId: string): void {
-    this.taskIds.add(taskId);
+  add(task: Task): void {
+    this.tasks.add(task);
     this.#hasNewcomers = true;
   }
 
@@ -71,7 +111,7 @@ export class TaskGroup {
    */
   get explainAt(): Millis {
     if (this.#explainedAt === undefined) return Number.NEGATIVE_INFINITY;
-    const waitMs = this.#hasNewcomers ? 0 : this.taskIds.size * explanationMsPerTask;
+    const waitMs = this.#hasNewcomers ? 0 : this.tasks.size * explanationMsPerTask;
     return this.#explainedAt + Math.max(explanationIntervalMs, waitMs);
   }
 

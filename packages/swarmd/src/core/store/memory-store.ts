@@ -40,6 +40,13 @@ export interface MemoryStoreOptions {
   readonly encodeAction: EncodeAction;
 }
 
+export interface StoreFork {
+  readonly store: MemoryStore;
+  readonly nextIndex: number;
+}
+
+const noBytes = new Uint8Array();
+
 export class MemoryStore {
   readonly #encodeAction: EncodeAction;
   readonly #inFlight: Prepared[] = [];
@@ -65,6 +72,14 @@ export class MemoryStore {
   scratch(now: Millis): Scratch {
     const draft = new Draft(this.#committed, { index: this.#committedIndex + 1, now });
     return (change) => draft.run(change);
+  }
+
+  /** Returns an independent store with the committed state. Its proposals are not encoded, and no log can take them. */
+  fork(): StoreFork {
+    const store = new MemoryStore({ encodeAction: () => noBytes });
+    store.#committed = this.#committed;
+    store.#committedIndex = this.#committedIndex;
+    return { store, nextIndex: this.#committedIndex + 1 };
   }
 
   /** The number of uncommitted proposals. */

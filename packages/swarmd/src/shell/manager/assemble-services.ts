@@ -12,6 +12,7 @@ import { LeftoversApi } from "./api/leftovers-api.ts";
 import { ListApi } from "./api/list-api.ts";
 import { ManagerApi } from "./api/manager-api.ts";
 import { MembershipApi } from "./api/membership-api.ts";
+import { PlanApi } from "./api/plan-api.ts";
 import { PushedImageApi } from "./api/pushed-image-api.ts";
 import { type ManagerParts, trustOf } from "./assemble-manager.ts";
 import { GatewayApi } from "./gateway/gateway-api.ts";
@@ -36,13 +37,15 @@ export function assembleServices(
     mayHaveEngine ? engineSocketOf(flags) : undefined,
   );
   const blobs = new BlobApi({ ...parts.blobs, view: () => store.view() });
+  const control = new ControlApi({ store, roots, secrets, images, context });
   return {
     blobs,
     pushedImages: new PushedImageApi({ store, blobs, peers: parts.blobs.peers, wallNow }),
     admission: new AdmissionApi({ store, log, context, wallNow }),
     attachments: new AttachmentApi({ store, context }),
     backups: leaderServices.backups,
-    control: new ControlApi({ store, roots, secrets, images, context }),
+    control,
+    plans: new PlanApi({ store, control, ids, clock }),
     engines: new EngineApi({ exchanges: leaderServices.exchanges, leader, authorization, log }),
     gateway: new GatewayApi(store, wallNow),
     gatewayStreams: parts.gatewayStreams,

@@ -84,6 +84,10 @@ const samples: Readonly<Record<string, string>> = {
   dependsOn: "db=healthy",
   maxUnavailable: "25%",
   replaceAfter: "never",
+  affinity: "service!=db",
+  autoRebalance: "",
+  strategy: "random",
+  zoneMax: "50%",
   pin: "site",
   preDeploy: "migrate",
   preDeployTimeout: "1m",
@@ -278,6 +282,7 @@ const emptySpec = specAfter("service create -d --name x y");
 const neededFlags: Readonly<Record<string, string>> = {
   loopbackPorts: "--publish-add published=9090,target=90,mode=host",
   networkMode: "--network-rm back --publish-rm 80",
+  zoneMax: "--placement-pref-add spread=node.labels.zone",
   memorySwap: "--limit-memory 1g",
   noResolveImage: "--force",
   withRegistryAuth: "--force",

@@ -1,5 +1,11 @@
 // Follows the move records, which clients and drains create, and advances each one whenever it may be able to continue.
-import { isHeld, isMoveOver, type MoveRecord, moveRecords } from "@swarmkit/spec/stateful";
+import {
+  isHeld,
+  isMoveOver,
+  leaderChangedError,
+  type MoveRecord,
+  moveRecords,
+} from "@swarmkit/spec/stateful";
 import { DeadlineQueue } from "../../lib/deadline-queue.ts";
 import { fromTimestamp, type Millis } from "../../lib/time.ts";
 import {
@@ -41,7 +47,7 @@ export class Moves {
     for (const [key, move] of listRecords(store, moveRecords)) {
       this.#deadlines.set(key, now);
       if (isMoveOver(move) || move.phase === "requested" || move.phase === "starting") continue;
-      const failed = { ...move, phase: "failed", error: "the swarm's leader changed" } as const;
+      const failed = { ...move, phase: "failed", error: leaderChangedError } as const;
       store.update((transaction) => {
         if (move.isDrain) removeRecord(transaction, moveRecords, key);
         else putRecord(transaction, moveRecords, key, failed);

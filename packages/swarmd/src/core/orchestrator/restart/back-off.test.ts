@@ -92,4 +92,8 @@ test("back-off is off by default, and the cluster can turn it on", () => {
   };
   world.harness.patch("cluster", id, { spec: { ...spec, annotations } });
   expect(crash(world)).toEqual({ crashes: 1, delayMs: 0 });
+  world.setPolicies({ "restart-max-delay": "0s" });
+  world.harness.advance(5000);
+  world.report(current(world).id, "FAILED");
+  expect(backOffOf(current(world))).toBeUndefined();
 });

@@ -2,7 +2,12 @@
 import type { Service, Task } from "@swarmkit/proto/types";
 import { restartDelay } from "@swarmkit/spec";
 import { readPolicy } from "@swarmkit/spec/policies";
-import { type BackOff, backOffOf, restartMaxDelayPolicy } from "@swarmkit/spec/releases";
+import {
+  type BackOff,
+  backOffOf,
+  defaultRestartMaxDelayPolicy,
+  restartMaxDelayPolicy,
+} from "@swarmkit/spec/releases";
 import { isEqual } from "../../lib/equal.ts";
 import type { Millis } from "../../lib/time.ts";
 import { hasFailedToStart } from "../../model/start-failure.ts";
@@ -48,9 +53,10 @@ export function planBackOff(
 }
 
 function findDelayMax(view: ReadView, { spec }: Service): Millis {
-  const owner =
-    restartMaxDelayPolicy.label in spec.annotations.labels ? spec : findCluster(view)?.spec;
-  return owner === undefined ? 0 : readPolicy(restartMaxDelayPolicy, owner);
+  const own = readPolicy(restartMaxDelayPolicy, spec);
+  if (own !== "default") return own;
+  const cluster = findCluster(view);
+  return cluster === undefined ? 0 : readPolicy(defaultRestartMaxDelayPolicy, cluster.spec);
 }
 
 /** Maps a random ID to a number from -1 to 1. */

@@ -1,6 +1,7 @@
 // Translates classic Swarm's constraint and affinity expressions into placement constraints.
 
 import type { Node } from "@swarmkit/proto/types";
+import { compilePattern, listImageNames } from "@swarmkit/spec/placement";
 import type { CreateBody } from "../../../core/docker-api/create-body.ts";
 import { readWishes, type Wish } from "../../../core/docker-api/run-wishes.ts";
 import { hostOf } from "../../../core/model/engine-support.ts";
@@ -38,13 +39,16 @@ async function toConstraints(engines: Engines, wish: Wish): Promise<readonly str
   const sign = wish.isEqual ? "==" : "!=";
   if (wish.kind === "affinity") {
     const near = await findNear(engines, wish);
-    if (!wish.isEqual) return near.map((id) => `node.id!=${id}`);
-    return near.slice(0, 1).map((id) => `node.id==${id}`);
+    if (wish.isEqual && new Set(near).size === 1) return [`node.id==${near[0]}`];
+    const excluded = nodes.filter(({ id }) => near.includes(id) !== wish.isEqual);
+    return excluded.length === nodes.length
+      ? undefined
+      : excluded.map(({ id }) => `node.id!=${id}`);
   }
   const fits = compile(wish.value);
   const meant = nodes.filter((node) => fits(propertyOf(node, wish.key)));
   if (wish.isEqual && meant.length === 0) return undefined;
-  if (!wish.value.includes("*")) return [`${nameProperty(nodes, wish.key)}${sign}${wish.value}`];
+  if (!isPattern(wish.value)) return [`${nameProperty(nodes, wish.key)}${sign}${wish.value}`];
   // Constraints do not support patterns, so exclude the other nodes by ID.
   const others = wish.isEqual ? nodes.filter((node) => !meant.includes(node)) : meant;
   return others.map(({ id }) => `node.id!=${id}`);
@@ -64,40 +68,42 @@ function propertyOf(node: Node, key: string): string | undefined {
   return node.description?.engine?.labels[key] ?? node.spec.annotations.labels[key];
 }
 
-/** `*` matches any text. Regular expressions are rejected because their running time is unbounded. */
 function compile(value: string): (text: string | undefined) => boolean {
-  if (/^\/.*\/$/s.test(value)) {
-    throw new ApiProblem(
-      400,
-      `${value}: regular expressions are not supported; use * as a wildcard`,
-    );
-  }
-  const parts = value.split("*").map((part) => part.replaceAll(/[\\^$.+?()[\]{}|]/g, "\\$&"));
-  const pattern = new RegExp(`^${parts.join(".*")}$`, "s");
-  return (text) => text !== undefined && pattern.test(text);
+  const pattern = compilePattern(value);
+  if (!pattern.ok) throw new ApiProblem(400, `${pattern.why}; ${pattern.remedy}`);
+  return (text) => text !== undefined && pattern.value(text);
 }
 
-/** Returns the IDs of the nodes that have the named container or image, or a container with the label. */
+function isPattern(value: string): boolean {
+  return value.includes("*") || value.startsWith("/");
+}
+
+/** Returns the IDs of the nodes that have a matching container, image or task of a service, or a container with the label. */
 async function findNear(engines: Engines, { key, value }: Wish): Promise<readonly string[]> {
-  if (key === "container") return [(await findContainer(engines, value)).node.id];
-  const isImage = key === "image";
-  const path = isImage ? "/images/json" : "/containers/json?all=1";
-  const { answers } = await engines.askAll<readonly Listed[]>(path);
+  if (key === "container" && !isPattern(value))
+    return [(await findContainer(engines, value)).node.id];
+  // A service's stopped containers are only its history.
+  const containers = key === "service" ? "/containers/json" : "/containers/json?all=1";
+  const { answers } = await engines.askAll<readonly Listed[]>(
+    key === "image" ? "/images/json" : containers,
+  );
   const fits = compile(value);
-  const has = (item: Listed): boolean =>
-    isImage
-      ? [item.Id, ...(item.RepoTags ?? []).flatMap(withShortForm)].some(fits)
-      : fits(item.Labels?.[key]);
+  const has = (item: Listed): boolean => namesOf(item, key).some(fits);
   return answers.filter(({ value: items }) => items.some(has)).map(({ node }) => node.id);
 }
 
 interface Listed {
   readonly Id: string;
+  readonly Names?: readonly string[] | null;
   readonly RepoTags?: readonly string[] | null;
   readonly Labels?: Readonly<Record<string, string>> | null;
 }
 
-/** Returns the reference with and without the default tag. */
-function withShortForm(tag: string): readonly string[] {
-  return [tag, tag.replace(/:latest$/, "")];
+function namesOf(
+  { Id, Labels, Names, RepoTags }: Listed,
+  key: string,
+): readonly (string | undefined)[] {
+  if (key === "image") return [Id, ...(RepoTags ?? []).flatMap(listImageNames)];
+  if (key === "container") return (Names ?? []).map((name) => name.slice(1));
+  return [Labels?.[key === "service" ? "com.docker.swarm.service.name" : key]];
 }

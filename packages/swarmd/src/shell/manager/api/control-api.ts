@@ -18,7 +18,7 @@ import {
   type ControlResponse,
   controlHandlers,
 } from "../../../core/control/handlers.ts";
-import { type Outcome, refuse, succeed } from "../../../core/lib/outcome.ts";
+import { type Outcome, type Refusal, refuse, succeed } from "../../../core/lib/outcome.ts";
 import type { WriteTransaction } from "../../../core/store/types.ts";
 import type { SecretProvider } from "../../plugins/secret-provider.ts";
 import type { RootChanges } from "../ca/root-changes.ts";
@@ -38,15 +38,27 @@ const plannedChangesMax = 20_000;
 /** Checking a change may scan every service, and thousands of checks must not delay Raft heartbeats. */
 const changesPerTurn = 10;
 
+export function checkChangeCount({ length }: readonly PlannedChange[]): Refusal | undefined {
+  if (length <= plannedChangesMax) return undefined;
+  const limit = `at most ${plannedChangesMax} can be checked at once`;
+  return refuse("invalid-argument", `the request has ${length} changes, but ${limit}`);
+}
+
 function measure(service: Service): number {
   return getCodec("Service").encode(service).length;
 }
 
-function findNeed({ createSecret, createService, updateService }: PlannedChange): Need | undefined {
+function findNeed({
+  createSecret,
+  createService,
+  restoreService,
+  updateService,
+}: PlannedChange): Need | undefined {
   const driver = createSecret?.spec?.driver;
   if (driver !== undefined) return { kind: "driver", driver };
-  const spec = (createService ?? updateService)?.spec;
-  return spec && { kind: "signatures", spec, serviceId: updateService?.serviceId ?? "" };
+  const changed = updateService ?? restoreService;
+  const spec = (createService ?? changed)?.spec;
+  return spec && { kind: "signatures", spec, serviceId: changed?.serviceId ?? "" };
 }
 
 export class ControlApi {
@@ -88,22 +100,24 @@ export class ControlApi {
 
   /** Reports which of the changes would be rejected, without applying any. */
   async checkChanges({ changes }: CheckChangesRequest): Promise<Outcome<CheckChangesResponse>> {
-    if (changes.length > plannedChangesMax) {
-      const limit = `at most ${plannedChangesMax} can be checked at once`;
-      return refuse("invalid-argument", `the request has ${changes.length} changes, but ${limit}`);
-    }
+    const tooMany = checkChangeCount(changes);
+    if (tooMany !== undefined) return tooMany;
     const scratch = await this.#options.store.scratch();
     if (!scratch.ok) return scratch;
-    const common = { ...this.#options.context(), measure };
     const refusals: RefusedChange[] = [];
     for (const [index, change] of changes.entries()) {
-      const need = findNeed(change);
-      const prepared = need && (await this.#prepare(need));
-      const refusal = scratch.value((tx) => checkChange(change, tx, { ...common, ...prepared }));
+      const context = { ...(await this.contextFor(change)), measure };
+      const refusal = scratch.value((tx) => checkChange(change, tx, context));
       if (refusal !== undefined) refusals.push({ ...refusal, index });
       if ((index + 1) % changesPerTurn === 0) await setImmediate();
     }
     return succeed({ refusals });
+  }
+
+  /** Returns the context in which a change of a dry run is applied. */
+  async contextFor(change: PlannedChange): Promise<ControlContext> {
+    const need = findNeed(change);
+    return { ...this.#options.context(), ...(need && (await this.#prepare(need))) };
   }
 
   async #prepare(need: Need): Promise<Prepared> {

@@ -1,7 +1,9 @@
 // Wraps the core's store for the services, adding promises and the current time.
+
 import { type Outcome, succeed } from "../../../core/lib/outcome.ts";
 import type { Millis } from "../../../core/lib/time.ts";
 import type { ReplicatedStore } from "../../../core/replica/replicated-store.ts";
+import type { StoreFork } from "../../../core/store/memory-store.ts";
 import type { Batch, ReadView, Scratch, WriteTransaction } from "../../../core/store/types.ts";
 import type { Clock } from "../../base/clock.ts";
 import { idleMeter, type Meter, type Timed } from "../../base/metrics/meter.ts";
@@ -31,6 +33,12 @@ export class StoreClient {
   async scratch(): Promise<Outcome<Scratch>> {
     const fresh = await this.readFresh();
     return fresh.ok ? succeed(this.#store.scratch(this.#clock.now())) : fresh;
+  }
+
+  /** Like `scratch`, but a whole store, on which components can run. */
+  async fork(): Promise<Outcome<StoreFork>> {
+    const fresh = await this.readFresh();
+    return fresh.ok ? succeed(this.#store.fork()) : fresh;
   }
 
   /** Runs a transaction and resolves when it is committed. A rejected transaction has no effect. */

@@ -1,0 +1,41 @@
+// Adds to a stack's plan what the deployment would do to the tasks.
+import { getCodec } from "@swarmkit/proto";
+import { RpcError } from "../client/rpc-error.ts";
+import { type DryRunFlags, showTaskPlan } from "../commands/dry-run.ts";
+import type { CommandContext } from "../context.ts";
+import type { FlagValues } from "../define-command.ts";
+import { CliError } from "../errors.ts";
+import { toPrintable } from "../format/printable.ts";
+import { toRequests } from "./list-changes.ts";
+import type { Prepared } from "./plan-and-check.ts";
+import { withoutPlainData } from "./validate-changes.ts";
+
+export async function showStackTasks(
+  context: CommandContext,
+  flags: FlagValues<DryRunFlags>,
+  { changes, plan }: Prepared,
+): Promise<void> {
+  const early = changes.services.flatMap(toRequests);
+  const removedIds = new Set(early.map(({ removeService }) => removeService?.serviceId));
+  const pruned = plan.removals.filter(({ id, kind }) => kind === "service" && !removedIds.has(id));
+  if (early.length + pruned.length === 0) return;
+  const requests = [
+    // A secret comparison is expected to be rejected when the data differs.
+    ...[...changes.objects, ...changes.volumes]
+      .map(({ request }) => request)
+      .filter(({ updateSecret }) => updateSecret === undefined),
+    ...early,
+    ...pruned.map(({ id: serviceId }) => ({ removeService: { serviceId } })),
+  ].map((request) => getCodec("PlannedChange").create(request));
+  try {
+    await showTaskPlan(context, flags, withoutPlainData(requests));
+  } catch (error) {
+    // The rest of the plan is valid, and scripts have relied on it since before managers could plan tasks.
+    const isOptional =
+      error instanceof RpcError || (error instanceof CliError && error.kind === "failed");
+    if (!isOptional || flags.exitCode === true) throw error;
+    context.tell(
+      `Note: the plan lists no tasks: ${toPrintable(error instanceof CliError ? error.parts.why : error.message)}\n`,
+    );
+  }
+}

@@ -1,0 +1,48 @@
+// Computes the plan for a request's changes.
+import type { PlanChangesResponse, PlannedChange } from "@swarmkit/proto/types";
+import { applyChange } from "../control/check-change.ts";
+import type { ControlContext } from "../control/context.ts";
+import { type Outcome, type Refusal, succeed } from "../lib/outcome.ts";
+import type { Planner } from "./planner.ts";
+
+export interface PlanStep {
+  readonly change: PlannedChange;
+  readonly context: ControlContext;
+}
+
+/** Yields after each small piece of work. Once `isOverdue` returns true, it describes what has happened so far. */
+export function* computePlan(
+  planner: Planner,
+  steps: readonly PlanStep[],
+  isOverdue: () => boolean,
+): Generator<void, Outcome<PlanChangesResponse>> {
+  const work = simulate(planner, steps);
+  let progress = work.next();
+  for (; !progress.done && !isOverdue(); progress = work.next()) yield;
+  if (progress.done && progress.value !== undefined) return progress.value;
+  return succeed(yield* planner.describe(!progress.done));
+}
+
+function* simulate(
+  planner: Planner,
+  steps: readonly PlanStep[],
+): Generator<void, Refusal | undefined> {
+  yield* planner.start();
+  for (const { change, context: given } of steps) {
+    const createdId = change.createdId || given.ids();
+    const context = { ...given, now: planner.now, ids: () => createdId };
+    const outcome = yield* planner.apply(
+      (tx) => applyChange(change, tx, context),
+      findSubjects(change, createdId),
+    );
+    if (!outcome.ok) return outcome;
+  }
+  yield* planner.run();
+  return undefined;
+}
+
+function findSubjects(change: PlannedChange, createdId: string): readonly string[] | "all" {
+  if (change.updateNode ?? change.removeNode) return "all";
+  const named = change.updateService ?? change.restoreService ?? change.removeService;
+  return change.rebalance?.serviceIds ?? [named?.serviceId || createdId];
+}

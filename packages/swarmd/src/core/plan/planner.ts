@@ -1,0 +1,169 @@
+// Predicts what changes do to the tasks, by running a leader's own components on a copy of the store in virtual time.
+// The work is a generator, so that the caller decides when to pause and when to give up.
+
+import type { PlanChangesResponse, PlannedTask } from "@swarmkit/proto/types";
+import { isJob, isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
+import { rebalanceRecords } from "@swarmkit/spec/placement";
+import { createTaskComponents } from "../leader/components.ts";
+import type { IdSource } from "../lib/ids.ts";
+import { type Outcome, refuse } from "../lib/outcome.ts";
+import { earliest, type Millis } from "../lib/time.ts";
+import type { Component } from "../store/component.ts";
+import type { MemoryStore, StoreFork } from "../store/memory-store.ts";
+import { findRecord } from "../store/records.ts";
+import type { Batch, Proposal, ReadView, WriteTransaction } from "../store/types.ts";
+import { IdealNodes } from "./ideal-nodes.ts";
+import { findShortfall } from "./shortfall.ts";
+import { type TaskChange, TaskChanges } from "./task-changes.ts";
+
+const listedTasksMax = 1000;
+/** A plan ends when nothing has happened for this long, which covers update delays and automatic promotions. */
+const idleMsMax: Millis = 24 * 3_600_000;
+/** Shorter than an update waits for a node, so that the plan shows the task that finds none and not the rollback. */
+const blockedMsMax: Millis = 9 * 60_000;
+
+export class Planner {
+  readonly #store: MemoryStore;
+  readonly #before: ReadView;
+  readonly #components: readonly Component[];
+  readonly #changes: TaskChanges;
+  #queue: Proposal[] = [];
+  #nextIndex: number;
+  #now: Millis;
+  #changedAt: Millis;
+  /** The services that the requests change. Undefined once one changes a node, which concerns them all. */
+  #subjectIds: Set<string> | undefined = new Set();
+
+  constructor({ nextIndex, store }: StoreFork, ids: IdSource, now: Millis) {
+    this.#store = store;
+    this.#before = store.view();
+    this.#changes = new TaskChanges(this.#before);
+    // The time of day stands still, so that no cron job becomes due.
+    this.#components = [...createTaskComponents({ ids, wallNow: () => now }), new IdealNodes()];
+    this.#nextIndex = nextIndex;
+    this.#now = now;
+    this.#changedAt = now;
+  }
+
+  get now(): Millis {
+    return this.#now;
+  }
+
+  *start(): Generator<void> {
+    for (const component of this.#components) {
+      // A new leader checks every node at once, whereas the running one checks a node only when it changes.
+      if (component.name === "constraint-enforcer") continue;
+      this.#batch((store) => component.start(store, this.#now));
+      yield;
+    }
+    yield* this.#commitAll();
+  }
+
+  /** Applies one request. `subjectIds` are the services that it concerns. */
+  *apply(
+    request: (tx: WriteTransaction) => Outcome<unknown>,
+    subjectIds: readonly string[] | "all",
+  ): Generator<void, Outcome<unknown>> {
+    if (subjectIds === "all") this.#subjectIds = undefined;
+    else for (const id of subjectIds) this.#subjectIds?.add(id);
+    const done = this.#store.transact(
+      { index: this.#nextIndex, now: this.#now },
+      request,
+      ({ ok }) => ok,
+    );
+    if (!done.ok) return refuse("invalid-argument", done.message);
+    if (done.proposal !== undefined) this.#enqueue([done.proposal]);
+    yield* this.#commitAll();
+    return done.value;
+  }
+
+  /** Lets time pass until nothing more happens. */
+  *run(): Generator<void> {
+    for (;;) {
+      const next = earliest(this.#components.map((component) => component.nextDeadline()));
+      if (
+        next === undefined ||
+        next - this.#changedAt > (this.#changes.hasWaiting ? blockedMsMax : idleMsMax)
+      )
+        return;
+      this.#now = Math.max(this.#now, next);
+      for (const component of this.#components) {
+        if ((component.nextDeadline() ?? Number.POSITIVE_INFINITY) > this.#now) continue;
+        this.#batch((store) => component.tick(store, this.#now));
+        yield;
+      }
+      yield* this.#commitAll();
+    }
+  }
+
+  /** `partial` says that `run` was abandoned, in which case a task without a node may still get one. */
+  *describe(partial: boolean): Generator<void, PlanChangesResponse> {
+    const view = this.#store.view();
+    const all = (yield* this.#changes.list(view)).filter(
+      (change) =>
+        this.#isSubject(change.serviceId) &&
+        !(partial && change.action === "WAIT" && change.reason === ""),
+    );
+    const counts: Record<string, number> = {};
+    for (const { action } of all) counts[action] = (counts[action] ?? 0) + 1;
+    const tasks = yield* addShortfalls(all.slice(0, listedTasksMax), view);
+    const subjects = [...(this.#subjectIds ?? [])].flatMap((id) => view.get("service", id) ?? []);
+    const skipped = subjects.flatMap(({ id, spec }) => {
+      const record = findRecord(view, rebalanceRecords, id);
+      return record?.reason ? [[spec.annotations.name, record.reason] as const] : [];
+    });
+    const heldServices = subjects.filter(isUpdatePaused).map(({ spec }) => spec.annotations.name);
+    return { tasks, counts, heldServices, skippedServices: Object.fromEntries(skipped), partial };
+  }
+
+  /** Leaves out what other services would do anyway. Their waiting tasks count, because the change may make room. */
+  #isSubject(serviceId: string): boolean {
+    const service = this.#before.get("service", serviceId);
+    if (service === undefined || this.#subjectIds === undefined || this.#subjectIds.has(serviceId))
+      return true;
+    const isRebalancing =
+      findRecord(this.#before, rebalanceRecords, serviceId)?.state === "running";
+    return !(isRebalancing || isJob(service.spec) || isUpdateUnderWay(service));
+  }
+
+  *#commitAll(): Generator<void> {
+    while (this.#queue.length > 0) {
+      const proposals = this.#queue;
+      this.#queue = [];
+      for (const proposal of proposals) {
+        const commit = this.#store.commit(proposal);
+        this.#changes.observe(commit, this.#store.view());
+        this.#changedAt = this.#now;
+        for (const component of this.#components) {
+          this.#batch((store) => component.handle(commit, store, this.#now));
+          yield;
+        }
+      }
+    }
+  }
+
+  #batch(run: (store: Batch) => void): void {
+    this.#enqueue(this.#store.batch({ nextIndex: this.#nextIndex, now: this.#now }, run));
+  }
+
+  #enqueue(proposals: readonly Proposal[]): void {
+    this.#nextIndex += proposals.length;
+    for (const proposal of proposals) this.#queue.push(proposal);
+  }
+}
+
+/** The waiting tasks of a service are alike, unless each is tied to its own node. */
+function* addShortfalls(
+  changes: readonly TaskChange[],
+  view: ReadView,
+): Generator<void, readonly PlannedTask[]> {
+  const known = new Map<string, string>();
+  const tasks: PlannedTask[] = [];
+  for (const { serviceId, waiting, ...task } of changes) {
+    const key = `${serviceId} ${waiting?.nodeId}`;
+    if (waiting !== undefined && !known.has(key))
+      known.set(key, yield* findShortfall(waiting, view));
+    tasks.push({ ...task, shortfall: (waiting && known.get(key)) ?? "" });
+  }
+  return tasks;
+}

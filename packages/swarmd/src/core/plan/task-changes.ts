@@ -1,0 +1,122 @@
+// Compares the slots that a plan has touched with how they were before it.
+import type { PlannedAction, PlannedTask, Task } from "@swarmkit/proto/types";
+import { compareTaskStates, compareText, isGlobal, isTerminal, isWanted } from "@swarmkit/spec";
+import { hostOf } from "../model/engine-support.ts";
+import type { Commit, ReadView } from "../store/types.ts";
+
+/** A slot, or a node of a global service. */
+interface Place {
+  readonly serviceId: string;
+  readonly serviceName: string;
+  readonly slot: number;
+  readonly nodeId: string;
+}
+
+export interface TaskChange extends PlannedTask {
+  readonly serviceId: string;
+  /** For WAIT, the task that waits. */
+  readonly waiting: Task | undefined;
+}
+
+export class TaskChanges {
+  readonly #before: ReadView;
+  readonly #places = new Map<string, Place>();
+  readonly #waitingIds = new Set<string>();
+
+  constructor(before: ReadView) {
+    this.#before = before;
+  }
+
+  /** Whether a task that the plan has touched finds no node. */
+  get hasWaiting(): boolean {
+    return this.#waitingIds.size > 0;
+  }
+
+  observe({ events }: Commit, view: ReadView): void {
+    for (const { kind, object, table } of events) {
+      if (table !== "task" || object.serviceId === "") continue;
+      const { id, serviceAnnotations, serviceId, slot } = object;
+      const service = view.get("service", serviceId) ?? this.#before.get("service", serviceId);
+      const nodeId = service !== undefined && isGlobal(service.spec) ? object.nodeId : "";
+      this.#places.set(`${serviceId} ${slot} ${nodeId}`, {
+        serviceId,
+        serviceName: serviceAnnotations.name,
+        slot,
+        nodeId,
+      });
+      if (kind !== "remove" && isWaiting(object)) this.#waitingIds.add(id);
+      else this.#waitingIds.delete(id);
+    }
+  }
+
+  /** Yields after each slot, because there may be 100,000. Returns the waiting tasks first. */
+  *list(after: ReadView): Generator<void, readonly TaskChange[]> {
+    const changes: TaskChange[] = [];
+    for (const place of this.#places.values()) {
+      const change = this.#compare(place, after);
+      if (change !== undefined) changes.push(change);
+      yield;
+    }
+    const rank = ({ action }: TaskChange): number => Number(action !== "WAIT");
+    return changes.sort(
+      (left, right) =>
+        rank(left) - rank(right) ||
+        compareText(left.serviceName, right.serviceName) ||
+        left.slot - right.slot ||
+        compareText(left.toNode + left.fromNode, right.toNode + right.fromNode),
+    );
+  }
+
+  #compare(place: Place, after: ReadView): TaskChange | undefined {
+    const earlier = findTasks(this.#before, place);
+    const later = findTasks(after, place).filter(isWanted);
+    const old = earlier.find(
+      (task) => isWanted(task) && isPlaced(task) && !isTerminal(task.status.state),
+    );
+    const isNew = (task: Task): boolean =>
+      !earlier.some((other) => other.id === task.id && isPlaced(other));
+    const placed = later.find((task) => isPlaced(task) && isNew(task));
+    const waiting = later.find(
+      (task) =>
+        isWaiting(task) && !earlier.some((other) => other.id === task.id && isWaiting(other)),
+    );
+    const isKept = later.some(({ id }) => id === old?.id);
+    if (placed === undefined && waiting === undefined && (old === undefined || isKept))
+      return undefined;
+    const nameOf = (task: Task | undefined): string => {
+      const node = task && this.#before.get("node", task.nodeId);
+      return node === undefined ? "" : hostOf(node);
+    };
+    const { serviceId, serviceName, slot } = place;
+    return {
+      action: waiting === undefined ? findAction(old, placed) : "WAIT",
+      serviceId,
+      serviceName,
+      slot,
+      fromNode: nameOf(old),
+      toNode: nameOf(waiting ?? placed),
+      reason: waiting?.status.err ?? "",
+      shortfall: "",
+      waiting,
+    };
+  }
+}
+
+function findAction(old: Task | undefined, placed: Task | undefined): PlannedAction {
+  if (old === undefined) return "START";
+  if (placed === undefined) return "STOP";
+  return old.nodeId === placed.nodeId ? "REPLACE" : "MOVE";
+}
+
+function findTasks(view: ReadView, { nodeId, serviceId, slot }: Place): readonly Task[] {
+  if (nodeId === "") return view.find("task", { by: "slot", serviceId, slot });
+  return view.find("task", { by: "node", nodeId }).filter((task) => task.serviceId === serviceId);
+}
+
+function isPlaced({ nodeId, status }: Task): boolean {
+  return nodeId !== "" && compareTaskStates(status.state, "ASSIGNED") >= 0;
+}
+
+function isWaiting(task: Task): boolean {
+  return isWanted(task) && compareTaskStates(task.status.state, "ASSIGNED") < 0;
+}

@@ -1,0 +1,96 @@
+// Assigns as many of a group's tasks as fit. Nodes are compared in this order: without pressure, not faulty, soft
+// affinities as listed, zones, strategy. There are no scores, so a lesser criterion never outvotes a greater one.
+import type { Task } from "@swarmkit/proto/types";
+import { pressuresOf } from "@swarmkit/spec/stateful";
+import type { Millis } from "../lib/time.ts";
+import type { ReadView } from "../store/types.ts";
+import type { Filter } from "./filter.ts";
+import { pressureFilter } from "./filters.ts";
+import type { NodeInfo } from "./node-info.ts";
+import { PlacementTree } from "./placement-tree.ts";
+import { findStrategy, seedOf } from "./strategy.ts";
+import { groupKey, type Rejection, type TaskGroup } from "./task-group.ts";
+
+export interface GroupPlacement {
+  readonly view: ReadView;
+  readonly now: Millis;
+  readonly nodes: readonly NodeInfo[];
+  /** By node ID, the service's tasks that are about to be replaced. */
+  readonly replaced: ReadonlyMap<string, number>;
+  /** Takes the task out of the group. Returns false if it could not be assigned. `task` is undefined if it is gone. */
+  assign(taskId: string, task: Task | undefined, node: NodeInfo): boolean;
+}
+
+/** Returns the rejection of every node if tasks remain. */
+export function placeGroup(group: TaskGroup, placement: GroupPlacement): readonly Rejection[] {
+  const wishes = listWishes(group, placement);
+  for (;;) {
+    const granted = grant(wishes, group.filters, placement.nodes);
+    const rejected = fill(group, [...group.filters, ...granted], placement);
+    if (granted.length === 0 || group.tasks.size === 0) return rejected;
+  }
+}
+
+function listWishes(group: TaskGroup, { nodes, now, view }: GroupPlacement): readonly Filter[] {
+  const { sample, softFilters: soft } = group;
+  const key = groupKey(sample);
+  const hasPressure = nodes.some(({ node }) => pressuresOf(node).length > 0);
+  // Otherwise the ranking within each zone puts faulty nodes last.
+  const avoidsFaulty = soft.length > 0 || findStrategy(sample, view) === "random";
+  const soundFilter: Filter = {
+    reason: "unavailable",
+    isStatic: true,
+    passes: (node) => !node.isFaulty(key, now),
+  };
+  return [
+    ...(hasPressure ? [pressureFilter] : []),
+    ...(avoidsFaulty ? [soundFilter] : []),
+    ...soft,
+  ];
+}
+
+/** Returns the wishes that some suitable node fulfills together, preferring the earlier ones. */
+function grant(
+  wishes: readonly Filter[],
+  filters: readonly Filter[],
+  nodes: readonly NodeInfo[],
+): readonly Filter[] {
+  if (wishes.length === 0) return [];
+  let suitable = nodes.filter((node) => filters.every((filter) => filter.passes(node)));
+  return wishes.filter((wish) => {
+    const fulfilling = suitable.filter((node) => wish.passes(node));
+    if (fulfilling.length > 0) suitable = fulfilling;
+    return fulfilling.length > 0;
+  });
+}
+
+/** Assigns tasks until no node passes the filters. Returns the nodes that were rejected. */
+function fill(
+  group: TaskGroup,
+  filters: readonly Filter[],
+  placement: GroupPlacement,
+): readonly Rejection[] {
+  const { assign, nodes, now, replaced, view } = placement;
+  const { rules, sample } = group;
+  const key = groupKey(sample);
+  const strategy = findStrategy(sample, view);
+  const rejected: Rejection[] = [];
+  const tree = new PlacementTree({
+    nodes,
+    strategy,
+    countTasks: (node) => node.activeCountOf(sample.serviceId) - (replaced.get(node.id) ?? 0),
+    preferences: sample.spec.placement?.preferences ?? [],
+    filters,
+    isFaulty: (node) => node.isFaulty(key, now),
+    onRejected: (node, position) => rejected.push({ node, position }),
+  });
+  for (const taskId of group.tasks.ids()) {
+    const task = view.get("task", taskId);
+    const node = tree.next(strategy === "random" && task !== undefined ? seedOf(task) : 0);
+    if (node === undefined) break;
+    if (!assign(taskId, task, node)) continue;
+    for (const filter of rules.filters) filter.add(node.node);
+    tree.confirm();
+  }
+  return rejected;
+}

@@ -1,0 +1,158 @@
+// Finds the move that improves a service's placement most. A task moves only if the scheduler's comparison ranks another
+// node strictly above the task's own, with the task itself left out. Every move therefore lowers the number of broken
+// rules or a sum of squared task counts, so a rebalance ends, and a second one finds nothing to do.
+import type { Node, Service, Task } from "@swarmkit/proto/types";
+import type { Millis } from "../../lib/time.ts";
+import { toLabelReader } from "../../model/spread-labels.ts";
+import type { ReadView } from "../../store/types.ts";
+import type { Filter } from "../filter.ts";
+import { pressureFilter } from "../filters.ts";
+import type { NodeInfo } from "../node-info.ts";
+import type { NodeSet } from "../node-set.ts";
+import type { PlacementRules } from "../rules/placement-rules.ts";
+import { countActive, type RuleFilter } from "../rules/rule-filter.ts";
+import { findStrategy } from "../strategy.ts";
+import { groupKey } from "../task-group.ts";
+
+/** The scheduler's knowledge. */
+export interface Placement {
+  readonly nodes: NodeSet;
+  readonly rules: PlacementRules;
+  filtersFor(task: Task): readonly Filter[];
+}
+
+export interface MoveSearch {
+  readonly view: ReadView;
+  readonly now: Millis;
+  readonly service: Service;
+  /** The tasks that may move. */
+  readonly tasks: readonly Task[];
+  /** Whether a move that only evens out the nodes' total task counts is wanted. */
+  readonly evensTotals: boolean;
+  readonly mayReceive: (node: NodeInfo) => boolean;
+}
+
+export interface Move {
+  readonly task: Task;
+  readonly target: NodeInfo;
+  /** Whether a rule counts this service's tasks, so that the move changes what other moves may do. */
+  readonly hasRules: boolean;
+}
+
+/** Compared element by element; lower is better. */
+type Cost = readonly number[];
+
+export function findMove(search: MoveSearch, placement: Placement): Move | undefined {
+  const { service, tasks, view } = search;
+  const { nodes, rules } = placement;
+  const { filters } = rules.build(service.id, { view, nodes }, true);
+  const isAnchor = rules.findAnchors(service, { view, nodes });
+  const targets = findTargets(search, placement, filters);
+  const costOf = toCostFunction(search, nodes, filters);
+  let best: { readonly task: Task; readonly target: NodeInfo; readonly from: Cost } | undefined;
+  // The highest slot of each node stands for all of the service's tasks there.
+  for (const [nodeId, task] of new Map(tasks.map((one) => [one.nodeId, one]))) {
+    const source = nodes.get(nodeId);
+    if (source === undefined || isAnchor?.(source.node) === true) continue;
+    const from = costOf(source, source.node);
+    if (best !== undefined && compare(from, best.from) <= 0) continue;
+    const [to] = targets
+      .filter((target) => target !== source)
+      .map((target) => ({ target, cost: costOf(target, source.node) }))
+      .filter(({ cost }) => cost[0] === 0 && compare(cost, from) < 0)
+      .sort(
+        (left, right) =>
+          compare(left.cost, right.cost) || compareLoad(left.target, right.target, service),
+      );
+    if (to !== undefined) best = { task, target: to.target, from };
+  }
+  return (
+    best && {
+      task: best.task,
+      target: best.target,
+      hasRules: filters.length > 0 || isAnchor !== undefined,
+    }
+  );
+}
+
+/** The first element counts broken hard rules. */
+function toCostFunction(
+  { evensTotals, service, view }: MoveSearch,
+  nodes: NodeSet,
+  filters: readonly RuleFilter[],
+): (node: NodeInfo, source: Node) => Cost {
+  const { id, spec } = service;
+  const hard = filters.filter(({ isSoft }) => !isSoft);
+  const soft = filters.filter(({ isSoft }) => isSoft);
+  const zones = listZones(service).map((zoneOf) =>
+    countActive(nodes.values(), zoneOf, new Set([id])),
+  );
+  const isSpread = findStrategy({ serviceId: id, spec: spec.task }, view) === "spread";
+  // Moving such a task is an outage, which only a broken hard rule justifies.
+  const isSingle = spec.replicated?.replicas === 1 && spec.update?.order !== "START_FIRST";
+  return (info, source) => {
+    const leaving = [source];
+    const broken = hard.filter((filter) => !filter.passes(info, leaving)).length;
+    if (isSingle) return [broken];
+    const own = Number(info.id === source.id);
+    return [
+      broken,
+      ...soft.map((filter) => Number(!filter.passes(info, leaving))),
+      ...zones.map((counts) => counts.at(info.node, leaving)),
+      ...(isSpread ? [info.activeCountOf(id) - own, evensTotals ? info.activeCount - own : 0] : []),
+    ];
+  };
+}
+
+/** Of the nodes that zones and rules cannot tell apart, only the two least loaded matter. One may be the source. */
+function findTargets(
+  { mayReceive, now, service, tasks }: MoveSearch,
+  placement: Placement,
+  rules: readonly RuleFilter[],
+): readonly NodeInfo[] {
+  const sample = tasks.at(-1);
+  if (sample === undefined) return [];
+  // A task keeps its old placement if an update changed only that and its node still qualifies.
+  const filters = [...placement.filtersFor({ ...sample, spec: service.spec.task }), pressureFilter];
+  const zoneOf = listZones(service).at(-1);
+  const suitable = [...placement.nodes.values()].filter(
+    (node) =>
+      mayReceive(node) &&
+      !node.isFaulty(groupKey(sample), now) &&
+      filters.every((filter) => filter.passes(node)),
+  );
+  const classOf = (info: NodeInfo): string => {
+    const places = rules
+      .map(({ attribute }) => attribute(info.node))
+      .map((place) => (place === info.id ? "" : place));
+    return JSON.stringify([zoneOf?.(info.node), places, rules.map((rule) => rule.passes(info))]);
+  };
+  const classes =
+    zoneOf === undefined && rules.length === 0
+      ? [suitable]
+      : [...Map.groupBy(suitable, classOf).values()];
+  return classes.flatMap((members) =>
+    members.sort((left, right) => compareLoad(left, right, service)).slice(0, 2),
+  );
+}
+
+/** One function for each placement preference. Each includes the wider ones, because racks can share a name. */
+function listZones({ spec }: Service): readonly ((node: Node) => string)[] {
+  const readers = (spec.task.placement?.preferences ?? []).flatMap(toLabelReader);
+  return readers.map(
+    (_, depth) => (node) => JSON.stringify(readers.slice(0, depth + 1).map((read) => read(node))),
+  );
+}
+
+function compareLoad(left: NodeInfo, right: NodeInfo, { id }: Service): number {
+  return (
+    left.activeCountOf(id) - right.activeCountOf(id) ||
+    left.activeCount - right.activeCount ||
+    (left.id < right.id ? -1 : 1)
+  );
+}
+
+function compare(left: Cost, right: Cost): number {
+  const position = left.findIndex((value, at) => value !== right[at]);
+  return position < 0 ? 0 : (left[position] ?? 0) - (right[position] ?? 0);
+}

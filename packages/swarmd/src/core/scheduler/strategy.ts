@@ -1,0 +1,29 @@
+import type { Task } from "@swarmkit/proto/types";
+import {
+  canBinpack,
+  defaultStrategyPolicy,
+  type Strategy,
+  strategyPolicy,
+} from "@swarmkit/spec/placement";
+import { readPolicy } from "@swarmkit/spec/policies";
+import { findCluster } from "../store/find-cluster.ts";
+import type { ReadView } from "../store/types.ts";
+
+export function findStrategy(
+  { serviceId, spec }: Pick<Task, "serviceId" | "spec">,
+  view: ReadView,
+): Strategy {
+  const [service, cluster] = [view.get("service", serviceId), findCluster(view)];
+  const own = service === undefined ? "default" : readPolicy(strategyPolicy, service.spec);
+  const strategy =
+    own !== "default" ? own : cluster ? readPolicy(defaultStrategyPolicy, cluster.spec) : "spread";
+  return strategy === "binpack" && !canBinpack(spec) ? "spread" : strategy;
+}
+
+/** The `random` strategy draws from this, so that a slot gets the same node in a plan as in the swarm. */
+export function seedOf({ serviceAnnotations, slot }: Task): number {
+  let hash = 0x811c9dc5;
+  for (const character of serviceAnnotations.name)
+    hash = Math.imul(hash ^ character.charCodeAt(0), 0x01000193);
+  return hash ^ Math.imul(slot, 0x9e3779b1);
+}

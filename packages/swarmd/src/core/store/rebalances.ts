@@ -1,0 +1,32 @@
+// Decides whether a service's tasks may be moved for balance, and starts its rebalance.
+import type { Service } from "@swarmkit/proto/types";
+import { isUpdatePaused, isUpdateUnderWay } from "@swarmkit/spec";
+import { serviceMarkers } from "@swarmkit/spec/labels";
+import { newRebalance, rebalanceRecords } from "@swarmkit/spec/placement";
+import { hasStickyVolumes, isLocalVolume, isWritableBind } from "@swarmkit/spec/stateful";
+import { findRecord, putRecord } from "./records.ts";
+import type { WriteTransaction } from "./types.ts";
+
+/** Returns why the service cannot be rebalanced, as a clause. */
+export function findRebalanceObstacle(service: Service): string | undefined {
+  const { spec } = service;
+  const mounts = spec.task.container?.mounts ?? [];
+  if (spec.replicated === undefined || serviceMarkers.run in spec.annotations.labels)
+    return "it is not a replicated service";
+  if (hasStickyVolumes(spec) || mounts.some(isLocalVolume)) return "it has local volumes";
+  if (mounts.some(isWritableBind)) return "it writes to a bind mount";
+  if (mounts.some(({ type }) => type === "CLUSTER")) return "it has cluster volumes";
+  if (spec.task.restart?.condition === "NONE") return "its restart condition allows no replacement";
+  if (isUpdateUnderWay(service)) return "its update is in progress";
+  return isUpdatePaused(service) ? "its update is paused" : undefined;
+}
+
+/** A rebalance that is running continues, and a user's request lifts the limits of an automatic one. */
+export function startRebalance(tx: WriteTransaction, { id }: Service, isAutomatic: boolean): void {
+  const old = findRecord(tx, rebalanceRecords, id);
+  const record =
+    old?.state === "running"
+      ? { ...old, isAutomatic: old.isAutomatic && isAutomatic }
+      : { ...newRebalance, isAutomatic };
+  putRecord(tx, rebalanceRecords, id, record);
+}

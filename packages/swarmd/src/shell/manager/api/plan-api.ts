@@ -1,0 +1,74 @@
+// Runs plans on the leader, in slices, so that Raft and the nodes are served in between.
+import { setImmediate } from "node:timers/promises";
+import type { PlanChangesRequest, PlanChangesResponse } from "@swarmkit/proto/types";
+import { type Outcome, refuse } from "../../../core/lib/outcome.ts";
+import type { Millis } from "../../../core/lib/time.ts";
+import { computePlan, type PlanStep } from "../../../core/plan/plan-request.ts";
+import { Planner } from "../../../core/plan/planner.ts";
+import type { Clock } from "../../base/clock.ts";
+import { pause } from "../../base/pause.ts";
+import type { StoreClient } from "../store/store-client.ts";
+import { type ControlApi, checkChangeCount } from "./control-api.ts";
+
+/** Each plan holds its own copy of the components' state, which is large in a large swarm. */
+const plansMax = 2;
+const sliceMs: Millis = 10;
+/** A rolling update of thousands of tasks takes longer than a user would wait, and gets a partial plan. */
+const planMsMax: Millis = 20_000;
+
+export interface PlanApiOptions {
+  readonly store: Pick<StoreClient, "fork">;
+  readonly control: Pick<ControlApi, "contextFor">;
+  readonly ids: () => string;
+  readonly clock: Clock;
+}
+
+export class PlanApi {
+  readonly #options: PlanApiOptions;
+  #runningCount = 0;
+
+  constructor(options: PlanApiOptions) {
+    this.#options = options;
+  }
+
+  async plan(
+    { changes }: PlanChangesRequest,
+    signal: AbortSignal,
+  ): Promise<Outcome<PlanChangesResponse>> {
+    if (this.#runningCount >= plansMax)
+      return refuse("resource-exhausted", `${plansMax} other plans are being computed`);
+    this.#runningCount += 1;
+    try {
+      return checkChangeCount(changes) ?? (await this.#plan(changes, signal));
+    } finally {
+      this.#runningCount -= 1;
+    }
+  }
+
+  async #plan(
+    changes: PlanChangesRequest["changes"],
+    signal: AbortSignal,
+  ): Promise<Outcome<PlanChangesResponse>> {
+    const { clock, control, ids, store } = this.#options;
+    const steps: PlanStep[] = [];
+    for (const change of changes) steps.push({ change, context: await control.contextFor(change) });
+    const fork = await store.fork();
+    if (!fork.ok) return fork;
+    const deadline = clock.now() + planMsMax;
+    const work = computePlan(
+      new Planner(fork.value, ids, clock.now()),
+      steps,
+      () => clock.now() >= deadline,
+    );
+    while (!signal.aborted) {
+      const begunAt = clock.now();
+      let step = work.next();
+      while (!step.done && clock.now() - begunAt < sliceMs) step = work.next();
+      if (step.done) return step.value;
+      const tookMs = clock.now() - begunAt;
+      // One turn of the event loop would not make up for a step that has scanned all tasks.
+      await (tookMs > 5 * sliceMs ? pause(clock, tookMs, signal) : setImmediate());
+    }
+    return refuse("aborted", "the plan was canceled");
+  }
+}
