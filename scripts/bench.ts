@@ -25,6 +25,7 @@ import { type Figure, formatTable } from "./bench/report.ts";
 import { measureRestart } from "./bench/restart.ts";
 import { measureScale, type ScaleSize } from "./bench/scale.ts";
 import { measureScaleFailover } from "./bench/scale-failover.ts";
+import { measureScalePlan } from "./bench/scale-plan.ts";
 import { measureScheduling } from "./bench/scheduling.ts";
 import { measureVolumeMove } from "./bench/volume-move.ts";
 import { type World, withWorld } from "./bench/world.ts";
@@ -74,6 +75,7 @@ const alone: Readonly<Record<string, Measure<LonePlace>>> = {
   restart: measureRestart,
   scale: measureScale,
   "scale-failover": measureScaleFailover,
+  "scale-plan": measureScalePlan,
   scheduling: measureScheduling,
   "volume-move": measureVolumeMove,
 };

@@ -2,6 +2,8 @@
 import {
   type DeepPartial,
   getCodec,
+  type PlanChangesResponse,
+  type PlannedChange,
   type ServiceSpec,
   services,
   type Task,
@@ -45,6 +47,11 @@ export class Control {
       ids.push(id);
     }
     return ids;
+  }
+
+  async plan(change: DeepPartial<PlannedChange>): Promise<PlanChangesResponse> {
+    const request = getCodec("PlanChangesRequest").create({ changes: [change] });
+    return await this.#client.call(services.Placements.PlanChanges, request, { timeoutMs });
   }
 
   async removeService(serviceId: string): Promise<void> {

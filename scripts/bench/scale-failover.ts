@@ -78,7 +78,7 @@ export async function measureScaleFailover(
  * Counts leadership losses in the managers' logs. A killed leader logs nothing, so it is not counted. Prints the lines
  * before each loss, because the logs are deleted after the run.
  */
-function countLostLeads({ swarm }: Managers): number {
+export function countLostLeads({ swarm }: Managers): number {
   const losses = swarm.managers.flatMap(({ logFile }) => {
     const lines = readFileSync(logFile, "utf8").split("\n");
     return lines.flatMap((line, at) =>
@@ -90,7 +90,7 @@ function countLostLeads({ swarm }: Managers): number {
   return losses.length;
 }
 
-async function startService(
+export async function startService(
   { order }: Managers,
   crowd: Crowd,
   { size, signal }: { readonly size: ScaleSize; readonly signal: AbortSignal },
