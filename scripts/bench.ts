@@ -89,8 +89,8 @@ const usage = `usage: pnpm bench [--only NAME ...] [--rounds N] [--nodes N] [--t
   --only NAME       run only this benchmark (repeatable):
                     ${partNames.join(", ")}
   --rounds N        rounds per benchmark (default ${roundsDefault})
-  --nodes N         nodes in scale and scale-failover (default ${sizeDefault.nodes})
-  --tasks N         tasks in scale and scale-failover (default ${sizeDefault.tasks})
+  --nodes N         nodes in the scale benchmarks (default ${sizeDefault.nodes})
+  --tasks N         tasks in the scale benchmarks (default ${sizeDefault.tasks})
   --docker-rounds N rounds of scale with Docker's manager, from 0 to --rounds (default: all)
   --minutes N       duration of churn after a ten-minute warm-up (default ${minutesDefault});
                     churn runs only if selected with --only

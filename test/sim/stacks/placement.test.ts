@@ -157,6 +157,20 @@ describe("a rebalance", { timeout }, () => {
     expect(swarm.nodes("web")).toBe("2 2");
   });
 
+  test("is planned and done for a service whose dependency's node has just been labeled", async () => {
+    const swarm = aSwarm("a");
+    const compose = `services:
+  web: {image: 'w:1', depends_on: [db], deploy: {replicas: 2}}
+  db: {image: 'd:1', volumes: ['data:/data']}
+volumes: {data: }`;
+    await swarm.ctl("stack deploy", { "compose.yaml": compose });
+    join(swarm, 2);
+    const plan = await swarm.ctl("service rebalance --all --dry-run");
+    expect(plan).toContain("Tasks: 1 to move\nshop_db: skipped, because it has local volumes\n");
+    await swarm.ctl("node update node-1 --label-add rack=1");
+    expect(await swarm.ctl("service rebalance -q shop_web")).toBe("shop_web: moved 1 task\n");
+  });
+
   test("stops when a moved task fails, and keeps the old one", async () => {
     const swarm = aSwarm("a");
     await swarm.ctl("service create --name web --replicas 2 --update-order start-first web:1");

@@ -20,7 +20,8 @@ export function* computePlan(
   let progress = work.next();
   for (; !progress.done && !isOverdue(); progress = work.next()) yield;
   if (progress.done && progress.value !== undefined) return progress.value;
-  return succeed(yield* planner.describe(!progress.done));
+  const rebalancedIds = steps.flatMap(({ change }) => change.rebalance?.serviceIds ?? []);
+  return succeed(yield* planner.describe(!progress.done, rebalancedIds));
 }
 
 function* simulate(

@@ -8,8 +8,10 @@ import { createTaskComponents } from "../leader/components.ts";
 import type { IdSource } from "../lib/ids.ts";
 import { type Outcome, refuse } from "../lib/outcome.ts";
 import { earliest, type Millis } from "../lib/time.ts";
+import { nodeStatusWaitMs } from "../scheduler/dependency-gate.ts";
 import type { Component } from "../store/component.ts";
 import type { MemoryStore, StoreFork } from "../store/memory-store.ts";
+import { findRebalanceObstacle } from "../store/rebalances.ts";
 import { findRecord } from "../store/records.ts";
 import type { Batch, Proposal, ReadView, WriteTransaction } from "../store/types.ts";
 import { IdealNodes } from "./ideal-nodes.ts";
@@ -49,11 +51,12 @@ export class Planner {
     return this.#now;
   }
 
+  /** The components start in the past, because the running leader no longer doubts the stored task statuses. */
   *start(): Generator<void> {
     for (const component of this.#components) {
       // A new leader checks every node at once, whereas the running one checks a node only when it changes.
       if (component.name === "constraint-enforcer") continue;
-      this.#batch((store) => component.start(store, this.#now));
+      this.#batch((store) => component.start(store, this.#now - nodeStatusWaitMs));
       yield;
     }
     yield* this.#commitAll();
@@ -97,7 +100,10 @@ export class Planner {
   }
 
   /** `partial` says that `run` was abandoned, in which case a task without a node may still get one. */
-  *describe(partial: boolean): Generator<void, PlanChangesResponse> {
+  *describe(
+    partial: boolean,
+    rebalancedIds: readonly string[],
+  ): Generator<void, PlanChangesResponse> {
     const view = this.#store.view();
     const all = (yield* this.#changes.list(view)).filter(
       (change) =>
@@ -108,9 +114,12 @@ export class Planner {
     for (const { action } of all) counts[action] = (counts[action] ?? 0) + 1;
     const tasks = yield* addShortfalls(all.slice(0, listedTasksMax), view);
     const subjects = [...(this.#subjectIds ?? [])].flatMap((id) => view.get("service", id) ?? []);
-    const skipped = subjects.flatMap(({ id, spec }) => {
-      const record = findRecord(view, rebalanceRecords, id);
-      return record?.reason ? [[spec.annotations.name, record.reason] as const] : [];
+    const skipped = rebalancedIds.flatMap((id) => {
+      const service = this.#before.get("service", id);
+      const reason =
+        service &&
+        (findRebalanceObstacle(service) ?? findRecord(view, rebalanceRecords, id)?.reason);
+      return service && reason ? [[service.spec.annotations.name, reason] as const] : [];
     });
     const heldServices = subjects.filter(isUpdatePaused).map(({ spec }) => spec.annotations.name);
     return { tasks, counts, heldServices, skippedServices: Object.fromEntries(skipped), partial };

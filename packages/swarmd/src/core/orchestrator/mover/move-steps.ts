@@ -5,10 +5,12 @@ import type { Service, Task } from "@swarmkit/proto/types";
 import { compareTaskStates, isTerminal, isWanted } from "@swarmkit/spec";
 import { taskMarkers } from "@swarmkit/spec/labels";
 import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
+import { awaitedServicesOf } from "@swarmkit/spec/stack";
 import { isStateful, type MoveRecord } from "@swarmkit/spec/stateful";
 import type { Millis } from "../../lib/time.ts";
 import { hasFailedToStart } from "../../model/start-failure.ts";
 import { withMoveMarker, withTaskLabels } from "../../model/task-markers.ts";
+import { creationTime } from "../../model/task-time.ts";
 import { findDataNode, recordDataNode } from "../../store/slot-data.ts";
 import type { WriteTransaction } from "../../store/types.ts";
 import { awaitsUpdate } from "../held-versions.ts";
@@ -31,6 +33,9 @@ export type MoveStep =
   | { readonly changes: Partial<MoveRecord> }
   | { readonly waitsUntil: Millis | undefined };
 
+/** A dependency that is running counts only some seconds after its node or the leader has changed. */
+const dependencyWaitMs: Millis = 10_000;
+
 const waits: MoveStep = { waitsUntil: undefined };
 
 export function stepMove(world: MoveWorld, move: MoveRecord): MoveStep {
@@ -38,6 +43,10 @@ export function stepMove(world: MoveWorld, move: MoveRecord): MoveStep {
   const incoming = world.transaction.get("task", move.taskId);
   if (move.phase === "starting") return awaitStart(world, move, incoming);
   if (incoming === undefined) return abort(world, move, "the service was scaled down");
+  const patientUntil = creationTime(incoming) + dependencyWaitMs;
+  const awaitsDependency = isWanted(incoming) && awaitedServicesOf(incoming).length > 0;
+  if (awaitsDependency && move.error === "" && world.now < patientUntil)
+    return { waitsUntil: patientUntil };
   const problem = move.error || findProblem(world, move, incoming);
   if (problem) return abort(world, move, problem);
   switch (move.phase) {
