@@ -1274,7 +1274,8 @@ export const messages: Readonly<Record<string, string>> = {
   PlacementPreference: `docker.swarmkit.v1.PlacementPreference
 1 spread SpreadOver oneof=Preference`,
   PlanChangesRequest: `swarmkit.extension.v1.PlanChangesRequest
-1 changes PlannedChange repeated`,
+1 changes PlannedChange repeated
+2 service_ids string repeated`,
   PlanChangesResponse: `swarmkit.extension.v1.PlanChangesResponse
 1 tasks PlannedTask repeated
 2 counts uint32 map
@@ -1305,7 +1306,8 @@ export const messages: Readonly<Record<string, string>> = {
 4 from_node string
 5 to_node string
 6 reason string
-7 shortfall string`,
+7 shortfall string
+8 global bool`,
   Platform: `docker.swarmkit.v1.Platform
 1 architecture string
 2 os string`,

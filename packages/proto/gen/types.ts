@@ -2473,6 +2473,8 @@ export interface PlacementPreference extends Message {
 /** The changes, in the order in which the client would make them. Their versions are ignored. */
 export interface PlanChangesRequest extends Message {
   readonly changes: readonly PlannedChange[];
+  /** The services whose tasks are listed as WAIT even if they wait already. */
+  readonly serviceIds: readonly string[];
 }
 
 /** What would happen to the tasks. */
@@ -2532,7 +2534,6 @@ export interface PlannedChange extends Message {
 export interface PlannedTask extends Message {
   readonly action: PlannedAction;
   readonly serviceName: string;
-  /** 0 for a global service. */
   readonly slot: number;
   /** The names of the nodes before and after. Empty if there is no task. */
   readonly fromNode: string;
@@ -2540,6 +2541,8 @@ export interface PlannedTask extends Message {
   /** For WAIT: the status that the task would have, and what the node that comes closest lacks. */
   readonly reason: string;
   readonly shortfall: string;
+  /** True for a global service, whose tasks have no slot. */
+  readonly global: boolean;
 }
 
 /** An operating system and CPU architecture. An empty field matches any value. */

@@ -246,7 +246,7 @@ export class DeployWorld {
     );
     const dryRun: Handlers = {
       CheckChanges: (request) => this.#checkChanges(request),
-      PlanChanges: ({ changes }) => unwrap(this.swarm.plan(changes)),
+      PlanChanges: ({ changes, serviceIds }) => unwrap(this.swarm.plan(changes, serviceIds)),
     };
     return {
       ...Object.fromEntries(control),

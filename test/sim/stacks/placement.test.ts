@@ -60,6 +60,7 @@ describe("an affinity", { timeout }, () => {
     ["service!=d*", "1 3"],
     ["image==/^postgres:1[67]$/", "2 2"],
     ["image!=postgres", "1 3"],
+    ["image==docker.io/library/postgres", "2 2"],
     ["node.labels.zone==b", "3 3"],
     ["node.hostname!=/[12]$/", "3 3"],
     ["service==~absent", "1 3"],
@@ -155,6 +156,10 @@ describe("a rebalance", { timeout }, () => {
     expect(swarm.nodes("web")).toBe("1 2");
     await swarm.ctl("service rebalance web");
     expect(swarm.nodes("web")).toBe("2 2");
+    await swarm.ctl("service update web --affinity node.labels.zone==nowhere");
+    expect(await swarm.ctl("service rebalance web", {}, 7)).toContain(
+      "no node can take the 2 tasks that break",
+    );
   });
 
   test("is planned and done for a service whose dependency's node has just been labeled", async () => {
@@ -166,7 +171,10 @@ volumes: {data: }`;
     await swarm.ctl("stack deploy", { "compose.yaml": compose });
     join(swarm, 2);
     const plan = await swarm.ctl("service rebalance --all --dry-run");
-    expect(plan).toContain("Tasks: 1 to move\nshop_db: skipped, because it has local volumes\n");
+    expect(plan).toContain(
+      "Tasks: 1 to move\nshop_db: not rebalanced, because it has local volumes\n",
+    );
+    await swarm.ctl("service rebalance shop_db --dry-run", {}, 1);
     await swarm.ctl("node update node-1 --label-add rack=1");
     expect(await swarm.ctl("service rebalance -q shop_web")).toBe("shop_web: moved 1 task\n");
   });
@@ -262,5 +270,30 @@ describe("a plan", { timeout }, () => {
       writes: [],
       stderr: expect.stringContaining("upgrade the managers"),
     });
+  });
+});
+
+describe("a plan in a swarm that is not at rest", { timeout }, () => {
+  test("lists the tasks that wait already, also for a stack that is up to date", async () => {
+    const swarm = aSwarm("a");
+    const files = {
+      "compose.yaml":
+        "services: {db: {image: 'd:1', deploy: {replicas: 2, labels: {swarmkit.ts.affinity: 'service!=db'}}}}",
+    };
+    await swarm.ctl("stack deploy -d", files);
+    expect(await swarm.ctl("stack deploy --dry-run --exit-code", files, 7)).toMatch(
+      /is up to date.*wait +shop_db\.2/s,
+    );
+    expect(await swarm.ctl("service scale shop_db=3 --dry-run")).toContain(
+      "Tasks: 2 without a node",
+    );
+  });
+
+  test("leaves out another service's automatic rebalance", async () => {
+    const swarm = aSwarm("a");
+    await swarm.ctl("service create --name api --replicas 4 --auto-rebalance api:1");
+    await swarm.ctl("service create --name web web:1");
+    join(swarm, 2);
+    expect(await swarm.ctl("service scale web=1 --dry-run --exit-code")).toContain("No task would");
   });
 });

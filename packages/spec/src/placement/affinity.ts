@@ -1,4 +1,5 @@
 // Affinity rules, such as `service!=db*`, `image==~redis per node.labels.zone` and `node.labels.zone==/^us-/`.
+import { formatImageName, parseImageName } from "../image-name.ts";
 import { compilePattern, type Pattern } from "../patterns/pattern.ts";
 import { accept, type Parsed, parseEach, refuse } from "../words/parsed.ts";
 import { type Condition, formatCondition, splitCondition } from "./condition.ts";
@@ -64,8 +65,17 @@ function parseRule(text: string): Parsed<AffinityRule> {
   return accept({ ...condition, subject, matches: pattern.value, attribute, text: canonical });
 }
 
-/** Returns the names by which a pattern can refer to an image: with its digest, with its tag, and with neither. */
+/** Returns the names by which a pattern can refer to an image: with its digest, with its tag, and with neither, each in short and full form. */
 export function listImageNames(image: string): readonly string[] {
-  const [tagged = ""] = image.split("@");
-  return [image, tagged, tagged.replace(/:[^:/]*$/, "")];
+  const parsed = parseImageName(image);
+  const version = image.slice(image.search(/(?::[^:/@]*)?(?:@.*)?$/));
+  const spellings =
+    parsed === undefined
+      ? [image]
+      : [image, formatImageName(parsed), `${parsed.registry}/${parsed.repository}${version}`];
+  const names = spellings.flatMap((spelling) => {
+    const [tagged = ""] = spelling.split("@");
+    return [spelling, tagged, tagged.replace(/:[^:/]*$/, "")];
+  });
+  return [...new Set(names)];
 }

@@ -88,7 +88,7 @@ const reasons: Readonly<Record<ReasonCode, ReasonRecord>> = {
   affinity: {
     words: "affinity rules not satisfied",
     remedy: (update) =>
-      `change the rule ('${update} --affinity', with ~ for a preference), run fewer tasks, or add a node that satisfies it`,
+      `change the rule on the service that has it ('${update} --affinity' for this one, with ~ for a preference), run fewer tasks, or add a node that satisfies it`,
     suggestsNode: true,
   },
   "zone-max": {

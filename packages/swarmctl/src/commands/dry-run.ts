@@ -1,5 +1,11 @@
 // `--dry-run` for the commands that start, stop or move tasks. The leader computes the plan.
-import type { DeepPartial, PlannedChange, Service, ServiceSpec } from "@swarmkit/proto/types";
+import type {
+  DeepPartial,
+  PlanChangesResponse,
+  PlannedChange,
+  Service,
+  ServiceSpec,
+} from "@swarmkit/proto/types";
 import { isUnknownCall } from "../client/rpc-error.ts";
 import type { CommandContext } from "../context.ts";
 import type { FlagRecords, FlagValues } from "../define-command.ts";
@@ -35,26 +41,48 @@ export function isDryRun({ dryRun, exitCode }: FlagValues<DryRunFlags>): boolean
   );
 }
 
-/** Throws CliError of the kind `failed` if the leader cannot compute plans. */
 export async function showTaskPlan(
-  { client, write }: CommandContext,
-  { exitCode }: FlagValues<DryRunFlags>,
+  context: CommandContext,
+  flags: FlagValues<DryRunFlags>,
   changes: readonly DeepPartial<PlannedChange>[],
+  serviceIds: readonly string[] = [],
 ): Promise<void> {
-  const plan = await client.call("PlanChanges", { changes }).catch((cause: unknown) => {
-    if (!isUnknownCall(cause)) throw cause;
-    const parts = {
-      what: "cannot show what would happen to the tasks",
-      why: "the leader cannot compute plans",
-      remedy: "upgrade the managers",
-    };
-    throw new CliError("failed", parts, { cause });
-  });
-  write(formatTaskPlan(plan));
-  if (exitCode !== true || (plan.tasks.length === 0 && !plan.partial)) return;
-  throw new CommandExit(
-    (plan.counts["WAIT"] ?? 0) > 0 ? exitCodes["not-converged"] : changesExitCode,
+  const plan = await loadTaskPlan(context, changes, serviceIds);
+  context.write(formatTaskPlan(plan));
+  exitAsFlagged(flags, plan);
+}
+
+/** The plan lists the waiting tasks of the changed services and of `others`. Throws CliError if the leader cannot compute plans. */
+export async function loadTaskPlan(
+  { client }: CommandContext,
+  changes: readonly DeepPartial<PlannedChange>[],
+  others: readonly string[] = [],
+): Promise<PlanChangesResponse> {
+  const changed = changes.flatMap(
+    (change) =>
+      change.rebalance?.serviceIds ??
+      (change.updateService ?? change.restoreService)?.serviceId ??
+      [],
   );
+  return await client
+    .call("PlanChanges", { changes, serviceIds: [...changed, ...others] })
+    .catch((cause: unknown) => {
+      if (!isUnknownCall(cause)) throw cause;
+      const parts = {
+        what: "cannot show what would happen to the tasks",
+        why: "the leader cannot compute plans",
+        remedy: "upgrade the managers",
+      };
+      throw new CliError("failed", parts, { cause });
+    });
+}
+
+export function exitAsFlagged(
+  { exitCode }: FlagValues<DryRunFlags>,
+  { counts, partial, tasks }: PlanChangesResponse,
+): void {
+  if (exitCode !== true || (tasks.length === 0 && !partial)) return;
+  throw new CommandExit((counts["WAIT"] ?? 0) > 0 ? exitCodes["not-converged"] : changesExitCode);
 }
 
 export function toUpdate(

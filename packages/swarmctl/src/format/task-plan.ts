@@ -25,7 +25,7 @@ export function formatTaskPlan(plan: PlanChangesResponse): string {
     ...heldServices.map((name) => `${name}: the update would be held or paused at this point`),
     ...Object.entries(skippedServices)
       .sort()
-      .map(([name, why]) => `${name}: skipped, because ${why}`),
+      .map(([name, why]) => `${name}: not rebalanced, because ${why}`),
     ...(partial ? ["The leader ran out of time, so later changes are missing from this plan"] : []),
   ];
   const table =
@@ -33,8 +33,8 @@ export function formatTaskPlan(plan: PlanChangesResponse): string {
   return table + lines.map((line) => `${toPrintable(line)}\n`).join("");
 }
 
-function nameOf({ serviceName, slot }: PlannedTask): string {
-  return slot === 0 ? serviceName : `${serviceName}.${slot}`;
+function nameOf({ global, serviceName, slot }: PlannedTask): string {
+  return global ? serviceName : `${serviceName}.${slot}`;
 }
 
 function summarize({ counts, tasks }: PlanChangesResponse): string {

@@ -1,11 +1,13 @@
 // Adds to a stack's plan what the deployment would do to the tasks.
+
 import { getCodec } from "@swarmkit/proto";
 import { RpcError } from "../client/rpc-error.ts";
-import { type DryRunFlags, showTaskPlan } from "../commands/dry-run.ts";
+import { type DryRunFlags, exitAsFlagged, loadTaskPlan } from "../commands/dry-run.ts";
 import type { CommandContext } from "../context.ts";
 import type { FlagValues } from "../define-command.ts";
 import { CliError } from "../errors.ts";
 import { toPrintable } from "../format/printable.ts";
+import { formatTaskPlan } from "../format/task-plan.ts";
 import { toRequests } from "./list-changes.ts";
 import type { Prepared } from "./plan-and-check.ts";
 import { withoutPlainData } from "./validate-changes.ts";
@@ -18,7 +20,8 @@ export async function showStackTasks(
   const early = changes.services.flatMap(toRequests);
   const removedIds = new Set(early.map(({ removeService }) => removeService?.serviceId));
   const pruned = plan.removals.filter(({ id, kind }) => kind === "service" && !removedIds.has(id));
-  if (early.length + pruned.length === 0) return;
+  const isChange = early.length + pruned.length > 0;
+  const keptIds = plan.services.flatMap((step) => (step.kind === "keep" ? [step.service.id] : []));
   const requests = [
     // A secret comparison is expected to be rejected when the data differs.
     ...[...changes.objects, ...changes.volumes]
@@ -28,14 +31,18 @@ export async function showStackTasks(
     ...pruned.map(({ id: serviceId }) => ({ removeService: { serviceId } })),
   ].map((request) => getCodec("PlannedChange").create(request));
   try {
-    await showTaskPlan(context, flags, withoutPlainData(requests));
+    const tasks = await loadTaskPlan(context, withoutPlainData(requests), keptIds);
+    // A stack that is up to date may still have tasks that find no node.
+    if (isChange || tasks.tasks.length > 0) context.write(formatTaskPlan(tasks));
+    exitAsFlagged(flags, tasks);
   } catch (error) {
     // The rest of the plan is valid, and scripts have relied on it since before managers could plan tasks.
     const isOptional =
       error instanceof RpcError || (error instanceof CliError && error.kind === "failed");
     if (!isOptional || flags.exitCode === true) throw error;
-    context.tell(
-      `Note: the plan lists no tasks: ${toPrintable(error instanceof CliError ? error.parts.why : error.message)}\n`,
-    );
+    if (isChange)
+      context.tell(
+        `Note: the plan lists no tasks: ${toPrintable(error instanceof CliError ? error.parts.why : error.message)}\n`,
+      );
   }
 }

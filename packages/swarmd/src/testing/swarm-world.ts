@@ -64,8 +64,11 @@ export class SwarmWorld {
     return this.#store.scratch(this.now);
   }
 
-  plan(changes: readonly PlannedChange[]): Outcome<PlanChangesResponse> {
-    const planner = new Planner(this.#store.fork(), this.#ids, this.now);
+  plan(
+    changes: readonly PlannedChange[],
+    serviceIds: readonly string[] = [],
+  ): Outcome<PlanChangesResponse> {
+    const planner = new Planner(this.#store.fork(), { ids: this.#ids, now: this.now, serviceIds });
     const steps = changes.map((change) => ({ change, context: this.controlContext() }));
     const work = computePlan(planner, steps, () => false);
     for (;;) {

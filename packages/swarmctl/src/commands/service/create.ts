@@ -20,7 +20,8 @@ export const serviceCreate: AnyCommand = defineCommand<DryRunFlags & WaitFlags>(
   ],
   flags: { ...flagsOf("create"), ...dryRunFlags, ...waitFlags },
   async run(context, { flags, more }) {
-    if (flags.quiet !== true) context.tell(explainMisplaced(more[1]));
+    if (flags.quiet !== true)
+      context.tell(explainMisplaced(more.includes("--dry-run") ? "--dry-run" : more[1]));
     const change = await findChange(context, addWords(flags, more));
     const changed = toCronTemplate(change(newSpec()));
     const { annotations, task } = changed;
@@ -42,7 +43,9 @@ export const serviceCreate: AnyCommand = defineCommand<DryRunFlags & WaitFlags>(
  */
 function explainMisplaced(word = ""): string {
   const [name] = word.split("=");
-  const isOurs = Object.keys(flagsOf("create")).some((key) => flagName(key) === name);
+  const isOurs = Object.keys({ ...flagsOf("create"), ...dryRunFlags }).some(
+    (key) => flagName(key) === name,
+  );
   return isOurs
     ? `Note: ${name} comes after the image, so it is passed to the container; put service flags before the image\n`
     : "";

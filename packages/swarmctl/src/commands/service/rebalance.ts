@@ -12,7 +12,14 @@ import type { CommandContext } from "../../context.ts";
 import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { CliError, usageError } from "../../errors.ts";
 import { toPrintable } from "../../format/printable.ts";
-import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../dry-run.ts";
+import { formatTaskPlan } from "../../format/task-plan.ts";
+import {
+  type DryRunFlags,
+  dryRunFlags,
+  exitAsFlagged,
+  isDryRun,
+  loadTaskPlan,
+} from "../dry-run.ts";
 import { findService } from "../find-object.ts";
 import { poll } from "../poll.ts";
 import { type WaitFlags, waitFlags } from "./wait-flags.ts";
@@ -40,12 +47,21 @@ export const serviceRebalance: AnyCommand = defineCommand<Flags>({
         Math.floor(position / rebalancedServicesMax),
       ).values(),
     ].map((batch) => ({ serviceIds: batch.map(({ id }) => id) }));
-    if (isDryRun(flags))
-      return await showTaskPlan(
+    if (isDryRun(flags)) {
+      const plan = await loadTaskPlan(
         context,
-        flags,
         requests.map((rebalance) => ({ rebalance })),
       );
+      context.write(formatTaskPlan(plan));
+      const skips = Object.entries(plan.skippedServices).map(([name, reason]) => ({
+        ...newRebalance,
+        state: "skipped" as const,
+        name,
+        reason,
+      }));
+      checkResults(skips, flags.all === true);
+      return exitAsFlagged(flags, plan);
+    }
     const skipped: Record<string, string> = {};
     for (const request of requests)
       Object.assign(skipped, (await context.client.call("Rebalance", request)).skipped);
@@ -103,7 +119,7 @@ async function loadProgress(
 
 function describeMoves({ name, slots }: Progress): { readonly text: string } {
   return {
-    text: `moving ${slots
+    text: `moving or about to move: ${slots
       .split(",")
       .map((slot) => `${name}.${slot}`)
       .join(", ")}`,
@@ -124,8 +140,8 @@ function checkResults(results: readonly Progress[], isAll: boolean): void {
     (isAll ? undefined : results.find(({ state }) => state === "skipped"));
   if (bad === undefined) return;
   throw new CliError(bad.state === "failed" ? "not-converged" : "failed", {
-    what: `service ${bad.name} was not rebalanced`,
+    what: `service ${bad.name} ${bad.state === "failed" ? "is not fully balanced" : "cannot be rebalanced"}`,
     why: bad.reason,
-    remedy: `run 'swarmctl service ps ${bad.name}' to see its tasks, or 'swarmctl service move' to move one`,
+    remedy: `run 'swarmctl service ps ${bad.name}' to see its tasks`,
   });
 }

@@ -49,7 +49,7 @@ export const serviceUpdate: AnyCommand = defineCommand<OwnFlags & DryRunFlags & 
     }
     const change = await findChange(context, flags, service.spec);
     if (isSame(change(service.spec), service.spec)) {
-      if (isDryRun(flags)) return await showTaskPlan(context, flags, []);
+      if (isDryRun(flags)) return await showTaskPlan(context, flags, [], [service.id]);
       if (!takesAwayOnly(flags)) throw noChanges(wanted);
       context.write(`${service.id}\n`);
       return await waitAsFlagged(context, flags, { service });

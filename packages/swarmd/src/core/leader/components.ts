@@ -13,11 +13,13 @@ import { RunReaper } from "../orchestrator/run-reaper/run-reaper.ts";
 import { SlotRecorder } from "../orchestrator/slot-recorder/slot-recorder.ts";
 import { TaskReaper } from "../orchestrator/task-reaper/task-reaper.ts";
 import { VolumeEnforcer } from "../orchestrator/volume-enforcer/volume-enforcer.ts";
+import type { RebalancerOptions } from "../scheduler/rebalance/rebalancer.ts";
 import { Scheduler } from "../scheduler/scheduler.ts";
 import type { Component } from "../store/component.ts";
 
 export interface ComponentOptions
   extends AllocatorOptions,
+    RebalancerOptions,
     ReleaseManagerOptions,
     RootRotatorOptions {
   readonly ids: IdSource;
@@ -39,7 +41,7 @@ export function createComponents(options: ComponentOptions): readonly Component[
 
 /** The components that decide which tasks run where. */
 export function createTaskComponents(
-  options: AllocatorOptions & ReleaseManagerOptions,
+  options: AllocatorOptions & ReleaseManagerOptions & RebalancerOptions,
 ): readonly Component[] {
   const allocator = new Allocator(options);
   return [
@@ -56,6 +58,6 @@ export function createTaskComponents(
     new VolumeEnforcer(),
     new TaskReaper(),
     new RunReaper(),
-    new Scheduler(allocator.nodeAddresses),
+    new Scheduler(allocator.nodeAddresses, options),
   ];
 }

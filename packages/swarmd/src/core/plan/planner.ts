@@ -24,6 +24,13 @@ const idleMsMax: Millis = 24 * 3_600_000;
 /** Shorter than an update waits for a node, so that the plan shows the task that finds none and not the rollback. */
 const blockedMsMax: Millis = 9 * 60_000;
 
+export interface PlannerOptions {
+  readonly ids: IdSource;
+  readonly now: Millis;
+  /** The services whose waiting tasks are listed even if they wait already. */
+  readonly serviceIds: readonly string[];
+}
+
 export class Planner {
   readonly #store: MemoryStore;
   readonly #before: ReadView;
@@ -34,14 +41,18 @@ export class Planner {
   #now: Millis;
   #changedAt: Millis;
   /** The services that the requests change. Undefined once one changes a node, which concerns them all. */
-  #subjectIds: Set<string> | undefined = new Set();
+  #subjectIds: Set<string> | undefined;
 
-  constructor({ nextIndex, store }: StoreFork, ids: IdSource, now: Millis) {
+  constructor({ nextIndex, store }: StoreFork, { ids, now, serviceIds }: PlannerOptions) {
     this.#store = store;
     this.#before = store.view();
-    this.#changes = new TaskChanges(this.#before);
+    this.#changes = new TaskChanges(this.#before, serviceIds);
     // The time of day stands still, so that no cron job becomes due.
-    this.#components = [...createTaskComponents({ ids, wallNow: () => now }), new IdealNodes()];
+    this.#components = [
+      ...createTaskComponents({ ids, wallNow: () => now, skipsAutoRebalance: true }),
+      new IdealNodes(),
+    ];
+    this.#subjectIds = new Set(serviceIds);
     this.#nextIndex = nextIndex;
     this.#now = now;
     this.#changedAt = now;

@@ -23,8 +23,12 @@ export class TaskChanges {
   readonly #places = new Map<string, Place>();
   readonly #waitingIds = new Set<string>();
 
-  constructor(before: ReadView) {
+  readonly #watchedIds: ReadonlySet<string>;
+
+  /** The waiting tasks of the services in `watchedIds` are listed even if they waited before. */
+  constructor(before: ReadView, watchedIds: readonly string[]) {
     this.#before = before;
+    this.#watchedIds = new Set(watchedIds);
   }
 
   /** Whether a task that the plan has touched finds no node. */
@@ -35,22 +39,31 @@ export class TaskChanges {
   observe({ events }: Commit, view: ReadView): void {
     for (const { kind, object, table } of events) {
       if (table !== "task" || object.serviceId === "") continue;
-      const { id, serviceAnnotations, serviceId, slot } = object;
-      const service = view.get("service", serviceId) ?? this.#before.get("service", serviceId);
-      const nodeId = service !== undefined && isGlobal(service.spec) ? object.nodeId : "";
-      this.#places.set(`${serviceId} ${slot} ${nodeId}`, {
-        serviceId,
-        serviceName: serviceAnnotations.name,
-        slot,
-        nodeId,
-      });
+      const { id } = object;
+      this.#note(object, view);
       if (kind !== "remove" && isWaiting(object)) this.#waitingIds.add(id);
       else this.#waitingIds.delete(id);
     }
   }
 
+  #note({ nodeId: ownNodeId, serviceAnnotations, serviceId, slot }: Task, view: ReadView): void {
+    const service = view.get("service", serviceId) ?? this.#before.get("service", serviceId);
+    const nodeId = service !== undefined && isGlobal(service.spec) ? ownNodeId : "";
+    this.#places.set(`${serviceId} ${slot} ${nodeId}`, {
+      serviceId,
+      serviceName: serviceAnnotations.name,
+      slot,
+      nodeId,
+    });
+  }
+
   /** Yields after each slot, because there may be 100,000. Returns the waiting tasks first. */
   *list(after: ReadView): Generator<void, readonly TaskChange[]> {
+    for (const serviceId of this.#watchedIds) {
+      for (const task of after.find("task", { by: "service", serviceId }))
+        if (isWaiting(task)) this.#note(task, after);
+      yield;
+    }
     const changes: TaskChange[] = [];
     for (const place of this.#places.values()) {
       const change = this.#compare(place, after);
@@ -76,10 +89,10 @@ export class TaskChanges {
     const isNew = (task: Task): boolean =>
       !earlier.some((other) => other.id === task.id && isPlaced(other));
     const placed = later.find((task) => isPlaced(task) && isNew(task));
-    const waiting = later.find(
-      (task) =>
-        isWaiting(task) && !earlier.some((other) => other.id === task.id && isWaiting(other)),
-    );
+    const isNews = (task: Task): boolean =>
+      this.#watchedIds.has(task.serviceId) ||
+      !earlier.some((other) => other.id === task.id && isWaiting(other));
+    const waiting = later.find((task) => isWaiting(task) && isNews(task));
     const isKept = later.some(({ id }) => id === old?.id);
     if (placed === undefined && waiting === undefined && (old === undefined || isKept))
       return undefined;
@@ -93,6 +106,7 @@ export class TaskChanges {
       serviceId,
       serviceName,
       slot,
+      global: place.nodeId !== "",
       fromNode: nameOf(old),
       toNode: nameOf(waiting ?? placed),
       reason: waiting?.status.err ?? "",

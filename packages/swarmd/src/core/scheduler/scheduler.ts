@@ -23,7 +23,7 @@ import { chooseHome, mayHaveHome } from "./home-node.ts";
 import type { NodeInfo } from "./node-info.ts";
 import { NodeSet } from "./node-set.ts";
 import { placeGroup } from "./place-group.ts";
-import { Rebalancer } from "./rebalance/rebalancer.ts";
+import { Rebalancer, type RebalancerOptions } from "./rebalance/rebalancer.ts";
 import { ReplacedTasks } from "./replaced-tasks.ts";
 import { findLeavingNodes, PlacementRules, selectFilters } from "./rules/placement-rules.ts";
 import { findSharedNode } from "./shared-place.ts";
@@ -61,7 +61,7 @@ export class Scheduler implements Component {
   readonly #shiftedIds = new Set<string>();
   /** Set when a service or node has changed in a swarm with rules, which can change the result of any rule. */
   #areRulesStale = false;
-  readonly #rebalancer = new Rebalancer();
+  readonly #rebalancer: Rebalancer;
   /** The entries of `#groups` and `#preassigned` that have not been tried since they were added. */
   readonly #untriedGroups = new Set<string>();
   readonly #untriedPreassigned = new Set<string>();
@@ -71,7 +71,8 @@ export class Scheduler implements Component {
   #explainAt: Millis | undefined;
   readonly #addresses: NodeAddresses;
 
-  constructor(addresses: NodeAddresses = unlimitedAddresses) {
+  constructor(addresses: NodeAddresses = unlimitedAddresses, options: RebalancerOptions = {}) {
+    this.#rebalancer = new Rebalancer(options);
     this.#addresses = addresses;
   }
 

@@ -18,7 +18,7 @@ export function findRebalanceObstacle(service: Service): string | undefined {
   if (mounts.some(({ type }) => type === "CLUSTER")) return "it has cluster volumes";
   if (spec.task.restart?.condition === "NONE") return "its restart condition allows no replacement";
   if (isUpdateUnderWay(service)) return "its update is in progress";
-  return isUpdatePaused(service) ? "its update is paused" : undefined;
+  return isUpdatePaused(service) ? "its update is held or paused" : undefined;
 }
 
 /** A rebalance that is running continues, and a user's request lifts the limits of an automatic one. */

@@ -75,6 +75,18 @@ export function findMove(search: MoveSearch, placement: Placement): Move | undef
   );
 }
 
+/** Counts the tasks whose nodes break a hard rule. */
+export function countMisplaced(
+  { service, tasks, view }: Pick<MoveSearch, "service" | "tasks" | "view">,
+  { nodes, rules }: Placement,
+): number {
+  const hard = rules.build(service.id, { view, nodes }).filters.filter(({ isSoft }) => !isSoft);
+  return tasks.filter(({ nodeId }) => {
+    const info = nodes.get(nodeId);
+    return info !== undefined && hard.some((filter) => !filter.passes(info, [info.node]));
+  }).length;
+}
+
 /** The first element counts broken hard rules. */
 function toCostFunction(
   { evensTotals, service, view }: MoveSearch,

@@ -15,7 +15,7 @@ import {
 } from "../../store/records.ts";
 import type { Batch, StoreEvent } from "../../store/types.ts";
 import { AutoRebalance } from "./auto-rebalance.ts";
-import type { Placement } from "./find-move.ts";
+import { countMisplaced, type Placement } from "./find-move.ts";
 import { concludeRound, requestMoves, roundMsMax } from "./follow-moves.ts";
 import { Round } from "./round.ts";
 
@@ -31,8 +31,13 @@ interface Rebalance {
   readonly record: RebalanceRecord;
 }
 
+export interface RebalancerOptions {
+  /** For a plan, which shows only what its own changes cause. */
+  readonly skipsAutoRebalance?: boolean;
+}
+
 export class Rebalancer {
-  readonly #auto = new AutoRebalance();
+  readonly #auto: AutoRebalance | undefined;
   /** The services that have a record, running or not. */
   readonly #recordedIds = new Set<string>();
   /** Those to look at in the next step. */
@@ -43,14 +48,18 @@ export class Rebalancer {
   #stepAt: Millis | undefined;
   #overdueAt: Millis | undefined;
 
+  constructor({ skipsAutoRebalance = false }: RebalancerOptions) {
+    this.#auto = skipsAutoRebalance ? undefined : new AutoRebalance();
+  }
+
   start(store: Batch, now: Millis): void {
     this.#startedAt = now;
-    this.#auto.start(store, now);
+    this.#auto?.start(store, now);
     for (const id of listRecords(store, rebalanceRecords).keys()) this.#activate(id, now);
   }
 
   observe(event: StoreEvent, now: Millis): void {
-    this.#auto.observe(event, now);
+    this.#auto?.observe(event, now);
     const id =
       event.table === "service" && this.#recordedIds.has(event.object.id)
         ? event.object.id
@@ -65,7 +74,7 @@ export class Rebalancer {
   }
 
   tick(store: Batch, now: Millis, placement: Placement): void {
-    this.#auto.tick(store, now);
+    this.#auto?.tick(store, now);
     if ((earliest([this.#stepAt, this.#overdueAt]) ?? Number.POSITIVE_INFINITY) > now) return;
     this.#stepAt = undefined;
     const running = this.#conclude(store, now);
@@ -82,7 +91,7 @@ export class Rebalancer {
   }
 
   nextDeadline(): Millis | undefined {
-    return earliest([this.#stepAt, this.#overdueAt, this.#auto.nextDeadline()]);
+    return earliest([this.#stepAt, this.#overdueAt, this.#auto?.nextDeadline()]);
   }
 
   #activate(id: string, now: Millis): void {
@@ -130,7 +139,7 @@ export class Rebalancer {
       if (rebalance === undefined || !Array.isArray(tasks)) continue;
       const { record, service } = rebalance;
       const mayReceive = ({ id }: { readonly id: string }): boolean =>
-        !record.isAutomatic || this.#auto.isSettled(id);
+        !record.isAutomatic || this.#auto?.isSettled(id) !== false;
       round.extend(
         { view: store, now, service, tasks, evensTotals, mayReceive },
         record.isAutomatic,
@@ -146,7 +155,7 @@ export class Rebalancer {
     for (const rebalance of running) {
       const moves = round.moves.filter(({ task }) => task.serviceId === rebalance.service.id);
       if (moves.length > 0) requestMoves(store, rebalance.service, rebalance.record, moves, now);
-      else if (round.moves.length === 0) finish(store, rebalance);
+      else if (round.moves.length === 0) finish(store, rebalance, placement);
     }
   }
 }
@@ -169,13 +178,20 @@ function findMovable(store: Batch, { record, service }: Rebalance): Task[] | str
     : "some of its tasks are starting or being replaced";
 }
 
-function finish(store: Batch, rebalance: Rebalance): void {
-  const reason = findMovable(store, rebalance);
-  const ending =
-    typeof reason === "string"
-      ? ({ state: "skipped", reason } as const)
-      : ({ state: "done" } as const);
-  write(store, rebalance.service.id, { ...rebalance.record, ...ending });
+function finish(store: Batch, rebalance: Rebalance, placement: Placement): void {
+  const { record, service } = rebalance;
+  const movable = findMovable(store, rebalance);
+  if (typeof movable === "string") {
+    write(store, service.id, { ...record, state: "skipped", reason: movable });
+    return;
+  }
+  const count = countMisplaced({ view: store, service, tasks: movable }, placement);
+  const reason = `no node can take the ${count === 1 ? "task that breaks" : `${count} tasks that break`} a hard rule or the zone limit`;
+  write(
+    store,
+    service.id,
+    count === 0 ? { ...record, state: "done" } : { ...record, state: "failed", reason },
+  );
 }
 
 function write(store: Batch, serviceId: string, record: RebalanceRecord): void {

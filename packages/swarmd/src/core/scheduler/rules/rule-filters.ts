@@ -89,7 +89,9 @@ export function toZoneFilter({ id, spec }: Service, { nodes }: RuleWorld): RuleF
     attribute,
     passes: ({ node }, leaving) => attribute(node) !== "" && counts.at(node, leaving) < limit,
     diagnose: ({ node }) =>
-      attribute(node) === "" ? "without a zone" : `in a zone that has its ${limit}`,
+      attribute(node) === ""
+        ? `without ${spec.task.placement?.preferences[0]?.spread?.spreadDescriptor}`
+        : `in a zone at its limit of ${limit}`,
     add: (node) => counts.add(node),
   };
 }

@@ -32,21 +32,21 @@ export class PlanApi {
   }
 
   async plan(
-    { changes }: PlanChangesRequest,
+    request: PlanChangesRequest,
     signal: AbortSignal,
   ): Promise<Outcome<PlanChangesResponse>> {
     if (this.#runningCount >= plansMax)
       return refuse("resource-exhausted", `${plansMax} other plans are being computed`);
     this.#runningCount += 1;
     try {
-      return checkChangeCount(changes) ?? (await this.#plan(changes, signal));
+      return checkChangeCount(request.changes) ?? (await this.#plan(request, signal));
     } finally {
       this.#runningCount -= 1;
     }
   }
 
   async #plan(
-    changes: PlanChangesRequest["changes"],
+    { changes, serviceIds }: PlanChangesRequest,
     signal: AbortSignal,
   ): Promise<Outcome<PlanChangesResponse>> {
     const { clock, control, ids, store } = this.#options;
@@ -56,7 +56,7 @@ export class PlanApi {
     if (!fork.ok) return fork;
     const deadline = clock.now() + planMsMax;
     const work = computePlan(
-      new Planner(fork.value, ids, clock.now()),
+      new Planner(fork.value, { ids, now: clock.now(), serviceIds }),
       steps,
       () => clock.now() >= deadline,
     );
