@@ -81,7 +81,7 @@ export class TaskGroup {
     return this.#rules;
   }
 
-  /** Rules count other tasks, so they are built anew for each attempt on all nodes. */
+  /** Rules count other tasks, so they are rebuilt for each attempt on all nodes. */
   setRules(rules: ServiceRules, view: ReadView): void {
     // The sample of a shared group may have been placed long ago, and its slot says nothing about the others.
     const isAlone = rules.filters.length > 0 && this.key === uniqueKey(this.sample);
