@@ -135,14 +135,14 @@ describe.runIf(isPossible).concurrent("a deployment", { timeout }, () => {
     await hosts.until("the service on the host network", visit(8099), /^\S+$/);
   });
 
-  test("removes the first version of a config that no rollback needs", async () => {
-    for (const version of [1, 2, 3]) {
+  test("removes the first version of a config once three newer ones are deployed", async () => {
+    for (const version of [1, 2, 3, 4]) {
       const configs = `configs: {site: {content: '${version}'}}`;
       await mustDeploy("versions", `services: {web: {${web}, configs: [site]}}\n${configs}`);
     }
     const names = await hosts.local.mustCtl("config", "ls", "--format", "{{.Name}}");
     expect(names.match(/^versions_site.*/gm)).toEqual(
-      Array(2).fill(expect.stringMatching(/-\w{12}$/)),
+      Array(3).fill(expect.stringMatching(/-\w{12}$/)),
     );
   });
 

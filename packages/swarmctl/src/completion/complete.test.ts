@@ -33,6 +33,7 @@ const firstWords: readonly string[] = [
   "route",
   "certificate",
   "image",
+  "job",
   "network",
   "node",
   "secret",
@@ -53,7 +54,7 @@ describe("completion of words", () => {
   test.each([
     ["_", [...firstWords]],
     ["se", ["secret", "service"]],
-    ["svc r", ["remove", "rollback"]],
+    ["svc r", ["rebalance", "remove", "resume", "rollback"]],
     ["task _", ["cp", "exec", "inspect", "logs", "ls", "remove", "stats", "why"]],
     ["-n node in", ["inspect"]],
     ["cluster sn", ["snapshot"]],
@@ -87,7 +88,7 @@ describe("completion of words", () => {
     ["secret rm _", ["cert"]],
     ["secret create x --template-driver _", ["golang"]],
     ["service create --name x _", []],
-    ["service create --restart-m", ["--restart-max-attempts"]],
+    ["service create --restart-max-a", ["--restart-max-attempts"]],
     ["node ls --s", ["--socket"]],
     ["nonsense _", []],
     ["node nonsense _", []],
@@ -122,8 +123,10 @@ test.each([
 });
 
 test("behind the image of a service are no flags of swarmctl's", async () => {
-  expect(await candidates("service create -p 80 --restart-m")).toEqual(["--restart-max-attempts"]);
-  expect(await candidates("service create -p 80 nginx --restart-m")).toEqual([]);
+  expect(await candidates("service create -p 80 --restart-max-a")).toEqual([
+    "--restart-max-attempts",
+  ]);
+  expect(await candidates("service create -p 80 nginx --restart-max-a")).toEqual([]);
 });
 
 describe("completion scripts", () => {
