@@ -51,9 +51,12 @@ export async function survey(
   try {
     await lab.prepare(clients);
     await lab.deploy();
+    await lab.makeHealthy();
     const replaced = await lab.injectFaults();
     await lab.waitForPropagation();
     return [...(await lab.askAll(replaced)), ...(await lab.askAtStart())];
+  } catch (error) {
+    throw new Error(`${swarm}: ${describeError(error)}`, { cause: error });
   } finally {
     await lab.destroy();
   }
@@ -120,12 +123,28 @@ class SurveyLab {
     await this.#waitForContainers(workloads);
   }
 
+  /**
+   * Docker's agent subscribes to health events only after a container has started, and again once the task is running.
+   * It never recovers from a missed event, so health changes only after all containers have started.
+   */
+  async makeHealthy(): Promise<void> {
+    for (const host of hostNames) {
+      const { id } = await this.#waitFor(`ailing@${host}`);
+      await this.#hosts.engine(host).docker("exec", id, "touch", "/healthy");
+    }
+    await this.#hosts.until(
+      "both tasks of ailing to run",
+      () => this.#cli("service", "ls", "--filter", "name=ailing", "--format", "{{.Replicas}}"),
+      /^2\/2/,
+    );
+  }
+
   /** Makes one task unhealthy and kills another. Returns the killed container once it has been replaced. */
   async injectFaults(): Promise<Container> {
     const engine = this.#hosts.engine("two");
     const ailing = await this.#waitFor("ailing@two", ({ health }) => health === "healthy");
     const killed = await this.#waitFor("restarted@two");
-    await engine.docker("exec", ailing.id, "touch", "/unhealthy");
+    await engine.docker("exec", ailing.id, "rm", "/healthy");
     await engine.docker("kill", killed.id);
     await this.#waitFor("ailing@two", ({ health }) => health === "unhealthy");
     await this.#waitFor("restarted@two", ({ id }) => id !== killed.id);
@@ -214,7 +233,7 @@ class SurveyLab {
           [...addresses.values()].some((one) => records.includes(one));
         return records.length !== healthy.length || !healthy.every(isListed);
       });
-      return pending.map(({ lookup }) => lookup.name);
+      return pending.map(({ lookup }) => `${lookup.name} (got ${responseTo(lookup).records})`);
     });
   }
 

@@ -70,9 +70,9 @@ const neverHealthy = [
   "1h",
 ];
 /** As PID 1, `sleep` ignores SIGTERM, so the container keeps running after it becomes unhealthy. */
-const healthyUntilTold = [
-  ...["--health-cmd", "test ! -e /unhealthy", "--health-interval", "2s", "--health-retries", "1"],
-  ...["--stop-grace-period", "1h"],
+const healthyOnRequest = [
+  ...["--health-cmd", "test -e /healthy", "--health-interval", "1s", "--health-retries", "3"],
+  ...["--health-start-period", "1h", "--stop-grace-period", "1h"],
 ];
 
 const targets: readonly Workload[] = [
@@ -146,7 +146,7 @@ const targets: readonly Workload[] = [
     name: "ailing",
     hosts: hostNames,
     networks: front,
-    flags: healthyUntilTold,
+    flags: healthyOnRequest,
     state: "unhealthy",
     asked: "udp",
   },
