@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { chmodSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { type BuildOptions, build, type Metafile, type Plugin } from "esbuild";
+import { deferLibraries } from "./build/defer-libraries.ts";
 import { keepCompiled, swarmctlOptions, swarmdOptions } from "./lib/base/node-options.ts";
 
 /**
@@ -146,7 +147,7 @@ export async function buildPrograms(): Promise<readonly string[]> {
         js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);',
       },
       define: { "process.env.NODE_ENV": '"production"', "process.env.DEV": '"false"' },
-      plugins: [leaveOut],
+      plugins: [leaveOut, deferLibraries],
     });
     inputs.push(...findBundled(metafile));
     refuseWideLetters(output);
@@ -171,7 +172,7 @@ async function buildProgram(program: ProgramRecord): Promise<readonly string[]> 
     footer: {
       js: `};\nstarter.start(program, ${place}, require, module, __dirname, (name) => import(name));`,
     },
-    plugins: [leaveOut, partsBeside],
+    plugins: [leaveOut, deferLibraries, partsBeside],
   });
   finishText(output);
   chmodSync(output, 0o755);
