@@ -861,6 +861,20 @@ export const messages: Readonly<Record<string, string>> = {
   GetUnlockKeyResponse: `docker.swarmkit.v1.GetUnlockKeyResponse
 1 unlock_key bytes
 2 version Version non-nullable`,
+  GetUsageRequest: `swarmkit.extension.v1.GetUsageRequest
+1 node_ids string repeated
+2 service_ids string repeated
+3 with_nodes bool
+4 with_services bool
+5 with_tasks bool
+6 history_seconds uint32
+7 step_seconds uint32`,
+  GetUsageResponse: `swarmkit.extension.v1.GetUsageResponse
+1 nodes NodeUsage repeated
+2 services ServiceUsage repeated
+3 tasks TaskUsage repeated
+4 unavailable UnavailableUsage repeated
+5 step_seconds uint32`,
   GetVolumeRequest: `docker.swarmkit.v1.GetVolumeRequest
 1 volume_id string`,
   GetVolumeResponse: `docker.swarmkit.v1.GetVolumeResponse
@@ -1245,6 +1259,14 @@ export const messages: Readonly<Record<string, string>> = {
 1 trust_root bytes
 2 cert_issuer_subject bytes
 3 cert_issuer_public_key bytes`,
+  NodeUsage: `swarmkit.extension.v1.NodeUsage
+1 node_id string
+2 latest UsageSample non-nullable
+3 history UsageSample repeated
+4 cpu_count uint32
+5 memory_total_bytes uint64
+6 disk_used_bytes uint64
+7 disk_total_bytes uint64`,
   Object: `docker.swarmkit.v1.Object
 1 node Node oneof=Object
 2 service Service oneof=Object
@@ -1641,6 +1663,11 @@ export const messages: Readonly<Record<string, string>> = {
 2 running uint64
 3 wanted uint64
 4 completed uint64`,
+  ServiceUsage: `swarmkit.extension.v1.ServiceUsage
+1 service_id string
+2 latest UsageSample non-nullable
+3 history UsageSample repeated
+4 task_count uint32`,
   SessionMessage: `docker.swarmkit.v1.SessionMessage
 1 session_id string
 2 node Node
@@ -1750,6 +1777,15 @@ export const messages: Readonly<Record<string, string>> = {
 6 port_status PortStatus
 7 applied_by string
 8 applied_at Timestamp`,
+  TaskUsage: `swarmkit.extension.v1.TaskUsage
+1 task_id string
+2 latest UsageSample non-nullable
+3 history UsageSample repeated
+4 service_id string
+5 node_id string
+6 recent_cpu_cores double
+7 has_network bool
+8 has_disk bool`,
   TasksMessage: `docker.swarmkit.v1.TasksMessage
 1 tasks Task repeated`,
   TasksRequest: `docker.swarmkit.v1.TasksRequest
@@ -1762,6 +1798,9 @@ export const messages: Readonly<Record<string, string>> = {
   TopologyRequirement: `docker.swarmkit.v1.TopologyRequirement
 1 requisite Topology repeated
 2 preferred Topology repeated`,
+  UnavailableUsage: `swarmkit.extension.v1.UnavailableUsage
+1 node_id string
+2 reason string`,
   UpdateClusterRequest: `docker.swarmkit.v1.UpdateClusterRequest
 1 cluster_id string
 2 cluster_version Version
@@ -1833,6 +1872,14 @@ export const messages: Readonly<Record<string, string>> = {
 1 id string
 2 unpublished bool`,
   UpdateVolumeStatusResponse: `docker.swarmkit.v1.UpdateVolumeStatusResponse`,
+  UsageSample: `swarmkit.extension.v1.UsageSample
+1 time_ms int64
+2 cpu_cores double
+3 memory_bytes uint64
+4 disk_read_bytes_per_second uint64
+5 disk_write_bytes_per_second uint64
+6 network_receive_bytes_per_second uint64
+7 network_transmit_bytes_per_second uint64`,
   Version: `docker.swarmkit.v1.Version
 1 index uint64`,
   Volume: `docker.swarmkit.v1.Volume

@@ -434,6 +434,17 @@ export interface Services {
     /** Removes a network attachment from the caller's node. */
     readonly DetachNetwork: Method<"DetachNetworkRequest", "DetachNetworkResponse">;
   };
+  /** A client API, available on any manager and served by the leader. */
+  readonly Usage: {
+    /**
+     * Returns the latest usage and, on request, its history. A node that fails or is slow does not fail the call:
+     * it is listed in `unavailable` after at most 3 s, or 6 s with history. Unknown IDs match nothing.
+     * 
+     * Returns INVALID_ARGUMENT for more than an hour of history, and RESOURCE_EXHAUSTED if the response would have
+     * more than 20,000 rows or too many history requests are in progress.
+     */
+    readonly GetUsage: Method<"GetUsageRequest", "GetUsageResponse">;
+  };
   /** Streams changes to the store. */
   readonly Watch: {
     /**
@@ -1740,6 +1751,20 @@ export const services: Services = {
       isDeprecated: false,
       authorization: {
         roles: ["swarm-worker","swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  Usage: {
+    GetUsage: {
+      path: "/swarmkit.extension.v1.Usage/GetUsage",
+      request: "GetUsageRequest",
+      response: "GetUsageResponse",
+      clientStreaming: false,
+      serverStreaming: false,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
         insecure: false,
       },
     },

@@ -1596,6 +1596,35 @@ export interface GetUnlockKeyResponse extends Message {
   readonly version: Version;
 }
 
+/** Selects nodes and tasks, and the kinds of row to return for them. */
+export interface GetUsageRequest extends Message {
+  /** Full IDs. Empty selects all nodes. */
+  readonly nodeIds: readonly string[];
+  /** Full IDs. Selects only these services, their tasks, and the nodes that run them. Empty selects all services. */
+  readonly serviceIds: readonly string[];
+  readonly withNodes: boolean;
+  readonly withServices: boolean;
+  readonly withTasks: boolean;
+  /** How much history to add to each row, up to 3,600. 0 for none. */
+  readonly historySeconds: number;
+  /**
+   * The time between history points. It is rounded up to a multiple of 5, and raised until the nodes send at most
+   * 30,000 points in total.
+   */
+  readonly stepSeconds: number;
+}
+
+/** Rows are in no particular order. A task has a row from its second sample until it stops. */
+export interface GetUsageResponse extends Message {
+  readonly nodes: readonly NodeUsage[];
+  readonly services: readonly ServiceUsage[];
+  readonly tasks: readonly TaskUsage[];
+  /** The selected nodes whose figures are missing from the rows. */
+  readonly unavailable: readonly UnavailableUsage[];
+  /** The step that was used. 0 without history. */
+  readonly stepSeconds: number;
+}
+
 /** Identifies the volume to return. */
 export interface GetVolumeRequest extends Message {
   readonly volumeId: string;
@@ -2403,6 +2432,19 @@ export interface NodeTLSInfo extends Message {
   readonly certIssuerSubject: Uint8Array;
   /** The issuer's public key info as raw DER bytes. */
   readonly certIssuerPublicKey: Uint8Array;
+}
+
+/** The usage of a whole host, including programs that are not tasks. */
+export interface NodeUsage extends Message {
+  readonly nodeId: string;
+  readonly latest: UsageSample;
+  /** Oldest first. Steps without samples are omitted. */
+  readonly history: readonly UsageSample[];
+  readonly cpuCount: number;
+  readonly memoryTotalBytes: number;
+  /** Space on the file system that holds the tasks' data. Both are 0 if it is unknown. */
+  readonly diskUsedBytes: number;
+  readonly diskTotalBytes: number;
 }
 
 /** A store object of any kind. */
@@ -3301,6 +3343,16 @@ export interface ServiceTaskCounts extends Message {
   readonly completed: number;
 }
 
+/** The sum over a service's tasks on the selected nodes. */
+export interface ServiceUsage extends Message {
+  readonly serviceId: string;
+  readonly latest: UsageSample;
+  /** Oldest first. Includes tasks that have stopped since. Steps without samples are omitted. */
+  readonly history: readonly UsageSample[];
+  /** The number of tasks in `latest`. 0 if only history remains. */
+  readonly taskCount: number;
+}
+
 /** The swarm state that a node needs. Each message contains the full state. */
 export interface SessionMessage extends Message {
   readonly sessionId: string;
@@ -3532,6 +3584,22 @@ export interface TaskStatus extends Message {
   readonly appliedAt?: Timestamp | undefined;
 }
 
+/** The usage of a running task. */
+export interface TaskUsage extends Message {
+  readonly taskId: string;
+  readonly latest: UsageSample;
+  /** Oldest first. Steps without samples are omitted. */
+  readonly history: readonly UsageSample[];
+  readonly serviceId: string;
+  readonly nodeId: string;
+  /** The average over the last 30 s. */
+  readonly recentCpuCores: number;
+  /** False if the task's traffic cannot be measured, as on the host's network. The network rates are then 0. */
+  readonly hasNetwork: boolean;
+  /** False if the kernel does not account for the task's disk I/O. The disk rates are then 0. */
+  readonly hasDisk: boolean;
+}
+
 /** The full list of the node's tasks. */
 export interface TasksMessage extends Message {
   readonly tasks: readonly Task[];
@@ -3557,6 +3625,13 @@ export interface Topology extends Message {
 export interface TopologyRequirement extends Message {
   readonly requisite: readonly Topology[];
   readonly preferred: readonly Topology[];
+}
+
+/** A node that did not report. */
+export interface UnavailableUsage extends Message {
+  readonly nodeId: string;
+  /** A message for users that names the node. */
+  readonly reason: string;
 }
 
 /** Specifies an update to a cluster object. */
@@ -3709,6 +3784,20 @@ export interface UpdateVolumeStatusRequestVolumeStatusUpdate extends Message {
 
 /** An empty acknowledgment, sent before the updates are written to the store. */
 export interface UpdateVolumeStatusResponse extends Message {}
+
+/** Usage averaged over one sampling interval or one history step. */
+export interface UsageSample extends Message {
+  /** The end of the interval on the leader's clock, in milliseconds since the Unix epoch. Set only in a history. */
+  readonly timeMs: number;
+  /** 1.5 means one and a half cores, which `docker stats` shows as 150%. */
+  readonly cpuCores: number;
+  /** Excludes reclaimable page cache. */
+  readonly memoryBytes: number;
+  readonly diskReadBytesPerSecond: number;
+  readonly diskWriteBytesPerSecond: number;
+  readonly networkReceiveBytesPerSecond: number;
+  readonly networkTransmitBytesPerSecond: number;
+}
 
 /** The version of an object. An update must specify the version that it modifies. */
 export interface Version extends Message {
@@ -4047,6 +4136,8 @@ export interface MessageTypes {
   readonly GetTaskResponse: GetTaskResponse;
   readonly GetUnlockKeyRequest: GetUnlockKeyRequest;
   readonly GetUnlockKeyResponse: GetUnlockKeyResponse;
+  readonly GetUsageRequest: GetUsageRequest;
+  readonly GetUsageResponse: GetUsageResponse;
   readonly GetVolumeRequest: GetVolumeRequest;
   readonly GetVolumeResponse: GetVolumeResponse;
   readonly GlobalJob: GlobalJob;
@@ -4149,6 +4240,7 @@ export interface MessageTypes {
   readonly NodeSpec: NodeSpec;
   readonly NodeStatus: NodeStatus;
   readonly NodeTLSInfo: NodeTLSInfo;
+  readonly NodeUsage: NodeUsage;
   readonly Object: Object;
   readonly ObjectCount: ObjectCount;
   readonly OrchestrationConfig: OrchestrationConfig;
@@ -4258,6 +4350,7 @@ export interface MessageTypes {
   readonly ServicePlace: ServicePlace;
   readonly ServiceSpec: ServiceSpec;
   readonly ServiceTaskCounts: ServiceTaskCounts;
+  readonly ServiceUsage: ServiceUsage;
   readonly SessionMessage: SessionMessage;
   readonly SessionRequest: SessionRequest;
   readonly Snapshot: Snapshot;
@@ -4278,11 +4371,13 @@ export interface MessageTypes {
   readonly TaskPage: TaskPage;
   readonly TaskSpec: TaskSpec;
   readonly TaskStatus: TaskStatus;
+  readonly TaskUsage: TaskUsage;
   readonly TasksMessage: TasksMessage;
   readonly TasksRequest: TasksRequest;
   readonly Timestamp: Timestamp;
   readonly Topology: Topology;
   readonly TopologyRequirement: TopologyRequirement;
+  readonly UnavailableUsage: UnavailableUsage;
   readonly UpdateClusterRequest: UpdateClusterRequest;
   readonly UpdateClusterResponse: UpdateClusterResponse;
   readonly UpdateConfig: UpdateConfig;
@@ -4305,6 +4400,7 @@ export interface MessageTypes {
   readonly UpdateVolumeStatusRequest: UpdateVolumeStatusRequest;
   readonly UpdateVolumeStatusRequestVolumeStatusUpdate: UpdateVolumeStatusRequestVolumeStatusUpdate;
   readonly UpdateVolumeStatusResponse: UpdateVolumeStatusResponse;
+  readonly UsageSample: UsageSample;
   readonly Version: Version;
   readonly Volume: Volume;
   readonly VolumeAccessMode: VolumeAccessMode;

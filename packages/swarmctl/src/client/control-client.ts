@@ -31,6 +31,7 @@ type Methods = Services["Control"] &
   Services["Gateway"] &
   Services["Placements"] &
   Services["Releases"] &
+  Services["Usage"] &
   Pick<Services["PushedImages"], "RemoveImage"> &
   Pick<Services["Lists"], "CountTasks">;
 

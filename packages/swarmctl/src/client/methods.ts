@@ -8,6 +8,7 @@ export function findMethod(name: ManagerMethod): Method {
   if (name === "FindBlobs") return services.Blobs.FindBlobs;
   if (name === "RemoveImage") return services.PushedImages.RemoveImage;
   if (name === "CountTasks") return services.Lists.CountTasks;
+  if (name === "GetUsage") return services.Usage.GetUsage;
   if (name === "CheckChanges") return services.DryRun.CheckChanges;
   if (isMethodOf(services.Placements, name)) return services.Placements[name];
   if (isMethodOf(services.Releases, name)) return services.Releases[name];
