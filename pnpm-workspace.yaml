@@ -9,8 +9,10 @@ publicHoistPattern:
   - "@grpc/grpc-js"
   - "@types/node"
   - "@types/ws"
+  - axe-core
   - esbuild
   - fast-check
+  - playwright-core
   - typescript
   - vitest
   - ws
@@ -21,12 +23,18 @@ catalog:
   "@biomejs/biome": 2.6.8
   "@grpc/grpc-js": 1.14.7
   "@noble/ciphers": 2.4.0
+  "@tanstack/react-virtual": 3.15.4
   "@types/dns-packet": 5.6.5
   "@types/dockerode": 4.0.2
   "@types/node": 24.19.2
   "@types/node-forge": 1.3.14
   "@types/react": 19.3.4
+  "@types/react-dom": 19.3.0
   "@types/ws": 8.18.2
+  "@xterm/addon-fit": 0.11.0
+  "@xterm/xterm": 6.0.0
+  anser: 2.4.0
+  axe-core: 4.14.1
   commander: 15.1.0
   croner: 11.2.0
   dns-packet: 5.6.1
@@ -37,12 +45,15 @@ catalog:
   long: 5.3.2
   node-forge: 1.4.3
   pino: 10.4.0
+  playwright-core: 1.66.1
   prom-client: 15.1.3
   protobufjs: 8.8.1
   re2js: 2.10.0
   react: 19.3.1
+  react-dom: 19.3.1
   sorted-btree: 2.1.0
   typescript: 7.0.2
+  uplot: 1.6.32
   vitest: 5.1.1
   ws: 8.23.4
   yaml: 2.9.1

@@ -1,10 +1,11 @@
 // Bundles the two programs into packages/*/dist/{swarmd,swarmctl}.cjs. They depend only on the pinned major version of
-// Node. Two rarely used parts of swarmctl are separate bundles, loaded on demand.
+// Node. Rarely used parts of swarmctl are separate bundles, loaded on demand.
 import { createHash } from "node:crypto";
 import { chmodSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { type BuildOptions, build, type Metafile, type Plugin } from "esbuild";
 import { deferLibraries } from "./build/defer-libraries.ts";
+import { buildPage } from "./build-page.ts";
 import { keepCompiled, swarmctlOptions, swarmdOptions } from "./lib/base/node-options.ts";
 
 /**
@@ -46,6 +47,12 @@ const parts = [
     name: /\/compose\.ts$/,
     entry: "packages/swarmctl/src/stack/compose.ts",
     output: "packages/swarmctl/dist/swarmctl-compose.mjs",
+  },
+  {
+    name: /\/run-web\.ts$/,
+    entry: "packages/swarmctl/src/web/server/run-web.ts",
+    output: "packages/swarmctl/dist/swarmctl-web.mjs",
+    embedsPage: true,
   },
 ];
 
@@ -135,7 +142,9 @@ export async function buildPrograms(): Promise<readonly string[]> {
   for (const program of programs) {
     inputs.push(...(await buildProgram(program)));
   }
-  for (const { entry, output } of parts) {
+  const page = await buildPage();
+  inputs.push(...findBundled(page.metafile));
+  for (const { entry, output, embedsPage } of parts) {
     const { metafile } = await build({
       ...common,
       minifyIdentifiers: true,
@@ -146,7 +155,14 @@ export async function buildPrograms(): Promise<readonly string[]> {
       banner: {
         js: 'import { createRequire } from "node:module"; const require = createRequire(import.meta.url);',
       },
-      define: { "process.env.NODE_ENV": '"production"', "process.env.DEV": '"false"' },
+      define: {
+        "process.env.NODE_ENV": '"production"',
+        "process.env.DEV": '"false"',
+        // Stops ws from looking for its optional native modules.
+        "process.env.WS_NO_BUFFER_UTIL": '"true"',
+        "process.env.WS_NO_UTF_8_VALIDATE": '"true"',
+        ...(embedsPage && { embeddedPage: JSON.stringify(page.assets) }),
+      },
       plugins: [leaveOut, deferLibraries],
     });
     inputs.push(...findBundled(metafile));

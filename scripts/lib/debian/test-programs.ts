@@ -22,6 +22,7 @@ const hostPackages = {
 const packageOfProgram = {
   ...hostPackages,
   "ansible-inventory": "ansible-core",
+  chromium: "chromium",
   debootstrap: "debootstrap",
   dig: "bind9-dnsutils",
   "docker-registry": "docker-registry",
