@@ -1,0 +1,104 @@
+// Everything that a user interface can read and do. `top` calls it in process, and the page over a WebSocket.
+// All arguments and results survive JSON, except listeners and the console's bytes. No promise rejects.
+import type { QueryName, QueryRequest, QueryResult } from "./queries.ts";
+import type { NodeActionKind, Reason, ViewUpdate } from "./summaries.ts";
+
+export interface Failure extends Reason {
+  readonly what: string;
+}
+
+export type Outcome<Value> =
+  | { readonly ok: true; readonly value: Value }
+  | { readonly ok: false; readonly failure: Failure };
+
+export type Action =
+  | { readonly kind: "scale"; readonly serviceId: string; readonly replicas: number }
+  /** Without a revision, it restores the previous configuration. */
+  | { readonly kind: "rollback"; readonly serviceId: string; readonly revision?: number }
+  | { readonly kind: "restart" | "promote" | "run-job"; readonly serviceId: string }
+  | { readonly kind: NodeActionKind; readonly nodeId: string };
+
+export interface PlanStep {
+  readonly action: "start" | "replace" | "move" | "stop" | "wait";
+  readonly task: string;
+  /** Node names, or empty. */
+  readonly from: string;
+  readonly to: string;
+}
+
+export interface ActionPlan {
+  /** Such as "Scale web from 2 to 5 replicas". */
+  readonly title: string;
+  /** The equivalent command line. */
+  readonly command: string;
+  /** The settings that would change. */
+  readonly changes: readonly string[];
+  /** Such as "Tasks: 3 to start". */
+  readonly summary: string;
+  readonly steps: readonly PlanStep[];
+  readonly warnings: readonly string[];
+  /** Identifies the configuration that was planned against. */
+  readonly basis: string;
+}
+
+export interface LogRequest {
+  readonly kind: "service" | "task";
+  readonly id: string;
+  /** The number of earlier lines of each task. */
+  readonly tail: number;
+}
+
+export interface LogLine {
+  readonly at: number;
+  readonly taskId: string;
+  /** Such as `web.1`. */
+  readonly task: string;
+  readonly stream: "stdout" | "stderr";
+  /** Without the newline. It may contain escape sequences. */
+  readonly text: string;
+}
+
+export interface StreamListener<Data, Result> {
+  /** If it returns a promise, the stream waits for it. */
+  readonly onData: (data: Data) => void | Promise<void>;
+  /** Called once, unless the caller has closed the stream. */
+  readonly onEnd: (outcome: Outcome<Result>) => void;
+}
+
+export type LogListener = StreamListener<readonly LogLine[], null>;
+export type ConsoleListener = StreamListener<Uint8Array, { readonly exitCode: number }>;
+
+export interface ConsoleSize {
+  readonly columns: number;
+  readonly rows: number;
+}
+
+export interface ConsoleRequest extends ConsoleSize {
+  readonly taskId: string;
+}
+
+export interface TaskConsole {
+  write(bytes: Uint8Array): void;
+  resize(size: ConsoleSize): void;
+  close(): void;
+}
+
+export interface ViewSession {
+  /** Sends a snapshot, then at most ten updates a second, which may be snapshots too. Returns a stop function. */
+  subscribe(listener: (update: ViewUpdate) => void): () => void;
+  query<Name extends QueryName>(
+    name: Name,
+    request: QueryRequest<Name>,
+  ): Promise<Outcome<QueryResult<Name>>>;
+  /** Changes nothing. */
+  plan(action: Action): Promise<Outcome<ActionPlan>>;
+  /**
+   * Resolves with a message once the managers have accepted the change. Fails if the configuration is no longer the
+   * plan's `basis`, because the user has then confirmed something else.
+   */
+  apply(action: Action, basis: string): Promise<Outcome<string>>;
+  /** Returns a stop function. */
+  followLogs(request: LogRequest, listener: LogListener): () => void;
+  /** Runs bash, or else sh, on a pseudo-terminal in the task's container. */
+  openConsole(request: ConsoleRequest, listener: ConsoleListener): TaskConsole;
+}

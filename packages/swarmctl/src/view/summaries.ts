@@ -1,0 +1,206 @@
+// The rows that the user interfaces show. They survive JSON, and hold no secrets or environment values.
+// Times are Unix milliseconds, or 0 if there is none. Strings may hold users' text, which a renderer must escape.
+import type { TaskState } from "@swarmkit/proto/types";
+
+export interface Reason {
+  readonly why: string;
+  readonly remedy: string;
+}
+
+/** 0 means that the amount is not set. */
+export interface Resources {
+  readonly cpuCores: number;
+  readonly memoryBytes: number;
+}
+
+/** Worst first. `stopped` means that no task is desired, and `scheduled` marks a cron job. */
+export const healthOrder = [
+  "failing",
+  "degraded",
+  "paused",
+  "updating",
+  "starting",
+  "healthy",
+  "completed",
+  "scheduled",
+  "stopped",
+] as const;
+
+export type Health = (typeof healthOrder)[number];
+
+/** What is wrong with a service or a node, in the words of `task why`. Each has at most one problem. */
+export interface Problem {
+  /** The ID of the service or node. */
+  readonly id: string;
+  readonly kind: "service" | "node";
+  readonly name: string;
+  readonly severity: "error" | "warning";
+  /** A sentence, such as "Task web.2 is waiting for a node". */
+  readonly title: string;
+  readonly reasons: readonly Reason[];
+  /** The task that is explained, or empty. */
+  readonly taskId: string;
+  /** The last change of the task, update or node. */
+  readonly changedAt: number;
+}
+
+export interface StackSummary {
+  /** Equal to the name. */
+  readonly id: string;
+  readonly name: string;
+  /** The worst health of its services. */
+  readonly health: Health;
+  readonly services: number;
+  readonly running: number;
+  readonly desired: number;
+}
+
+export interface ServiceCounts {
+  /** As in `service ls`. */
+  readonly running: number;
+  readonly desired: number;
+  /** Slots whose task is on its way to running. */
+  readonly starting: number;
+  /** Slots whose task has failed, keeps crashing or cannot be placed. */
+  readonly failing: number;
+  /** Completed slots of a job's current run. */
+  readonly completed: number;
+}
+
+export interface RolloutSummary {
+  readonly state:
+    | "updating"
+    | "paused"
+    | "completed"
+    | "rolling back"
+    | "rollback paused"
+    | "rolled back";
+  readonly message: string;
+  /** Why a paused update is held, if it is. `promotion` means that canaries wait for the `promote` action. */
+  readonly hold: "" | "hook" | "hook-failed" | "promotion" | "canary-failed" | "paused";
+  /** Running tasks of the current version, and of earlier ones. */
+  readonly updated: number;
+  readonly outdated: number;
+  readonly previousImage: string;
+  readonly startedAt: number;
+  readonly completedAt: number;
+}
+
+/** The policy. The `autoscaling` query returns what the autoscaler is doing. */
+export interface AutoscaleSummary {
+  readonly min: number;
+  readonly max: number;
+  /** Targets, or 0 if not set. */
+  readonly cpuPercent: number;
+  readonly memoryPercent: number;
+}
+
+export type ServiceActionKind = "scale" | "restart" | "rollback" | "promote" | "run-job";
+export type NodeActionKind = "drain" | "activate";
+
+export interface ServiceSummary {
+  readonly id: string;
+  readonly name: string;
+  /** Empty outside a stack. */
+  readonly stack: string;
+  /** For a run of a cron job or a hook, the service that it belongs to. Otherwise empty. */
+  readonly ownerId: string;
+  readonly mode: "replicated" | "global" | "replicated-job" | "global-job" | "cron";
+  readonly image: string;
+  readonly health: Health;
+  readonly counts: ServiceCounts;
+  /** Published ports, such as `8080:80/tcp`. */
+  readonly ports: readonly string[];
+  /** Per task. */
+  readonly reservations: Resources;
+  readonly limits: Resources;
+  /** The latest update. */
+  readonly rollout: RolloutSummary | undefined;
+  readonly autoscale: AutoscaleSummary | undefined;
+  /** The actions that apply to it now. */
+  readonly actions: readonly ServiceActionKind[];
+  readonly updatedAt: number;
+}
+
+/** A coarse task state, for choosing a color. */
+export type TaskPhase =
+  | "pending"
+  | "starting"
+  | "running"
+  | "stopping"
+  | "completed"
+  | "failed"
+  | "stopped";
+
+export interface TaskSummary {
+  readonly id: string;
+  /** Such as `web.1`. */
+  readonly name: string;
+  readonly serviceId: string;
+  /** Empty until the task is scheduled. */
+  readonly nodeId: string;
+  readonly slot: number;
+  readonly image: string;
+  readonly state: TaskState;
+  readonly desiredState: TaskState;
+  readonly phase: TaskPhase;
+  /** False once it has terminated or was told to stop. */
+  readonly isActive: boolean;
+  /** Whether it runs an earlier version of its service. */
+  readonly isOutdated: boolean;
+  readonly error: string;
+  readonly changedAt: number;
+}
+
+export interface NodeSummary {
+  readonly id: string;
+  readonly name: string;
+  readonly address: string;
+  readonly role: "manager" | "worker";
+  readonly state: "ready" | "down" | "disconnected" | "unknown" | "pending";
+  readonly availability: "active" | "pause" | "drain";
+  /** Empty for a worker. */
+  readonly managerStatus: "" | "leader" | "reachable" | "unreachable" | "unknown";
+  /** Such as `linux/x86_64`. */
+  readonly platform: string;
+  /** The swarmd version. Empty for a Docker node. */
+  readonly version: string;
+  readonly capacity: Resources;
+  /** The sum of its active tasks' reservations. */
+  readonly reserved: Resources;
+  readonly runningTasks: number;
+  readonly actions: readonly NodeActionKind[];
+}
+
+export interface Connection {
+  /** The rows are empty while `connecting`, and stale while `reconnecting`. `failed` is final. */
+  readonly state: "connecting" | "live" | "reconnecting" | "failed";
+  /** The cause of `reconnecting` or `failed`. */
+  readonly message: string;
+}
+
+/** The row type of each live table. */
+export interface ViewRows {
+  readonly problems: Problem;
+  readonly stacks: StackSummary;
+  readonly services: ServiceSummary;
+  readonly nodes: NodeSummary;
+  readonly tasks: TaskSummary;
+}
+
+export type TableName = keyof ViewRows;
+
+export interface TablePatch<Row> {
+  /** New and changed rows, in no particular order. */
+  readonly set: readonly Row[];
+  readonly removed: readonly string[];
+}
+
+/** Unchanged tables are omitted. */
+export type TablePatches = { readonly [Name in TableName]?: TablePatch<ViewRows[Name]> };
+
+/** A snapshot replaces all tables, and a patch changes them. */
+export interface ViewUpdate extends TablePatches {
+  readonly kind: "snapshot" | "patch";
+  readonly connection: Connection;
+}
