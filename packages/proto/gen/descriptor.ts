@@ -752,6 +752,10 @@ export const messages: Readonly<Record<string, string>> = {
 2 method string
 3 path string
 4 headers string map`,
+  EventGap: `swarmkit.extension.v1.EventGap
+1 category string
+2 version uint64
+3 time_ms uint64`,
   ExchangeNotice: `swarmkit.extension.v1.ExchangeNotice
 1 exchange_id string
 2 is_over bool`,
@@ -1035,6 +1039,20 @@ export const messages: Readonly<Record<string, string>> = {
 4 name_prefixes string repeated`,
   ListConfigsResponse: `docker.swarmkit.v1.ListConfigsResponse
 1 configs Config repeated`,
+  ListEventsRequest: `swarmkit.extension.v1.ListEventsRequest
+1 since_ms uint64
+2 until_ms uint64
+3 kinds string repeated
+4 actions string repeated
+5 service string
+6 node string
+7 after_version uint64
+8 newest uint32`,
+  ListEventsResponse: `swarmkit.extension.v1.ListEventsResponse
+1 events SwarmEvent repeated
+2 version uint64
+3 has_more bool
+4 gaps EventGap repeated`,
   ListNetworksRequest: `docker.swarmkit.v1.ListNetworksRequest
 1 filters ListNetworksRequestFilters`,
   ListNetworksRequestFilters: `docker.swarmkit.v1.ListNetworksRequest.Filters
@@ -1734,6 +1752,19 @@ export const messages: Readonly<Record<string, string>> = {
 2 selector LogSelector
 3 options LogSubscriptionOptions
 4 close bool`,
+  SwarmEvent: `swarmkit.extension.v1.SwarmEvent
+1 version uint64
+2 time_ms uint64
+3 kind string
+4 action string
+5 object_id string
+6 name string
+7 message string
+8 service_id string
+9 service_name string
+10 node_id string
+11 node_name string
+12 changes string map`,
   Task: `docker.swarmkit.v1.Task
 1 id string
 2 meta Meta non-nullable

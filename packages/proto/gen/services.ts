@@ -266,6 +266,11 @@ export interface Services {
      */
     readonly CallEngine: Method<"EngineRequest", "EngineAnswer">;
   };
+  /** A client API. Each manager serves it from its own replica, so it works without a quorum. */
+  readonly Events: {
+    /** Returns one page of the events that match all filters. */
+    readonly ListEvents: Method<"ListEventsRequest", "ListEventsResponse">;
+  };
   /** Served by the leader. No response contains a private key. */
   readonly Gateway: {
     /** Returns the ACME settings, the routes and the certificates. */
@@ -1294,6 +1299,20 @@ export const services: Services = {
       response: "EngineAnswer",
       clientStreaming: true,
       serverStreaming: true,
+      isDeprecated: false,
+      authorization: {
+        roles: ["swarm-manager"],
+        insecure: false,
+      },
+    },
+  },
+  Events: {
+    ListEvents: {
+      path: "/swarmkit.extension.v1.Events/ListEvents",
+      request: "ListEventsRequest",
+      response: "ListEventsResponse",
+      clientStreaming: false,
+      serverStreaming: false,
       isDeprecated: false,
       authorization: {
         roles: ["swarm-manager"],

@@ -1345,6 +1345,14 @@ export interface EngineRequestHead extends Message {
   readonly headers: Readonly<Record<string, string>>;
 }
 
+/** Events up to this point may be missing, because they were dropped or never recorded. */
+export interface EventGap extends Message {
+  /** `objects`, `task-failures` or `tasks`. Each category has its own size limit. */
+  readonly category: string;
+  readonly version: number;
+  readonly timeMs: number;
+}
+
 /** Tells a node to open a stream for an exchange, or to cancel the exchange. */
 export interface ExchangeNotice extends Message {
   readonly exchangeId: string;
@@ -1971,6 +1979,34 @@ export interface ListConfigsRequestFilters extends Message {
 /** Returns the matching configs. */
 export interface ListConfigsResponse extends Message {
   readonly configs: readonly Config[];
+}
+
+/** Selects events. An unset filter matches everything. Times are inclusive, in milliseconds since the Unix epoch. */
+export interface ListEventsRequest extends Message {
+  readonly sinceMs: number;
+  readonly untilMs: number;
+  readonly kinds: readonly string[];
+  readonly actions: readonly string[];
+  /** The full ID or name of a service, which may have been removed. Includes its tasks and autoscaler decisions. */
+  readonly service: string;
+  /** The full ID or name of a node, which may have been removed. Includes its tasks. */
+  readonly node: string;
+  /** The `version` of the previous response, from any manager. */
+  readonly afterVersion: number;
+  /** Returns only this many of the newest matches, at most 1,000. */
+  readonly newest: number;
+}
+
+/** A page of events. */
+export interface ListEventsResponse extends Message {
+  /** Oldest first. */
+  readonly events: readonly SwarmEvent[];
+  /** The version up to which the history was searched. */
+  readonly version: number;
+  /** Whether the history continues after `version`. The page may be empty even so. */
+  readonly hasMore: boolean;
+  /** The gaps that may hide matching events. */
+  readonly gaps: readonly EventGap[];
 }
 
 /** Requests a list of networks, optionally filtered. */
@@ -3492,6 +3528,28 @@ export interface SubscriptionMessage extends Message {
   readonly close: boolean;
 }
 
+/** A summary of a change to one object. */
+export interface SwarmEvent extends Message {
+  /** The Raft index of the change. The events of one transaction share it. */
+  readonly version: number;
+  /** By the leader's clock. */
+  readonly timeMs: number;
+  /** `autoscale`, `certificate`, `cluster`, `config`, `network`, `node`, `secret`, `service`, `task` or `volume`. */
+  readonly kind: string;
+  /** `create`, `update` or `remove`. */
+  readonly action: string;
+  readonly objectId: string;
+  readonly name: string;
+  /** The object's new state, for people. It may contain control characters. */
+  readonly message: string;
+  readonly serviceId: string;
+  readonly serviceName: string;
+  readonly nodeId: string;
+  readonly nodeName: string;
+  /** What an update changed in a service or node, under Docker's keys, such as `replicas.old` and `replicas.new`. */
+  readonly changes: Readonly<Record<string, string>>;
+}
+
 /**
  * A single execution of a service in one slot or on one node. A task never runs twice; a restart
  * replaces it with a new task.
@@ -4097,6 +4155,7 @@ export interface MessageTypes {
   readonly EngineRequest: EngineRequest;
   readonly EngineRequestEnd: EngineRequestEnd;
   readonly EngineRequestHead: EngineRequestHead;
+  readonly EventGap: EventGap;
   readonly ExchangeNotice: ExchangeNotice;
   readonly Extension: Extension;
   readonly ExternalCA: ExternalCA;
@@ -4186,6 +4245,8 @@ export interface MessageTypes {
   readonly ListConfigsRequest: ListConfigsRequest;
   readonly ListConfigsRequestFilters: ListConfigsRequestFilters;
   readonly ListConfigsResponse: ListConfigsResponse;
+  readonly ListEventsRequest: ListEventsRequest;
+  readonly ListEventsResponse: ListEventsResponse;
   readonly ListNetworksRequest: ListNetworksRequest;
   readonly ListNetworksRequestFilters: ListNetworksRequestFilters;
   readonly ListNetworksResponse: ListNetworksResponse;
@@ -4366,6 +4427,7 @@ export interface MessageTypes {
   readonly SubscribeLogsMessage: SubscribeLogsMessage;
   readonly SubscribeLogsRequest: SubscribeLogsRequest;
   readonly SubscriptionMessage: SubscriptionMessage;
+  readonly SwarmEvent: SwarmEvent;
   readonly Task: Task;
   readonly TaskDefaults: TaskDefaults;
   readonly TaskPage: TaskPage;

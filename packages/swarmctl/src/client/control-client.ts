@@ -26,6 +26,7 @@ import type { NodeStatus } from "./node-status.ts";
 type Methods = Services["Control"] &
   Pick<Services["CA"], "GetUnlockKey"> &
   Services["DryRun"] &
+  Services["Events"] &
   Services["Images"] &
   Pick<Services["Blobs"], "FindBlobs"> &
   Services["Gateway"] &

@@ -10,6 +10,7 @@ export function findMethod(name: ManagerMethod): Method {
   if (name === "CountTasks") return services.Lists.CountTasks;
   if (name === "GetUsage") return services.Usage.GetUsage;
   if (name === "CheckChanges") return services.DryRun.CheckChanges;
+  if (name === "ListEvents") return services.Events.ListEvents;
   if (isMethodOf(services.Placements, name)) return services.Placements[name];
   if (isMethodOf(services.Releases, name)) return services.Releases[name];
   return isMethodOf(services.Gateway, name) ? services.Gateway[name] : services.Control[name];
