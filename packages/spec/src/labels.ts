@@ -74,6 +74,7 @@ export const resourceKinds = {
   slot: "swarmkit.ts.slot",
   move: "swarmkit.ts.move",
   drain: "swarmkit.ts.drain",
+  autoscale: "swarmkit.ts.autoscale",
   backup: "swarmkit.ts.backup",
   image: "swarmkit.ts.image",
   imageTag: "swarmkit.ts.image-tag",

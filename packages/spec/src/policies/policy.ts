@@ -41,6 +41,8 @@ interface PolicyRecord<T> {
   readonly controlsReleases?: boolean;
   /** True if a leader that ignores the policy would put tasks where they must not run. */
   readonly restrictsPlacement?: boolean;
+  /** True if a leader that ignores the policy would leave a service with too few replicas. */
+  readonly controlsReplicas?: boolean;
   /** For a policy that nodes apply to containers: what a node needs for a value other than the default. */
   requires?(value: T): NodeFeature;
 }
