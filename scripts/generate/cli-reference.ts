@@ -5,7 +5,7 @@ import {
   topLevelVerbs,
   type Verb,
 } from "../../packages/swarmctl/src/commands/command-tree.ts";
-import { globalFlags } from "../../packages/swarmctl/src/global-flags.ts";
+import { globalFlags } from "../../packages/swarmctl/src/framework/global-flags.ts";
 import { parseFlags } from "../../packages/swarmd/src/shell/node/flags.ts";
 import {
   type DocumentedFlag,

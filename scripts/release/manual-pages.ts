@@ -5,8 +5,8 @@ import {
   topLevelVerbs,
   type Verb,
 } from "../../packages/swarmctl/src/commands/command-tree.ts";
-import type { AnyCommand } from "../../packages/swarmctl/src/define-command.ts";
-import { globalFlags } from "../../packages/swarmctl/src/global-flags.ts";
+import type { AnyCommand } from "../../packages/swarmctl/src/framework/define-command.ts";
+import { globalFlags } from "../../packages/swarmctl/src/framework/global-flags.ts";
 import {
   type DocumentedFlag,
   formatArguments,

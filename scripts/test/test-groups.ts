@@ -4,8 +4,8 @@
 export const ioTests: readonly string[] = [
   "packages/swarmd/src/shell/**/*.test.ts",
   "packages/raft/src/readme.test.ts",
-  "packages/swarmctl/src/{client,completion,contexts,ssh}/**/*.test.ts",
-  "packages/swarmctl/src/{create-file,docker-login,main,read-input}.test.ts",
+  "packages/swarmctl/src/{client,completion,contexts,ssh,system}/**/*.test.ts",
+  "packages/swarmctl/src/main.test.ts",
   "packages/swarmctl/src/hosts/{facts-script,shell-host}.test.ts",
 ];
 

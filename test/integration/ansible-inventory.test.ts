@@ -5,10 +5,10 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
-import { findFile } from "../../packages/swarmctl/src/find-file.ts";
 import { loadVariableFiles } from "../../packages/swarmctl/src/hosts/up/inventory/load-variable-files.ts";
 import { readInventory } from "../../packages/swarmctl/src/hosts/up/inventory/read-inventory.ts";
 import { Problems, readYaml } from "../../packages/swarmctl/src/stack/compose.ts";
+import { findFile } from "../../packages/swarmctl/src/system/find-file.ts";
 import { run } from "../../scripts/lib/base/run.ts";
 import { hasProgramsFor } from "../../scripts/lib/debian/test-programs.ts";
 

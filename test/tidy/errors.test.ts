@@ -1,6 +1,6 @@
 // docs/reference/errors.md lists exactly the codes that the programs have, and none is declared without being used.
 import { expect, test } from "vitest";
-import { exitCodes } from "../../packages/swarmctl/src/errors.ts";
+import { exitCodes } from "../../packages/swarmctl/src/base/errors.ts";
 import type { ApiCode } from "../../packages/swarmd/src/core/lib/outcome.ts";
 import { toStatus } from "../../packages/swarmd/src/shell/grpc/rpc-error.ts";
 import { firstCode, readTable } from "./markdown.ts";

@@ -2,7 +2,7 @@
 import { globSync } from "node:fs";
 import { expect, test } from "vitest";
 import { type Policy, policyTables } from "../../packages/spec/src/policies/index.ts";
-import { flagName } from "../../packages/swarmctl/src/define-command.ts";
+import { flagName } from "../../packages/swarmctl/src/framework/define-command.ts";
 import { readText } from "./repository.ts";
 
 const page = "docs/reference/policies.md";

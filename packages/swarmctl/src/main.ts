@@ -2,14 +2,14 @@
 import { setTimeout } from "node:timers/promises";
 import { isatty } from "node:tty";
 import { isDeepStrictEqual } from "node:util";
-import type { ByteOutput } from "./byte-output.ts";
+import type { ByteOutput } from "./base/byte-output.ts";
+import { CliError } from "./base/errors.ts";
 import type { ControlClient } from "./client/control-client.ts";
 import { ContextStore, findSettingsFolder } from "./contexts/context-store.ts";
-import { CliError } from "./errors.ts";
+import { startEarly } from "./contexts/start-early.ts";
+import type { ConnectOptions, ShowTop, Terminal, World } from "./framework/world.ts";
 import type { ManagerPlace } from "./ssh/manager-place.ts";
 import { openTunnel, type Tunnel } from "./ssh/open-tunnel.ts";
-import { startEarly } from "./ssh/start-early.ts";
-import type { ConnectOptions, ShowTop, Terminal, World } from "./world.ts";
 
 const words: readonly string[] = process.argv.slice(2);
 const contexts = new ContextStore(findSettingsFolder(process.env));
@@ -42,23 +42,23 @@ const world: World = {
   writeError: (text) => void process.stderr.write(text),
   outputs: { stdout: toByteOutput(process.stdout), stderr: toByteOutput(process.stderr) },
   createFile: async (path, options) => {
-    const { createFile } = await import("./create-file.ts");
+    const { createFile } = await import("./system/create-file.ts");
     return await createFile(path, options);
   },
   folder: process.cwd(),
   contexts,
   findFile: async (path) => {
-    const { findFile } = await import("./find-file.ts");
+    const { findFile } = await import("./system/find-file.ts");
     return await findFile(path);
   },
   findHost: async () => {
     const { ShellHost } = await import("./hosts/shell-host.ts");
     return new ShellHost(interruption.signal);
   },
-  openLocalEngine: async () => (await import("./images/local-engine.ts")).localEngine,
-  openLocalFiles: async () => (await import("./local-files.ts")).localFiles,
+  openLocalEngine: async () => (await import("./system/local-engine.ts")).localEngine,
+  openLocalFiles: async () => (await import("./system/local-files.ts")).localFiles,
   openKeyboard: async () => {
-    const { openKeyboard } = await import("./keyboard.ts");
+    const { openKeyboard } = await import("./program/keyboard.ts");
     return openKeyboard();
   },
   hosts: {
@@ -77,11 +77,11 @@ const world: World = {
   },
   confirm: isInputTerminal && process.stderr.isTTY ? confirm : undefined,
   readInput: async (path) => {
-    const { readInput } = await import("./read-input.ts");
+    const { readInput } = await import("./system/read-input.ts");
     return await readInput(path, interruption.signal);
   },
   findRegistryAuth: async (registry) => {
-    const { findRegistryAuth } = await import("./docker-login.ts");
+    const { findRegistryAuth } = await import("./system/docker-login.ts");
     const { signal } = interruption;
     const warn = (text: string): void => void process.stderr.write(text);
     return await findRegistryAuth(registry, { environment: process.env, signal, warn });
@@ -183,7 +183,7 @@ process.once("beforeExit", () => {
 });
 
 // Load the rest of the program while ssh is connecting.
-void import("./program.ts").then(async ({ runProgram }) => {
+void import("./program/program.ts").then(async ({ runProgram }) => {
   process.exitCode = await runProgram(words, world);
   // Close the early tunnel if the command never used it.
   earlyTunnel?.close();

@@ -1,5 +1,5 @@
 // Errors for transport failures between swarmctl and swarmd, as opposed to requests that a manager rejects.
-import { CliError } from "../errors.ts";
+import { CliError } from "../base/errors.ts";
 import type { NodeStatus } from "./node-status.ts";
 
 /** The connection closed during a request. */

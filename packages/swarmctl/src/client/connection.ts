@@ -2,7 +2,7 @@
 // server's first frame is SETTINGS. If the connection closes before that frame, the server has processed nothing, so it
 // is safe to retry with TLS.
 import { connect as connectSocket, type Socket } from "node:net";
-import { CliError } from "../errors.ts";
+import { CliError } from "../base/errors.ts";
 import { interrupted, noManager, notSwarmd, socketUnreachable, timedOut } from "./call-errors.ts";
 import { Http2Connection } from "./http2/http2-connection.ts";
 import { keepAwake } from "./keep-awake.ts";

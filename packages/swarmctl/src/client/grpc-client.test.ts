@@ -3,7 +3,7 @@ import { createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { CliError } from "../errors.ts";
+import { CliError } from "../base/errors.ts";
 import { listenGrpc, listenHttp2, type TestServer } from "../testing/grpc-server.ts";
 import type { ControlClient } from "./control-client.ts";
 import { type ClientOptions, createGrpcClient } from "./grpc-client.ts";

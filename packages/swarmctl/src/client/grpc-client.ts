@@ -2,7 +2,7 @@
 // commands take to run.
 import { type Codec, getCodec, type Method, services } from "@swarmkit/proto";
 import type { DeepPartial, MessageName, MessageTypes } from "@swarmkit/proto/types";
-import { version } from "../version.ts";
+import { version } from "../base/version.ts";
 import { type ConnectOptions, openConnection } from "./connection.ts";
 import type { ControlClient, ManagerMethod } from "./control-client.ts";
 import { readEngineReply, toEngineRequests } from "./engine-call.ts";

@@ -2,8 +2,8 @@
 // operations that need no manager.
 import { getCodec, services } from "@swarmkit/proto";
 import type { DeepPartial, LeaveSwarmRequest, LeaveSwarmResponse } from "@swarmkit/proto/types";
-import { CliError } from "../errors.ts";
-import { version } from "../version.ts";
+import { CliError } from "../base/errors.ts";
+import { version } from "../base/version.ts";
 import { type ConnectOptions, openConnection } from "./connection.ts";
 import { readNodeStatus } from "./node-status.ts";
 import { callUnary } from "./unary-call.ts";

@@ -1,5 +1,5 @@
 // Maps gRPC statuses to user-facing errors.
-import { CliError, type ErrorKind } from "../errors.ts";
+import { CliError, type ErrorKind } from "../base/errors.ts";
 
 /** An error status returned by a manager. */
 export class RpcError extends Error {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { CliError } from "../errors.ts";
+import { CliError } from "../base/errors.ts";
 import { listenGrpc, listenHttp2, type TestServer } from "../testing/grpc-server.ts";
 import type { ControlClient } from "./control-client.ts";
 import { createGrpcClient } from "./grpc-client.ts";

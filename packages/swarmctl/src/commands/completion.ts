@@ -1,6 +1,6 @@
+import { usageError } from "../base/errors.ts";
 import { completionScripts } from "../completion/scripts.ts";
-import { type AnyCommand, defineCommand } from "../define-command.ts";
-import { usageError } from "../errors.ts";
+import { type AnyCommand, defineCommand } from "../framework/define-command.ts";
 
 const shells = Object.keys(completionScripts);
 

@@ -1,8 +1,8 @@
 import type { DeepPartial, Node } from "@swarmkit/proto/types";
 import { expect, test } from "vitest";
+import { CliError } from "../base/errors.ts";
 import type { NodeStatus } from "../client/node-status.ts";
 import { RpcError } from "../client/rpc-error.ts";
-import { CliError } from "../errors.ts";
 import { aNode, testNowMs } from "../testing/builders.ts";
 import type { Handlers } from "../testing/fake-client.ts";
 import { fakeCluster } from "../testing/fake-cluster.ts";

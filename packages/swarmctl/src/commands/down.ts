@@ -1,11 +1,13 @@
 import type { Node } from "@swarmkit/proto/types";
 import { isWanted } from "@swarmkit/spec";
 import { localVolumesOf } from "@swarmkit/spec/stateful";
-import type { CommandContext } from "../context.ts";
-import { type AnyCommand, defineCommand, type FlagValues } from "../define-command.ts";
-import { CliError, usageError } from "../errors.ts";
+import { CliError, usageError } from "../base/errors.ts";
+import { inTurns } from "../base/in-turns.ts";
+import { type YesFlag, yesFlag } from "../flags/yes-flag.ts";
 import { placeName } from "../format/task-event.ts";
 import { nameVolumes } from "../format/unprotected-volumes.ts";
+import type { CommandContext } from "../framework/context.ts";
+import { type AnyCommand, defineCommand, type FlagValues } from "../framework/define-command.ts";
 import { readTasks, tasksStep } from "../hosts/down/down-steps.ts";
 import { describeDown, findObstacle, planDown } from "../hosts/down/plan-down.ts";
 import { DownRun } from "../hosts/run/down-run.ts";
@@ -16,8 +18,6 @@ import type { DesiredHost } from "../hosts/up/desired-host.ts";
 import { nodesStep } from "../hosts/up/steps.ts";
 import type { SurveyedHost } from "../hosts/up/survey.ts";
 import { readNodes } from "../hosts/up/swarm-node.ts";
-import { inTurns } from "./in-turns.ts";
-import { type YesFlag, yesFlag } from "./stack/yes-flag.ts";
 
 interface Flags extends InventoryFlag, YesFlag {
   readonly purge: boolean;

@@ -4,21 +4,21 @@ import { type Parsed, parseEach, refuse } from "@swarmkit/spec/words";
 import { parseChoice } from "../args/choice.ts";
 import { parseSince } from "../args/since.ts";
 import { parseWholeNumber } from "../args/whole-number.ts";
+import { CliError, usageError } from "../base/errors.ts";
 import { RpcError } from "../client/rpc-error.ts";
-import type { CommandContext } from "../context.ts";
+import { actionName, formatEvent, kindOf } from "../format/events.ts";
+import { formatJsonLine } from "../format/json.ts";
+import type { CommandContext } from "../framework/context.ts";
 import {
   type AnyCommand,
   defineCommand,
   type FlagRecords,
   type FlagValues,
   type ListFlag,
-} from "../define-command.ts";
-import { CliError, usageError } from "../errors.ts";
-import { actionName, formatEvent, kindOf } from "../format/events.ts";
-import { formatJsonLine } from "../format/json.ts";
-import { findNode, findService } from "./find-object.ts";
-import { followEvents } from "./follow-events.ts";
-import { loadNodeNames } from "./load-names.ts";
+} from "../framework/define-command.ts";
+import { findNode, findService } from "../operations/find-object.ts";
+import { followEvents } from "../operations/follow-events.ts";
+import { loadNodeNames } from "../operations/load-names.ts";
 
 interface Flags {
   readonly kind: readonly Kind[];

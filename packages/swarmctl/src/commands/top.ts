@@ -1,5 +1,5 @@
-import { type AnyCommand, defineCommand } from "../define-command.ts";
-import { usageError } from "../errors.ts";
+import { usageError } from "../base/errors.ts";
+import { type AnyCommand, defineCommand } from "../framework/define-command.ts";
 import { watchSwarm } from "./watch-swarm.ts";
 
 export const topCommand: AnyCommand = defineCommand<object>({

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { HostAccess } from "../hosts/run/host-access.ts";
+import type { HostAccess } from "../framework/host-access.ts";
 import { surveyScript } from "../hosts/up/survey.ts";
 import { noHosts, tellFacts } from "../testing/fake-hosts.ts";
 import { FakeSwarmHosts } from "../testing/fake-swarm-hosts.ts";

@@ -1,8 +1,9 @@
 import { noComma } from "../args/commas.ts";
 import { parseTexts } from "../args/text.ts";
-import type { CommandContext } from "../context.ts";
-import { type AnyCommand, defineCommand } from "../define-command.ts";
-import { CliError } from "../errors.ts";
+import { CliError } from "../base/errors.ts";
+import { choiceFlag } from "../flags/choice-flag.ts";
+import type { CommandContext } from "../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../framework/define-command.ts";
 import { checkResults } from "../hosts/run/check-results.ts";
 import { HostRunner } from "../hosts/run/host-runner.ts";
 import { type InventoryFlag, inventoryFlag, loadHosts } from "../hosts/run/load-hosts.ts";
@@ -13,7 +14,6 @@ import type { Role } from "../hosts/up/desired-host.ts";
 import { formatPlan, formatResults, formatSettingChanges } from "../hosts/up/format-up.ts";
 import { readSettingFlags } from "../hosts/up/setting-flags.ts";
 import { describeTarget } from "../ssh/target.ts";
-import { choiceFlag } from "./choice-flag.ts";
 
 interface Flags extends InventoryFlag {
   readonly package: readonly string[];

@@ -1,6 +1,6 @@
-import { type AnyCommand, defineCommand } from "../define-command.ts";
-import { version, versionText } from "../version.ts";
-import { type ReportFlags, reportFlags, writeReport } from "./inspect-output.ts";
+import { version, versionText } from "../base/version.ts";
+import { type AnyCommand, defineCommand } from "../framework/define-command.ts";
+import { type ReportFlags, reportFlags, writeReport } from "../output/inspect-output.ts";
 
 export const versionCommand: AnyCommand = defineCommand<ReportFlags>({
   summary: "Print the version",

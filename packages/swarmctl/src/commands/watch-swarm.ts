@@ -1,11 +1,12 @@
 // Keeps a live snapshot of the swarm: lists all objects, applies watch events, and starts over if the stream is
 // interrupted. Manager reachability is not stored in any object and produces no events, so it is polled.
 import type { Node, Service, Task, WatchMessage } from "@swarmkit/proto/types";
+import { ObjectTable } from "../base/object-table.ts";
+import { TimedIterator } from "../base/timed-iterator.ts";
 import { RpcError } from "../client/rpc-error.ts";
-import type { CommandContext } from "../context.ts";
+import { describeTrouble, isPassing } from "../client/trouble.ts";
 import { toPrintable } from "../format/printable.ts";
-import { ObjectTable } from "../object-table.ts";
-import { TimedIterator } from "../timed-iterator.ts";
+import type { CommandContext } from "../framework/context.ts";
 import {
   type ManagerStatuses,
   sameStatuses,
@@ -13,7 +14,6 @@ import {
   withStatuses,
 } from "../top/manager-statuses.ts";
 import type { Swarm, SwarmSnapshot } from "../top/swarm.ts";
-import { describeTrouble, isPassing } from "./trouble.ts";
 
 /** Minimum interval between snapshots. A busy swarm changes faster than a person can read. */
 const frameMs = 200;

@@ -1,19 +1,19 @@
 // Computes shell completions. Errors are swallowed, because the shell would print them in the middle of the user's
 // command line.
 import { isCalled, type Noun, nouns, topLevelVerbs, type Verb } from "../commands/command-tree.ts";
-import { connectLater } from "../connect-later.ts";
 import { type ContextStore, defaultContext } from "../contexts/context-store.ts";
 import type { PlaceFlags } from "../contexts/find-place.ts";
+import { toPrintable } from "../format/printable.ts";
+import { connectLater } from "../framework/connect-later.ts";
 import {
   type AnyCommand,
   type AnyFlag,
   flagName,
   flagNames,
   type ObjectKind,
-} from "../define-command.ts";
-import { toPrintable } from "../format/printable.ts";
-import { globalFlags } from "../global-flags.ts";
-import type { World } from "../world.ts";
+} from "../framework/define-command.ts";
+import { globalFlags } from "../framework/global-flags.ts";
+import type { World } from "../framework/world.ts";
 import { type Candidate, loadCandidates } from "./load-candidates.ts";
 
 /** Request timeout. Completion must feel immediate. */

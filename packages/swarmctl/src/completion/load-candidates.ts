@@ -1,7 +1,7 @@
 import type { Task } from "@swarmkit/proto/types";
 import { isCurrent } from "@swarmkit/spec";
 import type { ControlClient } from "../client/control-client.ts";
-import type { ObjectKind } from "../define-command.ts";
+import type { ObjectKind } from "../framework/define-command.ts";
 
 /** A completion candidate. */
 export interface Candidate {

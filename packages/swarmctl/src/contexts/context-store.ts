@@ -3,8 +3,8 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { CliError, usageError } from "../errors.ts";
-import { describeFileTrouble } from "../file-trouble.ts";
+import { CliError, usageError } from "../base/errors.ts";
+import { describeFileTrouble } from "../base/file-trouble.ts";
 
 export interface StoredContext {
   /** In the syntax of `--host`. */
@@ -102,7 +102,7 @@ async function write(
   text: string,
   options: { readonly replaces: boolean },
 ): Promise<void> {
-  const { createFile } = await import("../create-file.ts");
+  const { createFile } = await import("../system/create-file.ts");
   const file = await createFile(path, options);
   try {
     await file.write(Buffer.from(text));

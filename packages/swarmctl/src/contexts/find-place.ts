@@ -1,7 +1,7 @@
 // Selects the manager with Docker's precedence: flags, then environment variables, then the current context.
 import type { Parsed } from "@swarmkit/spec/words";
 import { defaultSocketPath, parseSocketPath } from "../args/socket-path.ts";
-import { CliError, usageError } from "../errors.ts";
+import { CliError, usageError } from "../base/errors.ts";
 import { type ManagerPlace, parseManagerPlace } from "../ssh/manager-place.ts";
 import { type ContextStore, defaultContext } from "./context-store.ts";
 

@@ -1,6 +1,6 @@
 import { decodeText } from "../args/decode-text.ts";
-import type { CommandContext } from "../context.ts";
-import { usageError } from "../errors.ts";
+import { usageError } from "../base/errors.ts";
+import type { CommandContext } from "../framework/context.ts";
 
 /** Reads a text file in any common encoding. The manager validates the PEM in it. */
 export async function readPem(context: CommandContext, path: string): Promise<string> {

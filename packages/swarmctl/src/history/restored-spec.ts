@@ -4,7 +4,7 @@ import { parseImageName } from "@swarmkit/spec";
 import { findPushedDigest, imageRecords } from "@swarmkit/spec/images";
 import type { ControlClient } from "../client/control-client.ts";
 import { listRecords } from "../client/records.ts";
-import { findChanges } from "../stack/find-changes.ts";
+import { findChanges } from "../diff/find-changes.ts";
 
 /** Tasks that already run the restored version must not be replaced because of a counter or a default. */
 export function toRestoredSpec(service: Service, target: ServiceSpec): ServiceSpec {

@@ -1,6 +1,6 @@
 import { parseNumberWithin } from "../args/whole-number.ts";
-import type { ValueFlag } from "../define-command.ts";
-import { CliError } from "../errors.ts";
+import { CliError } from "../base/errors.ts";
+import type { ValueFlag } from "../framework/define-command.ts";
 
 export const revisionFlag: ValueFlag<number> = {
   kind: "value",

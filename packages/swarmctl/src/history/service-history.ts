@@ -10,7 +10,7 @@ import {
 } from "@swarmkit/spec/releases";
 import type { ControlClient } from "../client/control-client.ts";
 import { listRecordsOf } from "../client/records.ts";
-import { findChanges } from "../stack/find-changes.ts";
+import { findChanges } from "../diff/find-changes.ts";
 
 export interface ServiceRevision extends Revision {
   /** Undefined if it was too large to keep. */

@@ -4,7 +4,7 @@ import type { Node } from "@swarmkit/proto/types";
 import type { NodeStatus } from "../client/node-status.ts";
 import { nameSome, nodeName } from "../format/names.ts";
 import { findNetworkHealth } from "../format/network-health.ts";
-import type { ManagerProbe } from "../world.ts";
+import type { ManagerProbe } from "../framework/world.ts";
 import { checkResilience, type ResilienceFacts } from "./check-resilience.ts";
 import type { Finding } from "./finding.ts";
 import { setClock, showLog } from "./host-commands.ts";

@@ -1,12 +1,12 @@
 // Diagnoses this host for `doctor`, using its shell, its swarmd, the managers that swarmd knows, and the swarm state.
 import { isGateway } from "@swarmkit/spec/gateway";
 import { backupKey, backupRecords } from "@swarmkit/spec/stateful";
+import { CliError } from "../base/errors.ts";
 import type { NodeStatus } from "../client/node-status.ts";
 import { listRecords } from "../client/records.ts";
 import { RpcError } from "../client/rpc-error.ts";
-import type { CommandContext } from "../context.ts";
-import { CliError } from "../errors.ts";
-import type { ManagerProbe } from "../world.ts";
+import type { CommandContext } from "../framework/context.ts";
+import type { ManagerProbe } from "../framework/world.ts";
 import { checkHost } from "./check-host.ts";
 import { checkNode, type SwarmSnapshot } from "./check-node.ts";
 import { hasJustFailed } from "./check-swarmd.ts";

@@ -1,8 +1,8 @@
 // Runs scripts in the local host's shell, and probes managers from this host.
 import { spawn } from "node:child_process";
 import { type ClientHttp2Session, connect } from "node:http2";
-import { CliError } from "../errors.ts";
-import type { ManagerProbe, ThisHost } from "../world.ts";
+import { CliError } from "../base/errors.ts";
+import type { ManagerProbe, ThisHost } from "../framework/world.ts";
 
 /** After this timeout, the script's partial output is used. */
 const scriptMsMax = 60_000;

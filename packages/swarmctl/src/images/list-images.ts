@@ -1,8 +1,8 @@
 // Reads the swarm's pushed images.
 import { findUsers, imageRecords, parseBlobs, tagRecords } from "@swarmkit/spec/images";
 import { listRecords } from "../client/records.ts";
-import type { CommandContext } from "../context.ts";
 import type { ListedImage } from "../format/images.ts";
+import type { CommandContext } from "../framework/context.ts";
 
 /** Returns one entry for each name, and one for each image that has lost its name. The newest comes first. */
 export async function listImages({ client }: CommandContext): Promise<readonly ListedImage[]> {

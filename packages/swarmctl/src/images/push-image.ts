@@ -10,13 +10,13 @@ import {
   toPushedName,
   toPushedReference,
 } from "@swarmkit/spec/images";
+import { CliError, usageError } from "../base/errors.ts";
 import { RpcError } from "../client/rpc-error.ts";
-import { ProgressOutput } from "../commands/progress-output.ts";
-import { describeTrouble, isPassing } from "../commands/trouble.ts";
-import type { CommandContext } from "../context.ts";
-import { CliError, usageError } from "../errors.ts";
+import { describeTrouble, isPassing } from "../client/trouble.ts";
 import { formatBytes } from "../format/quantity.ts";
-import type { SavedImage } from "./saved-image.ts";
+import type { CommandContext } from "../framework/context.ts";
+import { ProgressOutput } from "../operations/progress-output.ts";
+import type { SavedImage } from "../system/saved-image.ts";
 
 export interface LocalImage {
   /** The name in the swarm. */

@@ -1,7 +1,7 @@
 // Reports conflicts on a service's published ports while a command waits for the service.
 import type { Node, Service, WatchMessage } from "@swarmkit/proto/types";
+import { ObjectTable } from "../base/object-table.ts";
 import { describeTakenPort, findPortProblems } from "../format/taken-ports.ts";
-import { ObjectTable } from "../object-table.ts";
 
 export class PortReporter {
   #nodes = new ObjectTable<Node>([]);

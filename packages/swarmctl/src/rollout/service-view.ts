@@ -1,6 +1,6 @@
 // A cache of a service and its tasks during a wait, built from a list and later events.
 import type { Service, Task, WatchMessageEvent } from "@swarmkit/proto/types";
-import { ObjectTable } from "../object-table.ts";
+import { ObjectTable } from "../base/object-table.ts";
 
 export interface ListedService {
   readonly service: Service;

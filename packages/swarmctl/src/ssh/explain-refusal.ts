@@ -1,9 +1,9 @@
 // Diagnoses why swarmd's socket on a remote host is unreachable although ssh has connected.
 import { execFile } from "node:child_process";
 import { basename } from "node:path";
+import { CliError } from "../base/errors.ts";
 import { noManager } from "../client/call-errors.ts";
 import { readNodeStatus } from "../client/node-status.ts";
-import { CliError } from "../errors.ts";
 import { describeSshCommand } from "./explain-ssh.ts";
 import type { FarPlace, Tunnel } from "./open-tunnel.ts";
 import { toRemoteCommand } from "./remote-command.ts";

@@ -1,5 +1,5 @@
 // Translates ssh's error output into swarmctl errors with a remedy.
-import { CliError, type ErrorKind } from "../errors.ts";
+import { CliError, type ErrorKind } from "../base/errors.ts";
 import { describeTarget, type SshTarget, sshArguments } from "./target.ts";
 
 interface Reason {

@@ -1,9 +1,10 @@
 // Applies a plan. After each stage and each conflict, it reads the swarm and plans again, so it finishes only when the
 // swarm matches the files. The next deployment resumes an interrupted one in the same way.
+
+import { CliError } from "../base/errors.ts";
 import { RpcError } from "../client/rpc-error.ts";
-import { RetryBudget } from "../commands/retry-budget.ts";
-import type { CommandContext } from "../context.ts";
-import { CliError } from "../errors.ts";
+import type { CommandContext } from "../framework/context.ts";
+import { RetryBudget } from "../operations/retry-budget.ts";
 import { DeploymentRecord, toIntent } from "./deployment-record.ts";
 import type { Changes, ObjectChange, ServiceChange } from "./list-changes.ts";
 import { type Prepared, planAndCheck } from "./plan-and-check.ts";

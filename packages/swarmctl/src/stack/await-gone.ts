@@ -1,8 +1,9 @@
 // Waits until the tasks of removed services are gone.
-import { RetryBudget } from "../commands/retry-budget.ts";
-import type { CommandContext } from "../context.ts";
-import { CliError } from "../errors.ts";
-import { TimedIterator } from "../timed-iterator.ts";
+
+import { CliError } from "../base/errors.ts";
+import { TimedIterator } from "../base/timed-iterator.ts";
+import type { CommandContext } from "../framework/context.ts";
+import { RetryBudget } from "../operations/retry-budget.ts";
 
 /** Watch action bits. A watch accepts only 100 entries, so this one is not filtered by service. */
 const [updated, removed] = [2, 4];

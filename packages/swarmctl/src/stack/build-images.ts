@@ -6,8 +6,8 @@ import { defaultPlacement, meetsConstraints } from "@swarmkit/spec";
 import type { StackService } from "@swarmkit/spec/compose";
 import { formatPlatform, toPlacementPlatform } from "@swarmkit/spec/images";
 import { hasFeature } from "@swarmkit/spec/policies";
-import type { CommandContext } from "../context.ts";
-import { CliError } from "../errors.ts";
+import { CliError } from "../base/errors.ts";
+import type { CommandContext } from "../framework/context.ts";
 import { type LocalImage, openLocalImage } from "../images/push-image.ts";
 
 /** The images of one deployment, by service name. Services can share one. */

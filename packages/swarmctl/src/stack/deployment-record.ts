@@ -4,9 +4,9 @@
 import { createHash } from "node:crypto";
 import type { Resource } from "@swarmkit/proto/types";
 import { resourceKinds } from "@swarmkit/spec/labels";
+import { CliError } from "../base/errors.ts";
 import { isOutOfSequence, RpcError } from "../client/rpc-error.ts";
-import type { CommandContext } from "../context.ts";
-import { CliError } from "../errors.ts";
+import type { CommandContext } from "../framework/context.ts";
 import { digestOf } from "./data-plan.ts";
 import type { PlanInput } from "./plan.ts";
 

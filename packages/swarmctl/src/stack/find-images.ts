@@ -6,10 +6,10 @@ import type { StackService } from "@swarmkit/spec/compose";
 import { isPushedImage } from "@swarmkit/spec/images";
 import { pullPolicy } from "@swarmkit/spec/policies";
 import { imageLabel } from "@swarmkit/spec/stack";
-import { findImageChange, type ImageChange } from "../commands/service/find-image-change.ts";
-import type { CommandContext } from "../context.ts";
-import { CliError, usageError } from "../errors.ts";
+import { CliError, usageError } from "../base/errors.ts";
 import { toMs } from "../format/time.ts";
+import type { CommandContext } from "../framework/context.ts";
+import { findImageChange, type ImageChange } from "../operations/service/find-image-change.ts";
 
 /** When to resolve a tag to a digest: on every deployment, when the image in the file changes, or never. */
 export type ImageLookup = "always" | "changed" | "never";

@@ -2,7 +2,7 @@
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { isJob, isWanted } from "@swarmkit/spec";
 import { describeCurrent, type RevisionOutcome } from "@swarmkit/spec/releases";
-import { findChanges } from "./find-changes.ts";
+import { findChanges } from "../diff/find-changes.ts";
 import { nameOf, ofStack, type Present } from "./present.ts";
 import type { StackRevision } from "./stack-history.ts";
 

@@ -1,4 +1,4 @@
-import { CliError } from "../errors.ts";
+import { CliError } from "../base/errors.ts";
 
 export type Compose = typeof import("./compose.ts");
 

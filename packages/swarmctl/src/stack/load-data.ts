@@ -2,7 +2,7 @@
 
 import { secretBytesLimit } from "@swarmkit/spec";
 import type { Problems, Stack, StackData, StackService } from "@swarmkit/spec/compose";
-import type { CommandContext } from "../context.ts";
+import type { CommandContext } from "../framework/context.ts";
 import type { DataKind, WantedData } from "./data-plan.ts";
 
 type Noting = Pick<Problems, "refuse">;

@@ -1,8 +1,8 @@
 // Loads the Compose files given on the command line.
 import type { FileAnswer, LoadedProject, Loading } from "@swarmkit/spec/compose";
 import { decodeLeniently, notText } from "../args/decode-text.ts";
-import type { CommandContext } from "../context.ts";
-import type { FlagValues } from "../define-command.ts";
+import type { CommandContext } from "../framework/context.ts";
+import type { FlagValues } from "../framework/define-command.ts";
 import { type FileFlags, filesOf } from "./file-flags.ts";
 import { type Compose, loadCompose } from "./load-compose.ts";
 import { reportProblems } from "./report-problems.ts";

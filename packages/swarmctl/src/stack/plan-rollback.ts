@@ -3,11 +3,11 @@
 import type { DeepPartial, PlannedChange, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isJob, modeOf } from "@swarmkit/spec";
 import { dependenciesOf, restartsLabel } from "@swarmkit/spec/stack";
+import { CliError } from "../base/errors.ts";
 import { dryRun } from "../client/dry-run.ts";
-import type { CommandContext } from "../context.ts";
-import { CliError } from "../errors.ts";
+import { findChanges } from "../diff/find-changes.ts";
+import type { CommandContext } from "../framework/context.ts";
 import { findLostImages, toRestoredSpec } from "../history/restored-spec.ts";
-import { findChanges } from "./find-changes.ts";
 import type { Line } from "./format-plan.ts";
 import { isSameRelease, judgeLatest, specsOf } from "./judge-revisions.ts";
 import { placeholderId } from "./plan.ts";

@@ -1,7 +1,6 @@
 // Plans everything that a deployment will do, before any change is made.
 
 import type { Stack } from "@swarmkit/spec/compose";
-import { numberOf, seriesOf } from "../versions/series.ts";
 import {
   type Comparisons,
   type DataKind,
@@ -13,6 +12,7 @@ import {
 import { findRemovals, type Removal } from "./find-removals.ts";
 import { type NetworkStep, planNetworks } from "./network-plan.ts";
 import { byName, type Described, nameOf, ofStack, type Present } from "./present.ts";
+import { numberOf, seriesOf } from "./series.ts";
 import {
   type FileObject,
   planServices,

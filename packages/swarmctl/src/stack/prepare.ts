@@ -2,9 +2,9 @@
 
 import type { Node } from "@swarmkit/proto/types";
 import { parseChoice } from "../args/choice.ts";
-import type { CommandContext } from "../context.ts";
-import type { FlagRecords, FlagValues } from "../define-command.ts";
-import { usageError } from "../errors.ts";
+import { usageError } from "../base/errors.ts";
+import type { CommandContext } from "../framework/context.ts";
+import type { FlagRecords, FlagValues } from "../framework/define-command.ts";
 import type { LocalImage } from "../images/push-image.ts";
 import { BuiltImages } from "./build-images.ts";
 import { type FileFlags, fileFlags } from "./file-flags.ts";

@@ -2,7 +2,7 @@
 import type { Config, Network, Node, Secret, Service, Task, Volume } from "@swarmkit/proto/types";
 import { stackOf } from "@swarmkit/spec/stack";
 import { isUnknownCall } from "../client/rpc-error.ts";
-import type { CommandContext } from "../context.ts";
+import type { CommandContext } from "../framework/context.ts";
 
 export interface Present {
   /** Keys the digests that identify secret data without revealing it. */

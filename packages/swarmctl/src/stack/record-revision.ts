@@ -1,10 +1,10 @@
 // Keeps a stack's history around a deployment or a rollback.
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import type { RevisionOutcome } from "@swarmkit/spec/releases";
+import { CliError, type ErrorKind } from "../base/errors.ts";
 import { RpcError } from "../client/rpc-error.ts";
-import type { CommandContext } from "../context.ts";
-import { CliError, type ErrorKind } from "../errors.ts";
 import { toPrintable } from "../format/printable.ts";
+import type { CommandContext } from "../framework/context.ts";
 import {
   describeDifferences,
   isPartlyRolledBack,

@@ -1,9 +1,9 @@
 // Removes the objects of a stack.
 import { runRecords } from "@swarmkit/spec/releases";
+import { CliError } from "../base/errors.ts";
 import { listRecords } from "../client/records.ts";
 import { RpcError } from "../client/rpc-error.ts";
-import type { CommandContext } from "../context.ts";
-import { CliError } from "../errors.ts";
+import type { CommandContext } from "../framework/context.ts";
 import { awaitGone } from "./await-gone.ts";
 import type { Removal, RemovedKind } from "./find-removals.ts";
 

@@ -1,6 +1,6 @@
 import { Problems } from "@swarmkit/spec/compose";
 import { describe, expect, test } from "vitest";
-import { CliError } from "../errors.ts";
+import { CliError } from "../base/errors.ts";
 import { reportProblems } from "./report-problems.ts";
 
 const text = { why: "it is so", remedy: "change it" };

@@ -1,13 +1,13 @@
 // Adds to a stack's plan what the deployment would do to the tasks.
 
 import { getCodec } from "@swarmkit/proto";
+import { CliError } from "../base/errors.ts";
 import { RpcError } from "../client/rpc-error.ts";
-import { type DryRunFlags, exitAsFlagged, loadTaskPlan } from "../commands/dry-run.ts";
-import type { CommandContext } from "../context.ts";
-import type { FlagValues } from "../define-command.ts";
-import { CliError } from "../errors.ts";
+import { type DryRunFlags, exitAsFlagged, loadTaskPlan } from "../flags/dry-run.ts";
 import { toPrintable } from "../format/printable.ts";
 import { formatTaskPlan } from "../format/task-plan.ts";
+import type { CommandContext } from "../framework/context.ts";
+import type { FlagValues } from "../framework/define-command.ts";
 import { toRequests } from "./list-changes.ts";
 import type { Prepared } from "./plan-and-check.ts";
 import { withoutPlainData } from "./validate-changes.ts";

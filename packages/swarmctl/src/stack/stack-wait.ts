@@ -1,12 +1,12 @@
 // Waits for all services of a deployment, changed or not, and shows the last log lines of a failed task.
 
 import type { Service, Task } from "@swarmkit/proto/types";
-import { showHookLog, showLastLines } from "../commands/last-log-lines.ts";
-import { endOf, explainInterruptedWait } from "../commands/service/rollout-errors.ts";
-import { ServicesWatch, type WatchFailure } from "../commands/service/services-watch.ts";
-import type { CommandContext } from "../context.ts";
 import { toPrintable } from "../format/printable.ts";
 import { toMs } from "../format/time.ts";
+import type { CommandContext } from "../framework/context.ts";
+import { showHookLog, showLastLines } from "../operations/last-log-lines.ts";
+import { endOf, explainInterruptedWait } from "../operations/service/rollout-errors.ts";
+import { ServicesWatch, type WatchFailure } from "../operations/service/services-watch.ts";
 import { hasHookFailed, monitorMs } from "../rollout/judge.ts";
 import { nameOf } from "./present.ts";
 

@@ -19,10 +19,10 @@ import {
 } from "@swarmkit/spec/policies";
 import { findRefusedField } from "@swarmkit/spec/stack";
 import { dryRun } from "../client/dry-run.ts";
-import { checkManagers } from "../commands/service/check-policies.ts";
-import type { CommandContext } from "../context.ts";
+import { toKey } from "../diff/find-changes.ts";
+import type { CommandContext } from "../framework/context.ts";
+import { checkManagers } from "../operations/service/check-policies.ts";
 import type { Comparisons, DataStep } from "./data-plan.ts";
-import { toKey } from "./find-changes.ts";
 import { type Changes, changeData, type ObjectChange, toRequests } from "./list-changes.ts";
 import type { Present } from "./present.ts";
 

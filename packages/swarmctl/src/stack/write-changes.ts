@@ -2,10 +2,10 @@
 
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { routesOf } from "@swarmkit/spec/gateway";
+import { CliError } from "../base/errors.ts";
 import { isOutOfSequence, RpcError } from "../client/rpc-error.ts";
-import { changeNewest } from "../commands/change-newest.ts";
-import type { CommandContext } from "../context.ts";
-import { CliError } from "../errors.ts";
+import type { CommandContext } from "../framework/context.ts";
+import { changeNewest } from "../operations/change-newest.ts";
 import { awaitGone } from "./await-gone.ts";
 import type { ObjectChange, ServiceChange } from "./list-changes.ts";
 import { nameOf } from "./present.ts";

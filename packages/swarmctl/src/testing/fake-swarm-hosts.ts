@@ -1,7 +1,8 @@
 // A swarm of in-memory hosts for testing the sequencing and decisions of `up`. The scripts themselves are tested on
 // real hosts.
+
+import type { HostAccess } from "../framework/host-access.ts";
 import { factMark } from "../hosts/facts-script.ts";
-import type { HostAccess } from "../hosts/run/host-access.ts";
 import type { Role } from "../hosts/up/desired-host.ts";
 import { nodesStep, type Step } from "../hosts/up/steps.ts";
 import { surveyScript } from "../hosts/up/survey.ts";

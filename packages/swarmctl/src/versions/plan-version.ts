@@ -19,8 +19,8 @@ import {
   type WantedData,
 } from "../stack/data-plan.ts";
 import { nameOf } from "../stack/present.ts";
+import { numberOf, seriesOf } from "../stack/series.ts";
 import type { FileObject } from "../stack/service-plan.ts";
-import { numberOf, seriesOf } from "./series.ts";
 
 /** Versions that are kept although nothing uses them, so that `service rollback --to` can return to them. */
 const versionsKept = 3;

@@ -2,20 +2,20 @@
 // running the command again finishes an interrupted one.
 import type { DeepPartial, PlannedChange, SecretSpec, Service } from "@swarmkit/proto/types";
 import { stackOf } from "@swarmkit/spec/stack";
+import { CliError } from "../base/errors.ts";
 import { dryRun } from "../client/dry-run.ts";
-import { findConfig, findSecret } from "../commands/find-object.ts";
 import {
   findPayloadFile,
   type PayloadFlags,
   payloadArguments,
   payloadFlags,
-} from "../commands/payload-flags.ts";
-import { awaitServices } from "../commands/service/await-service.ts";
-import { changeService } from "../commands/service/change-service.ts";
-import { type WaitFlags, waitFlags } from "../commands/service/wait-flags.ts";
-import type { CommandContext } from "../context.ts";
-import { type AnyCommand, defineCommand, type FlagValues } from "../define-command.ts";
-import { CliError } from "../errors.ts";
+} from "../flags/payload-flags.ts";
+import { type WaitFlags, waitFlags } from "../flags/wait-flags.ts";
+import type { CommandContext } from "../framework/context.ts";
+import { type AnyCommand, defineCommand, type FlagValues } from "../framework/define-command.ts";
+import { findConfig, findSecret } from "../operations/find-object.ts";
+import { awaitServices } from "../operations/service/await-service.ts";
+import { changeService } from "../operations/service/change-service.ts";
 import {
   type DataKind,
   type DataObject,
@@ -27,6 +27,7 @@ import { formatLines, type Line } from "../stack/format-plan.ts";
 import { placeholderId } from "../stack/plan.ts";
 import { byName, nameOf } from "../stack/present.ts";
 import { removeParts } from "../stack/remove-parts.ts";
+import { findNewest } from "../stack/series.ts";
 import type { FileObject } from "../stack/service-plan.ts";
 import { compareSecrets } from "../stack/validate-changes.ts";
 import {
@@ -37,7 +38,6 @@ import {
   switchVersion,
   toWantedData,
 } from "./plan-version.ts";
-import { findNewest } from "./series.ts";
 
 interface Flags extends Pick<PayloadFlags, "file">, WaitFlags {
   readonly dryRun: boolean;

@@ -1,5 +1,5 @@
 import { accept } from "@swarmkit/spec/words";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { readPem } from "../../gateway/read-pem.ts";
 
 interface AddFlags {

@@ -1,8 +1,8 @@
 import type { CertificateStatus } from "@swarmkit/proto/types";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
 import { toCertificateRows, toCertificateTable } from "../../format/gateway.ts";
-import { type ListFlags, listFlags, writeList } from "../output-flags.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
 
 const keys: FilterKeys<CertificateStatus> = { name: prefixKey(({ name }) => name) };
 

@@ -1,5 +1,5 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { removeEach } from "../remove-each.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { removeEach } from "../../operations/remove-each.ts";
 
 export const certificateRemove: AnyCommand = defineCommand<object>({
   summary: "Remove uploaded certificates",

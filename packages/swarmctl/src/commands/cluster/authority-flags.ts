@@ -2,9 +2,9 @@
 import type { CAConfig, ExternalCA } from "@swarmkit/proto/types";
 import { type ExternalAuthority, parseExternalAuthorities } from "../../args/external-ca.ts";
 import { parseName } from "../../args/text.ts";
-import type { CommandContext } from "../../context.ts";
-import type { FlagRecords, FlagValues } from "../../define-command.ts";
-import { usageError } from "../../errors.ts";
+import { usageError } from "../../base/errors.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import type { FlagRecords, FlagValues } from "../../framework/define-command.ts";
 
 export interface AuthorityFlags {
   readonly caCert: string;

@@ -1,13 +1,13 @@
 // Waits until every node has a certificate from the new root CA, and reports progress on stderr.
 import type { Cluster, Node, WatchMessage } from "@swarmkit/proto/types";
+import { CliError } from "../../base/errors.ts";
+import { ObjectTable } from "../../base/object-table.ts";
+import { TimedIterator } from "../../base/timed-iterator.ts";
 import { interrupted } from "../../client/call-errors.ts";
 import { RpcError } from "../../client/rpc-error.ts";
-import type { CommandContext } from "../../context.ts";
-import { CliError } from "../../errors.ts";
-import { ObjectTable } from "../../object-table.ts";
-import { TimedIterator } from "../../timed-iterator.ts";
-import { findCluster } from "../find-object.ts";
-import { RetryBudget } from "../retry-budget.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { findCluster } from "../../operations/find-object.ts";
+import { RetryBudget } from "../../operations/retry-budget.ts";
 import { measureRootProgress } from "./root-progress.ts";
 
 /** Minimum interval between progress lines, so that a large swarm does not flood the output. */

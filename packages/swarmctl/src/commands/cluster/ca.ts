@@ -1,10 +1,10 @@
 import type { Cluster, ClusterSpec, Duration } from "@swarmkit/proto/types";
 import { parseDuration } from "@swarmkit/spec/words";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand, type FlagValues } from "../../define-command.ts";
-import { usageError } from "../../errors.ts";
-import { changeNewest } from "../change-newest.ts";
-import { findCluster } from "../find-object.ts";
+import { usageError } from "../../base/errors.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand, type FlagValues } from "../../framework/define-command.ts";
+import { changeNewest } from "../../operations/change-newest.ts";
+import { findCluster } from "../../operations/find-object.ts";
 import { type AuthorityFlags, applyAuthorityFlags, authorityFlags } from "./authority-flags.ts";
 
 interface Flags extends Omit<AuthorityFlags, "rotateCa"> {

@@ -3,7 +3,7 @@ import {
   defineCommand,
   type FlagRecords,
   flagName,
-} from "../../define-command.ts";
+} from "../../framework/define-command.ts";
 import {
   type Line,
   type NodeFlags,

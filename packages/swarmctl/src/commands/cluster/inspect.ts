@@ -1,9 +1,9 @@
 import type { Cluster } from "@swarmkit/proto/types";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { formatCluster } from "../../format/cluster.ts";
-import { findCluster } from "../find-object.ts";
-import { type InspectFlags, inspectAll, inspectFlags } from "../inspect-output.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findCluster } from "../../operations/find-object.ts";
+import { type InspectFlags, inspectAll, inspectFlags } from "../../output/inspect-output.ts";
 import { measureRootProgress } from "./root-progress.ts";
 
 export const clusterInspect: AnyCommand = defineCommand<InspectFlags>({

@@ -1,10 +1,10 @@
 import type { Cluster } from "@swarmkit/proto/types";
 import { parseChoice } from "../../args/choice.ts";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { usageError } from "../../errors.ts";
+import { usageError } from "../../base/errors.ts";
 import { formatJoinToken, joinTokenOf, type TokenRole } from "../../format/join-token.ts";
-import { findCluster } from "../find-object.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findCluster } from "../../operations/find-object.ts";
 import { rotateKey } from "./rotate-key.ts";
 
 interface Flags {

@@ -1,5 +1,5 @@
 import { defaultPort, withPort } from "../../args/node-address.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import {
   type Line,
   type NodeFlags,

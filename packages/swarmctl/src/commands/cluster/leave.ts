@@ -1,7 +1,7 @@
+import { CliError } from "../../base/errors.ts";
 import { RpcError } from "../../client/rpc-error.ts";
 import { timeoutMsMax } from "../../client/timeout.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { CliError } from "../../errors.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 
 interface Flags {
   readonly force: boolean;

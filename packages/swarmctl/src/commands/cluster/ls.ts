@@ -1,8 +1,8 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { filterObjects } from "../../filters/filter-key.ts";
 import { clusterKeys } from "../../filters/keys/common.ts";
 import { toClusterTable } from "../../format/cluster.ts";
-import { type ListFlags, listFlags, writeList } from "../output-flags.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
 
 export const clusterLs: AnyCommand = defineCommand<ListFlags>({
   summary: "List clusters",

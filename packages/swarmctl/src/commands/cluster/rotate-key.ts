@@ -1,8 +1,8 @@
 import type { Cluster, DeepPartial, KeyRotation } from "@swarmkit/proto/types";
-import type { CommandContext } from "../../context.ts";
-import { CliError } from "../../errors.ts";
-import { changeNewest } from "../change-newest.ts";
-import { findCluster } from "../find-object.ts";
+import { CliError } from "../../base/errors.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { changeNewest } from "../../operations/change-newest.ts";
+import { findCluster } from "../../operations/find-object.ts";
 
 /** Rotates join tokens or the unlock key without changing the cluster spec. */
 export async function rotateKey(

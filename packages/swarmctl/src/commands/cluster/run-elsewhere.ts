@@ -4,9 +4,9 @@
 import { formatShellLine } from "@swarmkit/spec/words";
 import { defaultPort, portOf, withPort } from "../../args/node-address.ts";
 import { parseText } from "../../args/text.ts";
-import type { CommandContext } from "../../context.ts";
-import type { FlagRecords, FlagValues, ValueFlag } from "../../define-command.ts";
-import { CliError, type ErrorParts } from "../../errors.ts";
+import { CliError, type ErrorParts } from "../../base/errors.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import type { FlagRecords, FlagValues, ValueFlag } from "../../framework/define-command.ts";
 
 export type Line = readonly string[];
 

@@ -1,6 +1,6 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { formatManagerLock, formatUnlockKey } from "../../format/unlock-key.ts";
-import { findCluster } from "../find-object.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findCluster } from "../../operations/find-object.ts";
 import { rotateKey } from "./rotate-key.ts";
 
 interface Flags {

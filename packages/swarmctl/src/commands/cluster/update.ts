@@ -12,18 +12,18 @@ import { parseDuration } from "@swarmkit/spec/words";
 import { parseChoice } from "../../args/choice.ts";
 import { parseName } from "../../args/text.ts";
 import { parseWholeNumber } from "../../args/whole-number.ts";
+import { CliError, usageError } from "../../base/errors.ts";
+import { keyValueFlag } from "../../flags/key-value-flag.ts";
+import { readPolicyFiles } from "../../flags/policy-files.ts";
+import { applyPolicyFlags, policyFlags } from "../../flags/policy-flags.ts";
+import { formatManagerLock } from "../../format/unlock-key.ts";
 import {
   type AnyCommand,
   defineCommand,
   type FlagRecords,
   type FlagValues,
-} from "../../define-command.ts";
-import { CliError, usageError } from "../../errors.ts";
-import { formatManagerLock } from "../../format/unlock-key.ts";
-import { findCluster } from "../find-object.ts";
-import { keyValueFlag } from "../key-value-flag.ts";
-import { readPolicyFiles } from "../policy-files.ts";
-import { applyPolicyFlags, policyFlags } from "../policy-flags.ts";
+} from "../../framework/define-command.ts";
+import { findCluster } from "../../operations/find-object.ts";
 import { type AuthorityFlags, applyAuthorityFlags, authorityFlags } from "./authority-flags.ts";
 import { writeJoinToken } from "./join-token.ts";
 import { checkLocked } from "./rotate-key.ts";

@@ -1,13 +1,13 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { formatConfig } from "../../format/secrets-and-configs.ts";
-import { findConfig } from "../find-object.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findConfig } from "../../operations/find-object.ts";
 import {
   type InspectFlags,
   inspectAll,
   inspectFlags,
   type PrettyFlag,
   prettyFlag,
-} from "../inspect-output.ts";
+} from "../../output/inspect-output.ts";
 
 export const configInspect: AnyCommand = defineCommand<InspectFlags & PrettyFlag>({
   summary: "Show details of configs, including their data",

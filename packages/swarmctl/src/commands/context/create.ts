@@ -1,6 +1,6 @@
 import { accept, type Parsed } from "@swarmkit/spec/words";
 import { parseText } from "../../args/text.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { parseManagerPlace } from "../../ssh/manager-place.ts";
 
 interface Flags {

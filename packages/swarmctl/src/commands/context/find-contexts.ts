@@ -1,7 +1,7 @@
 // Looks up contexts for `context ls` and `context inspect`.
 import { defaultSocketPath } from "../../args/socket-path.ts";
-import type { CommandContext } from "../../context.ts";
 import { defaultContext, type StoredContext } from "../../contexts/context-store.ts";
+import type { CommandContext } from "../../framework/context.ts";
 
 export interface NamedContext extends StoredContext {
   readonly name: string;

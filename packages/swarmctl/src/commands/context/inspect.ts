@@ -1,13 +1,13 @@
 import type { TemplateValue } from "@swarmkit/spec/template";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { detail, formatDetails } from "../../format/details.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import {
   type InspectFlags,
   inspectAll,
   inspectFlags,
   type PrettyFlag,
   prettyFlag,
-} from "../inspect-output.ts";
+} from "../../output/inspect-output.ts";
 import { findContext, type NamedContext } from "./find-contexts.ts";
 
 export const contextInspect: AnyCommand = defineCommand<InspectFlags & PrettyFlag>({

@@ -1,10 +1,10 @@
-import type { CommandContext } from "../../context.ts";
+import { CliError } from "../../base/errors.ts";
 import { defaultContext } from "../../contexts/context-store.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { CliError } from "../../errors.ts";
 import type { Rows } from "../../format/rows/row.ts";
 import type { Table } from "../../format/table.ts";
-import { type FormatFlags, formatFlags, writeList } from "../output-flags.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type FormatFlags, formatFlags, writeList } from "../../output/output-flags.ts";
 import { findContext, findCurrent, type NamedContext } from "./find-contexts.ts";
 
 interface Flags extends FormatFlags {

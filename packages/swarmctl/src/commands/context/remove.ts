@@ -1,7 +1,7 @@
+import { CliError, usageError } from "../../base/errors.ts";
 import { defaultContext } from "../../contexts/context-store.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { CliError, usageError } from "../../errors.ts";
-import { removeEach } from "../remove-each.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { removeEach } from "../../operations/remove-each.ts";
 
 interface Flags {
   readonly force: boolean;

@@ -1,4 +1,4 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 
 export const gatewayDisable: AnyCommand = defineCommand<object>({
   summary: "Stop the gateway; routes and certificates are kept",

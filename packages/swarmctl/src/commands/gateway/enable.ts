@@ -1,9 +1,10 @@
 import type { AcmeSettings, ProxySettings, Service, ServiceSpec } from "@swarmkit/proto/types";
 import { gatewayName, gatewayPortsOf } from "@swarmkit/spec/gateway";
 import { accept, type Parsed, refuse } from "@swarmkit/spec/words";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand, type FlagValues } from "../../define-command.ts";
-import { usageError } from "../../errors.ts";
+import { usageError } from "../../base/errors.ts";
+import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand, type FlagValues } from "../../framework/define-command.ts";
 import {
   defaultImage,
   newGatewayNetwork,
@@ -11,8 +12,7 @@ import {
   withPorts,
 } from "../../gateway/gateway-spec.ts";
 import { readPem } from "../../gateway/read-pem.ts";
-import { findChange } from "../service/settings/table.ts";
-import { type WaitFlags, waitAsFlagged, waitFlags } from "../service/wait-flags.ts";
+import { findChange } from "../../service-settings/table.ts";
 
 const letsEncrypt = "https://acme-v02.api.letsencrypt.org/directory";
 

@@ -1,7 +1,7 @@
 import { gatewayPortsOf } from "@swarmkit/spec/gateway";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { describeProblems, toCertificateTable } from "../../format/gateway.ts";
 import { formatTable } from "../../format/table.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 
 export const gatewayStatus: AnyCommand = defineCommand<object>({
   summary: "Show the gateway's settings, nodes and certificates",

@@ -1,8 +1,8 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
 import { type ListedImage, toImageRows, toImageTable } from "../../format/images.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { listImages } from "../../images/list-images.ts";
-import { type ListFlags, listFlags, writeList } from "../output-flags.ts";
+import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
 
 const keys: FilterKeys<ListedImage> = { name: prefixKey(({ name }) => name) };
 

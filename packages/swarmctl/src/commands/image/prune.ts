@@ -1,8 +1,8 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { CliError } from "../../errors.ts";
+import { CliError } from "../../base/errors.ts";
+import { type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
 import { shortenDigest } from "../../format/images.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { listImages } from "../../images/list-images.ts";
-import { type YesFlag, yesFlag } from "../stack/yes-flag.ts";
 
 export const imagePrune: AnyCommand = defineCommand<YesFlag & { readonly dryRun: boolean }>({
   summary: "Remove the pushed images that no service runs or would roll back to",

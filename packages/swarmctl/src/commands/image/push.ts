@@ -1,4 +1,4 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { openLocalImage, pushImage } from "../../images/push-image.ts";
 
 export const imagePush: AnyCommand = defineCommand<{ readonly quiet: boolean }>({

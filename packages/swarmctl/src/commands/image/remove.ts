@@ -1,6 +1,6 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { listImages } from "../../images/list-images.ts";
-import { removeEach } from "../remove-each.ts";
+import { removeEach } from "../../operations/remove-each.ts";
 
 export const imageRemove: AnyCommand = defineCommand<object>({
   summary: "Remove pushed images, by name or digest",

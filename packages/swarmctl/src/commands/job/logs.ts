@@ -1,8 +1,8 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { findService } from "../find-object.ts";
-import { type LogFlags, logFlags } from "../log-flags.ts";
-import { showLogs } from "../show-logs.ts";
-import { findLatestRun, isPlainJob } from "./find-runs.ts";
+import { type LogFlags, logFlags } from "../../flags/log-flags.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findService } from "../../operations/find-object.ts";
+import { findLatestRun, isPlainJob } from "../../operations/job/find-runs.ts";
+import { showLogs } from "../../output/show-logs.ts";
 
 export const jobLogs: AnyCommand = defineCommand<LogFlags>({
   summary: "Show the logs of a run, or of the latest run of a job or pre-deploy hook",

@@ -2,8 +2,6 @@ import type { Service } from "@swarmkit/proto/types";
 import { compareText } from "@swarmkit/spec";
 import { cronRecords, isCronJob, type RunRecord, runRecords } from "@swarmkit/spec/releases";
 import { listRecords } from "../../client/records.ts";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand, type FlagValues } from "../../define-command.ts";
 import { type FilterKeys, filterObjects, prefixKey } from "../../filters/filter-key.ts";
 import {
   describeCronJob,
@@ -14,9 +12,11 @@ import {
   toRunValues,
 } from "../../format/jobs.ts";
 import { toPrintable } from "../../format/printable.ts";
-import { findService } from "../find-object.ts";
-import { type ListFlags, type Listing, listFlags, writeList } from "../output-flags.ts";
-import { findRuns, isPlainJob } from "./find-runs.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand, type FlagValues } from "../../framework/define-command.ts";
+import { findService } from "../../operations/find-object.ts";
+import { findRuns, isPlainJob } from "../../operations/job/find-runs.ts";
+import { type ListFlags, type Listing, listFlags, writeList } from "../../output/output-flags.ts";
 
 const keys: FilterKeys<{ readonly name: string; readonly result: string }> = {
   name: prefixKey(({ name }) => name),

@@ -1,9 +1,9 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { findService } from "../find-object.ts";
-import { changeService } from "../service/change-service.ts";
-import { type WaitFlags, waitAsFlagged, waitFlags } from "../service/wait-flags.ts";
-import { awaitRun } from "./await-run.ts";
-import { isPlainJob } from "./find-runs.ts";
+import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findService } from "../../operations/find-object.ts";
+import { awaitRun } from "../../operations/job/await-run.ts";
+import { isPlainJob } from "../../operations/job/find-runs.ts";
+import { changeService } from "../../operations/service/change-service.ts";
 
 export const jobRun: AnyCommand = defineCommand<WaitFlags>({
   summary: "Run a job now and wait for its result",

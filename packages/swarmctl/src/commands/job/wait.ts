@@ -1,14 +1,14 @@
 import type { Service } from "@swarmkit/proto/types";
 import type { RunRecord } from "@swarmkit/spec/releases";
 import { isCronJob } from "@swarmkit/spec/releases";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { usageError } from "../../errors.ts";
-import { findService } from "../find-object.ts";
-import { poll } from "../poll.ts";
-import { awaitService } from "../service/await-service.ts";
-import { awaitRun } from "./await-run.ts";
-import { findLatestRun, findRuns, isPlainJob } from "./find-runs.ts";
+import { usageError } from "../../base/errors.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findService } from "../../operations/find-object.ts";
+import { awaitRun } from "../../operations/job/await-run.ts";
+import { findLatestRun, findRuns, isPlainJob } from "../../operations/job/find-runs.ts";
+import { poll } from "../../operations/poll.ts";
+import { awaitService } from "../../operations/service/await-service.ts";
 
 interface Flags {
   readonly next: boolean;

@@ -3,15 +3,15 @@ import { overlayDriver } from "@swarmkit/spec";
 import { version4Option } from "@swarmkit/spec/overlay";
 import { parseChoice } from "../../args/choice.ts";
 import { parseName } from "../../args/text.ts";
+import { usageError } from "../../base/errors.ts";
+import { keyValueFlag } from "../../flags/key-value-flag.ts";
+import { findNewName, type NameFlags, nameArguments, nameFlag } from "../../flags/new-name.ts";
 import {
   type AnyCommand,
   defineCommand,
   type FlagRecords,
   type FlagValues,
-} from "../../define-command.ts";
-import { usageError } from "../../errors.ts";
-import { keyValueFlag } from "../key-value-flag.ts";
-import { findNewName, type NameFlags, nameArguments, nameFlag } from "../new-name.ts";
+} from "../../framework/define-command.ts";
 import { type PoolFlags, poolFlags, toPools } from "./pools.ts";
 
 interface Flags extends PoolFlags, NameFlags {

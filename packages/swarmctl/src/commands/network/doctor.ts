@@ -1,7 +1,7 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { findNetworkHealth, formatNetworkHealth } from "../../format/network-health.ts";
-import { findNode } from "../find-object.ts";
-import { type ReportFlags, reportFlags, writeReport } from "../inspect-output.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findNode } from "../../operations/find-object.ts";
+import { type ReportFlags, reportFlags, writeReport } from "../../output/inspect-output.ts";
 
 export const networkDoctor: AnyCommand = defineCommand<ReportFlags>({
   summary: "Diagnose overlay network problems and suggest fixes",

@@ -1,11 +1,11 @@
 import type { Network } from "@swarmkit/proto/types";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { findNetworkUse, type NetworkUse, toMemberTable } from "../../format/network-members.ts";
 import { formatNetwork } from "../../format/networks.ts";
 import { formatTable } from "../../format/table.ts";
-import { findNetwork } from "../find-object.ts";
-import { type InspectFlags, inspectAll, inspectFlags } from "../inspect-output.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findNetwork } from "../../operations/find-object.ts";
+import { type InspectFlags, inspectAll, inspectFlags } from "../../output/inspect-output.ts";
 
 export const networkInspect: AnyCommand = defineCommand<InspectFlags>({
   summary: "Show details of networks and their endpoints",

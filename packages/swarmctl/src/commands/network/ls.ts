@@ -1,9 +1,9 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { filterObjects } from "../../filters/filter-key.ts";
 import { networkKeys } from "../../filters/keys/network.ts";
 import { narrowLabels } from "../../filters/narrow.ts";
 import { toNetworkTable } from "../../format/networks.ts";
-import { type ListFlags, listFlags, writeList } from "../output-flags.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
 
 export const networkLs: AnyCommand = defineCommand<ListFlags>({
   summary: "List networks",

@@ -9,8 +9,8 @@ import {
   parseSubnets,
   type Subnet,
 } from "../../args/subnet.ts";
-import type { FlagRecords, FlagValues } from "../../define-command.ts";
-import { usageError } from "../../errors.ts";
+import { usageError } from "../../base/errors.ts";
+import type { FlagRecords, FlagValues } from "../../framework/define-command.ts";
 
 export interface PoolFlags {
   readonly subnet: readonly Subnet[];

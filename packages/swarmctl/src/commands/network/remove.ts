@@ -1,7 +1,7 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { CliError } from "../../errors.ts";
-import { findNetwork } from "../find-object.ts";
-import { removeEach } from "../remove-each.ts";
+import { CliError } from "../../base/errors.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findNetwork } from "../../operations/find-object.ts";
+import { removeEach } from "../../operations/remove-each.ts";
 
 interface Flags {
   readonly force: boolean;

@@ -1,7 +1,7 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { isPending } from "../../format/membership.ts";
-import { findNode } from "../find-object.ts";
-import { changeNode, noChange } from "./change-node.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findNode } from "../../operations/find-object.ts";
+import { changeNode, noChange } from "../../operations/node/change-node.ts";
 
 interface Flags {
   readonly manager: boolean;

@@ -1,5 +1,5 @@
-import type { AnyCommand } from "../../define-command.ts";
-import { defineAvailabilityCommand } from "./change-node.ts";
+import type { AnyCommand } from "../../framework/define-command.ts";
+import { defineAvailabilityCommand } from "../../operations/node/change-node.ts";
 
 export const nodeActivate: AnyCommand = defineAvailabilityCommand(
   "Allow new tasks to be scheduled on nodes",

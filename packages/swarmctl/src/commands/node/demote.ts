@@ -1,8 +1,8 @@
 import type { Node, NodeSpec } from "@swarmkit/proto/types";
 import { forceDemotionLabel } from "@swarmkit/spec";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { findNode } from "../find-object.ts";
-import { changeNode, noChange } from "./change-node.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findNode } from "../../operations/find-object.ts";
+import { changeNode, noChange } from "../../operations/node/change-node.ts";
 
 interface Flags {
   readonly force: boolean;

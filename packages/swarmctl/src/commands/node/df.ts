@@ -1,6 +1,4 @@
 import type { Node } from "@swarmkit/proto/types";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import {
   type DiskUsage,
   type EngineDiskUsage,
@@ -9,8 +7,10 @@ import {
   toDiskUsage,
 } from "../../format/disk-usage.ts";
 import { nodeName } from "../../format/names.ts";
-import { type FormatFlags, formatFlags, writeList } from "../output-flags.ts";
-import { askDiskUsage, askNodes } from "./engine-nodes.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { askDiskUsage, askNodes } from "../../operations/node/engine-nodes.ts";
+import { type FormatFlags, formatFlags, writeList } from "../../output/output-flags.ts";
 
 export const nodeDf: AnyCommand = defineCommand<FormatFlags>({
   summary: "Show Docker disk usage on nodes (default: all nodes)",

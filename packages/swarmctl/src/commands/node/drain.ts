@@ -6,16 +6,16 @@ import {
   readPolicy,
 } from "@swarmkit/spec/policies";
 import { isMoveOver, moveRecords } from "@swarmkit/spec/stateful";
+import { usageError } from "../../base/errors.ts";
 import { listRecords, removeRecord } from "../../client/records.ts";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand, type FlagValues } from "../../define-command.ts";
-import { usageError } from "../../errors.ts";
-import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../dry-run.ts";
-import { findNode } from "../find-object.ts";
-import { applyPolicyFlags, policyFlags } from "../policy-flags.ts";
-import { checkManagers } from "../service/check-policies.ts";
-import { changeNode, noChange } from "./change-node.ts";
-import { warnOfLocalData } from "./warn-of-local-data.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../flags/dry-run.ts";
+import { applyPolicyFlags, policyFlags } from "../../flags/policy-flags.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand, type FlagValues } from "../../framework/define-command.ts";
+import { findNode } from "../../operations/find-object.ts";
+import { changeNode, noChange } from "../../operations/node/change-node.ts";
+import { warnOfLocalData } from "../../operations/node/warn-of-local-data.ts";
+import { checkManagers } from "../../operations/service/check-policies.ts";
 
 interface Flags extends DryRunFlags {
   readonly now: boolean;
@@ -60,7 +60,7 @@ export const nodeDrain: AnyCommand = defineCommand<Flags>({
     for (const node of closing) await changeNode(context, node, { availability: "PAUSE" });
     for (const node of nodes) await changeNode(context, node, change);
     if (!(flags.wait ?? context.terminal !== undefined)) return;
-    const { awaitDrain } = await import("./await-drain.ts");
+    const { awaitDrain } = await import("../../operations/node/await-drain.ts");
     await awaitDrain(
       context,
       nodes.map(({ id }) => id),

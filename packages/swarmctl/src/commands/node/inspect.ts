@@ -1,20 +1,20 @@
 import type { Node } from "@swarmkit/proto/types";
 import { isContainerAttachment } from "@swarmkit/spec/container-attachment";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { formatNode } from "../../format/inspect-node.ts";
 import { nodeName } from "../../format/names.ts";
-import { findNode } from "../find-object.ts";
-import { formatTasksBelow } from "../format-tasks-below.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findNode } from "../../operations/find-object.ts";
+import { fingerprintOf } from "../../operations/node/fingerprint.ts";
+import { formatTasksBelow } from "../../output/format-tasks-below.ts";
 import {
   type InspectFlags,
   inspectAll,
   inspectFlags,
   type PrettyFlag,
   prettyFlag,
-} from "../inspect-output.ts";
-import { allTasksFlag } from "../output-flags.ts";
-import { fingerprintOf } from "./fingerprint.ts";
+} from "../../output/inspect-output.ts";
+import { allTasksFlag } from "../../output/output-flags.ts";
 
 interface Flags extends InspectFlags, PrettyFlag {
   readonly all: boolean;

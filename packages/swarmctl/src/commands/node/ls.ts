@@ -1,9 +1,9 @@
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { filterObjects } from "../../filters/filter-key.ts";
 import { narrowNodes, nodeKeys } from "../../filters/keys/node.ts";
 import { sortNodes, toNodeTable } from "../../format/node-table.ts";
-import { type ListFlags, listFlags, writeList } from "../output-flags.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
 
 export const nodeLs: AnyCommand = defineCommand<ListFlags>({
   summary: "List nodes",

@@ -1,5 +1,5 @@
-import type { AnyCommand } from "../../define-command.ts";
-import { defineAvailabilityCommand } from "./change-node.ts";
+import type { AnyCommand } from "../../framework/define-command.ts";
+import { defineAvailabilityCommand } from "../../operations/node/change-node.ts";
 
 export const nodePause: AnyCommand = defineAvailabilityCommand(
   "Stop scheduling new tasks on nodes; existing tasks keep running",

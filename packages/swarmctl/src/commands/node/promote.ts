@@ -1,6 +1,6 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { findNode } from "../find-object.ts";
-import { changeNode, noChange } from "./change-node.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findNode } from "../../operations/find-object.ts";
+import { changeNode, noChange } from "../../operations/node/change-node.ts";
 
 export const nodePromote: AnyCommand = defineCommand<object>({
   summary: "Promote workers to managers",

@@ -1,14 +1,14 @@
 import type { Node, Service } from "@swarmkit/proto/types";
 import { parseImageName } from "@swarmkit/spec";
 import { toEngineImage } from "@swarmkit/spec/images";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { CliError } from "../../errors.ts";
+import { CliError } from "../../base/errors.ts";
+import { type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
 import { nodeName } from "../../format/names.ts";
 import { formatBytes } from "../../format/quantity.ts";
-import { askEngine } from "../ask-engine.ts";
-import { type YesFlag, yesFlag } from "../stack/yes-flag.ts";
-import { askDiskUsage, askNodes } from "./engine-nodes.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { askEngine } from "../../operations/ask-engine.ts";
+import { askDiskUsage, askNodes } from "../../operations/node/engine-nodes.ts";
 
 interface Flags extends YesFlag {
   readonly dryRun: boolean;

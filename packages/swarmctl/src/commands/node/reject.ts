@@ -1,7 +1,7 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { CliError } from "../../errors.ts";
+import { CliError } from "../../base/errors.ts";
 import { isPending } from "../../format/membership.ts";
-import { findNode } from "../find-object.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findNode } from "../../operations/find-object.ts";
 
 export const nodeReject: AnyCommand = defineCommand<object>({
   summary: "Reject pending nodes",

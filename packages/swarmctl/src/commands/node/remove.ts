@@ -1,7 +1,7 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../dry-run.ts";
-import { findNode } from "../find-object.ts";
-import { removeEach } from "../remove-each.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../flags/dry-run.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findNode } from "../../operations/find-object.ts";
+import { removeEach } from "../../operations/remove-each.ts";
 
 interface Flags extends DryRunFlags {
   readonly force: boolean;

@@ -1,11 +1,11 @@
 import type { Node, NodeRole, NodeSpec, NodeSpecAvailability } from "@swarmkit/proto/types";
-import { type AnyCommand, defineCommand, type FlagValues } from "../../define-command.ts";
-import { usageError } from "../../errors.ts";
+import { usageError } from "../../base/errors.ts";
+import { choiceFlag } from "../../flags/choice-flag.ts";
+import { applyLabelFlags, type LabelFlags, labelFlags } from "../../flags/label-flags.ts";
 import { formatKeyValues } from "../../format/key-values.ts";
-import { choiceFlag } from "../choice-flag.ts";
-import { findNode } from "../find-object.ts";
-import { applyLabelFlags, type LabelFlags, labelFlags } from "../label-flags.ts";
-import { changeNode, noChange } from "./change-node.ts";
+import { type AnyCommand, defineCommand, type FlagValues } from "../../framework/define-command.ts";
+import { findNode } from "../../operations/find-object.ts";
+import { changeNode, noChange } from "../../operations/node/change-node.ts";
 
 interface Flags extends LabelFlags {
   readonly availability: NodeSpecAvailability;

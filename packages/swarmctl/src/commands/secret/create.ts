@@ -1,13 +1,13 @@
 import { parseName } from "../../args/text.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { usageError } from "../../errors.ts";
+import { usageError } from "../../base/errors.ts";
 import {
   describePayload,
   findPayloadFile,
   type PayloadFlags,
   payloadArguments,
   payloadFlags,
-} from "../payload-flags.ts";
+} from "../../flags/payload-flags.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 
 interface Flags extends PayloadFlags {
   readonly driver: string;

@@ -1,13 +1,13 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { formatSecret } from "../../format/secrets-and-configs.ts";
-import { findSecret } from "../find-object.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findSecret } from "../../operations/find-object.ts";
 import {
   type InspectFlags,
   inspectAll,
   inspectFlags,
   type PrettyFlag,
   prettyFlag,
-} from "../inspect-output.ts";
+} from "../../output/inspect-output.ts";
 
 export const secretInspect: AnyCommand = defineCommand<InspectFlags & PrettyFlag>({
   summary: "Show details of secrets, without their data",

@@ -1,9 +1,9 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { filterObjects } from "../../filters/filter-key.ts";
 import { secretKeys } from "../../filters/keys/common.ts";
 import { narrowCommon } from "../../filters/narrow.ts";
 import { sortNewestFirst, toSecretTable } from "../../format/secrets-and-configs.ts";
-import { type ListFlags, listFlags, writeList } from "../output-flags.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
 
 export const secretLs: AnyCommand = defineCommand<ListFlags>({
   summary: "List secrets",

@@ -1,16 +1,16 @@
 import { getCodec } from "@swarmkit/proto";
 import type { ServiceSpec } from "@swarmkit/proto/types";
 import { toCronTemplate } from "@swarmkit/spec/releases";
-import { type AnyCommand, defineCommand, flagName } from "../../define-command.ts";
-import { usageError } from "../../errors.ts";
-import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../dry-run.ts";
-import { checkPolicies } from "./check-policies.ts";
+import { usageError } from "../../base/errors.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../flags/dry-run.ts";
+import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags.ts";
+import { type AnyCommand, defineCommand, flagName } from "../../framework/define-command.ts";
+import { checkPolicies } from "../../operations/service/check-policies.ts";
+import type { Values } from "../../service-settings/setting.ts";
+import { findChange, flagsOf } from "../../service-settings/table.ts";
 import { makeServiceName } from "./make-service-name.ts";
-import type { Values } from "./settings/setting.ts";
-import { findChange, flagsOf } from "./settings/table.ts";
 import { tellUnpacked } from "./tell-unpacked.ts";
 import { tellUnprotected } from "./tell-unprotected.ts";
-import { type WaitFlags, waitAsFlagged, waitFlags } from "./wait-flags.ts";
 
 export const serviceCreate: AnyCommand = defineCommand<DryRunFlags & WaitFlags>({
   summary: "Create a service",

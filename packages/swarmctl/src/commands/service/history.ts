@@ -1,8 +1,8 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { describeRevision, loadServiceHistory } from "../../history/service-history.ts";
-import { writeHistory } from "../../history/write-history.ts";
-import { findService } from "../find-object.ts";
-import { type FormatFlags, formatFlags } from "../output-flags.ts";
+import { findService } from "../../operations/find-object.ts";
+import { type FormatFlags, formatFlags } from "../../output/output-flags.ts";
+import { writeHistory } from "../../output/write-history.ts";
 
 export const serviceHistory: AnyCommand = defineCommand<FormatFlags>({
   summary: "List a service's revisions, with their outcomes and changes",

@@ -1,21 +1,21 @@
 import type { Service } from "@swarmkit/proto/types";
 import { countTasks, insertDefaults } from "@swarmkit/spec";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { formatDetails } from "../../format/details.ts";
 import { findPortProblems } from "../../format/taken-ports.ts";
-import { findService } from "../find-object.ts";
-import { formatTasksBelow } from "../format-tasks-below.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findService } from "../../operations/find-object.ts";
+import { toNodeNames } from "../../operations/load-names.ts";
+import { formatTasksBelow } from "../../output/format-tasks-below.ts";
 import {
   type InspectFlags,
   inspectAll,
   inspectFlags,
   type PrettyFlag,
   prettyFlag,
-} from "../inspect-output.ts";
-import { toNodeNames } from "../load-names.ts";
-import { allTasksFlag } from "../output-flags.ts";
-import { formatService } from "./format-service.ts";
+} from "../../output/inspect-output.ts";
+import { allTasksFlag } from "../../output/output-flags.ts";
+import { formatService } from "../../service-settings/format-service.ts";
 
 interface Flags extends InspectFlags, PrettyFlag {
   readonly all: boolean;

@@ -3,12 +3,12 @@
 import type { Service } from "@swarmkit/proto/types";
 import { countTasks, type TaskCounts } from "@swarmkit/spec";
 import { isUnknownCall } from "../../client/rpc-error.ts";
-import type { CommandContext } from "../../context.ts";
-import type { FlagValues } from "../../define-command.ts";
 import { filterObjects } from "../../filters/filter-key.ts";
 import { serviceKeys } from "../../filters/keys/service.ts";
 import { sortServices, toServiceTable, withCounts } from "../../format/service-table.ts";
-import { type ListFlags, writeList } from "../output-flags.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import type { FlagValues } from "../../framework/define-command.ts";
+import { type ListFlags, writeList } from "../../output/output-flags.ts";
 
 export async function listServices(
   context: CommandContext,

@@ -1,9 +1,13 @@
 import { parseTail } from "../../args/tail.ts";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, type CommandInput, defineCommand } from "../../define-command.ts";
-import { findService } from "../find-object.ts";
-import { type LogFlags, logFlags } from "../log-flags.ts";
-import { showLogs } from "../show-logs.ts";
+import { type LogFlags, logFlags } from "../../flags/log-flags.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import {
+  type AnyCommand,
+  type CommandInput,
+  defineCommand,
+} from "../../framework/define-command.ts";
+import { findService } from "../../operations/find-object.ts";
+import { showLogs } from "../../output/show-logs.ts";
 
 export const serviceLogs: AnyCommand = defineCommand<LogFlags>({
   summary: "Show the logs of services",

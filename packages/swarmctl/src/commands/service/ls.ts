@@ -1,8 +1,8 @@
 import { isUnknownCall } from "../../client/rpc-error.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { serviceKeys } from "../../filters/keys/service.ts";
 import { narrowCommon } from "../../filters/narrow.ts";
-import { type ListFlags, listFlags } from "../output-flags.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type ListFlags, listFlags } from "../../output/output-flags.ts";
 import { listEveryService } from "./list-every-service.ts";
 import { listServices } from "./list-services.ts";
 

@@ -9,19 +9,19 @@ import {
   newMove,
   slotKey,
 } from "@swarmkit/spec/stateful";
+import { CliError, usageError } from "../../base/errors.ts";
 import type { ControlClient } from "../../client/control-client.ts";
 import { createRecord, listRecords, removeRecord } from "../../client/records.ts";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { CliError, usageError } from "../../errors.ts";
+import { type WaitFlags, waitFlags } from "../../flags/wait-flags.ts";
 import { describeMove, describeOldCopies } from "../../format/moves.ts";
 import { type NamesById, nameSome } from "../../format/names.ts";
 import { warnOfReaders, warnOfUncopied } from "../../format/uncopied-mounts.ts";
-import { changeNewest } from "../change-newest.ts";
-import { findNode, findService } from "../find-object.ts";
-import { toNodeNames } from "../load-names.ts";
-import { poll } from "../poll.ts";
-import { type WaitFlags, waitFlags } from "./wait-flags.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { changeNewest } from "../../operations/change-newest.ts";
+import { findNode, findService } from "../../operations/find-object.ts";
+import { toNodeNames } from "../../operations/load-names.ts";
+import { poll } from "../../operations/poll.ts";
 
 interface Flags extends WaitFlags {
   readonly noCopy: boolean;

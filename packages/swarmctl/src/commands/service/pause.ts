@@ -1,5 +1,5 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { findService } from "../find-object.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findService } from "../../operations/find-object.ts";
 
 export const servicePause: AnyCommand = defineCommand<object>({
   summary: "Pause a service's update; restarts and new replicas use the previous version",

@@ -1,6 +1,6 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { findService } from "../find-object.ts";
-import { type WaitFlags, waitAsFlagged, waitFlags } from "./wait-flags.ts";
+import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findService } from "../../operations/find-object.ts";
 
 interface Flags extends WaitFlags {
   readonly force: boolean;

@@ -1,12 +1,12 @@
 import type { Service } from "@swarmkit/proto/types";
 import { findHoldReason } from "@swarmkit/spec/releases";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { adviseOnPause } from "../../format/explain-update.ts";
 import { toPrintable } from "../../format/printable.ts";
 import { describeTakenPort, findPortProblems } from "../../format/taken-ports.ts";
-import { findService } from "../find-object.ts";
-import { listTasks, type TaskListFlags, taskListFlags } from "../list-tasks.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findService } from "../../operations/find-object.ts";
+import { listTasks, type TaskListFlags, taskListFlags } from "../../output/list-tasks.ts";
 
 export const servicePs: AnyCommand = defineCommand<TaskListFlags>({
   summary: "List the tasks of services and their errors",

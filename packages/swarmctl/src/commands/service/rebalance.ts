@@ -7,22 +7,22 @@ import {
   rebalanceRecords,
 } from "@swarmkit/spec/placement";
 import { isCronJob } from "@swarmkit/spec/releases";
+import { CliError, usageError } from "../../base/errors.ts";
 import { listRecords } from "../../client/records.ts";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { CliError, usageError } from "../../errors.ts";
-import { toPrintable } from "../../format/printable.ts";
-import { formatTaskPlan } from "../../format/task-plan.ts";
 import {
   type DryRunFlags,
   dryRunFlags,
   exitAsFlagged,
   isDryRun,
   loadTaskPlan,
-} from "../dry-run.ts";
-import { findService } from "../find-object.ts";
-import { poll } from "../poll.ts";
-import { type WaitFlags, waitFlags } from "./wait-flags.ts";
+} from "../../flags/dry-run.ts";
+import { type WaitFlags, waitFlags } from "../../flags/wait-flags.ts";
+import { toPrintable } from "../../format/printable.ts";
+import { formatTaskPlan } from "../../format/task-plan.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findService } from "../../operations/find-object.ts";
+import { poll } from "../../operations/poll.ts";
 
 interface Flags extends DryRunFlags, WaitFlags {
   readonly all: boolean;

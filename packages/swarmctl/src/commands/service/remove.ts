@@ -1,6 +1,6 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { findService } from "../find-object.ts";
-import { removeEach } from "../remove-each.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findService } from "../../operations/find-object.ts";
+import { removeEach } from "../../operations/remove-each.ts";
 
 export const serviceRemove: AnyCommand = defineCommand<object>({
   summary: "Remove services and their tasks",

@@ -1,10 +1,10 @@
 import type { Service } from "@swarmkit/proto/types";
-import type { CommandContext } from "../../context.ts";
-import type { FlagValues } from "../../define-command.ts";
+import { findChanges } from "../../diff/find-changes.ts";
+import { type DryRunFlags, isDryRun, showTaskPlan } from "../../flags/dry-run.ts";
+import { type WaitFlags, waitAsFlagged } from "../../flags/wait-flags.ts";
 import { toPrintable } from "../../format/printable.ts";
-import { findChanges } from "../../stack/find-changes.ts";
-import { type DryRunFlags, isDryRun, showTaskPlan } from "../dry-run.ts";
-import { type WaitFlags, waitAsFlagged } from "./wait-flags.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import type { FlagValues } from "../../framework/define-command.ts";
 
 /** Reverts a service to its previous spec. */
 export async function rollBack(

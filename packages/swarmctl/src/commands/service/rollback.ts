@@ -1,15 +1,15 @@
 import type { RestoreServiceRequest, Service, ServiceSpec } from "@swarmkit/proto/types";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { CliError } from "../../errors.ts";
+import { CliError } from "../../base/errors.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../../flags/dry-run.ts";
+import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findLostImages, toRestoredSpec } from "../../history/restored-spec.ts";
 import { findRevision, revisionFlag } from "../../history/revision-flag.ts";
 import { loadServiceHistory } from "../../history/service-history.ts";
-import { changeNewest } from "../change-newest.ts";
-import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan } from "../dry-run.ts";
-import { findService } from "../find-object.ts";
+import { changeNewest } from "../../operations/change-newest.ts";
+import { findService } from "../../operations/find-object.ts";
 import { rollBack } from "./roll-back.ts";
-import { type WaitFlags, waitAsFlagged, waitFlags } from "./wait-flags.ts";
 
 interface Flags extends DryRunFlags, WaitFlags {
   readonly to: number;

@@ -1,12 +1,18 @@
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { isUpdatePaused } from "@swarmkit/spec";
 import { parseServiceSize, type ServiceSize } from "../../args/service-size.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { usageError } from "../../errors.ts";
-import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan, toUpdate } from "../dry-run.ts";
-import { findService } from "../find-object.ts";
-import { changeService } from "./change-service.ts";
-import { type WaitFlags, waitAsFlagged, waitFlags } from "./wait-flags.ts";
+import { usageError } from "../../base/errors.ts";
+import {
+  type DryRunFlags,
+  dryRunFlags,
+  isDryRun,
+  showTaskPlan,
+  toUpdate,
+} from "../../flags/dry-run.ts";
+import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findService } from "../../operations/find-object.ts";
+import { changeService } from "../../operations/service/change-service.ts";
 
 interface Resizing {
   readonly service: Service;

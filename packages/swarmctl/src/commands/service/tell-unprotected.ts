@@ -1,11 +1,11 @@
 import type { ServiceSpec } from "@swarmkit/proto/types";
-import type { CommandContext } from "../../context.ts";
 import {
   hasUnboundVolumes,
   isUnprotected,
   nameVolumes,
   unprotectedRisk,
 } from "../../format/unprotected-volumes.ts";
+import type { CommandContext } from "../../framework/context.ts";
 
 /** Warns when a request gives a service its first local volumes without binding it to them. */
 export async function tellUnprotected(

@@ -2,22 +2,28 @@ import { isDeepStrictEqual } from "node:util";
 import { getCodec } from "@swarmkit/proto";
 import type { Service, ServiceSpec } from "@swarmkit/proto/types";
 import { parseName } from "../../args/text.ts";
+import { CliError, usageError } from "../../base/errors.ts";
+import {
+  type DryRunFlags,
+  dryRunFlags,
+  isDryRun,
+  showTaskPlan,
+  toUpdate,
+} from "../../flags/dry-run.ts";
+import { type WaitFlags, waitAsFlagged, waitFlags } from "../../flags/wait-flags.ts";
 import {
   type AnyCommand,
   defineCommand,
   type FlagRecords,
   flagName,
-} from "../../define-command.ts";
-import { CliError, usageError } from "../../errors.ts";
-import { type DryRunFlags, dryRunFlags, isDryRun, showTaskPlan, toUpdate } from "../dry-run.ts";
-import { findService } from "../find-object.ts";
-import { changeService } from "./change-service.ts";
-import { checkPolicies } from "./check-policies.ts";
+} from "../../framework/define-command.ts";
+import { findService } from "../../operations/find-object.ts";
+import { changeService } from "../../operations/service/change-service.ts";
+import { checkPolicies } from "../../operations/service/check-policies.ts";
+import { findChange, flagsOf } from "../../service-settings/table.ts";
 import { rollBack } from "./roll-back.ts";
-import { findChange, flagsOf } from "./settings/table.ts";
 import { tellUnpacked } from "./tell-unpacked.ts";
 import { tellUnprotected } from "./tell-unprotected.ts";
-import { type WaitFlags, waitAsFlagged, waitFlags } from "./wait-flags.ts";
 
 interface OwnFlags {
   readonly rollback: boolean;

@@ -1,5 +1,9 @@
-import { type AnyCommand, defineCommand, type FlagRecords } from "../../define-command.ts";
-import { CliError } from "../../errors.ts";
+import { CliError } from "../../base/errors.ts";
+import {
+  type AnyCommand,
+  defineCommand,
+  type FlagRecords,
+} from "../../framework/define-command.ts";
 import { type FileFlags, fileFlags, filesOf } from "../../stack/file-flags.ts";
 import { loadCompose } from "../../stack/load-compose.ts";
 import { loadStackFiles } from "../../stack/load-files.ts";

@@ -1,7 +1,14 @@
 import type { ServiceSpec } from "@swarmkit/proto/types";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand, type FlagRecords } from "../../define-command.ts";
-import { CliError } from "../../errors.ts";
+import { CliError } from "../../base/errors.ts";
+import { type DryRunFlags, dryRunFlags, isDryRun } from "../../flags/dry-run.ts";
+import { type WaitFlags, waitFlags } from "../../flags/wait-flags.ts";
+import { type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import {
+  type AnyCommand,
+  defineCommand,
+  type FlagRecords,
+} from "../../framework/define-command.ts";
 import { pushImage } from "../../images/push-image.ts";
 import { applyPlan } from "../../stack/apply.ts";
 import { formatPlan } from "../../stack/format-plan.ts";
@@ -11,9 +18,6 @@ import type { Prepared } from "../../stack/plan-and-check.ts";
 import { type PlanFlags, planFlags, withPreparedStack } from "../../stack/prepare.ts";
 import { withRevision } from "../../stack/record-revision.ts";
 import { showStackTasks } from "../../stack/show-tasks.ts";
-import { type DryRunFlags, dryRunFlags, isDryRun } from "../dry-run.ts";
-import { type WaitFlags, waitFlags } from "../service/wait-flags.ts";
-import { type YesFlag, yesFlag } from "./yes-flag.ts";
 
 type Flags = PlanFlags & DryRunFlags & WaitFlags & YesFlag;
 

@@ -1,10 +1,10 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { CliError } from "../../errors.ts";
-import { writeHistory } from "../../history/write-history.ts";
+import { CliError } from "../../base/errors.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type FormatFlags, formatFlags } from "../../output/output-flags.ts";
+import { writeHistory } from "../../output/write-history.ts";
 import { isSameRelease, judgeLatest, specsOf } from "../../stack/judge-revisions.ts";
 import { loadPresent } from "../../stack/present.ts";
 import { loadStackHistory } from "../../stack/stack-history.ts";
-import { type FormatFlags, formatFlags } from "../output-flags.ts";
 
 export const stackHistory: AnyCommand = defineCommand<FormatFlags>({
   summary: "List a stack's deployments, with their outcomes and changes",

@@ -1,6 +1,6 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { type LogFlags, logFlags } from "../log-flags.ts";
-import { showLogs } from "../show-logs.ts";
+import { type LogFlags, logFlags } from "../../flags/log-flags.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { showLogs } from "../../output/show-logs.ts";
 import { findStackServices } from "./find-stack.ts";
 
 export const stackLogs: AnyCommand = defineCommand<LogFlags>({

@@ -1,6 +1,10 @@
 import { stackOf } from "@swarmkit/spec/stack";
-import { type AnyCommand, defineCommand, type FlagRecords } from "../../define-command.ts";
-import { type ListFlags, listFlags, writeList } from "../output-flags.ts";
+import {
+  type AnyCommand,
+  defineCommand,
+  type FlagRecords,
+} from "../../framework/define-command.ts";
+import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
 
 type Flags = Omit<ListFlags, "filter">;
 

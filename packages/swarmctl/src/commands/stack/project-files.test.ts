@@ -2,8 +2,8 @@
 import { getCodec } from "@swarmkit/proto";
 import { featureLabel } from "@swarmkit/spec/policies";
 import { beforeEach, expect, test } from "vitest";
+import { CliError } from "../../base/errors.ts";
 import { RpcError } from "../../client/rpc-error.ts";
-import { CliError } from "../../errors.ts";
 import { aNode, secondsAgo } from "../../testing/builders.ts";
 import type { Handlers } from "../../testing/fake-client.ts";
 import { FakeEngine } from "../../testing/fake-engine.ts";

@@ -1,6 +1,6 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { CliError } from "../../errors.ts";
-import { listTasks, type TaskListFlags, taskListFlags } from "../list-tasks.ts";
+import { CliError } from "../../base/errors.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { listTasks, type TaskListFlags, taskListFlags } from "../../output/list-tasks.ts";
 import { findStackServices } from "./find-stack.ts";
 
 export const stackPs: AnyCommand = defineCommand<TaskListFlags>({

@@ -1,12 +1,16 @@
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand, type FlagRecords } from "../../define-command.ts";
-import { CliError } from "../../errors.ts";
+import { CliError } from "../../base/errors.ts";
+import { type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import {
+  type AnyCommand,
+  defineCommand,
+  type FlagRecords,
+} from "../../framework/define-command.ts";
 import { removeDeploymentRecord } from "../../stack/deployment-record.ts";
 import type { Removal, RemovedKind } from "../../stack/find-removals.ts";
 import { type Described, loadPresent, nameOf, ofStack } from "../../stack/present.ts";
 import { removeParts } from "../../stack/remove-parts.ts";
 import { removeStackHistory } from "../../stack/stack-history.ts";
-import { type YesFlag, yesFlag } from "./yes-flag.ts";
 
 interface Flags extends YesFlag {
   readonly detach: boolean;

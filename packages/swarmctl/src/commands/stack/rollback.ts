@@ -1,9 +1,13 @@
 import type { Service } from "@swarmkit/proto/types";
 import { isJob } from "@swarmkit/spec";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { CliError } from "../../errors.ts";
+import { CliError } from "../../base/errors.ts";
+import { type WaitFlags, waitFlags } from "../../flags/wait-flags.ts";
+import { type YesFlag, yesFlag } from "../../flags/yes-flag.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { findRevision, revisionFlag } from "../../history/revision-flag.ts";
+import { changeNewest } from "../../operations/change-newest.ts";
+import { findService } from "../../operations/find-object.ts";
 import { DeploymentRecord } from "../../stack/deployment-record.ts";
 import { formatLines } from "../../stack/format-plan.ts";
 import { specsOf } from "../../stack/judge-revisions.ts";
@@ -20,10 +24,6 @@ import { removeParts } from "../../stack/remove-parts.ts";
 import { loadStackHistory } from "../../stack/stack-history.ts";
 import { StackWait } from "../../stack/stack-wait.ts";
 import type { WriteOptions } from "../../stack/write-changes.ts";
-import { changeNewest } from "../change-newest.ts";
-import { findService } from "../find-object.ts";
-import { type WaitFlags, waitFlags } from "../service/wait-flags.ts";
-import { type YesFlag, yesFlag } from "./yes-flag.ts";
 
 interface Flags extends WaitFlags, YesFlag {
   readonly to: number;

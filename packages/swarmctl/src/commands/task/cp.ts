@@ -1,10 +1,10 @@
 import { posix } from "node:path";
+import { CliError, usageError } from "../../base/errors.ts";
 import type { EngineCall, EngineReply } from "../../client/engine-call.ts";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { CliError, usageError } from "../../errors.ts";
-import { toRefusal } from "../ask-engine.ts";
-import { findRunning } from "./find-running.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { toRefusal } from "../../operations/ask-engine.ts";
+import { findRunning } from "../../operations/task/find-running.ts";
 
 interface TaskPath {
   readonly task: string;

@@ -1,13 +1,13 @@
 import { accept } from "@swarmkit/spec/words";
 import { noComma } from "../../args/commas.ts";
 import { fillVariables, parseVariables, type Variable } from "../../args/environment.ts";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand, type FlagValues } from "../../define-command.ts";
-import { CommandExit, usageError } from "../../errors.ts";
+import { CommandExit, usageError } from "../../base/errors.ts";
 import { splitFrames } from "../../format/engine-frames.ts";
-import type { Keyboard } from "../../world.ts";
-import { askEngine, toRefusal } from "../ask-engine.ts";
-import { findRunning, type RunningContainer } from "./find-running.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand, type FlagValues } from "../../framework/define-command.ts";
+import type { Keyboard } from "../../framework/world.ts";
+import { askEngine, toRefusal } from "../../operations/ask-engine.ts";
+import { findRunning, type RunningContainer } from "../../operations/task/find-running.ts";
 
 interface Flags {
   readonly interactive: boolean;

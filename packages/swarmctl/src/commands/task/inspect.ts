@@ -1,12 +1,12 @@
 import type { Task } from "@swarmkit/proto/types";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { formatTask } from "../../format/inspect-task.ts";
 import { formatTable } from "../../format/table.ts";
 import { toSlotTable } from "../../format/task-table.ts";
-import { findTask } from "../find-object.ts";
-import { type InspectFlags, inspectAll, inspectFlags } from "../inspect-output.ts";
-import { loadNodeNames, loadServiceNames } from "../load-names.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findTask } from "../../operations/find-object.ts";
+import { loadNodeNames, loadServiceNames } from "../../operations/load-names.ts";
+import { type InspectFlags, inspectAll, inspectFlags } from "../../output/inspect-output.ts";
 
 export const taskInspect: AnyCommand = defineCommand<InspectFlags>({
   summary: "Show details of tasks and the history of their slots",

@@ -1,7 +1,7 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { findTask } from "../find-object.ts";
-import { type LogFlags, logFlags } from "../log-flags.ts";
-import { showLogs } from "../show-logs.ts";
+import { type LogFlags, logFlags } from "../../flags/log-flags.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findTask } from "../../operations/find-object.ts";
+import { showLogs } from "../../output/show-logs.ts";
 
 export const taskLogs: AnyCommand = defineCommand<LogFlags>({
   summary: "Show the logs of a task",

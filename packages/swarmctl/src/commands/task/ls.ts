@@ -1,9 +1,9 @@
 import { wantedTaskStates } from "@swarmkit/spec";
 import { isUnknownCall } from "../../client/rpc-error.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { taskKeys } from "../../filters/keys/task.ts";
-import { listTasks } from "../list-tasks.ts";
-import { allTasksFlag, type ListFlags, listFlags } from "../output-flags.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { listTasks } from "../../output/list-tasks.ts";
+import { allTasksFlag, type ListFlags, listFlags } from "../../output/output-flags.ts";
 import { listEveryTask } from "./list-every-task.ts";
 
 interface Flags extends ListFlags {

@@ -1,6 +1,6 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { findTask } from "../find-object.ts";
-import { removeEach } from "../remove-each.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findTask } from "../../operations/find-object.ts";
+import { removeEach } from "../../operations/remove-each.ts";
 
 export const taskRemove: AnyCommand = defineCommand<object>({
   summary: "Remove tasks immediately; their services replace them",

@@ -1,6 +1,4 @@
 import { wantedTaskStates } from "@swarmkit/spec";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { formatTable } from "../../format/table.ts";
 import {
   type EngineStats,
@@ -10,12 +8,19 @@ import {
   toTaskStats,
 } from "../../format/task-stats.ts";
 import { sortTasks } from "../../format/task-table.ts";
-import { LiveArea } from "../../live-area.ts";
-import { askEngine } from "../ask-engine.ts";
-import { askEngines } from "../ask-engines.ts";
-import { loadNodeNames, loadServiceNames } from "../load-names.ts";
-import { type FormatFlags, formatFlags, writeList } from "../output-flags.ts";
-import { describeTask, findRunning, type RunningContainer, toRunning } from "./find-running.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { askEngine } from "../../operations/ask-engine.ts";
+import { askEngines } from "../../operations/ask-engines.ts";
+import { LiveArea } from "../../operations/live-area.ts";
+import { loadNodeNames, loadServiceNames } from "../../operations/load-names.ts";
+import {
+  describeTask,
+  findRunning,
+  type RunningContainer,
+  toRunning,
+} from "../../operations/task/find-running.ts";
+import { type FormatFlags, formatFlags, writeList } from "../../output/output-flags.ts";
 
 interface Flags extends FormatFlags {
   readonly noStream: boolean;

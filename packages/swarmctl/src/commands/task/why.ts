@@ -2,17 +2,17 @@ import type { Node, Service } from "@swarmkit/proto/types";
 import { isGlobal } from "@swarmkit/spec";
 import { findHoldReason, isCronJob } from "@swarmkit/spec/releases";
 import { moveMarkerOf, moveRecords, slotKey } from "@swarmkit/spec/stateful";
+import { CliError } from "../../base/errors.ts";
 import { listRecords } from "../../client/records.ts";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { CliError } from "../../errors.ts";
 import { chooseTask, explainTask, formatExplanation } from "../../format/explain-task.ts";
 import { adviseOnPause } from "../../format/explain-update.ts";
 import { placeOf } from "../../format/predecessor.ts";
 import { latestTask } from "../../format/slot-task.ts";
 import { placeName } from "../../format/task-event.ts";
-import { findTask } from "../find-object.ts";
-import { type ReportFlags, reportFlags, writeReport } from "../inspect-output.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findTask } from "../../operations/find-object.ts";
+import { type ReportFlags, reportFlags, writeReport } from "../../output/inspect-output.ts";
 
 export const taskWhy: AnyCommand = defineCommand<ReportFlags>({
   summary: "Explain why a task or service is not running and suggest a fix",

@@ -6,9 +6,9 @@ import type {
   VolumeAccessModeSharing,
 } from "@swarmkit/proto/types";
 import { parseName, parseTexts } from "../../args/text.ts";
-import type { FlagRecords, FlagValues } from "../../define-command.ts";
-import { usageError } from "../../errors.ts";
-import { choiceFlag } from "../choice-flag.ts";
+import { usageError } from "../../base/errors.ts";
+import { choiceFlag } from "../../flags/choice-flag.ts";
+import type { FlagRecords, FlagValues } from "../../framework/define-command.ts";
 
 export interface AccessFlags {
   readonly scope: VolumeAccessModeScope;

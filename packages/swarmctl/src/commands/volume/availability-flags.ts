@@ -1,7 +1,7 @@
 import type { VolumeSpecVolumeAvailability } from "@swarmkit/proto/types";
-import type { FlagRecords } from "../../define-command.ts";
-import { choiceFlag } from "../choice-flag.ts";
-import { keyValueFlag } from "../key-value-flag.ts";
+import { choiceFlag } from "../../flags/choice-flag.ts";
+import { keyValueFlag } from "../../flags/key-value-flag.ts";
+import type { FlagRecords } from "../../framework/define-command.ts";
 
 /** The fields of a volume that can be updated. */
 export interface AvailabilityFlags {

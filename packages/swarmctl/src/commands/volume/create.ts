@@ -3,12 +3,16 @@ import { parseBytes } from "@swarmkit/spec/words";
 import { parseTopologies } from "../../args/cluster-volume.ts";
 import { parseKeyValues } from "../../args/key-values.ts";
 import { parseName } from "../../args/text.ts";
-import type { CommandContext } from "../../context.ts";
-import { type AnyCommand, defineCommand, type FlagRecords } from "../../define-command.ts";
-import { type CliError, usageError } from "../../errors.ts";
-import { findSecret } from "../find-object.ts";
-import { keyValueFlag } from "../key-value-flag.ts";
-import { findNewName, type NameFlags, nameArguments, nameFlag } from "../new-name.ts";
+import { type CliError, usageError } from "../../base/errors.ts";
+import { keyValueFlag } from "../../flags/key-value-flag.ts";
+import { findNewName, type NameFlags, nameArguments, nameFlag } from "../../flags/new-name.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import {
+  type AnyCommand,
+  defineCommand,
+  type FlagRecords,
+} from "../../framework/define-command.ts";
+import { findSecret } from "../../operations/find-object.ts";
 import { type AccessFlags, accessFlags, toAccessMode } from "./access-flags.ts";
 import { type AvailabilityFlags, availabilityFlags } from "./availability-flags.ts";
 

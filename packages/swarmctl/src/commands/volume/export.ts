@@ -1,6 +1,6 @@
 import { parseName } from "../../args/text.ts";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { usageError } from "../../errors.ts";
+import { usageError } from "../../base/errors.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { callVolume, findVolumeNode, nodeFlag, noteOtherCopy } from "./local-volume.ts";
 
 interface Flags {

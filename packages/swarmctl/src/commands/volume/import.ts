@@ -1,6 +1,6 @@
 import { json } from "node:stream/consumers";
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { nodeName } from "../../format/names.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
 import { callVolume, findVolumeNode, nodeFlag, noteOtherCopy } from "./local-volume.ts";
 
 interface Flags {

@@ -1,8 +1,8 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { formatVolume } from "../../format/volumes.ts";
-import { findVolume } from "../find-object.ts";
-import { type InspectFlags, inspectAll, inspectFlags } from "../inspect-output.ts";
-import { loadNodeNames } from "../load-names.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findVolume } from "../../operations/find-object.ts";
+import { loadNodeNames } from "../../operations/load-names.ts";
+import { type InspectFlags, inspectAll, inspectFlags } from "../../output/inspect-output.ts";
 
 export const volumeInspect: AnyCommand = defineCommand<InspectFlags>({
   summary: "Show details of volumes",

@@ -1,8 +1,6 @@
 // `volume ls --local`, which asks each node's engine.
 import type { Node } from "@swarmkit/proto/types";
-import type { CommandContext } from "../../context.ts";
-import type { FlagValues } from "../../define-command.ts";
-import { usageError } from "../../errors.ts";
+import { usageError } from "../../base/errors.ts";
 import { filterObjects } from "../../filters/filter-key.ts";
 import { commonKeys } from "../../filters/keys/common.ts";
 import {
@@ -14,9 +12,11 @@ import {
   toLocalVolumeTable,
 } from "../../format/local-volumes.ts";
 import { nameSome, nodeName } from "../../format/names.ts";
-import { askEngine } from "../ask-engine.ts";
-import { askDiskUsage, askNodes, findAbsentNodes } from "../node/engine-nodes.ts";
-import { type ListFlags, writeList } from "../output-flags.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import type { FlagValues } from "../../framework/define-command.ts";
+import { askEngine } from "../../operations/ask-engine.ts";
+import { askDiskUsage, askNodes, findAbsentNodes } from "../../operations/node/engine-nodes.ts";
+import { type ListFlags, writeList } from "../../output/output-flags.ts";
 
 export async function listLocalVolumes(
   context: CommandContext,

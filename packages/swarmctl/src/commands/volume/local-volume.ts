@@ -3,14 +3,14 @@ import type { Node } from "@swarmkit/proto/types";
 import { supportsStateful } from "@swarmkit/spec/policies";
 import { volumeRequestPrefix } from "@swarmkit/spec/stateful";
 import { parseName } from "../../args/text.ts";
+import { CliError, usageError } from "../../base/errors.ts";
 import type { EngineReply } from "../../client/engine-call.ts";
-import type { CommandContext } from "../../context.ts";
-import type { ValueFlag } from "../../define-command.ts";
-import { CliError, usageError } from "../../errors.ts";
 import { nameSome, nodeName } from "../../format/names.ts";
-import { askEngine, toRefusal } from "../ask-engine.ts";
-import { findNode } from "../find-object.ts";
-import { askNodes, findAbsentNodes } from "../node/engine-nodes.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import type { ValueFlag } from "../../framework/define-command.ts";
+import { askEngine, toRefusal } from "../../operations/ask-engine.ts";
+import { findNode } from "../../operations/find-object.ts";
+import { askNodes, findAbsentNodes } from "../../operations/node/engine-nodes.ts";
 import { findVolumeOwners } from "./volume-owners.ts";
 
 export function nodeFlag(summary: string): ValueFlag<string> {

@@ -1,9 +1,9 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
 import { filterObjects } from "../../filters/filter-key.ts";
 import { volumeKeys } from "../../filters/keys/common.ts";
 import { narrowLabels } from "../../filters/narrow.ts";
 import { toVolumeTable } from "../../format/volumes.ts";
-import { type ListFlags, listFlags, writeList } from "../output-flags.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { type ListFlags, listFlags, writeList } from "../../output/output-flags.ts";
 import { nodeFlag } from "./local-volume.ts";
 
 interface Flags extends ListFlags {

@@ -1,11 +1,11 @@
 // `volume rm --node`, which removes a volume from one node's engine.
 import { isTerminal } from "@swarmkit/spec";
+import { CliError } from "../../base/errors.ts";
 import { removeRecord } from "../../client/records.ts";
-import type { CommandContext } from "../../context.ts";
-import { CliError } from "../../errors.ts";
 import type { EngineContainer } from "../../format/local-volumes.ts";
 import { nodeName } from "../../format/names.ts";
-import { askEngine } from "../ask-engine.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { askEngine } from "../../operations/ask-engine.ts";
 import { findVolumeNode } from "./local-volume.ts";
 import { findVolumeOwners } from "./volume-owners.ts";
 

@@ -1,7 +1,7 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { CliError } from "../../errors.ts";
-import { findVolume } from "../find-object.ts";
-import { removeEach } from "../remove-each.ts";
+import { CliError } from "../../base/errors.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findVolume } from "../../operations/find-object.ts";
+import { removeEach } from "../../operations/remove-each.ts";
 import { nodeFlag } from "./local-volume.ts";
 import { removeLocalVolume } from "./remove-local.ts";
 

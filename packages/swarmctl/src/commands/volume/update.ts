@@ -1,8 +1,13 @@
-import { type AnyCommand, defineCommand } from "../../define-command.ts";
-import { CliError, usageError } from "../../errors.ts";
+import { CliError, usageError } from "../../base/errors.ts";
+import {
+  applyLabelFlags,
+  hasLabelFlags,
+  type LabelFlags,
+  labelFlags,
+} from "../../flags/label-flags.ts";
 import { formatKeyValues } from "../../format/key-values.ts";
-import { findVolume } from "../find-object.ts";
-import { applyLabelFlags, hasLabelFlags, type LabelFlags, labelFlags } from "../label-flags.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { findVolume } from "../../operations/find-object.ts";
 import { type AvailabilityFlags, availabilityFlags } from "./availability-flags.ts";
 
 export const volumeUpdate: AnyCommand = defineCommand<AvailabilityFlags & LabelFlags>({

@@ -1,6 +1,6 @@
 // Verifies the outcome of `up` by querying each host and the swarm, instead of deriving it from the plan.
 import type { Node } from "@swarmkit/proto/types";
-import { inTurns } from "../../commands/in-turns.ts";
+import { inTurns } from "../../base/in-turns.ts";
 import type { HostResult } from "../up/format-up.ts";
 import type { HostPlan, UpPlan } from "../up/plan.ts";
 import { isReachable } from "../up/swarm-node.ts";

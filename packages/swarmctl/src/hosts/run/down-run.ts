@@ -1,6 +1,6 @@
 // Removes hosts from their swarm: drains them, demotes managers one at a time, and finally removes the nodes from what
 // remains of the swarm.
-import { inTurns } from "../../commands/in-turns.ts";
+import { inTurns } from "../../base/in-turns.ts";
 import {
   demoteStep,
   drainStep,

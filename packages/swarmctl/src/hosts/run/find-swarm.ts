@@ -1,9 +1,9 @@
 // Decides which swarm `up` adds the hosts to. If one of the hosts is a manager, `up` uses its swarm. Otherwise it uses
 // the swarm of the current context, or initializes a new one.
 import type { Node } from "@swarmkit/proto/types";
-import type { CommandContext } from "../../context.ts";
+import { CliError } from "../../base/errors.ts";
 import { defaultPlace } from "../../contexts/find-place.ts";
-import { CliError } from "../../errors.ts";
+import type { CommandContext } from "../../framework/context.ts";
 import { describeTarget } from "../../ssh/target.ts";
 import type { DesiredHost } from "../up/desired-host.ts";
 import type { Obstacle } from "../up/preflight.ts";

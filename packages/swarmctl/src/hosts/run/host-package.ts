@@ -5,8 +5,8 @@ import { readFile, realpath, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { createGzip } from "node:zlib";
-import { CliError } from "../../errors.ts";
-import { describeFileTrouble } from "../../file-trouble.ts";
+import { CliError } from "../../base/errors.ts";
+import { describeFileTrouble } from "../../base/file-trouble.ts";
 import type { PackageFormat, Release } from "../up/steps.ts";
 
 export interface HostPackage extends Release {

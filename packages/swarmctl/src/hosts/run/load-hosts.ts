@@ -1,9 +1,9 @@
 // Loads the hosts that a command applies to, from its arguments or from an inventory.
 import { decodeLeniently, notText } from "../../args/decode-text.ts";
 import { parseName } from "../../args/text.ts";
-import type { CommandContext } from "../../context.ts";
-import type { FlagRecords, FlagValues } from "../../define-command.ts";
-import { CliError, usageError } from "../../errors.ts";
+import { CliError, usageError } from "../../base/errors.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import type { FlagRecords, FlagValues } from "../../framework/define-command.ts";
 import { loadCompose } from "../../stack/load-compose.ts";
 import { reportProblems } from "../../stack/report-problems.ts";
 import type { DesiredHost } from "../up/desired-host.ts";

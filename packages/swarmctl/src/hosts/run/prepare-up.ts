@@ -1,10 +1,10 @@
 // The preflight phase of `up`: inspects the hosts, finds blocking problems and builds the plan, without changing
 // anything.
 import type { Node } from "@swarmkit/proto/types";
-import { inTurns } from "../../commands/in-turns.ts";
-import type { CommandContext } from "../../context.ts";
-import { CliError } from "../../errors.ts";
+import { CliError } from "../../base/errors.ts";
+import { inTurns } from "../../base/in-turns.ts";
 import { toPrintable } from "../../format/printable.ts";
+import type { CommandContext } from "../../framework/context.ts";
 import type { DesiredHost } from "../up/desired-host.ts";
 import { findPackageObstacles } from "../up/package-preflight.ts";
 import { type HostPlan, planUp, type UpPlan } from "../up/plan.ts";

@@ -1,6 +1,6 @@
-import type { CommandContext } from "../../context.ts";
 import { toPrintable } from "../../format/printable.ts";
-import { LiveArea } from "../../live-area.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { LiveArea } from "../../operations/live-area.ts";
 
 /**
  * Reports progress on hosts. On a terminal, a status line updates in place, with permanent messages printed above it.

@@ -1,5 +1,5 @@
 // Restarts swarmd on hosts without losing quorum, and rolls back changed settings after a failure.
-import { inTurns } from "../../commands/in-turns.ts";
+import { inTurns } from "../../base/in-turns.ts";
 import type { HostPlan } from "../up/plan.ts";
 import { withRestartLock } from "../up/restart-lock.ts";
 import { workersAtOnceMax } from "../up/restart-order.ts";

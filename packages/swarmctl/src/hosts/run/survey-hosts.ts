@@ -1,6 +1,6 @@
-import { inTurns } from "../../commands/in-turns.ts";
-import type { CommandContext } from "../../context.ts";
-import { CliError } from "../../errors.ts";
+import { CliError } from "../../base/errors.ts";
+import { inTurns } from "../../base/in-turns.ts";
+import type { CommandContext } from "../../framework/context.ts";
 import type { DesiredHost } from "../up/desired-host.ts";
 import type { Obstacle } from "../up/preflight.ts";
 import { readSurvey, type SurveyedHost, surveyScript } from "../up/survey.ts";

@@ -1,10 +1,10 @@
 // How `up` talks to the swarm: through a manager among its hosts, or through the manager of the current context.
 import type { Node } from "@swarmkit/proto/types";
+import { CliError } from "../../base/errors.ts";
 import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
-import { findNode } from "../../commands/find-object.ts";
-import { changeNode } from "../../commands/node/change-node.ts";
-import type { CommandContext } from "../../context.ts";
-import { CliError } from "../../errors.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { findNode } from "../../operations/find-object.ts";
+import { changeNode } from "../../operations/node/change-node.ts";
 import type { DesiredHost, Role } from "../up/desired-host.ts";
 import { changeNodesStep, type NodeChange, nodesStep, tokenStep } from "../up/steps.ts";
 import { readNodes } from "../up/swarm-node.ts";

@@ -1,6 +1,6 @@
 // Executes an `up` plan in phases and stops at the first failure. Existing members are changed before new hosts join.
 import type { Node } from "@swarmkit/proto/types";
-import { inTurns } from "../../commands/in-turns.ts";
+import { inTurns } from "../../base/in-turns.ts";
 import type { Role } from "../up/desired-host.ts";
 import type { HostPlan, UpPlan } from "../up/plan.ts";
 import { orderRestarts } from "../up/restart-order.ts";

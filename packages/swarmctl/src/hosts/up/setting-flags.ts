@@ -1,4 +1,4 @@
-import { usageError } from "../../errors.ts";
+import { usageError } from "../../base/errors.ts";
 import type { Settings } from "./desired-host.ts";
 import { parseSettings } from "./settings-file.ts";
 

@@ -1,11 +1,11 @@
 import { createHash } from "node:crypto";
 import type { SnapshotEnd, SnapshotInfo } from "@swarmkit/proto/types";
-import type { CommandContext } from "../../../context.ts";
-import { type AnyCommand, defineCommand } from "../../../define-command.ts";
-import { CliError } from "../../../errors.ts";
+import { CliError } from "../../../base/errors.ts";
 import { formatBackup } from "../../../format/backup.ts";
-import type { NewFile } from "../../../new-file.ts";
-import { type ReportFlags, reportFlags, writeReport } from "../../inspect-output.ts";
+import type { CommandContext } from "../../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../../framework/define-command.ts";
+import { type ReportFlags, reportFlags, writeReport } from "../../../output/inspect-output.ts";
+import type { NewFile } from "../../../system/new-file.ts";
 
 interface SaveFlags extends ReportFlags {
   readonly force: boolean;

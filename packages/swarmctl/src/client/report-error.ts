@@ -1,0 +1,66 @@
+// Formats errors for stderr, as a line of text or a JSON object.
+
+import { CliError, CommandExit, exitCodes } from "../base/errors.ts";
+import { toPrintable } from "../format/printable.ts";
+import { describeRpcError, RpcError } from "./rpc-error.ts";
+
+export interface ErrorReport {
+  readonly text: string;
+  readonly exitCode: number;
+}
+
+export interface ReportOptions {
+  /** The command name, for example `service update`. */
+  readonly command: string;
+  readonly isDebug: boolean;
+  readonly isJson: boolean;
+}
+
+/** Returns the text to print for an error, and the exit code. */
+export function reportError(error: unknown, options: ReportOptions): ErrorReport {
+  if (error instanceof AggregateError) return reportEach(error.errors, options);
+  if (error instanceof CommandExit) return { text: "", exitCode: error.exitCode };
+  const known = toCliError(error, options.command);
+  const exitCode = exitCodes[known.kind];
+  if (known.isSilent) return { text: "", exitCode };
+  const background = options.isDebug ? known.background : undefined;
+  if (options.isJson) {
+    const content = { kind: known.kind, ...known.parts, exitCode, background };
+    return { text: `${JSON.stringify({ error: content })}\n`, exitCode };
+  }
+  const line = toPrintable(
+    background === undefined ? known.message : `${known.message} (${background})`,
+  );
+  const stack =
+    options.isDebug && known.kind === "failed" && !isExpected(error) ? stackOf(error) : "";
+  return { text: `Error: ${line}\n${stack}`, exitCode };
+}
+
+/** Reports one line per error, with the exit code of the first. */
+function reportEach(errors: readonly unknown[], options: ReportOptions): ErrorReport {
+  const reports = errors.map((error) => reportError(error, options));
+  const exitCode = reports[0]?.exitCode ?? exitCodes.failed;
+  return { text: reports.map(({ text }) => text).join(""), exitCode };
+}
+
+function toCliError(error: unknown, command: string): CliError {
+  if (error instanceof CliError) return error;
+  if (error instanceof RpcError) return describeRpcError(error, command);
+  return new CliError(
+    "failed",
+    {
+      what: `${command === "" ? "swarmctl" : command} failed`,
+      why: error instanceof Error ? error.message : String(error),
+      remedy: "this is a bug in swarmctl; run the command again with --debug and report the output",
+    },
+    { cause: error },
+  );
+}
+
+function isExpected(error: unknown): boolean {
+  return error instanceof CliError || error instanceof RpcError;
+}
+
+function stackOf(error: unknown): string {
+  return error instanceof Error ? `${error.stack ?? ""}\n` : "";
+}

@@ -1,0 +1,41 @@
+// Flags that update an object's labels, either individually or all at once.
+import { noComma } from "../args/commas.ts";
+import { parseKeyValues, parseLabels } from "../args/key-values.ts";
+import { parseNames } from "../args/text.ts";
+import type { FlagRecords, FlagValues } from "../framework/define-command.ts";
+import { type KeyValues, keyValueFlag } from "./key-value-flag.ts";
+
+export interface LabelFlags {
+  readonly label: KeyValues;
+  readonly labelAdd: KeyValues;
+  readonly labelRm: readonly string[];
+}
+
+/** Docker's `--label-add` and `--label-rm`, plus `--label`, which replaces all labels. */
+export const labelFlags: FlagRecords<LabelFlags> = {
+  label: {
+    ...keyValueFlag("replace all existing labels"),
+    // Parse strictly, because a mistyped value would remove every label.
+    parse: parseKeyValues,
+  },
+  labelAdd: {
+    kind: "list",
+    placeholder: "key=value",
+    summary: "add or update a label",
+    commas: noComma,
+    parse: parseLabels,
+  },
+  labelRm: { kind: "list", placeholder: "key", summary: "remove labels", parse: parseNames },
+};
+
+/** Whether any label flag is set. */
+export function hasLabelFlags(flags: FlagValues<LabelFlags>): boolean {
+  return [flags.label, flags.labelAdd, flags.labelRm].some((value) => value !== undefined);
+}
+
+/** Applies the flags to a set of labels. Additions take precedence over removals. */
+export function applyLabelFlags(before: KeyValues, flags: FlagValues<LabelFlags>): KeyValues {
+  const { label = before, labelAdd = {}, labelRm = [] } = flags;
+  const kept = Object.entries(label).filter(([key]) => !labelRm.includes(key));
+  return Object.fromEntries([...kept, ...Object.entries(labelAdd)]);
+}

@@ -1,0 +1,31 @@
+// The name of a new network or volume: a positional argument as in Docker, or --name as in Go SwarmKit's swarmctl.
+import { parseName } from "../args/text.ts";
+import { usageError } from "../base/errors.ts";
+import type { CommandInput, OptionalArgument, ValueFlag } from "../framework/define-command.ts";
+
+export interface NameFlags {
+  readonly name: string;
+}
+
+export const nameArguments: readonly OptionalArgument[] = [{ name: "name" }];
+
+export const nameFlag: ValueFlag<string> = {
+  kind: "value",
+  placeholder: "name",
+  summary: "alternative to the name argument",
+  parse: parseName,
+};
+
+/** Throws CliError if the name is missing or two different names are given. */
+export function findNewName({ more, flags }: CommandInput<NameFlags>): string {
+  const [word = flags.name] = more;
+  if (word === undefined || word === "") {
+    throw usageError("the name is missing", "it is required", "add it after the command");
+  }
+  if (flags.name === undefined || flags.name === word) return word;
+  throw usageError(
+    `two names were given: ${word} and ${flags.name}`,
+    "only one is allowed",
+    "omit one of them",
+  );
+}

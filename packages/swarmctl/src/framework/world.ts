@@ -1,0 +1,99 @@
+import type { ByteOutputs } from "../base/byte-output.ts";
+import type { Pause } from "../base/timed-iterator.ts";
+import type { ControlClient } from "../client/control-client.ts";
+import type { ContextStore } from "../contexts/context-store.ts";
+import type { ManagerPlace } from "../ssh/manager-place.ts";
+import type { FoundFile } from "../system/find-file.ts";
+import type { LocalEngine } from "../system/local-engine.ts";
+import type { LocalFiles } from "../system/local-files.ts";
+import type { CreateFile } from "../system/new-file.ts";
+import type { SwarmSnapshot } from "../top/swarm.ts";
+import type { HostAccess } from "./host-access.ts";
+
+/** Options for connecting to a manager. */
+export interface ConnectOptions {
+  readonly place: ManagerPlace;
+  /** The timeout of each call. */
+  readonly timeoutMs: number;
+  /** Cancels all calls. */
+  readonly signal: AbortSignal;
+  /** Whether the user may be prompted, for example for a passphrase. */
+  readonly mayAsk: boolean;
+  /** Called when the transport is lost and a new client is needed. */
+  readonly onLost: () => void;
+}
+
+export interface Terminal {
+  readonly columns: number;
+  readonly rows: number;
+}
+
+/** Standard input and its terminal, for remote commands. */
+export interface Keyboard {
+  /** Whether standard input is a terminal. */
+  readonly isTerminal: boolean;
+  /** The bytes of standard input. */
+  readonly input: AsyncIterable<Uint8Array>;
+  /** Returns the size of the output terminal, or undefined if the output is not a terminal. */
+  findSize(): Terminal | undefined;
+  /** Calls `listener` when the terminal is resized. */
+  watchSize(listener: () => void): void;
+  /** Enables raw mode until `close`: keys, including Ctrl-C, are delivered immediately and not echoed. */
+  passKeys(): void;
+  /** Restores the terminal and stops reading. */
+  close(): void;
+}
+
+/** Shows the full-screen view until the user quits. Rethrows errors from the snapshot stream. */
+export type ShowTop = (snapshots: AsyncGenerator<SwarmSnapshot, void, undefined>) => Promise<void>;
+
+/** Whether a manager's address responds, and the time on its clock. */
+export type ManagerProbe =
+  | { readonly isReached: true; readonly clockMs?: number }
+  | { readonly isReached: false; readonly why: string };
+
+/** The host that the program runs on. */
+export interface ThisHost {
+  /** Runs a script with `sh` and returns its output up to the timeout. Throws CliError if there is no shell. */
+  runScript(script: string): Promise<string>;
+  /** `address` is `host:port`. */
+  probeManager(address: string): Promise<ManagerProbe>;
+}
+
+/** All of the program's I/O, behind an interface that tests can replace. */
+export interface World {
+  readonly environment: Readonly<Record<string, string | undefined>>;
+  /** Aborted when the user interrupts. */
+  readonly signal: AbortSignal;
+  readonly columns: number;
+  /** The terminal behind stderr. Undefined if it is not a terminal or cannot move the cursor. */
+  readonly terminal: Terminal | undefined;
+  /** Undefined if stdin or stdout is not a terminal. */
+  readonly showTop: ShowTop | undefined;
+  now(): number;
+  /** Returns a random number in [0, 1), for generated names. */
+  random(): number;
+  readonly pause: Pause;
+  writeOutput(text: string): void;
+  writeError(text: string): void;
+  readonly outputs: ByteOutputs;
+  readonly createFile: CreateFile;
+  /** The absolute path of the working directory. */
+  readonly folder: string;
+  readonly contexts: ContextStore;
+  /** Reads a whole file, or standard input for `-`. Throws CliError. */
+  readInput(path: string): Promise<Uint8Array>;
+  /** Reads a file that may be missing. */
+  findFile(path: string): Promise<FoundFile>;
+  openLocalFiles(): Promise<LocalFiles>;
+  openLocalEngine(): Promise<LocalEngine>;
+  openKeyboard(): Promise<Keyboard>;
+  readonly hosts: HostAccess;
+  /** Asks the user a yes/no question. Undefined if there is no terminal. */
+  readonly confirm: ((question: string) => Promise<boolean>) | undefined;
+  /** See `findRegistryAuth` in `docker-login.ts`. */
+  findRegistryAuth(registry: string): Promise<string | undefined>;
+  findHost(): Promise<ThisHost>;
+  /** Creates a client. Not called for commands that need no manager. */
+  connect(options: ConnectOptions): Promise<ControlClient>;
+}

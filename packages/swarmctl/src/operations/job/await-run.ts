@@ -1,0 +1,53 @@
+import { type RunRecord, runKey, runRecords } from "@swarmkit/spec/releases";
+import { CliError } from "../../base/errors.ts";
+import { listRecords } from "../../client/records.ts";
+import { describeResult } from "../../format/jobs.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { showRunLog } from "../last-log-lines.ts";
+import { type PollResult, poll } from "../poll.ts";
+
+type RunName = Pick<RunRecord, "name" | "ownerId" | "serviceId">;
+
+/** Resolves when the run has succeeded. Otherwise shows the end of its log and throws CliError. */
+export async function awaitRun(
+  context: CommandContext,
+  awaited: RunName,
+  isQuiet: boolean,
+): Promise<void> {
+  const { name, serviceId } = awaited;
+  const run = await poll(context, { operation: `run ${name}`, isQuiet }, () =>
+    check(context, awaited),
+  );
+  if (run.result === "succeeded") {
+    if (!isQuiet) context.tell(`${name} ${describeResult(run)}\n`);
+    return;
+  }
+  await showRunLog(context, serviceId);
+  throw new CliError("not-converged", {
+    what: `run ${name} did not succeed`,
+    why: run.error || run.result,
+    remedy: `run 'swarmctl job logs ${name}' to see its log`,
+  });
+}
+
+async function check({ client }: CommandContext, awaited: RunName): Promise<PollResult<RunRecord>> {
+  const { name, serviceId } = awaited;
+  const [stored] = await listRecords(client, runRecords, runKey(awaited));
+  if (stored === undefined) {
+    const why = "a user removed it, or newer runs took its place in the history";
+    throw new CliError("conflict", {
+      what: `run ${name} was removed`,
+      why,
+      remedy: "run 'swarmctl job ls' to check the job",
+    });
+  }
+  if (stored.record.result !== "running") return { result: stored.record };
+  const { tasks } = await client.call("ListTasks", { filters: { serviceIds: [serviceId] } });
+  const obstacle = tasks.find(({ status }) => status.state === "PENDING" && status.err !== "")
+    ?.status.err;
+  return {
+    lines: [
+      { text: obstacle === undefined ? `${name} is running` : `${name} is pending: ${obstacle}` },
+    ],
+  };
+}

@@ -1,0 +1,61 @@
+// Shows the end of a failed task's log, next to the error that reports it.
+import type { Task } from "@swarmkit/proto/types";
+import { runRecords } from "@swarmkit/spec/releases";
+import { CliError } from "../base/errors.ts";
+import { TimedIterator } from "../base/timed-iterator.ts";
+import { listRecordsOf } from "../client/records.ts";
+import { RpcError } from "../client/rpc-error.ts";
+import { toPrintable } from "../format/printable.ts";
+import { toMs } from "../format/time.ts";
+import type { CommandContext } from "../framework/context.ts";
+
+const logLinesMax = 10;
+const logLineLengthMax = 500;
+/** The node of a failed task may be unreachable, and the error must not wait for it. */
+const logTimeoutMs = 3000;
+
+/** Shows the log of the service's latest pre-deploy hook. */
+export async function showHookLog(context: CommandContext, serviceId: string): Promise<void> {
+  const run = (await listRecordsOf(context.client, runRecords, serviceId)).at(-1);
+  if (run !== undefined) await showRunLog(context, run.record.serviceId);
+}
+
+/** Shows the log of the job's newest task that has not completed. */
+export async function showRunLog(context: CommandContext, jobId: string): Promise<void> {
+  const { tasks } = await context.client.call("ListTasks", { filters: { serviceIds: [jobId] } });
+  const [task] = tasks
+    .filter(({ nodeId, status }) => nodeId !== "" && status.state !== "COMPLETE")
+    .sort((left, right) => toMs(right.meta.createdAt) - toMs(left.meta.createdAt));
+  if (task !== undefined) await showLastLines(context, task);
+}
+
+export async function showLastLines(context: CommandContext, task: Task): Promise<void> {
+  const lines = (await readLastOutput(context, task)).split(/\r?\n/).filter((line) => line !== "");
+  if (lines.length === 0) return;
+  const shown = lines.slice(-logLinesMax).map((line) => `  ${line.slice(0, logLineLengthMax)}`);
+  const heading = `Last log lines of ${task.serviceAnnotations.name} (task ${task.id}):`;
+  context.tell([heading, ...shown].map((line) => `${toPrintable(line)}\n`).join(""));
+}
+
+/** Returns the logs that arrive before the timeout. A rejected task has none, and some log drivers cannot be read. */
+async function readLastOutput(
+  { client, now, pause }: CommandContext,
+  { id }: Task,
+): Promise<string> {
+  const request = { selector: { taskIds: [id] }, options: { tail: -1 - logLinesMax } };
+  const stream = new TimedIterator(client.subscribeLogs(request), pause);
+  const deadlineMs = now() + logTimeoutMs;
+  const pieces: Uint8Array[] = [];
+  try {
+    while (now() < deadlineMs) {
+      const next = await stream.next(deadlineMs - now());
+      if (next === undefined || next.done === true) break;
+      pieces.push(...next.value.messages.map(({ data }) => data));
+    }
+  } catch (error) {
+    if (!(error instanceof RpcError || error instanceof CliError)) throw error;
+  } finally {
+    stream.close();
+  }
+  return Buffer.concat(pieces).toString();
+}

@@ -1,0 +1,153 @@
+// Waits until drained nodes have no tasks and their volumes have moved, and shows what the drain is waiting for.
+
+import type { Node, Task } from "@swarmkit/proto/types";
+import { isWanted } from "@swarmkit/spec";
+import { isGatewayTask } from "@swarmkit/spec/gateway";
+import { moveVolumesPolicy, readPolicy } from "@swarmkit/spec/policies";
+import {
+  isMoveOver,
+  isStateful,
+  type MoveRecord,
+  moveRecords,
+  readOnlyVolumesOf,
+  slotRecords,
+} from "@swarmkit/spec/stateful";
+import { CliError } from "../../base/errors.ts";
+import { listRecords, type Stored } from "../../client/records.ts";
+import { describeWait, isOccupying } from "../../format/drain.ts";
+import { describeMove, describeOldCopies } from "../../format/moves.ts";
+import { nodeName } from "../../format/names.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { toNodeNames } from "../load-names.ts";
+import { type PollResult, poll } from "../poll.ts";
+import type { ProgressLine } from "../progress-output.ts";
+
+interface Outcome {
+  readonly lines: readonly string[];
+  readonly failure: string | undefined;
+}
+
+export async function awaitDrain(
+  context: CommandContext,
+  nodeIds: readonly string[],
+  isQuiet: boolean,
+): Promise<void> {
+  const options = { operation: "the drain", isQuiet };
+  const { lines, failure } = await poll(context, options, () => check(context, nodeIds));
+  if (!isQuiet) context.tell(lines.map((line) => `${line}\n`).join(""));
+  if (failure === undefined) return;
+  throw new CliError("failed", {
+    what: "the drain is incomplete",
+    why: failure,
+    remedy: "fix the problem and run the command again",
+  });
+}
+
+async function check(
+  context: CommandContext,
+  nodeIds: readonly string[],
+): Promise<PollResult<Outcome>> {
+  const { client } = context;
+  const { nodes: all } = await client.call("ListNodes", {});
+  const nodeNames = toNodeNames(context, all);
+  const nodes = all.filter(({ id }) => nodeIds.includes(id));
+  const reopened = nodes.find(({ spec }) => spec.availability !== "DRAIN");
+  if (reopened)
+    return { result: { lines: [], failure: `${nodeName(reopened)} is no longer drained` } };
+  // A node that is down never reports that its tasks have stopped.
+  const up = nodes.filter(({ status }) => status.state !== "DOWN");
+  const moving = up.filter(({ spec }) => readPolicy(moveVolumesPolicy, spec));
+  // The leader updates a slot's record before it finishes the move, so this order misses no move.
+  const unmoved = moving.length === 0 ? [] : await findUnmoved(context, moving);
+  const moves = (moving.length === 0 ? [] : await listRecords(client, moveRecords)).filter(
+    ({ record }) => nodeIds.includes(record.sourceId),
+  );
+  const active = moves.filter(({ record }) => !isMoveOver(record));
+  const failed = moves.filter(({ record }) => record.phase === "failed" && record.isDrain);
+  const isAccountedFor = (key: string): boolean =>
+    [...active, ...failed].some((move) => move.key === key);
+  const lines: ProgressLine[] = [
+    ...active.map(({ key, record }) => describeMove(key, record, nodeNames)),
+    ...unmoved
+      .filter((key) => !isAccountedFor(key))
+      .map((key) => ({ text: `${key} waits for its volumes to be moved` })),
+    ...(await describeTasks(context, up, { isAccountedFor, hasFailed: failed.length > 0 })),
+  ];
+  if (lines.length > 0) return { lines };
+  const summary = moves.flatMap(({ key, record }) => [
+    describeMove(key, record, nodeNames).text,
+    ...describeOldCopies(record, nodeNames),
+  ]);
+  const ends = nodes.map((node) =>
+    up.includes(node)
+      ? `${nodeName(node)} is drained`
+      : `${nodeName(node)} is down, so its tasks may still be running`,
+  );
+  return {
+    result: {
+      lines: [...summary, ...(failed.length > 0 ? [] : ends)],
+      failure: describeFailure(failed),
+    },
+  };
+}
+
+function describeFailure([first]: readonly Stored<MoveRecord>[]): string | undefined {
+  return first && `${first.key} could not be moved: ${first.record.error}`;
+}
+
+/** Returns the slots whose data is still on the nodes, and that the leader will move. */
+async function findUnmoved(
+  { client }: CommandContext,
+  nodes: readonly Node[],
+): Promise<readonly string[]> {
+  const slots = (await listRecords(client, slotRecords)).filter(({ record }) =>
+    nodes.some(({ id }) => id === record.nodeId),
+  );
+  if (slots.length === 0) return [];
+  const serviceIds = [...new Set(slots.map(({ record }) => record.serviceId))];
+  const [{ tasks }, { services }] = await Promise.all([
+    client.call("ListTasks", { filters: { serviceIds } }),
+    client.call("ListServices", { filters: { idPrefixes: serviceIds } }),
+  ]);
+  return slots
+    .filter(({ record: { serviceId, slot } }) => {
+      const isOfSlot = (task: Task): boolean => task.serviceId === serviceId && task.slot === slot;
+      const hasTask = tasks.some((task) => isOfSlot(task) && isWanted(task));
+      return hasTask && services.some(({ id, spec }) => id === serviceId && isStateful(spec));
+    })
+    .map(({ key }) => key);
+}
+
+async function describeTasks(
+  { client }: CommandContext,
+  nodes: readonly Node[],
+  options: { readonly isAccountedFor: (key: string) => boolean; readonly hasFailed: boolean },
+): Promise<readonly ProgressLine[]> {
+  if (nodes.length === 0) return [];
+  const listed = await client.call("ListTasks", {
+    filters: { nodeIds: nodes.map(({ id }) => id) },
+  });
+  const remaining = listed.tasks.filter(
+    (task) =>
+      isOccupying(task) &&
+      !isGatewayTask(task) &&
+      !options.isAccountedFor(`${task.serviceAnnotations.name}.${task.slot}`),
+  );
+  if (remaining.length === 0) return [];
+  const serviceIds = [...new Set(remaining.map(({ serviceId }) => serviceId))];
+  const [{ tasks }, { services }] = await Promise.all([
+    client.call("ListTasks", { filters: { serviceIds } }),
+    client.call("ListServices", { filters: { idPrefixes: serviceIds } }),
+  ]);
+  const byService = Map.groupBy(tasks, ({ serviceId }) => serviceId);
+  return remaining.flatMap((task) => {
+    const service = services.find(({ id }) => id === task.serviceId);
+    const node = nodes.find(({ id }) => id === task.nodeId);
+    // Global tasks and readers of local volumes keep running for the task that could not be moved.
+    const stays = service?.spec.global !== undefined || readOnlyVolumesOf(task.spec).length > 0;
+    if (node === undefined || (options.hasFailed && stays)) return [];
+    return [
+      { text: describeWait(task, { service, node, tasks: byService.get(task.serviceId) ?? [] }) },
+    ];
+  });
+}

@@ -1,0 +1,51 @@
+import type { Node, NodeSpec, NodeSpecAvailability } from "@swarmkit/proto/types";
+import { CliError } from "../../base/errors.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { type AnyCommand, defineCommand } from "../../framework/define-command.ts";
+import { changeNewest } from "../change-newest.ts";
+import { findNode } from "../find-object.ts";
+
+/** Updates fields of a node's spec. `change` can be a function of the current spec. */
+export async function changeNode(
+  context: CommandContext,
+  seen: Node,
+  change: Partial<NodeSpec> | ((spec: NodeSpec) => Partial<NodeSpec>),
+): Promise<void> {
+  await changeNewest(seen, {
+    look: () => findNode(context, seen.id),
+    write: ({ id: nodeId, meta, spec }) =>
+      context.client.call("UpdateNode", {
+        nodeId,
+        nodeVersion: meta.version,
+        spec: { ...spec, ...(typeof change === "function" ? change(spec) : change) },
+      }),
+  });
+}
+
+/** The error for a node that is already in the requested state. */
+export function noChange(what: string): CliError {
+  return new CliError("failed", {
+    what,
+    why: "there is nothing to change",
+    remedy: "run 'swarmctl node ls' to see the state of each node",
+  });
+}
+
+/** Defines a command that sets a node's availability. `state` completes the sentence "node X …". */
+export function defineAvailabilityCommand(
+  summary: string,
+  availability: NodeSpecAvailability,
+  state: string,
+): AnyCommand {
+  return defineCommand<object>({
+    summary,
+    argument: { name: "node", completes: "node", isVariadic: true },
+    flags: {},
+    async run(context, { names }) {
+      const nodes = await Promise.all(names.map((name) => findNode(context, name)));
+      const changing = nodes.filter(({ spec }) => spec.availability !== availability);
+      if (changing.length === 0) throw noChange(`node ${names.join(", ")} ${state}`);
+      for (const node of changing) await changeNode(context, node, { availability });
+    },
+  });
+}

@@ -1,0 +1,42 @@
+// Waits for services to converge, and reports progress on stderr.
+
+import type { Service } from "@swarmkit/proto/types";
+import type { CommandContext } from "../../framework/context.ts";
+import { hasHookFailed } from "../../rollout/judge.ts";
+import { showHookLog } from "../last-log-lines.ts";
+import { endOf, explainInterruptedWait } from "./rollout-errors.ts";
+import { ServicesWatch } from "./services-watch.ts";
+
+export interface Awaited {
+  /** The service as returned by the create or update request. */
+  readonly service: Service;
+  readonly isRollback?: boolean;
+  readonly isQuiet?: boolean | undefined;
+}
+
+/** Resolves when the service has converged. Throws CliError on failure or timeout. */
+export async function awaitService(context: CommandContext, awaited: Awaited): Promise<void> {
+  await awaitServices(context, [awaited.service], awaited);
+}
+
+/** Like `awaitService`. The first failure ends the wait. */
+export async function awaitServices(
+  context: CommandContext,
+  services: readonly Service[],
+  { isQuiet = false, isRollback = false }: Omit<Awaited, "service">,
+): Promise<void> {
+  const names = services.map(({ spec }) => spec.annotations.name);
+  if (names[0] === undefined) return;
+  try {
+    const watch = await ServicesWatch.open(context, { isQuiet, detectsCrashLoops: false });
+    for (const service of services)
+      watch.add({ service, sinceIndex: service.meta.version.index, isRollback });
+    const failure = await watch.until(new Set(names));
+    if (failure === undefined) return;
+    const { verdict, watched } = failure;
+    if (hasHookFailed(verdict)) await showHookLog(context, watched.id);
+    throw endOf(verdict, watched.name, context.timeoutMs);
+  } catch (error) {
+    throw explainInterruptedWait(error, names[0]);
+  }
+}

@@ -1,0 +1,21 @@
+import type { Service, ServiceSpec, UpdateServiceResponse } from "@swarmkit/proto/types";
+import type { CommandContext } from "../../framework/context.ts";
+import { changeNewest } from "../change-newest.ts";
+import { findService } from "../find-object.ts";
+
+/** Applies `change` to a service's spec, retrying on version conflicts. */
+export async function changeService(
+  context: CommandContext,
+  seen: Service,
+  change: (spec: ServiceSpec) => ServiceSpec,
+): Promise<UpdateServiceResponse> {
+  return await changeNewest(seen, {
+    look: () => findService(context, seen.id),
+    write: ({ id: serviceId, meta, spec }) =>
+      context.client.call("UpdateService", {
+        serviceId,
+        serviceVersion: meta.version,
+        spec: change(spec),
+      }),
+  });
+}

@@ -1,0 +1,184 @@
+// Resolves a service's image to a digest and finds the registry credentials that nodes pull it with.
+
+import type { ContainerSpec, Placement, Platform, ServiceSpec } from "@swarmkit/proto/types";
+import { defaultPlacement, isSameTag, parseImageName } from "@swarmkit/spec";
+import { isPushedImage } from "@swarmkit/spec/images";
+import { CliError } from "../../base/errors.ts";
+import { RpcError } from "../../client/rpc-error.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import { changeTask, containerPart } from "../../service-settings/parts.ts";
+
+/** The image-related flags. */
+interface ImageValues {
+  readonly image?: string;
+  readonly noResolveImage?: boolean;
+  readonly withRegistryAuth?: boolean;
+  /** Treat an image that is missing from its registry as a warning. */
+  readonly mayBeMissing?: boolean;
+  /** The registry resolved another tag of this repository, so the image is not local to the nodes. */
+  readonly isKnownRepository?: boolean;
+}
+
+/** The effect of the flags on a service's image. */
+export interface ImageChange {
+  readonly apply: (spec: ServiceSpec) => ServiceSpec;
+  /** A warning to print on stderr after the update, including its newline. Empty if there is none. */
+  readonly warning: string;
+}
+
+/**
+ * Asks the manager to resolve the image to a digest, so that all nodes run the same version. Continues without a digest
+ * if the lookup fails, but throws if the registry of the service's current image does not have the new one. `present`
+ * is the service's current container spec.
+ */
+export async function findImageChange(
+  context: CommandContext,
+  flags: ImageValues,
+  present?: ContainerSpec,
+): Promise<ImageChange> {
+  const { image: given, noResolveImage } = flags;
+  const login =
+    flags.withRegistryAuth === true
+      ? await findLogin(context, given ?? present?.image ?? "")
+      : noLogin;
+  const isFromRegistry = flags.isKnownRepository === true || wasResolvedThere(given ?? "", present);
+  const known = { present, auth: login.auth, mustExist: isFromRegistry && !flags.mayBeMissing };
+  const version =
+    given === undefined || noResolveImage === true
+      ? { image: given, platforms: isKept(given, present) ? undefined : [] }
+      : await findVersion(context, given, known);
+  return {
+    warning: login.warning + (version.warning ?? ""),
+    apply: (spec) => {
+      const { container } = spec.task;
+      const pullOptions =
+        login.auth === undefined ? container?.pullOptions : { registryAuth: login.auth };
+      const image = version.image ?? container?.image ?? "";
+      const changed = containerPart.change(spec, { image, pullOptions });
+      const placement = applyPlatforms(spec.task.placement, version.platforms);
+      return changeTask(changed, { placement });
+    },
+  };
+}
+
+function isKept(given: string | undefined, present: ContainerSpec | undefined): boolean {
+  return given === undefined || given === present?.image;
+}
+
+interface Login {
+  readonly auth: string | undefined;
+  readonly warning: string;
+}
+
+const noLogin: Login = { auth: undefined, warning: "" };
+
+async function findLogin(context: CommandContext, image: string): Promise<Login> {
+  const registry = parseImageName(image)?.registry;
+  if (registry === undefined) return noLogin;
+  const auth = await context.findRegistryAuth(registry);
+  const warning =
+    auth === undefined
+      ? `Warning: no credentials found for registry ${registry}; run 'docker login' first\n`
+      : "";
+  return { auth, warning };
+}
+
+interface Version {
+  /** Undefined to keep the current image. */
+  readonly image: string | undefined;
+  /** Undefined to keep the current platforms. */
+  readonly platforms: readonly Platform[] | undefined;
+  readonly warning?: string;
+}
+
+interface Known {
+  readonly present: ContainerSpec | undefined;
+  readonly auth: string | undefined;
+  readonly mustExist: boolean;
+}
+
+async function findVersion(
+  { client }: CommandContext,
+  image: string,
+  { auth, mustExist, present }: Known,
+): Promise<Version> {
+  // The manager reports an invalid image name when it validates the spec.
+  if (parseImageName(image) === undefined) return { image, platforms: [] };
+  const registryAuth = auth ?? findStoredAuth(image, present);
+  try {
+    return await client.call("ResolveImage", { image, registryAuth });
+  } catch (error) {
+    const why = explain(error, auth !== undefined);
+    // Keep the existing digest. Dropping it could leave nodes on different versions, and no newer one is known.
+    const isKnown = present !== undefined && isPinnedVersionOf(present.image, image);
+    const isMissing = error instanceof RpcError && error.status === "NOT_FOUND";
+    if (isMissing && isPushedImage(image)) throw missingPush(image);
+    if (isMissing && !isKnown && mustExist) throw missingImage(image, why);
+    const result = isKnown
+      ? "the service keeps its current digest"
+      : "each node resolves the tag itself, so nodes may run different versions";
+    const warning = `Warning: cannot resolve image ${image} (${why}): ${result}\n`;
+    if (isKnown) return { image: present.image, platforms: undefined, warning };
+    return { image, platforms: [], warning };
+  }
+}
+
+/** Whether `pinned` is `image` with a digest, as far as can be determined without the registry. */
+function isPinnedVersionOf(pinned: string, image: string): boolean {
+  const [known, wanted] = [parseImageName(pinned)?.digest, parseImageName(image)?.digest];
+  if (known === undefined || (wanted !== undefined && wanted !== known)) return false;
+  return image === pinned || isSameTag(image, pinned);
+}
+
+/** Whether the current image was resolved by the same registry, and so was not preloaded on the nodes. */
+function wasResolvedThere(image: string, present: ContainerSpec | undefined): boolean {
+  return present?.image.includes("@") === true && isSameRegistry(image, present.image);
+}
+
+function missingImage(image: string, why: string): CliError {
+  return new CliError("not-found", {
+    what: `cannot update to image ${image}`,
+    why,
+    remedy: "fix the name or push the image; if the nodes already have it, use --no-resolve-image",
+  });
+}
+
+function missingPush(image: string): CliError {
+  return new CliError("not-found", {
+    what: `cannot use image ${image}`,
+    why: "it has not been pushed to the swarm",
+    remedy: "see 'swarmctl image ls' and 'swarmctl image push'",
+  });
+}
+
+/** A service's stored credentials are only sent to the registry of its current image. */
+function findStoredAuth(image: string, present: ContainerSpec | undefined): string {
+  return isSameRegistry(image, present?.image ?? "")
+    ? (present?.pullOptions?.registryAuth ?? "")
+    : "";
+}
+
+function isSameRegistry(left: string, right: string): boolean {
+  return parseImageName(left)?.registry === parseImageName(right)?.registry;
+}
+
+/** Explains why the lookup failed. Rethrows errors that are fatal to the command. */
+function explain(error: unknown, hasLogin: boolean): string {
+  if (error instanceof CliError && error.kind === "timeout") return error.parts.why;
+  if (!(error instanceof RpcError)) throw error;
+  if (error.status === "UNIMPLEMENTED") return "this manager does not support registry lookups";
+  const isRefused = error.status === "FAILED_PRECONDITION" && !hasLogin;
+  return isRefused
+    ? `${error.message}; use --with-registry-auth to send your credentials`
+    : error.message;
+}
+
+/** Platforms belong to the image. Keeping those of the previous image could exclude suitable nodes. */
+function applyPlatforms(
+  placement: Placement | undefined,
+  platforms: readonly Platform[] | undefined,
+): Placement | undefined {
+  if (platforms === undefined) return placement;
+  if (placement === undefined && platforms.length === 0) return undefined;
+  return { ...defaultPlacement, ...placement, platforms };
+}

@@ -1,0 +1,97 @@
+// Errors for a service that did not converge.
+import { toDuration } from "@swarmkit/spec";
+import { formatDuration } from "@swarmkit/spec/words";
+import { CliError } from "../../base/errors.ts";
+import { describeRpcError, RpcError } from "../../client/rpc-error.ts";
+import type { Verdict } from "../../rollout/judge.ts";
+
+/** Builds the error for a failed wait. `update` describes how the user can change the service. */
+export function endOf(
+  verdict: Exclude<Verdict, { kind: "done" }>,
+  name: string,
+  timeoutMs: number | undefined,
+  update = `'swarmctl service update ${name}'`,
+): CliError {
+  const see = `run 'swarmctl service ps ${name}' to see its tasks`;
+  switch (verdict.kind) {
+    case "under-way": {
+      const why = `timed out after ${formatTimeout(timeoutMs ?? 0)}; the update continues in the background`;
+      return new CliError("timeout", {
+        what: `service ${name} has not converged`,
+        why,
+        remedy: see,
+      });
+    }
+    case "removed": {
+      const why = "another client removed it while this command was waiting";
+      const parts = {
+        what: `service ${name} was removed`,
+        why,
+        remedy: "create it again if you still need it",
+      };
+      return new CliError("conflict", parts);
+    }
+    case "paused": {
+      const ways = [describeWayOn(verdict, name, update), ...describeWayBack(verdict, name)];
+      const remedy = ways.join(", or ");
+      const parts = { what: `the update of service ${name} is paused`, why: verdict.why, remedy };
+      return new CliError("not-converged", parts);
+    }
+    case "failed": {
+      const parts = { what: `service ${name} failed`, why: verdict.why, remedy: see };
+      return new CliError("not-converged", parts);
+    }
+    case "crash-loop": {
+      const remedy = `fix the cause and deploy again; run 'swarmctl service logs ${name}' for details`;
+      const parts = { what: `service ${name} keeps crashing`, why: verdict.why, remedy };
+      return new CliError("not-converged", parts);
+    }
+    case "rolled-back": {
+      const remedy =
+        "it is running its previous configuration; fix the cause, then repeat the update";
+      const parts = { what: `service ${name} was rolled back`, why: verdict.why, remedy };
+      return new CliError("rolled-back", parts);
+    }
+  }
+}
+
+/** Formats a timeout without trailing zero units: `5m` rather than `5m0s`. */
+function formatTimeout(timeoutMs: number): string {
+  return formatDuration(toDuration(timeoutMs)).replace(/(?<=h)0m0s$|(?<=m)0s$/, "");
+}
+
+function describeWayOn(
+  { hold }: Extract<Verdict, { kind: "paused" }>,
+  name: string,
+  update: string,
+): string {
+  if (hold === "paused") return `use 'swarmctl service resume ${name}' to continue`;
+  const fix = `use ${update} to apply a fix`;
+  return hold === "hook-failed" ? `check 'swarmctl job logs ${name}' and ${fix}` : fix;
+}
+
+/** Names the image that a rollback would restore. After several updates, it may not be the most recent one. */
+function describeWayBack(
+  { wayBack }: Extract<Verdict, { kind: "paused" }>,
+  name: string,
+): readonly string[] {
+  const rollback = `'swarmctl service rollback ${name}'`;
+  if (wayBack.kind === "none") return [];
+  if (wayBack.kind === "once-more") return [`${rollback} to retry the rollback`];
+  const { image = "" } = wayBack;
+  return [`${rollback} to roll back${image === "" ? "" : ` to ${image}`}`];
+}
+
+/** Rewords an error that interrupted the wait, to make clear that the operation itself continues. */
+export function explainInterruptedWait(error: unknown, name: string): unknown {
+  const remedy = `run 'swarmctl service ps ${name}' to see the progress`;
+  const known = error instanceof RpcError ? describeRpcError(error, "watching") : error;
+  if (!(known instanceof CliError)) return error;
+  if (known.kind === "interrupted") {
+    const why = `the update of service ${name} continues in the background`;
+    return new CliError("interrupted", { what: "stopped waiting", why, remedy }, { cause: error });
+  }
+  if (known.kind !== "unavailable" && !(error instanceof RpcError)) return error;
+  const what = `cannot watch service ${name} (the update continues in the background)`;
+  return new CliError(known.kind, { what, why: known.parts.why, remedy }, { cause: error });
+}

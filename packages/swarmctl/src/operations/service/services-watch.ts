@@ -1,0 +1,211 @@
+// Watches services on a single stream until they converge or one fails, and reports progress on stderr.
+
+import type { Service, WatchMessage } from "@swarmkit/proto/types";
+import { TimedIterator } from "../../base/timed-iterator.ts";
+import { RpcError } from "../../client/rpc-error.ts";
+import type { NamesById } from "../../format/names.ts";
+import { describeWaiting } from "../../format/rollout.ts";
+import type { CommandContext } from "../../framework/context.ts";
+import type { Verdict } from "../../rollout/judge.ts";
+import { PortReporter } from "../../rollout/port-reporter.ts";
+import { ServiceView } from "../../rollout/service-view.ts";
+import { WatchedService } from "../../rollout/watched-service.ts";
+import { loadNodeNames } from "../load-names.ts";
+import { RetryBudget } from "../retry-budget.ts";
+import { RolloutOutput } from "./rollout-output.ts";
+
+export interface WatchOptions {
+  readonly isQuiet: boolean;
+  readonly detectsCrashLoops: boolean;
+}
+
+export interface AddedService {
+  readonly service: Service;
+  /** Tasks that have not changed since this version are not reported. */
+  readonly sinceIndex: number;
+  /** The user requested a rollback, so it does not count as a failure. */
+  readonly isRollback: boolean;
+}
+
+/** The service that ended a wait. The verdict is `under-way` on a timeout. */
+export interface WatchFailure {
+  readonly watched: WatchedService;
+  readonly verdict: Exclude<Verdict, { readonly kind: "done" }>;
+}
+
+/**
+ * A watch accepts 100 entries, and each service needs two. Above this limit, all services are watched and filtered
+ * locally.
+ */
+const filteredServicesMax = 49;
+
+export class ServicesWatch {
+  readonly #context: CommandContext;
+  readonly #options: WatchOptions;
+  readonly #nodeNames: NamesById;
+  readonly #output: RolloutOutput;
+  readonly #ports = new PortReporter();
+  readonly #services = new Map<string, WatchedService>();
+  /** When a service was last seen starting. Other services may crash until it is up. */
+  #startingMs = -Infinity;
+
+  static async open(context: CommandContext, options: WatchOptions): Promise<ServicesWatch> {
+    return new ServicesWatch(context, options, await loadNodeNames(context));
+  }
+
+  private constructor(context: CommandContext, options: WatchOptions, nodeNames: NamesById) {
+    this.#context = context;
+    this.#options = options;
+    this.#nodeNames = nodeNames;
+    this.#output = new RolloutOutput(context, { nodeNames, isQuiet: options.isQuiet });
+  }
+
+  /** Adding a service that is already watched keeps its state. */
+  add({ service, sinceIndex, isRollback }: AddedService): void {
+    if (this.#services.has(service.id)) return;
+    const nowMs = this.#context.now();
+    const options = { sinceIndex, isRollback, nodeNames: this.#nodeNames, nowMs };
+    const watched = new WatchedService(service, options, this.#options.detectsCrashLoops);
+    this.#services.set(service.id, watched);
+  }
+
+  remove(id: string): void {
+    this.#services.delete(id);
+  }
+
+  /**
+   * Resolves with undefined once all the named services are running at the same time. A failure of any service ends the
+   * wait.
+   */
+  async until(names: ReadonlySet<string>): Promise<WatchFailure | undefined> {
+    const context = this.#context;
+    const deadlineMs = context.now() + (context.timeoutMs ?? Infinity);
+    const say = (line: string): void => this.#output.say(line);
+    const retries = new RetryBudget(context, { deadlineMs, say });
+    for (;;) {
+      const stream = context.client.watch({ entries: this.#listEntries() });
+      const messages = new TimedIterator(stream, context.pause);
+      try {
+        // The first message confirms that the watch is established.
+        await messages.next(Infinity);
+        await this.#list([...this.#services.values()]);
+        retries.succeeded();
+        return await this.#follow(messages, names, deadlineMs);
+      } catch (error) {
+        await retries.backOff(error);
+      } finally {
+        messages.close();
+      }
+    }
+  }
+
+  #listEntries(): readonly { kind: string; action: number }[] {
+    const ids = [...this.#services.keys()];
+    const entries =
+      ids.length > filteredServicesMax
+        ? [{ kind: "service" }, { kind: "task" }]
+        : ids.flatMap((id) => [
+            { kind: "service", filters: [{ id }] },
+            { kind: "task", filters: [{ serviceId: id }] },
+          ]);
+    // Nodes report the ports that they cannot open.
+    return [...entries, { kind: "node" }].map((entry) => ({ ...entry, action: 7 }));
+  }
+
+  async #follow(
+    messages: TimedIterator<WatchMessage>,
+    names: ReadonlySet<string>,
+    deadlineMs: number,
+  ): Promise<WatchFailure | undefined> {
+    const { now } = this.#context;
+    const all = [...this.#services.values()];
+    for (;;) {
+      this.#look(all, now() >= deadlineMs);
+      const failed = all.find(({ progress: { verdict } }) => hasFailed(verdict));
+      const watched =
+        failed ?? all.find(({ name, progress }) => names.has(name) && !isDone(progress.verdict));
+      const verdict = watched?.progress.verdict;
+      if (watched === undefined || verdict === undefined || isDone(verdict)) {
+        this.#output.finish();
+        return undefined;
+      }
+      if (failed !== undefined || now() >= deadlineMs) {
+        if (failed === undefined) this.#output.draw(watched.view?.service, watched.progress);
+        else this.#output.finish();
+        return { watched, verdict };
+      }
+      this.#output.draw(watched.view?.service, watched.progress);
+      await this.#takeChanges(messages, all, Math.min(this.#output.frameDueMs, deadlineMs));
+    }
+  }
+
+  #look(all: readonly WatchedService[], isOutOfTime: boolean): void {
+    const nowMs = this.#context.now();
+    if (all.some(({ isStarting }) => isStarting)) this.#startingMs = nowMs;
+    for (const watched of all) {
+      if (!watched.hasChanged && nowMs < watched.checkAtMs && !isOutOfTime) continue;
+      const progress = watched.look(nowMs, this.#startingMs);
+      const service = watched.view?.service;
+      const isLast = progress.verdict.kind !== "under-way";
+      for (const line of this.#ports.take(service, isLast || isOutOfTime)) this.#output.say(line);
+      this.#output.report(progress);
+      const waiting = service && describeWaiting(service);
+      if (waiting !== undefined && waiting !== watched.waiting) this.#output.say(waiting);
+      watched.waiting = waiting;
+      if (isLast && !watched.isConcluded) this.#output.conclude(service, progress);
+      watched.isConcluded = isLast;
+    }
+  }
+
+  async #takeChanges(
+    messages: TimedIterator<WatchMessage>,
+    all: readonly WatchedService[],
+    latestMs: number,
+  ): Promise<void> {
+    const outdated = all.filter(({ view }) => view?.isOutdated === true);
+    if (outdated.length > 0) return await this.#list(outdated);
+    const wakeMs = all.reduce((soonest, { checkAtMs }) => Math.min(soonest, checkAtMs), latestMs);
+    const result = await messages.next(wakeMs - this.#context.now());
+    if (result?.done === true) throw new RpcError("UNAVAILABLE", "the watch stream closed");
+    if (result === undefined) return;
+    this.#ports.apply(result.value);
+    for (const event of result.value.events) {
+      const { node, service, task } = event.object ?? {};
+      const owner = this.#services.get(service?.id ?? task?.serviceId ?? "");
+      owner?.view?.apply(event);
+      const affected = node === undefined ? [owner] : all;
+      for (const watched of affected) if (watched !== undefined) watched.hasChanged = true;
+    }
+  }
+
+  async #list(listed: readonly WatchedService[]): Promise<void> {
+    const { client } = this.#context;
+    const serviceIds = listed.map(({ id }) => id);
+    // List services before tasks, so that a concurrent spec change marks the view as outdated instead of making tasks
+    // look up to date.
+    const { services } = await client.call("ListServices", { filters: { idPrefixes: serviceIds } });
+    const [{ nodes }, { tasks }, upToDate] = await Promise.all([
+      client.call("ListNodes", {}),
+      client.call("ListTasks", { filters: { serviceIds } }),
+      client.call("ListTasks", { filters: { serviceIds, upToDate: true } }),
+    ]);
+    this.#ports.list(nodes);
+    const upToDateIds = new Set(upToDate.tasks.map(({ id }) => id));
+    const servicesById = new Map(services.map((service) => [service.id, service]));
+    const tasksByService = Map.groupBy(tasks, ({ serviceId }) => serviceId);
+    for (const watched of listed) {
+      const service = servicesById.get(watched.id);
+      const own = tasksByService.get(watched.id) ?? [];
+      watched.view = service && new ServiceView({ service, tasks: own, upToDateIds });
+      watched.hasChanged = true;
+    }
+  }
+}
+
+function isDone(verdict: Verdict): verdict is { readonly kind: "done" } {
+  return verdict.kind === "done";
+}
+
+function hasFailed({ kind }: Verdict): boolean {
+  return kind !== "done" && kind !== "under-way";
+}

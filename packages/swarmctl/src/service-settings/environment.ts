@@ -1,0 +1,90 @@
+import { accept } from "@swarmkit/spec/words";
+import { beforeVariables, noComma } from "../args/commas.ts";
+import { fillVariables, parseVariables, type Variable, variableName } from "../args/environment.ts";
+import { detail } from "../format/details.ts";
+import { formatList } from "../format/inspect-container.ts";
+import type { CommandContext } from "../framework/context.ts";
+import { readEnvironmentFiles } from "./environment-files.ts";
+import { list } from "./flags.ts";
+import { type FindItems, listSetting } from "./list-setting.ts";
+import { asGiven, byName, changing, giving, type ListWords, replacing } from "./list-words.ts";
+import { containerPart } from "./parts.ts";
+import type { Setting } from "./setting.ts";
+
+const words: ListWords<Variable, Variable> = {
+  name: "env",
+  noun: "environment variables",
+  placeholder: "name=value",
+  removalPlaceholder: "name",
+  parse: (items) => {
+    const variables = parseVariables(items);
+    // A bare name is valid here. Its value comes from the user's environment.
+    return variables.ok ? accept(variables.value) : variables;
+  },
+  parseRemoval: byName(variableName),
+  find: async (context, variables) => {
+    const filled = fillVariables(variables, context.environment);
+    tellMissing(context, filled);
+    return filled;
+  },
+};
+
+function tellMissing({ tell }: CommandContext, variables: readonly Variable[]): void {
+  const missing = variables.filter((variable) => !variable.includes("="));
+  if (missing.length === 0) return;
+  tell(
+    `Note: these variables are not set in your shell and are not passed to the container: ${missing.join(", ")}\n`,
+  );
+}
+
+/** The older comma-separated form, kept for existing scripts. Bare names are passed through unchanged. */
+const older: ListWords<Variable, Variable> = { ...words, parse: parseVariables, find: asGiven };
+const commas = beforeVariables;
+
+type ListParts = Omit<Parameters<typeof listSetting<Variable>>[0], "spellings">;
+
+const variables: ListParts = {
+  field: "task.container.env",
+  replaces: (added, old) => variableName(added) === variableName(old),
+  read: ({ task }) => task.container?.env ?? [],
+  write: (spec, all) => containerPart.change(spec, { env: all }),
+};
+
+/** Applied first, so that the other flags override it. */
+export const envFile: Setting = listSetting<Variable>({
+  ...variables,
+  spellings: [
+    {
+      key: "envFile",
+      uses: ["create"],
+      does: "add",
+      flag: {
+        ...list<FindItems<Variable>>(
+          "file",
+          "read environment variables from a file, one per line",
+          (paths) => accept((context) => readEnvironmentFiles(context, paths)),
+        ),
+        commas: noComma,
+      },
+    },
+  ],
+});
+
+export const env: Setting = listSetting<Variable>({
+  ...variables,
+  isCommon: true,
+  spellings: [
+    giving(words, { key: "e", summary: "set an environment variable" }),
+    {
+      ...giving(older, { summary: "like -e, but accepts a list: A=1,B=2", commas }),
+      isSwarmkits: true,
+    },
+    replacing(older, { summary: "replace all environment variables: A=1,B=2", commas }),
+    ...changing(words),
+  ],
+  shown: {
+    place: "container",
+    toDetails: ({ spec }, depth) =>
+      detail(depth, "Env", formatList(spec.task.container?.env ?? [])),
+  },
+});

@@ -1,0 +1,127 @@
+// The user's own Docker, through its CLI, which knows their contexts, builders and credentials.
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtemp, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { CliError } from "../base/errors.ts";
+import { readSavedImage, type SavedImage } from "./saved-image.ts";
+
+export interface BuildCommand {
+  /** The arguments of `docker build`. */
+  readonly words: readonly string[];
+  readonly input: string;
+  /** Added to the environment, which keeps the values out of the process list. */
+  readonly variables: Readonly<Record<string, string>>;
+}
+
+/** All methods throw CliError. */
+export interface LocalEngine {
+  /** Unless `isQuiet` is set, Docker's output goes to stderr. */
+  build(
+    command: BuildCommand,
+    options: { readonly isQuiet: boolean; readonly signal: AbortSignal },
+  ): Promise<void>;
+  /** Copies an image to temporary files. The caller must discard it. */
+  save(name: string, signal: AbortSignal): Promise<SavedImage>;
+}
+
+export const localEngine: LocalEngine = { build, save };
+
+const outputCharactersMax = 4000;
+
+async function build(
+  { input, variables, words }: BuildCommand,
+  { isQuiet, signal }: Parameters<LocalEngine["build"]>[1],
+): Promise<void> {
+  const output = isQuiet ? "pipe" : process.stderr;
+  const child = spawn("docker", ["build", ...words], {
+    env: { ...process.env, ...variables },
+    stdio: ["pipe", output, output],
+    signal,
+  });
+  child.stdin?.on("error", () => undefined).end(input);
+  const failure = await findFailure(child, signal);
+  if (failure === undefined) return;
+  throw new CliError("failed", {
+    what: "docker build failed",
+    why: failure,
+    remedy: "fix the build and deploy again",
+  });
+}
+
+async function save(name: string, signal: AbortSignal): Promise<SavedImage> {
+  const directory = await mkdtemp(join(tmpdir(), "swarmctl-image-"));
+  const discard = (): Promise<void> => rm(directory, { recursive: true, force: true });
+  try {
+    const tar = spawn("tar", ["-C", directory, "-xf-"], {
+      stdio: ["pipe", "ignore", "pipe"],
+      signal,
+    });
+    const docker = spawn("docker", ["image", "save", name], {
+      stdio: ["ignore", tar.stdin, "pipe"],
+      signal,
+    });
+    tar.stdin.destroy();
+    const [saving, unpacking] = await Promise.all([
+      findFailure(docker, signal),
+      findFailure(tar, signal),
+    ]);
+    // If tar fails first, Docker reports only a broken pipe.
+    const isTar =
+      unpacking !== undefined && (saving === undefined || /broken pipe|SIGPIPE/.test(saving));
+    if (isTar)
+      throw cannotRead(
+        "failed",
+        name,
+        unpacking,
+        `make room for the image in ${tmpdir()}, or set $TMPDIR`,
+      );
+    if (saving === undefined) return { ...(await readSavedImage(directory, name)), discard };
+    const isMissing = /No such image|reference does not exist/i.test(saving);
+    throw isMissing
+      ? cannotRead(
+          "not-found",
+          name,
+          "your Docker Engine does not have it",
+          "build or pull it first",
+        )
+      : cannotRead("failed", name, saving, "check that 'docker image ls' works on this machine");
+  } catch (error) {
+    await discard();
+    throw error;
+  }
+}
+
+/** Returns the last line of the output, or how the program ended. Undefined if it succeeded. */
+async function findFailure(
+  child: ReturnType<typeof spawn>,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  let output = "";
+  child.stdout?.resume();
+  child.stderr?.setEncoding("utf8").on("data", (text: string) => {
+    output = (output + text).slice(-outputCharactersMax);
+  });
+  try {
+    const [status, signalName] = await once(child, "close");
+    if (status === 0) return undefined;
+    return output.trim().split("\n").at(-1) || `it exited with ${signalName ?? `status ${status}`}`;
+  } catch {
+    if (!signal.aborted) return `${child.spawnfile} is not installed on this machine`;
+    throw new CliError("interrupted", {
+      what: "interrupted",
+      why: "the image is not ready",
+      remedy: "nothing was changed",
+    });
+  }
+}
+
+function cannotRead(
+  kind: "failed" | "not-found",
+  name: string,
+  why: string,
+  remedy: string,
+): CliError {
+  return new CliError(kind, { what: `cannot read image ${name}`, why, remedy });
+}
